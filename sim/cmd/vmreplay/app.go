@@ -159,5 +159,5 @@ func isCommand(root *cobra.Command, args []string) error {
 			names = append(names, c.Name())
 		}
 	}
-	return scenario.Unknown("vmreplay", "command", args[0], names)
+	return scenario.UnknownValue("vmreplay", "command", args[0], names)
 }

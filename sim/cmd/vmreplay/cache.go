@@ -28,7 +28,7 @@ After each build, vmreplay trims its cache to ` + diskcache.DefaultLimit.String(
   vmreplay cache --format json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return scenario.Unknown("cache", "command", args[0], []string{"trim"})
+				return scenario.UnknownValue("cache", "command", args[0], []string{"trim"})
 			}
 			write, err := writer(format, formats[*diskcache.Usage]{"table": cacheTable, "json": indentedJSON[*diskcache.Usage]})
 			if err != nil {

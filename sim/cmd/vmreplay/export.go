@@ -89,7 +89,7 @@ func (a *app) exportFormat(format, output string, scope export.ScriptScope) (ren
 	case format == "script":
 		return func(p *export.ExportPlan) (string, error) { return p.Script(scope) }, nil
 	case format != "ginkgo":
-		return nil, scenario.Unknown("--format", "format", format, []string{"ginkgo", "script"})
+		return nil, scenario.UnknownValue("--format", "format", format, []string{"ginkgo", "script"})
 	case output == "":
 	case !strings.HasSuffix(output, "_test.go"):
 		return nil, fmt.Errorf("--out: expected a name that ends in _test.go, found %q", output)

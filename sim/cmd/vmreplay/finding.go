@@ -23,7 +23,7 @@ func (a *app) resolveFindings(s *scenario.Selection, args []string) ([]string, e
 		}
 		return args, nil
 	}
-	path, record, err := scenario.Resolve(s, args[0])
+	path, record, err := scenario.ResolveFinding(s, args[0])
 	if warning := record.Warning(); warning != "" {
 		fmt.Fprintln(a.err, "warning:", onOneLine(warning))
 	}
@@ -32,7 +32,7 @@ func (a *app) resolveFindings(s *scenario.Selection, args []string) ([]string, e
 
 // printSavedFinding prints the finding that a saved scenario describes at its top.
 func (a *app) printSavedFinding(path string) error {
-	text, err := scenario.Heading(path)
+	text, err := scenario.FindingHeading(path)
 	if text != "" {
 		_, err = fmt.Fprintf(a.out, "\n%s\n", report.Printable(text))
 	}

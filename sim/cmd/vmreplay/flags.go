@@ -128,7 +128,7 @@ func writer[T any](name string, known formats[T]) (func(io.Writer, T) error, err
 	if w, ok := known[name]; ok {
 		return w, nil
 	}
-	return nil, scenario.Unknown("--format", "format", name, slices.Sorted(maps.Keys(known)))
+	return nil, scenario.UnknownValue("--format", "format", name, slices.Sorted(maps.Keys(known)))
 }
 
 // positive validates a flag that is a count.

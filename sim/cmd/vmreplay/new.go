@@ -32,7 +32,7 @@ func (a *app) newCommand() *cobra.Command {
 			if len(args) == 0 {
 				return c.Help()
 			}
-			return scenario.Unknown("new", "thing", args[0], []string{"scenario"})
+			return scenario.UnknownValue("new", "thing", args[0], []string{"scenario"})
 		},
 	}
 	var controller, process, kind string
@@ -109,7 +109,7 @@ func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
 func (a *app) newSkeleton(path, name, controller, process string) error {
 	variants, known := packs.Simulator().Catalog().Controllers[controller]
 	if !known && controller != "" {
-		return scenario.Unknown("--controller", "type of controller", controller, append(scenario.ControllerTypes(), sim.TypeTree))
+		return scenario.UnknownValue("--controller", "type of controller", controller, append(scenario.ControllerTypes(), sim.TypeTree))
 	}
 	run := "vmreplay run " + report.Quote(path)
 	if controller == sim.TypeTree {

@@ -45,7 +45,7 @@ The others describe --format json of the command with that name; "explore" also 
 			}
 			schema, known := schemas[name]
 			if !known {
-				return scenario.Unknown("schema", "schema", name, names)
+				return scenario.UnknownValue("schema", "schema", name, names)
 			}
 			_, err := a.out.Write(schema())
 			return err

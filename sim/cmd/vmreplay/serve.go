@@ -98,7 +98,7 @@ func (f *serveFlags) clusterFlags(flags *pflag.FlagSet) {
 func (a *app) serve(ctx context.Context, f *serveFlags) error {
 	switch {
 	case f.time != timeRunning && f.time != timeStill:
-		return scenario.Unknown("--time", "mode", f.time, []string{timeRunning, timeStill})
+		return scenario.UnknownValue("--time", "mode", f.time, []string{timeRunning, timeStill})
 	case f.length < 0:
 		return fmt.Errorf("--for: expected a duration such as 30s, found %s", f.length)
 	case len(f.command) > 0 && f.kubeconfig == "-":

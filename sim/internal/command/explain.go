@@ -31,14 +31,14 @@ func ExplainKeyword(word string, all []story.Topic) (string, error) {
 	word = currentName(word)
 	for _, t := range all {
 		if strings.EqualFold(t.Name, word) || slices.Contains(t.Aliases, word) {
-			texts = append(texts, describe(t))
+			texts = append(texts, describeTopic(t))
 		}
 	}
 	if len(texts) == 0 {
 		texts = fieldsCalled(all, word)
 	}
 	if word == sampleReference.Name {
-		texts = slices.Insert(texts, 0, describe(sampleReference))
+		texts = slices.Insert(texts, 0, describeTopic(sampleReference))
 	}
 	if len(texts) == 0 || word == "fakes" { // both a field and a family
 		family := strings.TrimSuffix(strings.ToLower(word), "s")

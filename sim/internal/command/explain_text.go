@@ -12,8 +12,8 @@ import (
 // columns is the width to which explanations are wrapped.
 const columns = 100
 
-// describe renders a topic for a terminal.
-func describe(t story.Topic) string {
+// describeTopic renders a topic for a terminal.
+func describeTopic(t story.Topic) string {
 	var b strings.Builder
 	article := "a"
 	if strings.IndexAny(t.Family, "aeiou") == 0 {

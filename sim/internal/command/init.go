@@ -55,6 +55,6 @@ func Init(ctx context.Context, o *pipeline.Options, folder string) (_ *InitSetup
 	} else if unlearned != nil { // the program starts, so its scenarios can pass
 		p.Log.Notify(render.Warning, lacksChecks, unlearned.Error())
 	}
-	failed, err = verify(ctx, p)
+	failed, err = verifyScenarios(ctx, p)
 	return setupOf(p, known), failed, err
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
-// verify runs the generated scenarios from their saved files, as vmreplay run --strict does, and returns those that do not pass.
-func verify(ctx context.Context, p *pipeline.Pipeline) ([]report.Result, error) {
+// verifyScenarios runs the generated scenarios from their saved files, as vmreplay run --strict does, and returns those that do not pass.
+func verifyScenarios(ctx context.Context, p *pipeline.Pipeline) ([]report.Result, error) {
 	paths := slices.DeleteFunc(slices.Sorted(maps.Values(p.Folders.Exported)), func(path string) bool {
 		was, _ := userfile.AuthorOf(path) // the file has just been written
 		return was != userfile.Generated

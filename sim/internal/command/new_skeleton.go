@@ -33,15 +33,15 @@ func ScenarioSkeleton(name, controller, process string, variants []string) ([]by
 	s := contentFor(controller)
 	var b bytes.Buffer
 	err = t.Execute(&b, map[string]any{
-		"Name": Scalar(name), "Type": controller, "Process": Scalar(cmp.Or(process, s.Process)), "Variants": strings.Join(variants, ", "),
-		"Fixtures": strings.Join(s.Fixtures, ", "), "Event": strings.ReplaceAll(s.Event, "\n", "\n    "), "Seen": Scalar(s.Seen),
+		"Name": yamlScalar(name), "Type": controller, "Process": yamlScalar(cmp.Or(process, s.Process)), "Variants": strings.Join(variants, ", "),
+		"Fixtures": strings.Join(s.Fixtures, ", "), "Event": strings.ReplaceAll(s.Event, "\n", "\n    "), "Seen": yamlScalar(s.Seen),
 		"Events": syntax.Either(event.Words.Names()), "Checks": syntax.Either(check.Words.Names()),
 	})
 	return b.Bytes(), err
 }
 
-// Scalar encodes text as a YAML string, quoted if it would otherwise be a number or a boolean.
-func Scalar(text string) string {
+// yamlScalar encodes text as a YAML string, quoted if it would otherwise be a number or a boolean.
+func yamlScalar(text string) string {
 	b, err := yaml.Marshal(text)
 	if err != nil {
 		panic(err) // every string can be encoded

@@ -33,7 +33,7 @@ var ErrNoOperator = errors.New("expected the repository of an operator, found no
 //
 // If kind is "", it takes the first that the operator reads. A file without a folder goes to the project's scenarios.
 func WriteStarter(ctx context.Context, o *pipeline.Options, file, kind string) (string, error) {
-	p, err := open(ctx, o, kind)
+	p, err := openStarter(ctx, o, kind)
 	if err != nil {
 		return "", err
 	}
@@ -87,8 +87,8 @@ func warnIfUnlisted(p *pipeline.Pipeline, file string) {
 		append(lines, "scenarios: ["+strings.Join(entries, ", ")+"]")...)
 }
 
-// open discovers the operator. It holds back the notices until it is clear that there is one.
-func open(ctx context.Context, o *pipeline.Options, kind string) (*pipeline.Pipeline, error) {
+// openStarter discovers the operator. It holds back the notices until it is clear that there is one.
+func openStarter(ctx context.Context, o *pipeline.Options, kind string) (*pipeline.Pipeline, error) {
 	var held []render.Notice
 	quiet := *o
 	quiet.OnNotice = func(n render.Notice) {
@@ -120,7 +120,7 @@ func checkChoice(p *pipeline.Pipeline, file, kind string) error {
 		return fmt.Errorf("%s already exists: choose another name, or delete the file", file)
 	}
 	if kind != "" && p.Setups().Spelling(kind) == "" {
-		return scenario.Unknown("--kind", "kind", kind, p.Setups().Kinds())
+		return scenario.UnknownValue("--kind", "kind", kind, p.Setups().Kinds())
 	}
 	return nil
 }

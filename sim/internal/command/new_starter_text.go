@@ -24,8 +24,8 @@ var scenarioText string
 // maxListed is how many objects a comment names.
 const maxListed = 6
 
-// content fills in the template.
-type content struct {
+// starterContent fills in the template.
+type starterContent struct {
 	Name, Kind, KindName, APIVersion, Namespace, Key, From string
 	Related, Allowed, Children                             string
 	Check, Condition, Within                               string
@@ -44,7 +44,7 @@ func (d *draft) render(name string) ([]byte, error) {
 		return nil, fmt.Errorf("expected a CRD that serves the kind %s, found none: choose another with --kind", d.kind)
 	}
 	kind := cat.Kinds[i]
-	c := content{Name: Scalar(name), Kind: d.kind, KindName: kind.Name, APIVersion: kind.Served[0].String()}
+	c := starterContent{Name: yamlScalar(name), Kind: d.kind, KindName: kind.Name, APIVersion: kind.Served[0].String()}
 	seen := observation{catalog: cat, sample: engine.Ref{Kind: kind.Name, Name: "example"}}
 	if kind.Namespaced {
 		seen.sample.Namespace = d.attempt.Sample.NamespaceOrDefault()
@@ -65,7 +65,7 @@ func (d *draft) render(name string) ([]byte, error) {
 	}
 	first := seen.check()
 	c.Namespace, c.Key, c.Children = seen.sample.Namespace, seen.sample.Key(), listing(seen.children)
-	c.Check, c.Condition, c.Within = first.name, Scalar(first.condition), "1m"
+	c.Check, c.Condition, c.Within = first.name, yamlScalar(first.condition), "1m"
 	if first.at > time.Minute {
 		c.Within = "270s" // the rest of the run
 	}

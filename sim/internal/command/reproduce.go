@@ -43,7 +43,7 @@ func Reproduce(ctx context.Context, o *pipeline.Options, request *directed.LogQu
 	reports := sum.Result()
 	reports.Reports = slices.DeleteFunc(reports.Reports, func(r *finding.Report) bool { return len(r.Findings)+len(r.NoVerdict) == 0 })
 	reports.Unsaved = errors.Join(reports.Unsaved, p.CloseJournals(true))
-	result := conclude(ctx, guide.Search, reports, p.Clock.Expired, p.Guesses.Sections()...)
+	result := concludeReproduction(ctx, guide.Search, reports, p.Clock.Expired, p.Guesses.Sections()...)
 	sum.SuggestKeeping(reports)
 	return result, nil
 }

@@ -15,9 +15,9 @@ type ReproduceResult struct {
 	Outcome directed.Reproduction
 }
 
-// conclude adds the outcome of a search to the reports, and sets their summary. expired reports that the time limit has
+// concludeReproduction adds the outcome of a search to the reports, and sets their summary. expired reports that the time limit has
 // ended the search. sections follow those of the search.
-func conclude(ctx context.Context, s *directed.LogSearch, reports *explore.SessionResult, expired bool, sections ...render.Section) *ReproduceResult {
+func concludeReproduction(ctx context.Context, s *directed.LogSearch, reports *explore.SessionResult, expired bool, sections ...render.Section) *ReproduceResult {
 	reports.Summary = finding.Summarize(reports.Reports)
 	reports.Summary.Stopped = explore.StoppedBy(ctx.Err() != nil, expired)
 	return &ReproduceResult{reports, s.Conclude(ctx, reports.Summary, expired, sections...)}

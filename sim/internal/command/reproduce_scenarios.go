@@ -67,7 +67,7 @@ func ReproduceFromScenarios(ctx context.Context, session *explore.Session, paths
 	if err = errors.Join(err, untimed.Close(true)); err != nil {
 		return nil, err
 	}
-	return conclude(ctx, w.LogSearch, w.result, limited.Err() != nil), nil
+	return concludeReproduction(ctx, w.LogSearch, w.result, limited.Err() != nil), nil
 }
 
 // sourceOf returns the source of the tree that runs a scenario, if one tree does.

@@ -42,7 +42,7 @@ func TryShard(ctx context.Context, o *pipeline.Options, index, count int) (finis
 		return false, err
 	}
 	if !journal.Finished() {
-		err = searchPart(p, recorder{ctx, journal, stop}, header)
+		err = searchPart(p, shardRecorder{ctx, journal, stop}, header)
 	}
 	finished = err == nil && !p.Scope.Interrupted()
 	if p.Scope.Interrupted() {
@@ -56,14 +56,14 @@ func TryShard(ctx context.Context, o *pipeline.Options, index, count int) (finis
 	return true, nil
 }
 
-// A recorder writes the results of a shard to its journal. It calls stop if the journal cannot be written.
-type recorder struct {
+// A shardRecorder writes the results of a shard to its journal. It calls stop if the journal cannot be written.
+type shardRecorder struct {
 	ctx     context.Context
 	journal *shard.ShardJournal
 	stop    func()
 }
 
-func (r recorder) Put(key shard.RunKey, value []byte) {
+func (r shardRecorder) Put(key shard.RunKey, value []byte) {
 	if r.ctx.Err() != nil { // a signal may have disturbed the run
 		return
 	}
@@ -73,7 +73,7 @@ func (r recorder) Put(key shard.RunKey, value []byte) {
 }
 
 // searchPart runs the part of the search that the header names.
-func searchPart(p *pipeline.Pipeline, r recorder, h *shard.Header) error {
+func searchPart(p *pipeline.Pipeline, r shardRecorder, h *shard.Header) error {
 	p.Runner.Memory = &setup.Memory{Records: r.journal, Recorder: r}
 	p.Searcher.Division = campaign.NewDivision(h.Index, h.Count)
 	p.Histories.Campaign.Shard = generate.Shard{Index: h.Index, Count: h.Count, Common: campaign.CommonHistories}

@@ -30,14 +30,14 @@ type Watcher struct {
 	// OnError is called when a changed file cannot be loaded.
 	OnError func(error)
 
-	cache     map[string]cached // by scenario file
-	broken    bool              // the page shows an error
+	cache     map[string]cachedRuns // by scenario file
+	broken    bool                  // the page shows an error
 	scenarios []*run.Story
 	board     board
 }
 
-// cached holds the runs of a scenario and the fingerprint of their inputs.
-type cached struct {
+// cachedRuns holds the runs of a scenario and the fingerprint of their inputs.
+type cachedRuns struct {
 	fingerprint string
 	runs        []page.Run
 }
@@ -87,7 +87,7 @@ func (w *Watcher) replay(ctx context.Context) error {
 		return err
 	}
 	defer p.Close()
-	cache := map[string]cached{}
+	cache := map[string]cachedRuns{}
 	var scenarios []*run.Story
 	var all []page.Run
 	fresh := 0
@@ -97,7 +97,7 @@ func (w *Watcher) replay(ctx context.Context) error {
 		}
 		sc := cases[0].Scenario
 		scenarios = append(scenarios, sc)
-		now := cached{fingerprint: fingerprint(sc)}
+		now := cachedRuns{fingerprint: fingerprint(sc)}
 		if cases[0].Runner != nil {
 			now.fingerprint += p.SourceKey()
 		}

@@ -29,8 +29,8 @@ type DiffResult struct {
 	Sheet *effect.Sheet
 }
 
-// An Operators holds the operator of the working tree and that of a base revision.
-type Operators struct {
+// An OperatorPair holds the operator of the working tree and that of a base revision.
+type OperatorPair struct {
 	approach.Revisions
 	base *pipeline.Base
 	// results is nil if the base's results cannot be stored.
@@ -51,8 +51,8 @@ type Operators struct {
 }
 
 // Open discovers the operator in the working tree. The caller must close the comparison.
-func Open(ctx context.Context, o *pipeline.Options) (_ *Operators, err error) {
-	c := &Operators{limits: limitsOf(o.Search), ends: deadlinesOf(o.Search.For), shared: map[string]bool{}}
+func Open(ctx context.Context, o *pipeline.Options) (_ *OperatorPair, err error) {
+	c := &OperatorPair{limits: limitsOf(o.Search), ends: deadlinesOf(o.Search.For), shared: map[string]bool{}}
 	if c.Head, err = pipeline.Open(ctx, o, pipeline.Role{Decide: c.decide}); err != nil {
 		return nil, err
 	}
@@ -60,7 +60,7 @@ func Open(ctx context.Context, o *pipeline.Options) (_ *Operators, err error) {
 }
 
 // OpenBase discovers the same operator in the copy of the base, which the caller keeps until the comparison is closed.
-func (c *Operators) OpenBase(files *revision.Copy) (err error) {
+func (c *OperatorPair) OpenBase(files *revision.Copy) (err error) {
 	c.closeBase()
 	if c.base, err = pipeline.OpenIn(c.Head, files); err != nil {
 		return adviseBase(err)
@@ -74,12 +74,12 @@ func adviseBase(err error) error {
 }
 
 // Close ends the processes of both revisions, and removes their temporary files.
-func (c *Operators) Close() {
+func (c *OperatorPair) Close() {
 	c.Head.Close()
 	c.closeBase()
 }
 
-func (c *Operators) closeBase() {
+func (c *OperatorPair) closeBase() {
 	if c.Base != nil {
 		_ = c.Base.CloseJournals(true) // its journals are temporary
 		c.Base.Close()
@@ -92,7 +92,7 @@ func (c *Operators) closeBase() {
 
 // Search adds the pack's scenarios and generated histories to a sheet, and tests the upgrade. The result is nil if the change cannot
 // affect the operator. If the operator does not start, the sheet gets a gap. An error means bad input, or a revision that does not build.
-func (c *Operators) Search(sheet *effect.Sheet) (*DiffResult, error) {
+func (c *OperatorPair) Search(sheet *effect.Sheet) (*DiffResult, error) {
 	c.Sheet, c.tracker = sheet, newTracker(sheet, c.mayAffectAnyCase(sheet.Code))
 	if len(sheet.Code.Functions) == 0 && !c.tracker.wide {
 		return nil, nil
@@ -115,7 +115,7 @@ func (c *Operators) Search(sheet *effect.Sheet) (*DiffResult, error) {
 }
 
 // searchHead does the work on the working tree. Each step that looks for differences does nothing once the change is answered.
-func (c *Operators) searchHead() error {
+func (c *OperatorPair) searchHead() error {
 	if err := c.install(); err != nil {
 		return err
 	}
@@ -148,7 +148,7 @@ func (c *Operators) searchHead() error {
 }
 
 // do executes a task on both revisions until the clock shows end. The base gets what a run adds to the working tree.
-func (c *Operators) do(end time.Duration, task loop.Task) error {
+func (c *OperatorPair) do(end time.Duration, task loop.Task) error {
 	if err := c.mirrorSamples(); err != nil {
 		return err
 	}
@@ -172,7 +172,7 @@ const maxUpgradeInputs = 6
 
 // testUpgrade lets the working tree take over from the base, and returns the number of takeovers. If a change only affects objects
 // with a certain field, the bare sample would show no hazard, so the examples that set fields are upgraded too.
-func (c *Operators) testUpgrade() (takeovers int) {
+func (c *OperatorPair) testUpgrade() (takeovers int) {
 	var inputs []*history.Scenario
 	isOther := func(step action.Step) bool { _, is := step.Action.(action.Edit); return !is }
 	for _, e := range c.Sheet.Examples {

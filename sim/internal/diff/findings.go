@@ -55,7 +55,7 @@ func (e evidence) novelty() novelty {
 }
 
 // decide withholds a finding that the base has too, and makes one doubtful of which the base cannot tell that.
-func (c *Operators) decide(candidate triage.Arrival) triage.Decision {
+func (c *OperatorPair) decide(candidate triage.Arrival) triage.Decision {
 	f, found := candidate.Finding, introduced
 	if c.shared[f.ID] {
 		found = inherited
@@ -77,7 +77,7 @@ func (c *Operators) decide(candidate triage.Arrival) triage.Decision {
 
 // examine asks the base about a failure. A schedule may miss a bug of the base only because the change has moved a request, so the
 // base also gets the search that has found the schedule.
-func (c *Operators) examine(candidate triage.Arrival) evidence {
+func (c *OperatorPair) examine(candidate triage.Arrival) evidence {
 	f := candidate.Finding
 	e := evidence{onBase: replayUnfit}
 	var from *lead

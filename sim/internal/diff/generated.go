@@ -13,7 +13,7 @@ import (
 )
 
 // creations returns the scenario that creates each sample that runs, whether or not it passes its checks.
-func (c *Operators) creations(created campaign.Created) []*history.Scenario {
+func (c *OperatorPair) creations(created campaign.Created) []*history.Scenario {
 	var all []*history.Scenario
 	for _, sc := range created.Others { // each sample has a restart, which is to end like its creation
 		if sc.Like != nil && sc.Sample.Base == nil && !c.Head.Subject.Skipped[sc.Sample] && !slices.Contains(all, sc.Like) {
@@ -24,7 +24,7 @@ func (c *Operators) creations(created campaign.Created) []*history.Scenario {
 }
 
 // compareNamed compares the creations, and then the other named scenarios, such as the deletion and the restart.
-func (c *Operators) compareNamed(t *loop.T, creations, others []*history.Scenario) {
+func (c *OperatorPair) compareNamed(t *loop.T, creations, others []*history.Scenario) {
 	p, leads := c.Head, map[*history.Scenario]*lead{}
 	visit := func(t *loop.T, sc *history.Scenario) {
 		if p.Subject.LeftOut(sc) {
@@ -53,7 +53,7 @@ func (c *Operators) compareNamed(t *loop.T, creations, others []*history.Scenari
 }
 
 // approach searches for the cases that reach the changed blocks which no case has executed.
-func (c *Operators) approach(t *loop.T, creations []*history.Scenario) {
+func (c *OperatorPair) approach(t *loop.T, creations []*history.Scenario) {
 	if len(c.Sheet.Unanswered())+len(c.Sheet.Missed()) == 0 {
 		return
 	}
@@ -85,7 +85,7 @@ func (c *Operators) approach(t *loop.T, creations []*history.Scenario) {
 var comparing = loop.Order{Class: loop.First}
 
 // compareHistories lets the oracles judge the leads. Unless the change is answered, it then compares the histories and worlds of try.
-func (c *Operators) compareHistories(t *loop.T, created campaign.Created) {
+func (c *OperatorPair) compareHistories(t *loop.T, created campaign.Created) {
 	p := c.Head
 	if !slices.ContainsFunc(c.Sheet.Code.Functions, c.tracker.hasNotRun) { // otherwise any kind may lead to that function
 		isUnrelated := func(sc *history.Scenario) bool { return c.leads.interestOf(sc.Sample) == unrelated }

@@ -86,7 +86,7 @@ func (h *hunter) search(t *loop.T, l *lead, schedules int) (passes bool) {
 }
 
 // hunt searches the best leads for faults on the working tree. Only an unanswered change gets more than the first round.
-func (c *Operators) hunt(t *loop.T, creations []*history.Scenario) {
+func (c *OperatorPair) hunt(t *loop.T, creations []*history.Scenario) {
 	if slices.ContainsFunc(c.Sheet.Code.Functions, c.tracker.hasNotRun) { // a fault may lead there
 		for _, sc := range creations {
 			if c.leads.named(sc.Name) == nil {
@@ -107,7 +107,7 @@ func (c *Operators) hunt(t *loop.T, creations []*history.Scenario) {
 	}
 }
 
-func (c *Operators) compareWithFaults(t *loop.T, l *lead, schedule fault.Schedule) {
+func (c *OperatorPair) compareWithFaults(t *loop.T, l *lead, schedule fault.Schedule) {
 	if c.tracker.isAnswered() || !t.Check(c.mirrorInputs()) {
 		return
 	}
@@ -142,7 +142,7 @@ func (k *tracker) schedulesOf(t *loop.T, found interest, search func()) (all []f
 }
 
 // searchBase gives a lead the same round on the base, and reports whether that round was complete.
-func (c *Operators) searchBase(t *loop.T, l *lead, schedules int) bool {
+func (c *OperatorPair) searchBase(t *loop.T, l *lead, schedules int) bool {
 	if l.pack == nil { // the creation tells whether a finding is doubtful
 		_, err := c.Base.Learner.Ensure(t, c.onBase.creationOf(l.scenario.Sample))
 		t.Check(err)
@@ -151,7 +151,7 @@ func (c *Operators) searchBase(t *loop.T, l *lead, schedules int) bool {
 }
 
 // findFixed searches the best leads on the base. It returns the findings that the working tree lacks, and whose replay passes there.
-func (c *Operators) findFixed() (fixed []*finding.Finding) {
+func (c *OperatorPair) findFixed() (fixed []*finding.Finding) {
 	if c.Head.Scope.Interrupted() {
 		return nil
 	}

@@ -51,7 +51,7 @@ func (all *leadList) named(name string) *lead {
 const maxHistories = 6
 
 // addHistory returns the lead of a generated history, and adds it if it takes a new path. Its faults begin at its last action.
-func (c *Operators) addHistory(of *history.Scenario, found interest) *lead {
+func (c *OperatorPair) addHistory(of *history.Scenario, found interest) *lead {
 	sc, count := of.With(of.History), 0
 	sc.History.Interval = 0 // the oracles need each action to wait for convergence
 	for _, l := range c.leads {

@@ -51,7 +51,7 @@ func limitsOf(s *explore.Session) limits {
 }
 
 // limitSamples bounds the preparation of the kinds that the user has not chosen. A change that may affect any kind gets twice as much.
-func (c *Operators) limitSamples() {
+func (c *OperatorPair) limitSamples() {
 	p, limit := c.Head, float64(c.limits.samples)
 	if c.tracker.wide {
 		limit *= 2

@@ -23,7 +23,7 @@ type packCase struct {
 }
 
 // comparePack compares the scenarios of a pack, unless the user has chosen kinds.
-func (c *Operators) comparePack(t *loop.T) {
+func (c *OperatorPair) comparePack(t *loop.T) {
 	p := c.Head
 	if p.Subject.Operator.Profile == nil || p.Subject.Selected.IsNarrow() || c.unstarted() != nil {
 		return
@@ -44,7 +44,7 @@ func (c *Operators) comparePack(t *loop.T) {
 	p.Coverage.Own = p.Coverage.Own || len(c.leads) > 0
 }
 
-func (c *Operators) runOfPack(t *loop.T, sc *operator.ProfileScenario) (_ *behaviour.Observation, fails bool) {
+func (c *OperatorPair) runOfPack(t *loop.T, sc *operator.ProfileScenario) (_ *behaviour.Observation, fails bool) {
 	p := c.Head
 	path, err := p.Scratch.WriteText(sc.Name, sc.Text)
 	if !t.Check(err) {

@@ -19,7 +19,7 @@ import (
 )
 
 // install builds both revisions, with the installation with which the working tree gets furthest.
-func (c *Operators) install() error {
+func (c *OperatorPair) install() error {
 	if err := c.build(); err != nil {
 		return err
 	}
@@ -35,7 +35,7 @@ func (c *Operators) install() error {
 }
 
 // build builds both revisions while the clock is paused, and lets the base follow the preparation of the working tree.
-func (c *Operators) build() (err error) {
+func (c *OperatorPair) build() (err error) {
 	for side, p := range [2]*pipeline.Pipeline{coverage.Base: c.Base, coverage.Head: c.Head} {
 		p.Searcher.Session.Options.LastWrites, c.discovered[side] = true, nil
 		for i := range p.Subject.Operator.Samples {
@@ -67,7 +67,7 @@ func copyOf(sample *discover.Sample) *discover.Sample {
 }
 
 // mirrorInputs gives the base what the working tree has gained, such as a CRD or a stub.
-func (c *Operators) mirrorInputs() error {
+func (c *OperatorPair) mirrorInputs() error {
 	if !c.mirror.Update() {
 		return nil
 	}
@@ -75,7 +75,7 @@ func (c *Operators) mirrorInputs() error {
 }
 
 // mirrorSamples is mirrorInputs with the samples too, which decide about the namespaces and about what is upgraded.
-func (c *Operators) mirrorSamples() error {
+func (c *OperatorPair) mirrorSamples() error {
 	base, head := c.Base.Subject, c.Head.Subject
 	base.Operator.Samples = slices.Clone(head.Operator.Samples)
 	for i := range head.Operator.Samples {
@@ -87,7 +87,7 @@ func (c *Operators) mirrorSamples() error {
 
 // startBase supplies what only the base needs in order to start, such as the CRD of a kind that the change stops watching. It reports
 // whether the base starts.
-func (c *Operators) startBase(t *loop.T) bool {
+func (c *OperatorPair) startBase(t *loop.T) bool {
 	all := c.Base.Subject.Creations()
 	if len(all) == 0 {
 		return false
@@ -100,7 +100,7 @@ func (c *Operators) startBase(t *loop.T) bool {
 }
 
 // prepareOnBase looks for the guesses with which a sample gets furthest on the base.
-func (c *Operators) prepareOnBase(t *loop.T, sample *discover.Sample) *setup.Attempt {
+func (c *OperatorPair) prepareOnBase(t *loop.T, sample *discover.Sample) *setup.Attempt {
 	t.All(func(t *loop.T) {
 		c.Base.Attach(t)
 		_, _ = c.Base.Chooser.ChooseSample(t, sample) // after an error the attempt is empty
@@ -109,7 +109,7 @@ func (c *Operators) prepareOnBase(t *loop.T, sample *discover.Sample) *setup.Att
 }
 
 // asDiscovered returns a copy of the sample that a revision has for the kind of another sample, or nil.
-func (c *Operators) asDiscovered(side coverage.Side, like *discover.Sample) *discover.Sample {
+func (c *OperatorPair) asDiscovered(side coverage.Side, like *discover.Sample) *discover.Sample {
 	for i := range c.discovered[side] {
 		if s := &c.discovered[side][i]; s.GroupVersionKind().GroupKind() == like.GroupVersionKind().GroupKind() {
 			return copyOf(s)
@@ -120,7 +120,7 @@ func (c *Operators) asDiscovered(side coverage.Side, like *discover.Sample) *dis
 
 // compareSamplesOfBase prepares on the base the kinds whose first sample does not become ready on the working tree. If the change
 // breaks a sample, preparation replaces that sample or withdraws its guesses, and so hides the very case that differs.
-func (c *Operators) compareSamplesOfBase(t *loop.T) {
+func (c *OperatorPair) compareSamplesOfBase(t *loop.T) {
 	for _, sc := range c.Head.Subject.Creations() {
 		a, sample := c.Head.Chooser.Attempts[sc.Sample], c.asDiscovered(coverage.Head, sc.Sample)
 		if sample == nil || a.Result == nil || c.tracker.isAnswered() || t.Stopped() {
@@ -143,7 +143,7 @@ func (c *Operators) compareSamplesOfBase(t *loop.T) {
 }
 
 // editedSamples returns the creations of the base's versions of the samples that the change edits. A cluster that is upgraded has those.
-func (c *Operators) editedSamples(t *loop.T) (all []*history.Scenario) {
+func (c *OperatorPair) editedSamples(t *loop.T) (all []*history.Scenario) {
 	for _, sc := range c.Head.Subject.Creations() {
 		old, now := c.asDiscovered(coverage.Base, sc.Sample), c.asDiscovered(coverage.Head, sc.Sample)
 		if old != nil && now != nil && !reflect.DeepEqual(old.Manifest(), now.Manifest()) && c.prepareOnBase(t, old).IsRead() {
@@ -154,7 +154,7 @@ func (c *Operators) editedSamples(t *loop.T) (all []*history.Scenario) {
 }
 
 // unstarted returns the creation of a sample with which the working tree's operator exits at its start, or nil.
-func (c *Operators) unstarted() *history.Scenario {
+func (c *OperatorPair) unstarted() *history.Scenario {
 	for _, sc := range c.Head.Subject.Creations() {
 		if a, has := c.Head.Chooser.Attempts[sc.Sample]; has && a.Stage == guess.Exits {
 			return sc
@@ -164,7 +164,7 @@ func (c *Operators) unstarted() *history.Scenario {
 }
 
 // withoutStart returns the result for an operator that does not start. That is a regression if the base starts.
-func (c *Operators) withoutStart() *DiffResult {
+func (c *OperatorPair) withoutStart() *DiffResult {
 	sc, baseStarts := c.unstarted(), false
 	a := c.Head.Chooser.Attempts[sc.Sample]
 	c.Sheet.AddRun(coverage.Head, a.Result.Blocks)

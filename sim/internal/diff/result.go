@@ -44,7 +44,7 @@ func comparesEveryFunction(sheet *effect.Sheet) bool {
 }
 
 // result returns what the comparison has found.
-func (c *Operators) result(takeovers int, fixed []*finding.Finding) *DiffResult {
+func (c *OperatorPair) result(takeovers int, fixed []*finding.Finding) *DiffResult {
 	p := c.Head
 	if c.results != nil {
 		recalled, made := c.results.memory.Counts()
@@ -93,7 +93,7 @@ func (c *Operators) result(takeovers int, fixed []*finding.Finding) *DiffResult 
 }
 
 // suggest adds the next steps that concern the search. unblock is the one that would take a sample further, or "".
-func (c *Operators) suggest(r *DiffResult, unblock string) {
+func (c *OperatorPair) suggest(r *DiffResult, unblock string) {
 	s := r.Summary
 	switch fresh, _, _ := s.Counts(); {
 	case fresh > 0:

@@ -12,7 +12,7 @@ import (
 
 // mayAffectAnyCase reports whether a case that executes no changed block may behave differently all the same. It must precede
 // preparation.
-func (c *Operators) mayAffectAnyCase(code *coverage.ChangedCode) bool {
+func (c *OperatorPair) mayAffectAnyCase(code *coverage.ChangedCode) bool {
 	old, now := c.Base.Subject, c.Head.Subject
 	sameObjects := func(a, b []discover.RepositoryObject) bool {
 		return reflect.DeepEqual(setup.Contents(a), setup.Contents(b))

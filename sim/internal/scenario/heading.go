@@ -7,9 +7,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
-// Heading returns the comment at the top of a saved finding, which tells the finding as the search saw it. The file
+// FindingHeading returns the comment at the top of a saved finding, which tells the finding as the search saw it. The file
 // holds that text in every checkout, unlike the index.
-func Heading(path string) (string, error) {
+func FindingHeading(path string) (string, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return "", err

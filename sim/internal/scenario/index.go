@@ -65,23 +65,23 @@ func TreesOf(t *Trees) SavedTrees {
 	return SavedTrees{t.Dir, t.Package, t.Binding, t.Patches, t.ModFile, t.File, t.BuildFlags, t.As, t.Real, t.Isolate, t.PlainGo}
 }
 
-func root() (string, error) {
+func indexRoot() (string, error) {
 	base, err := diskcache.Root()
 	return filepath.Join(base, diskcache.Findings), err
 }
 
-func folderOf(repository, id string) (string, error) {
+func findingFolder(repository, id string) (string, error) {
 	if !isID(id) {
 		return "", fmt.Errorf("expected the ID of a finding, found %q", id)
 	}
-	base, err := root()
+	base, err := indexRoot()
 	return filepath.Join(base, fmt.Sprintf("%.6x", sha256.Sum256([]byte(userfile.Absolute(repository)))), id), err
 }
 
-// Folder returns a new folder in the cache for the files of a finding. An earlier copy of the finding stays until
+// NewFindingFolder returns a new folder in the cache for the files of a finding. An earlier copy of the finding stays until
 // AddRecord replaces it, so a failure to write the new one loses nothing.
-func Folder(repository, id string) (string, error) {
-	dir, err := folderOf(repository, id)
+func NewFindingFolder(repository, id string) (string, error) {
+	dir, err := findingFolder(repository, id)
 	if err != nil {
 		return "", err
 	}
@@ -104,9 +104,9 @@ func makeFolder(dir string) error {
 	return os.MkdirAll(dir, 0o700) // a scenario may hold the Secrets of an installation
 }
 
-// Add puts a record into the index, and removes the oldest findings beyond the limits.
-func Add(r Record) error {
-	dir, err := folderOf(r.Repository, r.ID)
+// AddRecord puts a record into the index, and removes the oldest findings beyond the limits.
+func AddRecord(r Record) error {
+	dir, err := findingFolder(r.Repository, r.ID)
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func prune(dir string, n int) error {
 
 // records returns the records with an ID whose scenarios still exist, the latest first.
 func records(id string) (all []*Record) {
-	base, err := root()
+	base, err := indexRoot()
 	if err != nil {
 		return nil
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
-// AddFile stores a file of a finding that has no scenario, and so no Record. It returns the file's path.
-func AddFile(repository, id, name string, content []byte) (string, error) {
-	dir, err := folderOf(repository, id)
+// AddFindingFile stores a file of a finding that has no scenario, and so no Record. It returns the file's path.
+func AddFindingFile(repository, id, name string, content []byte) (string, error) {
+	dir, err := findingFolder(repository, id)
 	if err != nil {
 		return "", err
 	}
@@ -21,9 +21,9 @@ func AddFile(repository, id, name string, content []byte) (string, error) {
 	return path, cmp.Or(wholefile.Replace(path, content), enforceLimits(dir))
 }
 
-// Files returns the paths at which AddFile has stored a file, one for each repository.
-func Files(id, name string) (paths []string) {
-	base, err := root()
+// FindingFiles returns the paths at which AddFindingFile has stored a file, one for each repository.
+func FindingFiles(id, name string) (paths []string) {
+	base, err := indexRoot()
 	if err != nil {
 		return nil
 	}

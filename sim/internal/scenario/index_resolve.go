@@ -24,11 +24,11 @@ func isID(text string) bool { return idPattern.MatchString(text) }
 // NamesFinding reports whether the argument of a command is the ID of a finding, and not a path.
 func NamesFinding(arg string) bool { return isID(arg) && !exists(arg) }
 
-// Resolve returns the file that the argument of a command means: a path, or the ID of a finding. For an ID, it
+// ResolveFinding returns the file that the argument of a command means: a path, or the ID of a finding. For an ID, it
 // completes s with the variant and the source trees of the search, as far as the user has chosen none; in
 // another checkout of the same module, those trees are the user's. For the path of a finding of try, it adds the
 // trees if nothing else names any. The record is nil if the index has none.
-func Resolve(s *Selection, arg string) (path string, _ *Record, _ error) {
+func ResolveFinding(s *Selection, arg string) (path string, _ *Record, _ error) {
 	if !NamesFinding(arg) {
 		return arg, resolvePath(s, arg), nil
 	}

@@ -35,12 +35,12 @@ func write(t *testing.T, path, text string) string {
 // save puts a finding into the cache, and returns its scenario.
 func save(t *testing.T, r Record) string {
 	t.Helper()
-	dir, err := Folder(r.Repository, r.ID)
+	dir, err := NewFindingFolder(r.Repository, r.ID)
 	if err != nil {
 		t.Fatal(err)
 	}
 	r.Scenario = write(t, filepath.Join(dir, "web-"+r.ID+".yaml"), "")
-	if err := Add(r); err != nil {
+	if err := AddRecord(r); err != nil {
 		t.Fatal(err)
 	}
 	return r.Scenario
@@ -53,7 +53,7 @@ func TestResolveFindingPrefersTheRepositoryOfTheUser(t *testing.T) {
 	trees := userfile.Absolute("trees.yaml")
 	t.Chdir(t.TempDir())
 	s := Selection{Variant: All, DefaultVariant: true}
-	if path, _, err := Resolve(&s, id); err != nil || path != first || s.Variant != "none" || s.Trees.File != trees {
+	if path, _, err := ResolveFinding(&s, id); err != nil || path != first || s.Variant != "none" || s.Trees.File != trees {
 		t.Errorf("from elsewhere: got %s, %+v, error %v", path, s, err)
 	}
 
@@ -61,12 +61,12 @@ func TestResolveFindingPrefersTheRepositoryOfTheUser(t *testing.T) {
 	for dir, want := range map[string]string{one: first, two: second, filepath.Dir(write(t, one+"/cmd/a.go", "")): first} {
 		t.Chdir(dir)
 		s := Selection{Variant: "fixed"}
-		if path, _, err := Resolve(&s, id); err != nil || path != want || s.Variant != "fixed" {
+		if path, _, err := ResolveFinding(&s, id); err != nil || path != want || s.Variant != "fixed" {
 			t.Errorf("in %s: got %s with variant %s, error %v; want %s", dir, path, s.Variant, err, want)
 		}
 	}
 	t.Chdir(t.TempDir())
-	if _, _, err := Resolve(&Selection{}, id); err == nil || !strings.Contains(err.Error(), one) || !strings.Contains(err.Error(), two) {
+	if _, _, err := ResolveFinding(&Selection{}, id); err == nil || !strings.Contains(err.Error(), one) || !strings.Contains(err.Error(), two) {
 		t.Errorf("got the error %v, want both repositories", err)
 	}
 }
@@ -74,26 +74,26 @@ func TestResolveFindingPrefersTheRepositoryOfTheUser(t *testing.T) {
 func TestResolveFindingWithoutARecord(t *testing.T) {
 	emptyCache(t)
 	write(t, filepath.Join(save(t, Record{ID: id, Repository: "."}), "../..", recordFile), "{")
-	if _, _, err := Resolve(&Selection{}, id); err == nil || !strings.Contains(err.Error(), "repeat the search") {
+	if _, _, err := ResolveFinding(&Selection{}, id); err == nil || !strings.Contains(err.Error(), "repeat the search") {
 		t.Errorf("got the error %v for a damaged record", err)
 	}
 
 	var s Selection
 	trees, artifact := write(t, "out/_operator/trees.yaml", ""), write(t, "out/web-"+id+".yaml", "")
-	if path, _, err := Resolve(&s, artifact); err != nil || path != artifact || s.Trees.File != trees {
+	if path, _, err := ResolveFinding(&s, artifact); err != nil || path != artifact || s.Trees.File != trees {
 		t.Errorf("got %s with the trees %q, error %v", path, s.Trees.File, err)
 	}
 
 	write(t, "vmreplay.yaml", "{apiVersion: vmreplay/v1alpha1, kind: Project, findings: out}")
-	if path, _, err := Resolve(&Selection{}, id); err != nil || path != artifact {
+	if path, _, err := ResolveFinding(&Selection{}, id); err != nil || path != artifact {
 		t.Errorf("got %s, error %v; want the project's %s", path, err, artifact)
 	}
 
 	write(t, id, "")
-	if path, _, err := Resolve(&Selection{}, id); err != nil || path != id {
+	if path, _, err := ResolveFinding(&Selection{}, id); err != nil || path != id {
 		t.Errorf("got %s, error %v; want the file of that name", path, err)
 	}
-	if _, err := Folder(".", "../.."); err == nil {
+	if _, err := NewFindingFolder(".", "../.."); err == nil {
 		t.Error("got a folder for a path instead of an ID")
 	}
 }
@@ -102,7 +102,7 @@ func TestChangedSourceIsReported(t *testing.T) {
 	emptyCache(t)
 	const source = "package p\n\nfunc f() {\n\tg()\n}\n"
 	save(t, Record{ID: id, Repository: ".", Source: render.Quote(write(t, "a.go", source), 4, "f")})
-	_, r, err := Resolve(&Selection{}, id)
+	_, r, err := ResolveFinding(&Selection{}, id)
 	if err != nil || r.Warning() != "" {
 		t.Fatalf("got the warning %q, error %v", r.Warning(), err)
 	}
@@ -141,15 +141,15 @@ func TestTheIndexIsBounded(t *testing.T) {
 func TestAFailedSaveLosesNothing(t *testing.T) {
 	emptyCache(t)
 	first := save(t, Record{ID: id, Repository: "."})
-	abandoned, err := Folder(".", id)
+	abandoned, err := NewFindingFolder(".", id)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if path, _, err := Resolve(&Selection{}, id); err != nil || path != first {
+	if path, _, err := ResolveFinding(&Selection{}, id); err != nil || path != first {
 		t.Fatalf("got %s, error %v; want %s", path, err, first)
 	}
 	second := save(t, Record{ID: id, Repository: "."})
-	if path, _, err := Resolve(&Selection{}, id); err != nil || path != second || exists(first) || !exists(abandoned) {
+	if path, _, err := ResolveFinding(&Selection{}, id); err != nil || path != second || exists(first) || !exists(abandoned) {
 		t.Errorf("got %s, error %v; want %s in place of the first copy, and the folder that may still be written", path, err, second)
 	}
 	if err := os.Chtimes(abandoned, time.Time{}, time.Unix(1, 0)); err != nil {
@@ -176,7 +176,7 @@ func TestAnotherCheckoutOfTheModuleIsReplayed(t *testing.T) {
 		t.Helper()
 		t.Chdir(dir)
 		s := Selection{CodeSource: CodeSource{Trees: chosen}}
-		_, r, err := Resolve(&s, arg)
+		_, r, err := ResolveFinding(&s, arg)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -44,7 +44,7 @@ func (t *Trees) realTrees() ([]project.Tree, error) {
 	}
 	for _, name := range t.Real {
 		if !slices.Contains(names, name) {
-			return nil, Unknown("--real", "tree", name, names)
+			return nil, UnknownValue("--real", "tree", name, names)
 		}
 	}
 	return chosen, nil

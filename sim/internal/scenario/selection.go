@@ -33,8 +33,8 @@ func ControllerTypes() (types []string) {
 	return types
 }
 
-// Unknown returns the error for a flag value that is not one of valid.
-func Unknown(flag, what, got string, valid []string) error {
+// UnknownValue returns the error for a flag value that is not one of valid.
+func UnknownValue(flag, what, got string, valid []string) error {
 	return nearest.Unknown(flag+": unknown "+what, got, valid)
 }
 
@@ -56,7 +56,7 @@ func (s *Selection) Validate() error {
 		}
 	}
 	if !slices.Contains(valid, s.Variant) {
-		return Unknown("--variant", "variant", s.Variant, append(valid, All))
+		return UnknownValue("--variant", "variant", s.Variant, append(valid, All))
 	}
 	return nil
 }
@@ -71,7 +71,7 @@ func (s *Selection) validateFor(scenarios []*run.Story) error {
 
 func (s *Selection) validateController() error {
 	if known := append(ControllerTypes(), run.TypeTree); s.Controller != "" && !slices.Contains(known, s.Controller) {
-		return Unknown("--controller", "type of controller", s.Controller, known)
+		return UnknownValue("--controller", "type of controller", s.Controller, known)
 	}
 	return nil
 }
@@ -158,7 +158,7 @@ func (s *Selection) noMatch(loaded []*run.Story) error {
 		return err
 	}
 	if known := labels(loaded); s.Label != "" && !slices.Contains(known, s.Label) {
-		return Unknown("--label", "label", s.Label, known)
+		return UnknownValue("--label", "label", s.Label, known)
 	}
 	text := "no scenario matches"
 	for _, flag := range [][2]string{{"controller", s.Controller}, {"variant", s.Variant}, {"label", s.Label}} {

@@ -243,5 +243,5 @@ func hasTree(p *project.File, name string) error {
 	case len(names) == 0:
 		return fmt.Errorf("unknown tree %q: expected --trees FILE, or a %s that names it", name, project.Name)
 	}
-	return Unknown(p.Path, "tree", name, names)
+	return UnknownValue(p.Path, "tree", name, names)
 }

@@ -78,7 +78,7 @@ func (t *raceTarget) choose(v *racefile.View, at string) (_ *racefile.Row, why s
 
 // rehearse runs the build for the debugger without one. If the test ends as in the normal run, it sets the stop.
 func (t *raceTarget) rehearse(ctx context.Context, r *Replay, normal *racefile.View) (isAlike bool, _ error) {
-	c := racefile.Case(t.suite, t.race)
+	c := racefile.ViewInvocation(t.suite, t.race)
 	c.Debugger = &suite.Debugger{}
 	result, err := t.runner(ctx, c)
 	if err != nil {
@@ -109,7 +109,7 @@ func (t *raceTarget) rehearse(ctx context.Context, r *Replay, normal *racefile.V
 }
 
 func (t *raceTarget) run(pause func(pid int), output io.Writer) (SessionEnd, error) {
-	c := racefile.Case(t.suite, t.race)
+	c := racefile.ViewInvocation(t.suite, t.race)
 	c.Debugger, c.Stuck, c.Stdout, c.Stderr = &suite.Debugger{Pause: pause, Call: t.call}, forever, output, output
 	result, err := t.runner(context.Background(), c) // a session ends the run by killing its process
 	if err != nil {

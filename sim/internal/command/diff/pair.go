@@ -161,7 +161,7 @@ func (p *pair) packFile(c *WorkingChange, name string) (string, error) {
 	if len(names) == 0 {
 		return name, nil // it may be the folder of the built-in scenarios
 	}
-	return "", scenario.Unknown("expected a file, a folder or a name", "scenario", name, names)
+	return "", scenario.UnknownValue("expected a file, a folder or a name", "scenario", name, names)
 }
 
 // path returns the argument by which other commands find the scenario of a case.

@@ -19,7 +19,7 @@ import (
 type revisions struct {
 	files *revision.Copy
 	// operator is nil if the user has described the tree, or if the working tree has no operator that discovery can find.
-	operator *diff.Operators
+	operator *diff.OperatorPair
 	// unusable says why the operator of some revision cannot be discovered or built. Specs can still run then.
 	unusable error
 	closers  []func()

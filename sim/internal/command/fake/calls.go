@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
-// An UnansweredCall is a request to an application that nothing answered.
-type UnansweredCall struct {
+// An unansweredCall is a request to an application that nothing answered.
+type unansweredCall struct {
 	// From is the innermost frame in the operator's code. It is zero if a goroutine of a library made the request, as
 	// gRPC clients do.
 	From callstack.Frame
@@ -19,8 +19,8 @@ type UnansweredCall struct {
 	After []callstack.Frame
 }
 
-// Unanswered returns the calls of a run that nothing answered. The run must have recorded call stacks.
-func Unanswered(result *engine.Trace, advice []run.Advice) (all []UnansweredCall) {
+// unansweredIn returns the calls of a run that nothing answered. The run must have recorded call stacks.
+func unansweredIn(result *engine.Trace, advice []run.Advice) (all []unansweredCall) {
 	dialed := map[string]bool{}
 	for i := range result.Steps {
 		step := &result.Steps[i]
@@ -30,12 +30,12 @@ func Unanswered(result *engine.Trace, advice []run.Advice) (all []UnansweredCall
 		}
 		if len(step.Exchange.Callers) > 0 {
 			from := callstack.Parse(step.Exchange.Callers[0])
-			if !slices.ContainsFunc(all, func(c UnansweredCall) bool { return c.From == from }) {
-				all = append(all, UnansweredCall{From: from})
+			if !slices.ContainsFunc(all, func(c unansweredCall) bool { return c.From == from }) {
+				all = append(all, unansweredCall{From: from})
 			}
 		} else if !dialed[step.Point.Kind] { // the library retries on a timer, while unrelated code may run
 			dialed[step.Point.Kind] = true
-			all = append(all, UnansweredCall{After: placesBefore(result, i)})
+			all = append(all, unansweredCall{After: placesBefore(result, i)})
 		}
 	}
 	return all
@@ -54,16 +54,16 @@ func placesBefore(run *engine.Trace, step int) (places []callstack.Frame) {
 	return places
 }
 
-// Blocking returns the calls that reconcile code makes, unlike those that export telemetry, for example. It returns all
+// blockingCalls returns the calls that reconcile code makes, unlike those that export telemetry, for example. It returns all
 // calls if there is none of that sort.
-func Blocking(calls []UnansweredCall, code []coverage.CoveredFile) []UnansweredCall {
+func blockingCalls(calls []unansweredCall, code []coverage.CoveredFile) []unansweredCall {
 	reconciles := func(f callstack.Frame) bool {
 		i := slices.IndexFunc(code, func(file coverage.CoveredFile) bool { return file.Path == f.File })
 		return i >= 0 && slices.ContainsFunc(code[i].Blocks, func(b coverage.CoveredBlock) bool {
 			return b.Reachable && b.StartLine <= f.Line && f.Line <= b.EndLine
 		})
 	}
-	blocking := slices.DeleteFunc(slices.Clone(calls), func(c UnansweredCall) bool { return !reconciles(c.From) && !slices.ContainsFunc(c.After, reconciles) })
+	blocking := slices.DeleteFunc(slices.Clone(calls), func(c unansweredCall) bool { return !reconciles(c.From) && !slices.ContainsFunc(c.After, reconciles) })
 	if len(blocking) == 0 {
 		return calls
 	}

@@ -13,8 +13,8 @@ import (
 
 // Choose returns the functions to replace so that some calls are no longer made, in the order of the source. left
 // says why a call has no such function.
-func (p *TypedModule) Choose(calls []UnansweredCall) (chosen []*Fakeable, left []string) {
-	observed, clients := map[*Fakeable]bool{}, map[*Fakeable]bool{}
+func (p *typedModule) Choose(calls []unansweredCall) (chosen []*fakeable, left []string) {
+	observed, clients := map[*fakeable]bool{}, map[*fakeable]bool{}
 	for _, call := range calls {
 		f, libraries := p.origin(call)
 		if f == nil {
@@ -34,7 +34,7 @@ func (p *TypedModule) Choose(calls []UnansweredCall) (chosen []*Fakeable, left [
 	}
 	p.addWrappers(clients)
 	for _, f := range p.functions {
-		isOutermost := slices.ContainsFunc(f.users, func(user *Fakeable) bool { return !clients[user] }) || observed[f] && len(f.users) == 0
+		isOutermost := slices.ContainsFunc(f.users, func(user *fakeable) bool { return !clients[user] }) || observed[f] && len(f.users) == 0
 		if clients[f] && isOutermost && (observed[f] || f.object.Signature().Results().Len() > 0 && !returnsHandle(f)) {
 			chosen = append(chosen, f)
 		}
@@ -44,7 +44,7 @@ func (p *TypedModule) Choose(calls []UnansweredCall) (chosen []*Fakeable, left [
 }
 
 // origin returns the operator's function that made a call, or nil, and the client libraries through which it did.
-func (p *TypedModule) origin(call UnansweredCall) (f *Fakeable, libraries []string) {
+func (p *typedModule) origin(call unansweredCall) (f *fakeable, libraries []string) {
 	if f = p.at(call.From); f != nil {
 		for _, u := range f.uses {
 			if library := p.libraryOf(u.callee); library != "" && u.first <= call.From.Line && call.From.Line <= u.last {
@@ -72,7 +72,7 @@ func (p *TypedModule) origin(call UnansweredCall) (f *Fakeable, libraries []stri
 // libraryOf names the client library to which a function may belong: its module, or in the standard library its
 // receiver's type or else the function itself. It returns "" for a function that cannot fail, for one of the operator,
 // and for one of Kubernetes.
-func (p *TypedModule) libraryOf(callee *types.Func) string {
+func (p *typedModule) libraryOf(callee *types.Func) string {
 	if callee.Pkg() == nil || p.own[callee.Pkg()] || !returnsError(callee) || isKubernetes(callee.Pkg()) {
 		return ""
 	}
@@ -93,11 +93,11 @@ func isKubernetes(pkg *types.Package) bool {
 }
 
 // mustStay says why a function is not to be replaced, or returns "".
-func (p *TypedModule) mustStay(f *Fakeable) string {
+func (p *typedModule) mustStay(f *fakeable) string {
 	if why := fakes.Unreplaceable(f.decl); why != "" {
 		return why
 	}
-	if p.usesCluster(f, map[*Fakeable]bool{}) {
+	if p.usesCluster(f, map[*fakeable]bool{}) {
 		return "it also uses the cluster"
 	}
 	return ""
@@ -105,7 +105,7 @@ func (p *TypedModule) mustStay(f *Fakeable) string {
 
 // usesCluster reports whether a function, or one that it calls, reads or writes objects. Every such function of the
 // Kubernetes libraries takes a context, and then an object, a key or options. Those that stream from a pod do not count.
-func (p *TypedModule) usesCluster(f *Fakeable, seen map[*Fakeable]bool) bool {
+func (p *typedModule) usesCluster(f *fakeable, seen map[*fakeable]bool) bool {
 	if seen[f] {
 		return false
 	}
@@ -116,12 +116,12 @@ func (p *TypedModule) usesCluster(f *Fakeable, seen map[*Fakeable]bool) bool {
 			isHelper := pkg.Name() == "remotecommand" || strings.HasPrefix(pkg.Path(), "k8s.io/apimachinery/")
 			return !isHelper && returnsError(u.callee) && params.Len() > 1 && params.At(0).Type().String() == "context.Context"
 		}
-		return slices.ContainsFunc(p.targets(u.callee), func(callee *Fakeable) bool { return p.usesCluster(callee, seen) })
+		return slices.ContainsFunc(p.targets(u.callee), func(callee *fakeable) bool { return p.usesCluster(callee, seen) })
 	})
 }
 
 // addWrappers adds to clients the functions that only wrap one of them, until there is no further one.
-func (p *TypedModule) addWrappers(clients map[*Fakeable]bool) {
+func (p *typedModule) addWrappers(clients map[*fakeable]bool) {
 	for grown := true; grown; {
 		grown = false
 		for _, f := range p.functions {
@@ -135,8 +135,8 @@ func (p *TypedModule) addWrappers(clients map[*Fakeable]bool) {
 // wraps reports whether a function makes exactly one call of a client in its own package, and has no other effect. A
 // function with several calls decides something, and one that drops the error hides failures, so both stay under test.
 // The second rule yields if the client returns a connection, which no fake can make up.
-func (p *TypedModule) wraps(f *Fakeable, clients map[*Fakeable]bool) bool {
-	var wrapped []*Fakeable
+func (p *typedModule) wraps(f *fakeable, clients map[*fakeable]bool) bool {
+	var wrapped []*fakeable
 	for _, u := range f.uses {
 		for _, callee := range p.targets(u.callee) {
 			if clients[callee] && (u.repeats || callee.object.Pkg() != f.object.Pkg()) {
@@ -150,7 +150,7 @@ func (p *TypedModule) wraps(f *Fakeable, clients map[*Fakeable]bool) bool {
 }
 
 // changesArguments reports whether a function assigns to a part of its receiver or of an argument.
-func (p *TypedModule) changesArguments(f *Fakeable) bool {
+func (p *typedModule) changesArguments(f *fakeable) bool {
 	for _, assignment := range source.Nodes[*ast.AssignStmt](f.decl.Body) {
 		for _, target := range assignment.Lhs {
 			names := source.Nodes[*ast.Ident](target)
@@ -174,7 +174,7 @@ func returnsError(f *types.Func) bool {
 
 // returnsHandle reports whether a function returns something that stands for a connection: an interface with
 // methods, or anything that can be closed.
-func returnsHandle(f *Fakeable) bool {
+func returnsHandle(f *fakeable) bool {
 	return slices.ContainsFunc(slices.Collect(f.object.Signature().Results().Variables()), func(result *types.Var) bool {
 		methods, isInterface := result.Type().Underlying().(*types.Interface)
 		closer, _, _ := types.LookupFieldOrMethod(result.Type(), true, nil, "Close")

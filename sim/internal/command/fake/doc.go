@@ -4,8 +4,8 @@
 // Suppose that a run ends with an unanswered connection to a database, and that its call stack is Reconcile,
 // db.(*Client).Status, db.(*Client).send.
 //
-//  1. Unanswered finds that call in the trace.
-//  2. Load type-checks the program. It reads the declarations of all dependencies, because a fake must name their types.
+//  1. unansweredIn finds that call in the trace.
+//  2. loadModule type-checks the program. It reads the declarations of all dependencies, because a fake must name their types.
 //  3. Choose starts at send, and adds the functions of its package that use the same client library. It then moves
 //     outward to Status, which does nothing but call send and decode the answer. Reconcile stays, because it uses the
 //     cluster.

@@ -24,7 +24,7 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 		return err
 	}
 	defer p.Close()
-	var calls []UnansweredCall
+	var calls []unansweredCall
 	if len(names) == 0 {
 		err := p.DoAll(func(t *loop.T) {
 			var err error
@@ -58,7 +58,7 @@ func Run(ctx context.Context, o *pipeline.Options, names []string) error {
 }
 
 // unansweredCalls prepares each sample, and runs it once more without the replies that preparation has guessed.
-func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []UnansweredCall, _ error) {
+func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []unansweredCall, _ error) {
 	operator := p.Subject.Operator
 	for i := range operator.Samples {
 		if _, err := p.Chooser.ChooseSample(t, &operator.Samples[i]); err != nil {
@@ -76,26 +76,26 @@ func unansweredCalls(t *loop.T, p *pipeline.Pipeline) (calls []UnansweredCall, _
 		if r != nil && r.Detail != "" {
 			return nil, fmt.Errorf("%s: %s", sc.Name, r.Detail)
 		} else if r != nil {
-			calls = append(calls, Unanswered(r.Trace, r.Advice)...)
+			calls = append(calls, unansweredIn(r.Trace, r.Advice)...)
 		}
 	}
 	if len(p.Subject.Creations()) == 0 {
 		return nil, errors.New("expected a sample that runs, found none: name the functions to replace with --function")
 	}
-	return Blocking(calls, p.Subject.Code().Report(nil, nil).Files), p.Scope.Context().Err()
+	return blockingCalls(calls, p.Subject.Code().Report(nil, nil).Files), p.Scope.Context().Err()
 }
 
 // loadOperator type-checks the operator and its companions.
-func loadOperator(ctx context.Context, p *pipeline.Pipeline) (*TypedModule, error) {
+func loadOperator(ctx context.Context, p *pipeline.Pipeline) (*typedModule, error) {
 	var folders []string
 	programs := p.Subject.Programs("")
 	for _, program := range programs {
 		folders = append(folders, filepath.Join(p.Subject.Operator.Dir, program.Package))
 	}
-	return Load(ctx, p.Subject.Module(), programs[0].Flags, folders...)
+	return loadModule(ctx, p.Subject.Module(), programs[0].Flags, folders...)
 }
 
-func choose(program *TypedModule, names []string, calls []UnansweredCall, log *render.Log) ([]*Fakeable, error) {
+func choose(program *typedModule, names []string, calls []unansweredCall, log *render.Log) ([]*fakeable, error) {
 	functions, left := program.Choose(calls)
 	for _, why := range left {
 		log.Notify(render.Skipped, why)
@@ -113,7 +113,7 @@ func choose(program *TypedModule, names []string, calls []UnansweredCall, log *r
 	return functions, nil
 }
 
-func announce(log *render.Log, change FileUpdate) {
+func announce(log *render.Log, change fileUpdate) {
 	path := userfile.Relative(change.Path)
 	var added []string
 	for _, f := range change.Added {

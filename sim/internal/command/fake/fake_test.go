@@ -149,10 +149,10 @@ func main() {
 `,
 }
 
-func load(t *testing.T) (p *TypedModule, dir string) {
+func load(t *testing.T) (p *typedModule, dir string) {
 	t.Helper()
 	dir = testfiles.New(t, module)
-	p, err := Load(t.Context(), dir, nil, ".")
+	p, err := loadModule(t.Context(), dir, nil, ".")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -164,15 +164,15 @@ func frame(file string, line int) callstack.Frame { return callstack.Frame{File:
 func TestChoose(t *testing.T) {
 	p, _ := load(t)
 	for name, test := range map[string]struct {
-		call UnansweredCall
+		call unansweredCall
 		want string
 	}{
-		"the wrappers that return an error":      {UnansweredCall{From: frame("web/web.go", 15)}, "[web.Client.Promote web.Client.Ping] []"},
-		"all used functions of the library":      {UnansweredCall{From: frame("db/db.go", 14)}, "[db.Status db.Reports] []"},
-		"the last place that can have dialed":    {UnansweredCall{After: []callstack.Frame{frame("db/db.go", 28), frame("db/db.go", 21)}}, "[db.Status db.Reports] []"},
-		"no function that also uses the cluster": {UnansweredCall{From: frame("web/web.go", 31)}, "[] [web.Drain (web/web.go:30) calls the application, but it also uses the cluster: move the call into a function of its own]"},
+		"the wrappers that return an error":      {unansweredCall{From: frame("web/web.go", 15)}, "[web.Client.Promote web.Client.Ping] []"},
+		"all used functions of the library":      {unansweredCall{From: frame("db/db.go", 14)}, "[db.Status db.Reports] []"},
+		"the last place that can have dialed":    {unansweredCall{After: []callstack.Frame{frame("db/db.go", 28), frame("db/db.go", 21)}}, "[db.Status db.Reports] []"},
+		"no function that also uses the cluster": {unansweredCall{From: frame("web/web.go", 31)}, "[] [web.Drain (web/web.go:30) calls the application, but it also uses the cluster: move the call into a function of its own]"},
 	} {
-		if got := fmt.Sprint(p.Choose([]UnansweredCall{test.call})); got != test.want {
+		if got := fmt.Sprint(p.Choose([]unansweredCall{test.call})); got != test.want {
 			t.Errorf("%s: want %s, got %s", name, test.want, got)
 		}
 	}
@@ -192,9 +192,9 @@ func TestNamed(t *testing.T) {
 	}
 }
 
-func write(t *testing.T, p *TypedModule, names ...string) ([]FileUpdate, error) {
+func write(t *testing.T, p *typedModule, names ...string) ([]fileUpdate, error) {
 	t.Helper()
-	var functions []*Fakeable
+	var functions []*fakeable
 	for _, name := range names {
 		f, err := p.Named(name)
 		if err != nil {
@@ -292,10 +292,10 @@ func TestUnansweredCallsThatBlockAReconcile(t *testing.T) {
 		Steps: []engine.Step{step("db:1"), step("db:1"), step("db:2", "a.go:3 f", "b.go:1 g"), step("db:2", "a.go:3 f"), step("db:3", "a.go:9 report"), step("stubbed:1", "a.go:4 f")},
 		Ran:   []engine.Ran{{Path: []*engine.Waypoint{{File: "b.go", Line: 1}, {File: "a.go", Line: 2}}}, {After: 1, Path: []*engine.Waypoint{{File: "later.go"}}}},
 	}
-	calls := Unanswered(result, []run.Advice{{Kind: run.UnsupportedProtocol, Subject: "db"}})
-	got := Blocking(calls, []coverage.CoveredFile{{Path: "a.go", Blocks: []coverage.CoveredBlock{{StartLine: 1, EndLine: 5, Reachable: true}, {StartLine: 8, EndLine: 9}}}})
-	want := []UnansweredCall{{After: []callstack.Frame{frame("a.go", 2), frame("b.go", 1)}}, {From: callstack.Parse("a.go:3 f")}}
-	if diff := cmp.Diff(want, got); diff != "" || len(Blocking(calls, nil)) != 3 {
-		t.Errorf("want all 3 calls if none is in a reconcile, got %v, and (-want +got)\n%s", Blocking(calls, nil), diff)
+	calls := unansweredIn(result, []run.Advice{{Kind: run.UnsupportedProtocol, Subject: "db"}})
+	got := blockingCalls(calls, []coverage.CoveredFile{{Path: "a.go", Blocks: []coverage.CoveredBlock{{StartLine: 1, EndLine: 5, Reachable: true}, {StartLine: 8, EndLine: 9}}}})
+	want := []unansweredCall{{After: []callstack.Frame{frame("a.go", 2), frame("b.go", 1)}}, {From: callstack.Parse("a.go:3 f")}}
+	if diff := cmp.Diff(want, got); diff != "" || len(blockingCalls(calls, nil)) != 3 {
+		t.Errorf("want all 3 calls if none is in a reconcile, got %v, and (-want +got)\n%s", blockingCalls(calls, nil), diff)
 	}
 }

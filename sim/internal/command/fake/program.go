@@ -20,10 +20,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// A TypedModule holds the functions of an operator's own module, with their types.
-type TypedModule struct {
-	functions []*Fakeable
-	byObject  map[*types.Func]*Fakeable
+// A typedModule holds the functions of an operator's own module, with their types.
+type typedModule struct {
+	functions []*fakeable
+	byObject  map[*types.Func]*fakeable
 
 	positions *token.FileSet
 	info      types.Info
@@ -33,8 +33,8 @@ type TypedModule struct {
 	modules map[string]string
 }
 
-// A Fakeable is a function or method of the operator.
-type Fakeable struct {
+// A fakeable is a function or method of the operator.
+type fakeable struct {
 	decl   *ast.FuncDecl
 	object *types.Func
 	file   *ast.File
@@ -42,7 +42,7 @@ type Fakeable struct {
 	path, name  string
 	first, last int // lines
 	uses        []use
-	users       []*Fakeable
+	users       []*fakeable
 }
 
 // A use is a call of a function, or another reference to it.
@@ -54,14 +54,14 @@ type use struct {
 }
 
 // String returns the name by which the trace and --function know the function: "db.Client.Status".
-func (f *Fakeable) String() string { return f.object.Pkg().Name() + "." + fakes.FunctionOf(f.decl) }
+func (f *fakeable) String() string { return f.object.Pkg().Name() + "." + fakes.FunctionOf(f.decl) }
 
 // Position returns the file and the line of the function.
-func (f *Fakeable) Position() string { return fmt.Sprintf("%s:%d", f.name, f.first) }
+func (f *fakeable) Position() string { return fmt.Sprintf("%s:%d", f.name, f.first) }
 
-// Load type-checks the main packages with the given patterns, and what they import. The go command runs in dir, with
+// loadModule type-checks the main packages with the given patterns, and what they import. The go command runs in dir, with
 // the build flags. It compiles nothing.
-func Load(ctx context.Context, dir string, flags []string, patterns ...string) (*TypedModule, error) {
+func loadModule(ctx context.Context, dir string, flags []string, patterns ...string) (*typedModule, error) {
 	config := &packages.Config{
 		Context: ctx, Dir: dir, BuildFlags: flags,
 		Mode: packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedDeps | packages.NeedModule,
@@ -78,8 +78,8 @@ func Load(ctx context.Context, dir string, flags []string, patterns ...string) (
 	if err != nil {
 		return nil, fmt.Errorf("the packages in %s cannot be listed: %w", dir, err)
 	}
-	p := &TypedModule{
-		byObject: map[*types.Func]*Fakeable{}, positions: token.NewFileSet(),
+	p := &typedModule{
+		byObject: map[*types.Func]*fakeable{}, positions: token.NewFileSet(),
 		checked: map[string]*types.Package{"unsafe": types.Unsafe}, own: map[*types.Package]bool{}, modules: map[string]string{},
 		info: types.Info{Defs: map[*ast.Ident]types.Object{}, Uses: map[*ast.Ident]types.Object{}, Types: map[ast.Expr]types.TypeAndValue{}},
 	}
@@ -102,7 +102,7 @@ func (f importerFunc) Import(path string) (*types.Package, error) { return f(pat
 
 // check type-checks a package whose imports have been checked. It skips the function bodies of dependencies, and
 // tolerates errors in types, such as those that cgo causes.
-func (p *TypedModule) check(listed *packages.Package) error {
+func (p *typedModule) check(listed *packages.Package) error {
 	if p.checked[listed.PkgPath] != nil {
 		return nil
 	}
@@ -139,7 +139,7 @@ func (p *TypedModule) check(listed *packages.Package) error {
 	return nil
 }
 
-func (p *TypedModule) addFunctions(file *ast.File, path, module string) {
+func (p *typedModule) addFunctions(file *ast.File, path, module string) {
 	name, _ := filepath.Rel(module, path) // both paths are absolute
 	for _, d := range file.Decls {
 		decl, is := d.(*ast.FuncDecl)
@@ -147,16 +147,16 @@ func (p *TypedModule) addFunctions(file *ast.File, path, module string) {
 			continue
 		}
 		if object, is := p.info.Defs[decl.Name].(*types.Func); is {
-			f := &Fakeable{decl: decl, object: object, file: file, path: path, name: filepath.ToSlash(name), first: p.line(decl.Pos()), last: p.line(decl.End())}
+			f := &fakeable{decl: decl, object: object, file: file, path: path, name: filepath.ToSlash(name), first: p.line(decl.Pos()), last: p.line(decl.End())}
 			p.functions, p.byObject[object] = append(p.functions, f), f
 		}
 	}
 }
 
-func (p *TypedModule) line(at token.Pos) int { return p.positions.PositionFor(at, false).Line }
+func (p *typedModule) line(at token.Pos) int { return p.positions.PositionFor(at, false).Line }
 
 // link finds what each function uses, and who uses it.
-func (p *TypedModule) link() {
+func (p *typedModule) link() {
 	for _, f := range p.functions {
 		if f.decl.Body != nil {
 			f.uses = p.usesIn(f.decl.Body)
@@ -169,7 +169,7 @@ func (p *TypedModule) link() {
 	}
 }
 
-func (p *TypedModule) usesIn(body *ast.BlockStmt) (all []use) {
+func (p *typedModule) usesIn(body *ast.BlockStmt) (all []use) {
 	ast.PreorderStack(body, nil, func(n ast.Node, around []ast.Node) bool {
 		name, is := n.(*ast.Ident)
 		if !is {
@@ -198,9 +198,9 @@ func (p *TypedModule) usesIn(body *ast.BlockStmt) (all []use) {
 
 // targets returns the operator's functions that a use of callee may run: callee itself, or the implementations of
 // a method of one of the operator's own interfaces.
-func (p *TypedModule) targets(callee *types.Func) (all []*Fakeable) {
+func (p *typedModule) targets(callee *types.Func) (all []*fakeable) {
 	if f := p.byObject[callee]; f != nil {
-		return []*Fakeable{f}
+		return []*fakeable{f}
 	}
 	receiver := callee.Signature().Recv()
 	if receiver == nil || !p.own[callee.Pkg()] {
@@ -220,8 +220,8 @@ func implements(t types.Type, required *types.Interface) bool {
 }
 
 // at returns the function that contains a frame, or nil.
-func (p *TypedModule) at(frame callstack.Frame) *Fakeable {
-	i := slices.IndexFunc(p.functions, func(f *Fakeable) bool { return f.name == frame.File && f.first <= frame.Line && frame.Line <= f.last })
+func (p *typedModule) at(frame callstack.Frame) *fakeable {
+	i := slices.IndexFunc(p.functions, func(f *fakeable) bool { return f.name == frame.File && f.first <= frame.Line && frame.Line <= f.last })
 	if i < 0 {
 		return nil
 	}
@@ -230,9 +230,9 @@ func (p *TypedModule) at(frame callstack.Frame) *Fakeable {
 
 // Named returns the function with a name such as "Status", "Client.Status", "db.Client.Status" or
 // "internal/db.Client.Status".
-func (p *TypedModule) Named(name string) (*Fakeable, error) {
+func (p *typedModule) Named(name string) (*fakeable, error) {
 	wanted := strings.NewReplacer("(", "", "*", "", ")", "").Replace(name) // as call stacks spell a method
-	var found []*Fakeable
+	var found []*fakeable
 	var known []string
 	for _, f := range p.functions {
 		full := "/" + f.object.Pkg().Path() + "." + fakes.FunctionOf(f.decl)

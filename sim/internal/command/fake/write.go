@@ -21,12 +21,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
-// A FileUpdate is what Write has done to one file of fakes.
-type FileUpdate struct {
+// A fileUpdate is what Write has done to one file of fakes.
+type fileUpdate struct {
 	// Path is absolute.
 	Path string
 	// Added are the functions that got a fake, and Kept those that already had one.
-	Added, Kept []*Fakeable
+	Added, Kept []*fakeable
 }
 
 const header = `//go:build ` + fakes.Tag + `
@@ -50,8 +50,8 @@ var %[1]s []%s.Pod
 )
 
 // Write adds a fake of each function to the file of fakes of its package. It changes no text that a file already has.
-func (p *TypedModule) Write(functions []*Fakeable) (changes []FileUpdate, _ error) {
-	byFile := map[string][]*Fakeable{}
+func (p *typedModule) Write(functions []*fakeable) (changes []fileUpdate, _ error) {
+	byFile := map[string][]*fakeable{}
 	for _, f := range functions {
 		if file := filepath.Join(filepath.Dir(f.path), source.FakesFile); !slices.Contains(byFile[file], f) {
 			byFile[file] = append(byFile[file], f)
@@ -62,7 +62,7 @@ func (p *TypedModule) Write(functions []*Fakeable) (changes []FileUpdate, _ erro
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return changes, err
 		}
-		change := FileUpdate{Path: file}
+		change := fileUpdate{Path: file}
 		text, err := p.extend(before, byFile[file], &change)
 		if err == nil && len(change.Added) > 0 {
 			err = wholefile.Replace(file, text)
@@ -88,7 +88,7 @@ type draft struct {
 }
 
 // extend returns a file with the fakes of some functions of one package. before is nil if the file is new.
-func (p *TypedModule) extend(before []byte, functions []*Fakeable, change *FileUpdate) ([]byte, error) {
+func (p *typedModule) extend(before []byte, functions []*fakeable, change *fileUpdate) ([]byte, error) {
 	d := &draft{pkg: functions[0].object.Pkg(), original: functions[0].file, imports: map[string]string{}, taken: map[string]bool{}}
 	var code string
 	if len(before) == 0 {
@@ -120,7 +120,7 @@ func (p *TypedModule) extend(before []byte, functions []*Fakeable, change *FileU
 }
 
 // readNames records the names that a file of fakes already uses.
-func (p *TypedModule) readNames(d *draft, file *source.File) {
+func (p *typedModule) readNames(d *draft, file *source.File) {
 	for _, spec := range file.Imports {
 		imported := source.StringOf(spec.Path)
 		name := path.Base(imported)
@@ -210,7 +210,7 @@ func (d *draft) importAs(pkg *types.Package, name string) string {
 func (d *draft) typeName(t types.Type) string { return types.TypeString(t, d.qualifier) }
 
 // fake returns the declaration of the fake of a function.
-func (d *draft) fake(f *Fakeable) string {
+func (d *draft) fake(f *fakeable) string {
 	signature := f.object.Signature()
 	var resultTypes, values []string
 	for result := range signature.Results().Variables() {

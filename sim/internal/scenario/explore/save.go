@@ -44,7 +44,7 @@ func (s *Session) RecordOf(start *Seed) scenario.Record {
 // keep their paths, because reports do not depend on the machine. If saving fails, the finding gets a note.
 func Cache(f *finding.Finding, repository string, write func(dir string) (scenario.Record, error)) {
 	var record scenario.Record
-	dir, err := scenario.Folder(repository, f.ID)
+	dir, err := scenario.NewFindingFolder(repository, f.ID)
 	if err == nil {
 		record, err = write(dir)
 	}
@@ -66,7 +66,7 @@ func IndexedID(f *finding.Finding) string {
 // Index lets commands find a saved finding by its ID. If that fails, they still find its file.
 func Index(f *finding.Finding, record scenario.Record) {
 	record.ID, record.Title, record.Source = f.ID, f.Summary(), f.Account.Source
-	f.Account.Indexed = scenario.Add(record) == nil
+	f.Account.Indexed = scenario.AddRecord(record) == nil
 }
 
 // DropEditedSource removes the source lines of a finding if their file was edited after the search began.

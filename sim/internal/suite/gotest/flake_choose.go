@@ -33,7 +33,7 @@ func Choose(ctx context.Context, log *testlog.TestLog, o *FlakeOptions) (*Chosen
 	if len(log.Failures) == 0 {
 		return nil, noFailure(log)
 	}
-	checkout, err := testlog.Open(o.Dir)
+	checkout, err := testlog.OpenModules(o.Dir)
 	if err != nil {
 		return nil, err
 	}

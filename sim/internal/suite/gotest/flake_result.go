@@ -72,7 +72,7 @@ func (s *search) announce() {
 	for _, l := range a.Lines {
 		lines = append(lines, l.String())
 	}
-	if text := strings.Trim(strings.Join(lines, ", called at ")+": "+gist(bugreport.Redact(a.Text)), ": "); text != "" {
+	if text := strings.Trim(strings.Join(lines, ", called at ")+": "+briefGist(bugreport.Redact(a.Text)), ": "); text != "" {
 		s.note("failure", text)
 	}
 	switch {
@@ -164,7 +164,7 @@ func (s *search) judge(found *races.SuiteReport, failures []races.Failed, id str
 // describe says how a failure relates to that of the log.
 func (s *search) describe(f races.Failed) string {
 	hasText := slices.ContainsFunc(s.assertions, func(a *testlog.Assertion) bool { return a.HasText(f.Failure.Message) })
-	at, message := "", gist(f.Failure.Message)
+	at, message := "", briefGist(f.Failure.Message)
 	if f.Failure.Place != (wire.StackLine{}) {
 		at = " at " + f.Failure.Place.String()
 	}
@@ -206,8 +206,8 @@ func (s *search) keep(ctx context.Context, r *FlakeResult, found *races.SuiteRep
 	}
 }
 
-// gist returns a message on one short line.
-func gist(message string) string {
+// briefGist returns a message on one short line.
+func briefGist(message string) string {
 	const limit = 200
 	return Gist(racefile.Brief(message), limit)
 }

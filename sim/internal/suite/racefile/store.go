@@ -49,10 +49,10 @@ func RememberText(dir, content string) error {
 // Cache puts the finding into the cache, and returns its path there.
 func (f *RaceFile) Cache() (string, error) {
 	module := f.moduleDir()
-	if _, err := scenario.AddFile(module, f.Race.ID, cachedModule, []byte(module)); err != nil {
+	if _, err := scenario.AddFindingFile(module, f.Race.ID, cachedModule, []byte(module)); err != nil {
 		return "", err
 	}
-	return scenario.AddFile(module, f.Race.ID, cachedText, []byte(f.Text()))
+	return scenario.AddFindingFile(module, f.Race.ID, cachedText, []byte(f.Text()))
 }
 
 // Save writes the finding into its package's Folder, and returns its path there. If it replaces a file, the finding stays
@@ -160,7 +160,7 @@ func inModule(id string) (found string) {
 
 // inCache prefers what a search of this checkout has found.
 func inCache(id string) string {
-	all := scenario.Files(id, cachedText)
+	all := scenario.FindingFiles(id, cachedText)
 	if len(all) == 0 {
 		return ""
 	}

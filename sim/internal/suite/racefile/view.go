@@ -29,8 +29,8 @@ type View struct {
 	deviation string
 }
 
-// Case returns the run that NewView needs.
-func Case(s *races.BuiltSuite, race *races.Race) suite.Invocation {
+// ViewInvocation returns the run that NewView needs.
+func ViewInvocation(s *races.BuiltSuite, race *races.Race) suite.Invocation {
 	plan := race.Schedule.Plan()
 	plan.KeepsTrace = true
 	return s.Case(race.Schedule.Seed, plan)
@@ -38,7 +38,7 @@ func Case(s *races.BuiltSuite, race *races.Race) suite.Invocation {
 
 // Replay runs the schedule of a race.
 func Replay(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *races.Race) (*View, error) {
-	r, err := run(ctx, Case(s, race))
+	r, err := run(ctx, ViewInvocation(s, race))
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +69,7 @@ func (v *View) Repeat(ctx context.Context, run races.CaseRunner, n int) error {
 		n = max(n, 2)
 	}
 	for i := 2; i <= n && v.deviation == "" && v.Run.HasVerdict(); i++ {
-		again, err := run(ctx, Case(v.suite, v.race))
+		again, err := run(ctx, ViewInvocation(v.suite, v.race))
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}

@@ -35,7 +35,7 @@ func find(t *testing.T, text string) ([]*LocatedTest, error) {
 	t.Helper()
 	dir := t.TempDir()
 	os.CopyFS(dir, module)
-	c, err := Open(dir + "/util")
+	c, err := OpenModules(dir + "/util")
 	var log TestLog
 	if log.Add("ci.log", strings.NewReader(text)); err != nil || len(log.Failures) != 1 {
 		t.Fatal(err, log)

@@ -26,8 +26,8 @@ type Modules struct {
 	sharedSpecs func() []*declaration
 }
 
-// Open lists the files of the module around a folder, with the modules below that.
-func Open(dir string) (*Modules, error) {
+// OpenModules lists the files of the module around a folder, with the modules below that.
+func OpenModules(dir string) (*Modules, error) {
 	dir, err := filepath.Abs(dir)
 	if err == nil {
 		dir, err = filepath.EvalSymlinks(dir)
