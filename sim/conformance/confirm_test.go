@@ -16,7 +16,7 @@ import (
 // TestConfirm is a quick sample of hack/bats/confirm.bats: each scenario is confirmed with its mistake, and not without.
 func TestConfirm(t *testing.T) {
 	t.Parallel()
-	assets, err := realtime.FindAssets()
+	assets, err := realtime.FindBinaries()
 	if err != nil {
 		t.Fatal(err)
 	}

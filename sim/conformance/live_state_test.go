@@ -34,7 +34,7 @@ type liveAPI struct {
 }
 
 func newLiveAPI(ctx context.Context, p *controlPlane, host *liveHost, clock engine.Clock, start time.Time) *liveAPI {
-	return &liveAPI{ctx: ctx, plane: p, start: start, ServerAPI: realtime.New(ctx, realtime.ServerConfig{
+	return &liveAPI{ctx: ctx, plane: p, start: start, ServerAPI: realtime.NewServerAPI(ctx, realtime.ServerConfig{
 		Plane: &realtime.Plane{URL: p.config.Host, Transport: p.client.Transport, Etcd: p.etcd}, Host: host, Clock: clock, Kinds: p.kinds,
 		Memory: apiserver.New(apiserver.Options{Clock: clock, Seed: 1, Resources: packs.Simulator().Resources()}),
 	})}

@@ -88,7 +88,7 @@ func (a *app) main(args []string) int {
 	if a.screen != nil {
 		a.screen.Reveal()
 	}
-	a.fail(diskcache.ExplainNoSpace(err))
+	a.fail(diskcache.ExplainMissingTempDir(err))
 	return exitBadInput
 }
 

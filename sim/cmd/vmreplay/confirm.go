@@ -59,7 +59,7 @@ func (a *app) confirmCommand() *cobra.Command {
 			a.printIndented(string(confirm.Untried), []string{why})
 			return exit(exitInconclusive)
 		}
-		if o.Assets, err = realtime.FindAssets(); err != nil {
+		if o.Assets, err = realtime.FindBinaries(); err != nil {
 			return err
 		}
 		a.logTo(a.err, discovery)

@@ -42,7 +42,7 @@ func main() {
 // resolveWorkingDirectory removes the symbolic links from PWD, which filepath.Abs builds on. The system and git
 // ignore that variable, so behind a link they would disagree with vmreplay on what "../x" is.
 func resolveWorkingDirectory() {
-	_ = os.Setenv("PWD", userfile.Resolve(".")) // it fails only for a bad name
+	_ = os.Setenv("PWD", userfile.RealPath(".")) // it fails only for a bad name
 }
 
 // setMaxProcs sets GOMAXPROCS to the number of concurrent runs, unless the user set it. Only one

@@ -185,7 +185,7 @@ func (d *draft) store(flags discover.Options) error {
 	if sample := d.Setups().Probe(d.kind); sample != nil && d.Setups().Recall(sample) { // other scenarios rely on that entry
 		return nil
 	}
-	if o := d.Subject.Operator; o.Dir != userfile.Resolve(d.Options.Dir) { // later commands start in o.Dir, which may have more modules
+	if o := d.Subject.Operator; o.Dir != userfile.RealPath(d.Options.Dir) { // later commands start in o.Dir, which may have more modules
 		flags.Main = o.Programs[0].Dir
 	}
 	for _, g := range []setup.Guess{

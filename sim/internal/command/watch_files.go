@@ -58,7 +58,7 @@ func snapshot(paths []string) string {
 				return filepath.SkipDir
 			}
 		case d.Type() == fs.ModeSymlink && userfile.CheckFolder(name) == nil:
-			if target := userfile.Resolve(name); !entered[target] {
+			if target := userfile.RealPath(name); !entered[target] {
 				entered[target] = true
 				return userfile.WalkDir(name, look)
 			}

@@ -37,7 +37,7 @@ var usualVolumes = []string{"/var/run/secrets/kubernetes.io/serviceaccount", "/e
 
 // WithCopy returns a copy of a pod that has the repository's file or folder from at a path.
 func WithCopy(pod lockstep.Pod, path, from, packageDir string) lockstep.Pod {
-	relative, _ := filepath.Rel(userfile.Resolve(userfile.Absolute(packageDir)), from) // cannot fail: both paths are absolute
+	relative, _ := filepath.Rel(userfile.RealPath(userfile.Absolute(packageDir)), from) // cannot fail: both paths are absolute
 	pod.Image, pod.Files = with(pod.Image, path, filepath.ToSlash(relative)), restore(pod.Files, nil, path)
 	volumes := slices.Concat(usualVolumes, pod.Certificates, pod.CertificateFiles, slices.Collect(maps.Keys(pod.Files)))
 	if !slices.ContainsFunc(volumes, func(folder string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(folder, "/")+"/") }) {

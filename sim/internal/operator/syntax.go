@@ -86,7 +86,7 @@ func (d reader) manifests(name, about string, to *Manifests) syntax.Field {
 // put the user's other files into a run.
 func (d reader) path(name, about string, to *string) syntax.Field {
 	return d.r.Name(name, about, to, func(n syntax.Name) {
-		dir := userfile.Resolve(userfile.Absolute(d.dir))
+		dir := userfile.RealPath(userfile.Absolute(d.dir))
 		*to = filepath.Join(dir, filepath.FromSlash(n.Text))
 		switch _, err := os.Stat(*to); {
 		case n.Text == "" || strings.Contains(n.Text, Blank): // both are reported elsewhere
@@ -101,13 +101,13 @@ func (d reader) path(name, about string, to *string) syntax.Field {
 // escapes reports whether a path, or a link below it, leads out of the folder root.
 func escapes(root, path string) (outside bool) {
 	isOutside := func(name string) bool {
-		relative, _ := filepath.Rel(root, userfile.Resolve(name)) // cannot fail: both paths are absolute
+		relative, _ := filepath.Rel(root, userfile.RealPath(name)) // cannot fail: both paths are absolute
 		return !filepath.IsLocal(relative)
 	}
 	if isOutside(path) {
 		return true
 	}
-	_ = filepath.WalkDir(userfile.Resolve(path), func(name string, entry fs.DirEntry, _ error) error { // what cannot be read cannot be copied either
+	_ = filepath.WalkDir(userfile.RealPath(path), func(name string, entry fs.DirEntry, _ error) error { // what cannot be read cannot be copied either
 		outside = outside || entry != nil && entry.Type()&fs.ModeSymlink != 0 && isOutside(name)
 		return nil
 	})

@@ -159,7 +159,7 @@ func (t *Trees) Config() (*project.Tree, error) {
 func answeredTree(p *project.File) string {
 	main := operator.AnswersOf(p.Answers).Main().Main
 	for _, t := range p.Trees {
-		if t.Main != nil && (main == "" || userfile.Resolve(userfile.Absolute(filepath.Join(t.Tree.Dir, t.Tree.Package))) == userfile.Resolve(main)) {
+		if t.Main != nil && (main == "" || userfile.RealPath(userfile.Absolute(filepath.Join(t.Tree.Dir, t.Tree.Package))) == userfile.RealPath(main)) {
 			return t.Name
 		}
 	}

@@ -76,7 +76,7 @@ func filesIn(paths []string) map[string]bool {
 	return all
 }
 
-func canonical(path string) string { return userfile.Resolve(userfile.Absolute(path)) }
+func canonical(path string) string { return userfile.RealPath(userfile.Absolute(path)) }
 
 // Documents returns the root node of each file in paths. It skips what cannot be parsed, which loading reports.
 func Documents(paths []string) map[string]*yaml.Node {

@@ -46,7 +46,7 @@ func (w *SimulatedCluster) steal(process string) error {
 func (w *SimulatedCluster) electionOf(process string) (story.Controller, *state.Election) {
 	for _, c := range w.Story.Controllers {
 		if c.Name == process && c.Lease != "" {
-			return c, state.After(w.Engine.Trace(), c.Lease, w.Story.Replicas()[c.Lease])
+			return c, state.ElectionAfter(w.Engine.Trace(), c.Lease, w.Story.Replicas()[c.Lease])
 		}
 	}
 	return story.Controller{}, nil

@@ -8,15 +8,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
-// A loop is what one process has done since the last significant step. Its requests form turns, which are
+// A pollingLoop is what one process has done since the last significant step. Its requests form turns, which are
 // separated by the longest gaps.
-type loop struct {
+type pollingLoop struct {
 	process string
 	// seen holds the latest time of each distinct request.
-	seen map[request]time.Duration
+	seen map[pollRequest]time.Duration
 	// counted holds the times of each write after countedFrom, which is when a check begins to count. provenLoop is
 	// true once they are more than that check allows.
-	counted     map[request][]time.Duration
+	counted     map[pollRequest][]time.Duration
 	countedFrom time.Duration
 	provenLoop  bool
 	// last is the time of the latest request.
@@ -43,15 +43,15 @@ type loop struct {
 	renewBy time.Duration
 }
 
-// A request identifies the steps that are the same in every turn.
-type request struct {
+// A pollRequest identifies the steps that are the same in every turn.
+type pollRequest struct {
 	point   engine.Point // without the occurrence
 	outcome string
 	changes bool
 }
 
-func requestOf(step *engine.Step) request {
-	r := request{step.Point, step.Outcome, len(step.Changes) > 0}
+func requestOf(step *engine.Step) pollRequest {
+	r := pollRequest{step.Point, step.Outcome, len(step.Changes) > 0}
 	r.point.N = 0
 	return r
 }
@@ -64,13 +64,13 @@ const (
 )
 
 // forget starts the observation afresh.
-func (l *loop) forget() {
+func (l *pollingLoop) forget() {
 	clear(l.seen)
 	l.period, l.turns, l.writesOften = 0, 0, false
 }
 
 // note adds a request that has changed nothing significant. number is its position in the trace.
-func (l *loop) note(step *engine.Step, number int) {
+func (l *pollingLoop) note(step *engine.Step, number int) {
 	r := requestOf(step)
 	previous, repeated := l.seen[r]
 	if repeated && engine.IsWrite(r.point.Verb) {
@@ -97,9 +97,9 @@ func (l *loop) note(step *engine.Step, number int) {
 }
 
 // countWrite counts a write as the check noWriteLoop does from the given time on.
-func (l *loop) countWrite(step *engine.Step, from time.Duration) {
+func (l *pollingLoop) countWrite(step *engine.Step, from time.Duration) {
 	if from != l.countedFrom || l.counted == nil {
-		l.counted, l.countedFrom, l.provenLoop = map[request][]time.Duration{}, from, false
+		l.counted, l.countedFrom, l.provenLoop = map[pollRequest][]time.Duration{}, from, false
 	}
 	if step.At <= from || l.provenLoop {
 		return
@@ -114,7 +114,7 @@ func (l *loop) countWrite(step *engine.Step, from time.Duration) {
 }
 
 // noteLease notes a renewal of a Lease. A leader gives up after about two thirds of the Lease's duration.
-func (l *loop) noteLease(step *engine.Step) {
+func (l *pollingLoop) noteLease(step *engine.Step) {
 	for _, c := range step.Changes {
 		if c.Ref.Kind == "Lease" && c.After != nil {
 			seconds, _ := standin.Int(c.After.Content(), "spec", "leaseDurationSeconds")
@@ -124,16 +124,18 @@ func (l *loop) noteLease(step *engine.Step) {
 }
 
 // repeats reports whether the process polls, and has had a turn since the last pause.
-func (l *loop) repeats() bool { return l.turned && l.turns >= minTurns && l.period > 0 && !l.hot }
+func (l *pollingLoop) repeats() bool {
+	return l.turned && l.turns >= minTurns && l.period > 0 && !l.hot
+}
 
 // restsFrom returns the time at which the latest turn is known to be over, because no gap within a turn is so long.
-func (l *loop) restsFrom() time.Duration { return l.last + l.period*3/4 }
+func (l *pollingLoop) restsFrom() time.Duration { return l.last + l.period*3/4 }
 
 // pause pauses the process, unless the length is too short to save a turn.
-func (l *loop) pause(now, length time.Duration) {
+func (l *pollingLoop) pause(now, length time.Duration) {
 	if l.turned = false; length >= l.period*3/2 {
 		l.until, l.interrupted = now+length, true
 	}
 }
 
-func (l *loop) resume() { l.until = 0 }
+func (l *pollingLoop) resume() { l.until = 0 }

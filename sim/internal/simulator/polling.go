@@ -31,13 +31,13 @@ func (w *SimulatedCluster) driver() lockstep.Engine {
 	if !w.compiled.skipsPolls() || w.ending.options.inRealTime() {
 		return w
 	}
-	w.skipper = NewSkipper(deadlines{w}, w.controllers())
+	w.skipper = newPollSkipper(deadlines{w}, w.controllers())
 	return skippingWorld{w}
 }
 
-// Of returns the World behind the engine that a Runner has created, or nil if the scenario's initial state is invalid.
+// ClusterOf returns the World behind the engine that a Runner has created, or nil if the scenario's initial state is invalid.
 // The function paused returns the processes that are paused, which an engine that wraps e must pass on.
-func Of(e lockstep.Engine) (w *SimulatedCluster, paused func() []string) {
+func ClusterOf(e lockstep.Engine) (w *SimulatedCluster, paused func() []string) {
 	if skipping, ok := e.(skippingWorld); ok {
 		return skipping.SimulatedCluster, skipping.Paused
 	}
@@ -73,7 +73,7 @@ func (w skippingWorld) Connect(post lockstep.Post) {
 // They apply even without those checks, so that a finding that is saved with only one check has the same run.
 var usualAllowances = []time.Duration{90 * time.Second, 2 * time.Minute, 3 * time.Minute}
 
-// deadlines implements simulator.PollingTimes.
+// deadlines implements simulator.pollingTimes.
 type deadlines struct{ world *SimulatedCluster }
 
 func (d deadlines) Healed() time.Duration { return d.world.Engine.Healed() }

@@ -15,8 +15,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A PollingTimes tells a Skipper which times of a run matter.
-type PollingTimes interface {
+// A pollingTimes tells a pollSkipper which times of a run matter.
+type pollingTimes interface {
 	// Healed returns the time at which the last fault ends.
 	Healed() time.Duration
 	// NextDeadline returns the first time after now at which the user acts, a check looks at the state,
@@ -26,39 +26,39 @@ type PollingTimes interface {
 	CountsWrites() (from time.Duration, ok bool)
 }
 
-// A Skipper decides when the controllers of one run are paused. Its decisions depend only on the run's
+// A pollSkipper decides when the controllers of one run are paused. Its decisions depend only on the run's
 // steps and times, so they are the same in every repetition.
-type Skipper struct {
-	run   PollingTimes
-	loops []*loop
+type pollSkipper struct {
+	run   pollingTimes
+	loops []*pollingLoop
 	// changed is the time of the last significant step.
 	changed time.Duration
 	steps   int
 	// idle holds the resourceVersions whose writes were not significant.
 	idle map[uint64]bool
 	// pending holds the loop of each request or call that has no reply yet, by its ID.
-	pending map[uint64]*loop
+	pending map[uint64]*pollingLoop
 }
 
-// NewSkipper returns a Skipper for the named processes.
-func NewSkipper(run PollingTimes, processes []string) *Skipper {
-	s := &Skipper{run: run, idle: map[uint64]bool{}, pending: map[uint64]*loop{}}
+// newPollSkipper returns a pollSkipper for the named processes.
+func newPollSkipper(run pollingTimes, processes []string) *pollSkipper {
+	s := &pollSkipper{run: run, idle: map[uint64]bool{}, pending: map[uint64]*pollingLoop{}}
 	for _, name := range processes {
-		s.loops = append(s.loops, &loop{process: name, seen: map[request]time.Duration{}})
+		s.loops = append(s.loops, &pollingLoop{process: name, seen: map[pollRequest]time.Duration{}})
 	}
 	return s
 }
 
 // loopOf returns the loop of a process, or nil if that is no controller.
-func (s *Skipper) loopOf(process string) *loop {
-	if i := slices.IndexFunc(s.loops, func(l *loop) bool { return l.process == process }); i >= 0 {
+func (s *pollSkipper) loopOf(process string) *pollingLoop {
+	if i := slices.IndexFunc(s.loops, func(l *pollingLoop) bool { return l.process == process }); i >= 0 {
 		return s.loops[i]
 	}
 	return nil
 }
 
 // Arrived notes the messages of the processes, before the engine gets them.
-func (s *Skipper) Arrived(arrivals []lockstep.Arrival) {
+func (s *pollSkipper) Arrived(arrivals []lockstep.Arrival) {
 	for i := range arrivals {
 		switch a := &arrivals[i]; a.Kind {
 		case lockstep.Request, lockstep.Call:
@@ -77,7 +77,7 @@ func (s *Skipper) Arrived(arrivals []lockstep.Arrival) {
 const cacheDelay = 10 * time.Millisecond
 
 // Observe notes a step of the run.
-func (s *Skipper) Observe(step *engine.Step) {
+func (s *pollSkipper) Observe(step *engine.Step) {
 	s.steps++
 	own := s.loopOf(step.Point.Process)
 	if own != nil {
@@ -100,7 +100,7 @@ func (s *Skipper) Observe(step *engine.Step) {
 }
 
 // ResumeAll ends all pauses, as is needed when the API server calls a webhook.
-func (s *Skipper) ResumeAll() {
+func (s *pollSkipper) ResumeAll() {
 	for _, l := range s.loops {
 		l.resume()
 		l.turned = false
@@ -109,7 +109,7 @@ func (s *Skipper) ResumeAll() {
 
 // Plan begins and ends the pauses that are due after the engine has returned a turn. It returns the
 // time by which it must be called again, which is at most turn.Until.
-func (s *Skipper) Plan(now time.Duration, turn *lockstep.Turn) time.Duration {
+func (s *pollSkipper) Plan(now time.Duration, turn *lockstep.Turn) time.Duration {
 	s.noteReplies(turn.Actions)
 	until := turn.Until
 	for _, l := range s.loops {
@@ -131,7 +131,7 @@ func (s *Skipper) Plan(now time.Duration, turn *lockstep.Turn) time.Duration {
 }
 
 // Paused returns the processes that are paused.
-func (s *Skipper) Paused() (processes []string) {
+func (s *pollSkipper) Paused() (processes []string) {
 	for _, l := range s.loops {
 		if l.until > 0 {
 			processes = append(processes, l.process)
@@ -140,18 +140,18 @@ func (s *Skipper) Paused() (processes []string) {
 	return processes
 }
 
-func (s *Skipper) noteReplies(actions []lockstep.Action) {
+func (s *pollSkipper) noteReplies(actions []lockstep.Action) {
 	for i := range actions {
 		if a := &actions[i]; a.Kind != lockstep.Stop {
 			delete(s.pending, a.ID)
 		} else {
-			maps.DeleteFunc(s.pending, func(_ uint64, l *loop) bool { return l.process == a.Process })
+			maps.DeleteFunc(s.pending, func(_ uint64, l *pollingLoop) bool { return l.process == a.Process })
 		}
 	}
 }
 
 // isWaiting reports whether a process waits for a reply. A pause could then make its request time out.
-func (s *Skipper) isWaiting(l *loop) bool {
+func (s *pollSkipper) isWaiting(l *pollingLoop) bool {
 	for _, waiting := range s.pending {
 		if waiting == l {
 			return true
@@ -161,7 +161,7 @@ func (s *Skipper) isWaiting(l *loop) bool {
 }
 
 // mayHideWriteLoop reports whether a check has to see more turns, up to a minute of them, to judge a loop's writes.
-func (s *Skipper) mayHideWriteLoop(l *loop, now time.Duration) bool {
+func (s *pollSkipper) mayHideWriteLoop(l *pollingLoop, now time.Duration) bool {
 	from, counted := s.run.CountsWrites()
 	proven := l.provenLoop && l.countedFrom == from
 	return counted && l.writesOften && !proven && now >= from && now <= max(from, s.changed)+time.Minute+l.period
@@ -175,7 +175,7 @@ const (
 )
 
 // pauseLength returns how long a process may be paused from now on.
-func (s *Skipper) pauseLength(l *loop, now time.Duration) time.Duration {
+func (s *pollSkipper) pauseLength(l *pollingLoop, now time.Duration) time.Duration {
 	if now < s.run.Healed() || s.mayHideWriteLoop(l, now) {
 		return 0
 	}

@@ -42,7 +42,7 @@ type SimulatedCluster struct {
 	missingStubs []run.Advice  // commands and logs that no stub answered
 	stubUse      run.StubUse
 	ending       ending
-	skipper      *Skipper // nil unless polls are skipped
+	skipper      *pollSkipper // nil unless polls are skipped
 }
 
 // engineClock gives the API server the engine's clock. The indirection is needed because the server

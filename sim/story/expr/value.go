@@ -65,7 +65,7 @@ func names(objects []map[string]any) string {
 
 // encode formats a value as JSON. A long list of conditions is summarized instead, because its JSON would be cut before the first type.
 func encode(value any) string {
-	text, conditions := jsonobj.JSON(value), state.Conditions(value)
+	text, conditions := jsonobj.Format(value), state.Conditions(value)
 	if len(text) <= maxText || len(conditions) == 0 {
 		return shorten(text)
 	}

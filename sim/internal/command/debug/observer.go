@@ -142,7 +142,7 @@ func (r *Replay) observe(seen *observer) *run.Result {
 		}
 		return r.traced.Cases[0].Isolated(func(start time.Time) lockstep.Engine {
 			seen.engine = newEngine(start)
-			if seen.world, seen.paused = simulator.Of(seen.engine); seen.world == nil {
+			if seen.world, seen.paused = simulator.ClusterOf(seen.engine); seen.world == nil {
 				return seen.engine
 			}
 			return seen

@@ -51,7 +51,7 @@ func (c *comparison) addToSheet(t *loop.T, i int, before, after *run.Result) {
 		c.sheet.Compare(t, scenarioCase{c.pair, i}, base, head)
 	}
 	code, sc := c.sheet.Code, c.head.cases[i].Scenario
-	file, _ := filepath.Rel(code.Modules[coverage.Head], userfile.Resolve(userfile.Absolute(sc.Pos.File))) // both are absolute
+	file, _ := filepath.Rel(code.Modules[coverage.Head], userfile.RealPath(userfile.Absolute(sc.Pos.File))) // both are absolute
 	if file = filepath.ToSlash(file); !slices.Contains(code.Others, file) && !slices.Contains(code.Tests, file) {
 		return
 	}

@@ -68,7 +68,7 @@ func (c *WorkingChange) newSheet(ctx context.Context) (*effect.Sheet, error) {
 	} else if c.operator != nil {
 		dir = c.operator.Head.Subject.Module()
 	}
-	dir = userfile.Resolve(userfile.Absolute(dir)) // git has resolved the links in the paths of the changed files
+	dir = userfile.RealPath(userfile.Absolute(dir)) // git has resolved the links in the paths of the changed files
 	module := source.ModuleOf(dir)
 	if module == "" && c.unusable != nil {
 		return nil, c.unusable

@@ -15,7 +15,7 @@ import (
 // mistake is then in the function that decides on the requeue, whichever request has failed. Several controllers may share
 // that function.
 func (q *inquiry) withoutBackOff(d Diagnosis) Diagnosis {
-	burst := state.FirstBurst(q.Run.Trace)
+	burst := state.FirstRetryBurst(q.Run.Trace)
 	if burst == nil || burst.Failed < 0 {
 		return d
 	}

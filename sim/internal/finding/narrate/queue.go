@@ -15,7 +15,7 @@ import (
 
 // burst describes a key that is retried without back-off.
 func (f *FailingRun) burst() render.Account {
-	b := state.FirstBurst(f.Run.Trace)
+	b := state.FirstRetryBurst(f.Run.Trace)
 	if b == nil {
 		return render.Account{}
 	}
@@ -26,7 +26,7 @@ func (f *FailingRun) burst() render.Account {
 	return render.Account{
 		Title: actor(b.Process) + " retries " + b.Key + " without back-off",
 		Effect: []string{fmt.Sprintf("while %s fails, the key is reconciled %d times in %s",
-			fails, state.Count, span((b.To - b.From).Round(time.Millisecond)))},
+			fails, state.BurstRetries, span((b.To - b.From).Round(time.Millisecond)))},
 	}
 }
 

@@ -42,7 +42,7 @@ func (as Answers) steer(dir string, choice discover.Options) discover.Options {
 	relative := func(path string) string {
 		within, _ := filepath.Rel(dir, path) // cannot fail: both paths are absolute
 		if !filepath.IsLocal(within) {       // discovery moves up from a module to the folder that has its CRDs
-			within, _ = filepath.Rel(userfile.Resolve(userfile.Absolute(filepath.Dir(s.Project.Path))), path)
+			within, _ = filepath.Rel(userfile.RealPath(userfile.Absolute(filepath.Dir(s.Project.Path))), path)
 		}
 		return within
 	}

@@ -37,7 +37,7 @@ func (s *OperatorUnderTest) Find(argument, initFolder string) error {
 		return fmt.Errorf("%s: expected the folder of an operator's repository, %w", dir, err)
 	}
 	named := dir
-	dir = userfile.Resolve(dir) // git reports paths without links, and the folders above the checkout count too
+	dir = userfile.RealPath(dir) // git reports paths without links, and the folders above the checkout count too
 	behindLink := dir != named
 	choice := s.Choice
 	choice.Args = nil // ApplyProject adds them
@@ -79,7 +79,7 @@ func (s *OperatorUnderTest) Find(argument, initFolder string) error {
 // not "", the tree must have that package.
 func mainTree(p *project.File, dir, pkg string) *project.Tree {
 	i := slices.IndexFunc(p.Trees, func(t project.Tree) bool {
-		return t.Main != nil && userfile.Resolve(t.Tree.Dir) == userfile.Resolve(dir) && (pkg == "" || filepath.Clean(t.Tree.Package) == filepath.Clean(pkg))
+		return t.Main != nil && userfile.RealPath(t.Tree.Dir) == userfile.RealPath(dir) && (pkg == "" || filepath.Clean(t.Tree.Package) == filepath.Clean(pkg))
 	})
 	if i < 0 {
 		return nil

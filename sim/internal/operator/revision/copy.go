@@ -37,7 +37,7 @@ func (r *Repository) Copy(ctx context.Context, rev Revision) (*Copy, error) {
 	if err != nil {
 		return nil, err
 	}
-	temp = userfile.Resolve(temp) // as try does with the operator's folder
+	temp = userfile.RealPath(temp) // as try does with the operator's folder
 	// Discovery takes hints from the name of the repository's folder.
 	c := &Copy{Revision: rev, Dir: filepath.Join(temp, filepath.Base(r.Root)), root: r.Root}
 	if err := r.export(ctx, rev, c, ""); err != nil {
@@ -70,7 +70,7 @@ func (c *Copy) Remove() {
 
 // Path returns the place in the copy of an absolute path in the working tree, or "" if it is outside.
 func (c *Copy) Path(path string) string {
-	rel, err := filepath.Rel(c.root, userfile.Resolve(path)) // git has resolved the links in the root
+	rel, err := filepath.Rel(c.root, userfile.RealPath(path)) // git has resolved the links in the root
 	if err != nil || !filepath.IsLocal(rel) {
 		return ""
 	}

@@ -68,7 +68,7 @@ func LastRelease(ctx context.Context, dir string) (*Repository, Revision, error)
 
 // hasGitFolder reports whether dir or a folder above it looks like a repository.
 func hasGitFolder(dir string) bool {
-	for dir = userfile.Resolve(dir); ; dir = filepath.Dir(dir) {
+	for dir = userfile.RealPath(dir); ; dir = filepath.Dir(dir) {
 		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil || dir == filepath.Dir(dir) {
 			return err == nil
 		}
@@ -110,7 +110,7 @@ func (r *Repository) earlierReleases(ctx context.Context) (all []release, _ erro
 // operators/web, they are those of operators/web/v1.2.3, web/v1.2.3 and web-v1.2.3, then those of operators, and
 // then none. The name of the repository comes last.
 func (r *Repository) tagPrefixes(dir string) (all []string) {
-	folder, err := filepath.Rel(r.Root, userfile.Resolve(dir))
+	folder, err := filepath.Rel(r.Root, userfile.RealPath(dir))
 	for ; err == nil && folder != "." && filepath.IsLocal(folder); folder = filepath.Dir(folder) {
 		all = append(all, filepath.ToSlash(folder)+"/", filepath.Base(folder)+"/", filepath.Base(folder)+"-v")
 	}

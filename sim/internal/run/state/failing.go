@@ -11,8 +11,8 @@ import (
 // minFailures is how many reconciles in a row must fail. A conflict or a stale cache explains fewer.
 const minFailures = 3
 
-// A Failing is a key whose latest reconciles have all failed.
-type Failing struct {
+// A FailingKey is a key whose latest reconciles have all failed.
+type FailingKey struct {
 	Process, Key string
 	Count        int
 	// Error is what the last reconcile has logged as an error, or else its last failed request.
@@ -21,14 +21,14 @@ type Failing struct {
 
 // A streak follows the reconciles of one key. The other fields describe the latest reconcile.
 type streak struct {
-	Failing
+	FailingKey
 	firstNote int
 	limited   bool
 }
 
 // StillFailing returns the keys that keep failing when a run ends, the one with most failures first. A reconcile has
 // failed if it has an error and asks for a rate-limited retry, because a controller may also poll through the rate limiter.
-func StillFailing(t *engine.Trace) (all []Failing) {
+func StillFailing(t *engine.Trace) (all []FailingKey) {
 	var ordered []*streak
 	byKey := map[[3]string]*streak{}
 	for i := range t.Notes {
@@ -36,7 +36,7 @@ func StillFailing(t *engine.Trace) (all []Failing) {
 		key := [3]string{n.Process, n.Source, n.Key}
 		switch s := byKey[key]; {
 		case n.Op == lockstep.QueueGet && s == nil:
-			byKey[key] = &streak{Failing: Failing{Process: n.Process, Key: n.Key}, firstNote: i}
+			byKey[key] = &streak{FailingKey: FailingKey{Process: n.Process, Key: n.Key}, firstNote: i}
 			ordered = append(ordered, byKey[key])
 		case s == nil:
 		case n.Op == lockstep.QueueGet:
@@ -54,10 +54,10 @@ func StillFailing(t *engine.Trace) (all []Failing) {
 	}
 	for _, s := range ordered {
 		if s.Count >= minFailures {
-			all = append(all, s.Failing)
+			all = append(all, s.FailingKey)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Failing) int { return cmp.Compare(b.Count, a.Count) })
+	slices.SortStableFunc(all, func(a, b FailingKey) int { return cmp.Compare(b.Count, a.Count) })
 	return all
 }
 

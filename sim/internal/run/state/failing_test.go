@@ -11,7 +11,7 @@ import (
 
 func TestStillFailing(t *testing.T) {
 	// Each letter is a reconcile: it fails, polls through the rate limiter, polls while another key fails, or succeeds.
-	for reconciles, want := range map[string][]Failing{"fsffff": {{"p", "a", 4, "no oil"}}, "ffffs": nil, "ff": nil, "pppp": nil, "oooo": nil} {
+	for reconciles, want := range map[string][]FailingKey{"fsffff": {{"p", "a", 4, "no oil"}}, "ffffs": nil, "ff": nil, "pppp": nil, "oooo": nil} {
 		trace := &engine.Trace{}
 		for i, letter := range reconciles {
 			note := func(source, op, key, text string) {
@@ -38,7 +38,7 @@ func TestAPollingKeyInheritsNoFailureOfAnotherWorker(t *testing.T) {
 		note := func(source, op, key, worker string) {
 			trace.Notes = append(trace.Notes, engine.Note{After: len(trace.Steps), Process: "p", Source: source, Op: op, Key: key, Text: "no oil", Worker: worker})
 		}
-		for range Count + 1 {
+		for range BurstRetries + 1 {
 			note("q", lockstep.QueueGet, "a", "q a")
 			trace.Steps = append(trace.Steps, engine.Step{Point: engine.Point{Process: "p", Verb: "update"}, Outcome: "500", Worker: failing})
 			note(lockstep.SourceLog, "error", "", failing)
@@ -50,7 +50,7 @@ func TestAPollingKeyInheritsNoFailureOfAnotherWorker(t *testing.T) {
 		return trace
 	}
 	for failing, want := range map[string]bool{"q a": true, "q b": false} {
-		still, burst := StillFailing(run(lockstep.QueueRateLimited, failing)), FirstBurst(run(lockstep.QueueAddAfter, failing))
+		still, burst := StillFailing(run(lockstep.QueueRateLimited, failing)), FirstRetryBurst(run(lockstep.QueueAddAfter, failing))
 		if (still != nil) != want || (burst != nil) != want {
 			t.Errorf("%s fails: got %v and the burst %v", failing, still, burst)
 		}

@@ -11,12 +11,14 @@ type KeySet string
 
 // With returns a set that also has the given key.
 func (s KeySet) With(process, queue, name string) KeySet {
-	return s + KeySet(line(process, queue, name))
+	return s + KeySet(keyLine(process, queue, name))
 }
 
 // Has reports whether the set has the given key.
 func (s KeySet) Has(process, queue, name string) bool {
-	return strings.Contains("\n"+string(s), "\n"+line(process, queue, name))
+	return strings.Contains("\n"+string(s), "\n"+keyLine(process, queue, name))
 }
 
-func line(process, queue, name string) string { return fmt.Sprintf("%q %q %q\n", process, queue, name) }
+func keyLine(process, queue, name string) string {
+	return fmt.Sprintf("%q %q %q\n", process, queue, name)
+}

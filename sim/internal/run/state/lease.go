@@ -46,8 +46,8 @@ func BeginElection(t *engine.Trace, key string, replicas []string) *Election {
 	return e
 }
 
-// After returns the election after all steps of a run.
-func After(t *engine.Trace, key string, replicas []string) *Election {
+// ElectionAfter returns the election after all steps of a run.
+func ElectionAfter(t *engine.Trace, key string, replicas []string) *Election {
 	e := BeginElection(t, key, replicas)
 	for i := range t.Steps {
 		e.Observe(&t.Steps[i])

@@ -38,7 +38,7 @@ func TestElection(t *testing.T) {
 		"acquired again": {[]engine.Step{write(2, engine.User, "pod_1234", "b"), write(20, "a", "b", "pod_1234")}, 21, "a", false},
 		"restarted":      {[]engine.Step{write(2, engine.User, "pod_1234", "b"), restarted}, 30, "b", false},
 	} {
-		e := After(&engine.Trace{Steps: append([]engine.Step{acquired}, test.then...)}, ref.Key(), []string{"a", "b"})
+		e := ElectionAfter(&engine.Trace{Steps: append([]engine.Step{acquired}, test.then...)}, ref.Key(), []string{"a", "b"})
 		if lost := e.Lost("a", test.now*time.Second); e.Holder != test.holder || lost != test.lost {
 			t.Errorf("%s: want holder %q and lost %v, got %q and %v", name, test.holder, test.lost, e.Holder, lost)
 		}

@@ -16,12 +16,12 @@ import (
 // A key lacks back-off if it is retried Count times within Window. client-go's default limiter takes more than an hour for
 // that many retries, and a fixed delay of 100 ms takes just too long.
 const (
-	Count  = 20
-	Window = 2 * time.Second
+	BurstRetries = 20
+	BurstWindow  = 2 * time.Second
 )
 
-// A Burst is a series of failed attempts, each of which has requeued the key for the next.
-type Burst struct {
+// A RetryBurst is a series of failed attempts, each of which has requeued the key for the next.
+type RetryBurst struct {
 	Process, Queue, Key string
 	// From and To are when the first and the last attempt of the series began.
 	From, To time.Duration
@@ -42,8 +42,8 @@ type attempt struct {
 	starts []time.Duration
 }
 
-// FirstBurst returns the first burst of a run, or nil.
-func FirstBurst(t *engine.Trace) *Burst {
+// FirstRetryBurst returns the first burst of a run, or nil.
+func FirstRetryBurst(t *engine.Trace) *RetryBurst {
 	latest := map[[3]string]*attempt{}
 	for i := range t.Notes {
 		n := &t.Notes[i]
@@ -53,11 +53,11 @@ func FirstBurst(t *engine.Trace) *Burst {
 		case n.Op == lockstep.QueueGet:
 			next := &attempt{get: n, failed: -1}
 			if a != nil && (a.limited || a.failed >= 0 && a.requeued) && !a.woken {
-				next.starts = a.starts[max(0, len(a.starts)-Count):]
+				next.starts = a.starts[max(0, len(a.starts)-BurstRetries):]
 			}
 			next.starts, latest[key] = append(next.starts, n.At), next
-			if len(next.starts) > Count && n.At-next.starts[0] < Window {
-				return &Burst{Process: n.Process, Queue: n.Source, Key: n.Key, From: next.starts[0], To: n.At, Failed: a.failed}
+			if len(next.starts) > BurstRetries && n.At-next.starts[0] < BurstWindow {
+				return &RetryBurst{Process: n.Process, Queue: n.Source, Key: n.Key, From: next.starts[0], To: n.At, Failed: a.failed}
 			}
 		case a == nil:
 		case n.Op == lockstep.QueueAdd:

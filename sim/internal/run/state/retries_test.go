@@ -41,7 +41,7 @@ func TestOnlyAFailingKeyThatRequeuesItselfAtOnceIsABurst(t *testing.T) {
 		"a poll that succeeds":              {retried("200", fixed(soon), lockstep.QueueAddAfter), false},
 		"a poll for an object":              {retried("404 NotFound", fixed(soon), lockstep.QueueAddAfter), false},
 	} {
-		if got := FirstBurst(test.run); (got != nil) != test.want || got != nil && (test.run.Steps[0].Failed() != (got.Failed == Count-1) || got.To-got.From != Count*soon) {
+		if got := FirstRetryBurst(test.run); (got != nil) != test.want || got != nil && (test.run.Steps[0].Failed() != (got.Failed == BurstRetries-1) || got.To-got.From != BurstRetries*soon) {
 			t.Errorf("%s: got %+v, want a burst: %t", name, got, test.want)
 		}
 	}

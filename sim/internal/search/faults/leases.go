@@ -26,7 +26,7 @@ func (g generator) lostLeases(in windows) []fault.Schedule {
 		}
 		key := g.story.Controllers[i].Lease
 		until := slices.IndexFunc(g.reference.steps, func(other engine.Step) bool { return other.Point == s.Point })
-		election := state.After(&engine.Trace{Steps: g.reference.steps[:until]}, key, g.story.Replicas()[key])
+		election := state.ElectionAfter(&engine.Trace{Steps: g.reference.steps[:until]}, key, g.story.Replicas()[key])
 		if election.Holder != s.Point.Process {
 			continue
 		}

@@ -14,7 +14,7 @@ func created(name string) engine.Change {
 func TestOnlyTheTargetOfAFaultGetsItsSimulatedName(t *testing.T) {
 	target := engine.Point{Process: "op", Verb: engine.VerbDeliver, Kind: "Pod", Object: "shop/web-bbbbb", Detail: engine.Added, N: 1}
 	simulated := &engine.Trace{Steps: []engine.Step{{Changes: []engine.Change{created("web-aaaaa"), created("web-bbbbb")}}, {Point: target}}}
-	a := New(t.Context(), ServerConfig{Aliases: AliasesFor(simulated, []string{target.String()})})
+	a := NewServerAPI(t.Context(), ServerConfig{Aliases: AliasesFor(simulated, []string{target.String()})})
 	first, second := created("web-xxxxx"), created("web-yyyyy")
 	a.noteOrigin(first)
 	a.noteOrigin(second)

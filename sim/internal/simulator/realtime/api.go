@@ -56,8 +56,8 @@ type ServerAPI struct {
 	webhooks []map[string]any
 }
 
-// New returns a ServerAPI that works until ctx ends. The caller must call Follow.
-func New(ctx context.Context, c ServerConfig) *ServerAPI {
+// NewServerAPI returns a ServerAPI that works until ctx ends. The caller must call Follow.
+func NewServerAPI(ctx context.Context, c ServerConfig) *ServerAPI {
 	return &ServerAPI{
 		ServerConfig: c, ctx: ctx, objects: map[engine.Ref]*apiserver.Object{}, origins: origins{}, aliased: map[engine.Ref]string{}, uids: givenUIDs{},
 		history: history{arrived: make(chan struct{}, 1)},

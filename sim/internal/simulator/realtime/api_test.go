@@ -37,7 +37,7 @@ func (stoppedClock) Elapsed() time.Duration { return 0 }
 func apiOf(t *testing.T, serve http.HandlerFunc) (*ServerAPI, *stubHost) {
 	server, host := httptest.NewServer(serve), &stubHost{failures: make(chan error, 1)}
 	t.Cleanup(server.Close)
-	return New(t.Context(), ServerConfig{
+	return NewServerAPI(t.Context(), ServerConfig{
 		Plane: &Plane{URL: server.URL, Transport: server.Client().Transport}, Host: host, Clock: stoppedClock{},
 		Memory: apiserver.New(apiserver.Options{}), Kinds: KindsOf(apiserver.Builtin()),
 	}), host
@@ -145,18 +145,18 @@ func TestAWatchNeedsNoStreamedListAndOutlastsTheRun(t *testing.T) {
 
 func TestTheServerSeesAllOfAnImpersonation(t *testing.T) {
 	g := NewWithT(t)
-	sent := http.Header{Impersonate: {"ada"}, "Impersonate-Group": {"a, b", "c"}, "Impersonate-Uid": {"1"}, "Impersonate-Extra-Scopes": {"x", "y"}}
+	sent := http.Header{impersonateUser: {"ada"}, "Impersonate-Group": {"a, b", "c"}, "Impersonate-Uid": {"1"}, "Impersonate-Extra-Scopes": {"x", "y"}}
 	var seen []http.Header
 	a, _ := apiOf(t, func(w http.ResponseWriter, r *http.Request) {
 		seen = append(seen, r.Header)
 		w.WriteHeader(http.StatusForbidden)
 	})
-	a.Serve(&engine.Request{Method: http.MethodGet, Path: "/api/v1/pods", Header: Impersonation(sent)})
+	a.Serve(&engine.Request{Method: http.MethodGet, Path: "/api/v1/pods", Header: impersonationFields(sent)})
 	g.Expect(seen).To(HaveLen(2), "the request, and the review of its permission")
 	for name, values := range sent {
 		g.Expect(seen).To(HaveEach(HaveKeyWithValue(name, values)))
 	}
-	g.Expect(Impersonation(http.Header{"Impersonate-Group": {"a"}})).To(BeEmpty(), "the pod's own user gains no group")
+	g.Expect(impersonationFields(http.Header{"Impersonate-Group": {"a"}})).To(BeEmpty(), "the pod's own user gains no group")
 }
 
 func TestPodsNeedAServiceAccountOnlyOnRequest(t *testing.T) {

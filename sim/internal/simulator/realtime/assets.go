@@ -17,8 +17,8 @@ type Binaries string
 
 const howToGetServers = "to get the servers, leave KUBEBUILDER_ASSETS unset, and run: go run sigs.k8s.io/controller-runtime/tools/setup-envtest@latest use"
 
-// FindAssets returns the directory that KUBEBUILDER_ASSETS names, or else the newest one in setup-envtest's store.
-func FindAssets() (Binaries, error) {
+// FindBinaries returns the directory that KUBEBUILDER_ASSETS names, or else the newest one in setup-envtest's store.
+func FindBinaries() (Binaries, error) {
 	if dir := Binaries(os.Getenv("KUBEBUILDER_ASSETS")); dir != "" {
 		if missing := dir.missing(); missing != "" {
 			return "", fmt.Errorf("KUBEBUILDER_ASSETS: expected a directory with kube-apiserver and etcd, found no %s in %s; %s", missing, dir, howToGetServers)

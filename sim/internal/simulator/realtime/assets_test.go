@@ -25,7 +25,7 @@ func TestFindAssets(t *testing.T) {
 	data := t.TempDir()
 	t.Setenv("XDG_DATA_HOME", data)
 	t.Setenv("KUBEBUILDER_ASSETS", "")
-	if _, err := FindAssets(); err == nil || !strings.Contains(err.Error(), "setup-envtest@latest use") {
+	if _, err := FindBinaries(); err == nil || !strings.Contains(err.Error(), "setup-envtest@latest use") {
 		t.Errorf("without servers: want the command that gets them, found %v", err)
 	}
 	store := filepath.Join(data, "kubebuilder-envtest", "k8s")
@@ -33,11 +33,11 @@ func TestFindAssets(t *testing.T) {
 	for _, name := range []string{"1.9.0" + here, "1.34.1" + here, "1.35.0-plan9-mips"} {
 		writeServers(t, filepath.Join(store, name), "")
 	}
-	if got, err := FindAssets(); err != nil || string(got) != filepath.Join(store, "1.34.1"+here) {
+	if got, err := FindBinaries(); err != nil || string(got) != filepath.Join(store, "1.34.1"+here) {
 		t.Errorf("want the newest servers for this system, found %s, %v", got, err)
 	}
 	t.Setenv("KUBEBUILDER_ASSETS", data)
-	if _, err := FindAssets(); err == nil || !strings.Contains(err.Error(), "found no kube-apiserver in "+data) {
+	if _, err := FindBinaries(); err == nil || !strings.Contains(err.Error(), "found no kube-apiserver in "+data) {
 		t.Errorf("with a wrong KUBEBUILDER_ASSETS: want what is missing, found %v", err)
 	}
 }

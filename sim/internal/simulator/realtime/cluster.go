@@ -144,7 +144,7 @@ func (c *Cluster) runOnce(newEngine func(time.Time) lockstep.Engine, o *lockstep
 	c.current = r
 	c.tunnel.serves.Store(r)
 	r.engine = newEngine(time.Now())
-	if r.world, _ = simulator.Of(r.engine); r.world == nil { // the server has rejected an object, which the result tells
+	if r.world, _ = simulator.ClusterOf(r.engine); r.world == nil { // the server has rejected an object, which the result tells
 		return r.failure()
 	}
 	if err := errors.Join(r.failure(), r.allow(), r.api.AggregateRoles(), r.api.InstallWebhooks(c.WithoutWebhooks)); err != nil {
@@ -158,7 +158,7 @@ func (r *realRun) connect() *ServerAPI {
 	resources := r.cluster.Story.Simulator().Resources()
 	kinds := KindsOf(resources)
 	maps.DeleteFunc(kinds, func(key string, _ apiserver.Resource) bool { return slices.Contains(bookkeeping, key) })
-	r.api = New(r.ctx, ServerConfig{
+	r.api = NewServerAPI(r.ctx, ServerConfig{
 		Plane: r.plane, Host: r, Clock: r, Kinds: kinds, Attribute: true, Aliases: r.cluster.Aliases,
 		Memory: apiserver.New(apiserver.Options{Clock: r, Seed: 1, Resources: resources}),
 	})

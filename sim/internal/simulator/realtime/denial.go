@@ -17,7 +17,7 @@ import (
 
 // denial asks the server whether the 403 of a request came from RBAC, as opposed to admission. It returns nil if not.
 func (a *ServerAPI) denial(r *engine.Request, message string) *engine.Denial {
-	user := r.Header[Impersonate]
+	user := r.Header[impersonateUser]
 	if user == "" {
 		return nil
 	}
@@ -66,7 +66,7 @@ func (a *ServerAPI) denies(r *engine.Request, needed *authorizationv1.ResourceAt
 	body, _ := json.Marshal(review) // cannot fail: the type holds only strings
 	ctx, cancel := context.WithTimeout(a.ctx, time.Minute)
 	defer cancel()
-	header := Impersonation(headerOf(r.Header))
+	header := impersonationFields(headerOf(r.Header))
 	header["Content-Type"] = jsonType
 	resp, err := a.Plane.Do(ctx, http.MethodPost, "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", header, body)
 	if err != nil {

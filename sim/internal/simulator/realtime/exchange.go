@@ -76,14 +76,14 @@ func (p *process) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 func (p *process) arrivalOf(req *http.Request) (a lockstep.Arrival, err error) {
-	a = lockstep.Arrival{Kind: lockstep.Request, Process: p.name, Method: req.Method, Path: req.URL.RequestURI(), Header: Impersonation(req.Header)}
+	a = lockstep.Arrival{Kind: lockstep.Request, Process: p.name, Method: req.Method, Path: req.URL.RequestURI(), Header: impersonationFields(req.Header)}
 	for _, name := range []string{"Accept", "Content-Type", "User-Agent"} { // the user agent names the field manager
 		a.Header[name] = req.Header.Get(name)
 	}
 	if token := req.Header.Get("Authorization"); token != "" && token != "Bearer "+lockstep.Token {
 		a.Header["Authorization"] = token
-	} else if a.Header[Impersonate] == "" {
-		a.Header[Impersonate] = p.user()
+	} else if a.Header[impersonateUser] == "" {
+		a.Header[impersonateUser] = p.user()
 	}
 	if req.Body != nil {
 		defer req.Body.Close()

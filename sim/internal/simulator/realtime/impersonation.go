@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Impersonate is the header field that names the user of a request.
-const Impersonate = "Impersonate-User"
+// impersonateUser is the header field that names the user of a request.
+const impersonateUser = "Impersonate-User"
 
 // impersonationPrefix begins the fields for the user, and for its groups, UID and extras.
 const impersonationPrefix = "Impersonate-"
@@ -15,11 +15,11 @@ const impersonationPrefix = "Impersonate-"
 // value can contain it.
 const valueSeparator = "\n"
 
-// Impersonation returns the fields with which a request acts as another user, in the form that Plane.Do takes.
-func Impersonation(h http.Header) map[string]string {
+// impersonationFields returns the fields with which a request acts as another user, in the form that Plane.Do takes.
+func impersonationFields(h http.Header) map[string]string {
 	fields := map[string]string{}
 	for name, values := range h {
-		if strings.HasPrefix(name, impersonationPrefix) && h.Get(Impersonate) != "" {
+		if strings.HasPrefix(name, impersonationPrefix) && h.Get(impersonateUser) != "" {
 			fields[name] = strings.Join(values, valueSeparator)
 		}
 	}

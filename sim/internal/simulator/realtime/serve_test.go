@@ -37,7 +37,7 @@ func TestAClientThatPrefersProtobufGetsTheBytesOfTheServer(t *testing.T) {
 	}))
 	defer server.Close()
 	memory, kinds := apiserver.New(apiserver.Options{}), KindsOf(apiserver.Builtin())
-	a := New(t.Context(), ServerConfig{Plane: &Plane{URL: server.URL, Transport: server.Client().Transport}, Host: postNow{}, Memory: memory, Kinds: kinds})
+	a := NewServerAPI(t.Context(), ServerConfig{Plane: &Plane{URL: server.URL, Transport: server.Client().Transport}, Host: postNow{}, Memory: memory, Kinds: kinds})
 	get := func(path string) *engine.Response {
 		return a.Serve(&engine.Request{Method: http.MethodGet, Path: path, Header: map[string]string{"Accept": accept}})
 	}

@@ -42,7 +42,7 @@ func Choose(ctx context.Context, log *testlog.TestLog, o *FlakeOptions) (*Chosen
 		if c.dir = o.Package; !filepath.IsAbs(c.dir) {
 			c.dir = userfile.Absolute(filepath.Join(o.Dir, c.dir))
 		}
-		if c.dir, err = filepath.Rel(checkout.Root, userfile.Resolve(c.dir)); err != nil || !checkout.HasTests(c.dir) {
+		if c.dir, err = filepath.Rel(checkout.Root, userfile.RealPath(c.dir)); err != nil || !checkout.HasTests(c.dir) {
 			return nil, fmt.Errorf("--package: expected a folder of %s that has tests, found %s", checkout.Root, o.Package)
 		}
 	}

@@ -84,7 +84,7 @@ func classify(all []listedPackage, realEnvtest []string) (s selection) {
 
 func matchesFolder(pattern, dir string) bool {
 	root, withSubfolders := strings.CutSuffix(pattern, "/...")
-	rel, err := filepath.Rel(userfile.Resolve(root), userfile.Resolve(dir))
+	rel, err := filepath.Rel(userfile.RealPath(root), userfile.RealPath(dir))
 	return err == nil && (rel == "." || withSubfolders && filepath.IsLocal(rel))
 }
 

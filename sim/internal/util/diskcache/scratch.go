@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	prefix   = "vmreplay-run-"
-	variable = "TMPDIR"
+	scratchPrefix = "vmreplay-run-"
+	envTempDir    = "TMPDIR"
 )
 
 // A Scratch is the temporary folder of one command. A nil Folder stands for the system's own.
@@ -36,7 +36,7 @@ func EnterScratch() *Scratch {
 	}
 	sweep(parent)
 	for range 10 { // another command's sweep may take the folder before it is locked
-		dir, err := os.MkdirTemp(parent, prefix)
+		dir, err := os.MkdirTemp(parent, scratchPrefix)
 		if err != nil {
 			return nil
 		}
@@ -47,8 +47,8 @@ func EnterScratch() *Scratch {
 			_ = os.Remove(dir)
 			return nil
 		}
-		f := &Scratch{lock: lock, previous: os.Getenv(variable)}
-		_ = os.Setenv(variable, dir) // fails only for a malformed name
+		f := &Scratch{lock: lock, previous: os.Getenv(envTempDir)}
+		_ = os.Setenv(envTempDir, dir) // fails only for a malformed name
 		return f
 	}
 	return nil
@@ -74,7 +74,7 @@ func lockFolder(dir string) (*os.File, error) {
 func sweep(parent string) {
 	entries, _ := os.ReadDir(parent) // Enter meets the same error
 	for _, entry := range entries {
-		suffix, ours := strings.CutPrefix(entry.Name(), prefix)
+		suffix, ours := strings.CutPrefix(entry.Name(), scratchPrefix)
 		if !ours || suffix == "" || strings.Trim(suffix, "0123456789") != "" {
 			continue
 		}
@@ -113,15 +113,15 @@ func (f *Scratch) UserEnviron() []string {
 	if f == nil {
 		return os.Environ()
 	}
-	env := slices.DeleteFunc(os.Environ(), func(entry string) bool { return strings.HasPrefix(entry, variable+"=") })
+	env := slices.DeleteFunc(os.Environ(), func(entry string) bool { return strings.HasPrefix(entry, envTempDir+"=") })
 	if f.previous != "" {
-		env = append(env, variable+"="+f.previous)
+		env = append(env, envTempDir+"="+f.previous)
 	}
 	return env
 }
 
-// ExplainNoSpace says what to do if err is about a file in a temporary folder that does not exist. It returns other errors unchanged.
-func ExplainNoSpace(err error) error {
+// ExplainMissingTempDir says what to do if err is about a file in a temporary folder that does not exist. It returns other errors unchanged.
+func ExplainMissingTempDir(err error) error {
 	parent := os.TempDir()
 	failed, isPath := errors.AsType[*fs.PathError](err)
 	if !isPath || !strings.HasPrefix(filepath.Clean(failed.Path)+"/", filepath.Clean(parent)+"/") {
@@ -130,5 +130,5 @@ func ExplainNoSpace(err error) error {
 	if info, statErr := os.Stat(parent); statErr == nil && info.IsDir() {
 		return err
 	}
-	return fmt.Errorf("%w\n%s: expected a folder for temporary files, found none at %s: create it, or set the variable to another one", err, variable, parent)
+	return fmt.Errorf("%w\n%s: expected a folder for temporary files, found none at %s: create it, or set the variable to another one", err, envTempDir, parent)
 }

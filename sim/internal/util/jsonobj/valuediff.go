@@ -30,13 +30,13 @@ const (
 func PartsHelp(left, right any) bool {
 	isLong := func(v any) bool {
 		text, _ := v.(string)
-		return strings.Contains(text, "\n") || utf8.RuneCountInString(JSON(v)) > maxShort
+		return strings.Contains(text, "\n") || utf8.RuneCountInString(Format(v)) > maxShort
 	}
 	return fmt.Sprintf("%T", left) == fmt.Sprintf("%T", right) && (isLong(left) || isLong(right))
 }
 
-// JSON formats a value on one line.
-func JSON(value any) string {
+// Format formats a value on one line.
+func Format(value any) string {
 	var b strings.Builder
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
@@ -81,7 +81,7 @@ func show(value any) string {
 	if value == nil {
 		return nothing
 	}
-	return JSON(value)
+	return Format(value)
 }
 
 func mapParts(path string, left, right map[string]any) (all []DifferingPart) {
@@ -97,30 +97,30 @@ func mapParts(path string, left, right map[string]any) (all []DifferingPart) {
 	return all
 }
 
-// A PairItems is two list items that differ. One of them is nil if its list lacks the item. Index is the position in the
+// An ItemPair is two list items that differ. One of them is nil if its list lacks the item. Index is the position in the
 // left list, unless that list lacks the item.
-type PairItems struct {
+type ItemPair struct {
 	Index       int
 	Left, Right any
 }
 
 // UnmatchedItems returns the items in which two lists differ. Lists of one length are compared by position. Otherwise equal items
 // are left out wherever they are, so that one missing item does not make all later ones differ.
-func UnmatchedItems(left, right []any, equal func(l, r any) bool) (all []PairItems) {
+func UnmatchedItems(left, right []any, equal func(l, r any) bool) (all []ItemPair) {
 	if len(left) == len(right) {
 		for i := range left {
 			if !equal(left[i], right[i]) {
-				all = append(all, PairItems{i, left[i], right[i]})
+				all = append(all, ItemPair{i, left[i], right[i]})
 			}
 		}
 		return all
 	}
-	var surplus []PairItems
+	var surplus []ItemPair
 	for i, item := range right {
-		surplus = append(surplus, PairItems{Index: i, Right: item})
+		surplus = append(surplus, ItemPair{Index: i, Right: item})
 	}
 	take := func(fits func(any) bool) (item any, found bool) {
-		i := slices.IndexFunc(surplus, func(p PairItems) bool { return fits(p.Right) })
+		i := slices.IndexFunc(surplus, func(p ItemPair) bool { return fits(p.Right) })
 		if i >= 0 {
 			item = surplus[i].Right
 			surplus = slices.Delete(surplus, i, i+1)
@@ -129,7 +129,7 @@ func UnmatchedItems(left, right []any, equal func(l, r any) bool) (all []PairIte
 	}
 	for i, item := range left {
 		if _, found := take(func(other any) bool { return equal(item, other) }); !found {
-			all = append(all, PairItems{Index: i, Left: item})
+			all = append(all, ItemPair{Index: i, Left: item})
 		}
 	}
 	for i, p := range all {

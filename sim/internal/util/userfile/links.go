@@ -29,9 +29,9 @@ func CheckFolder(path string) error {
 	return errors.New("found none")
 }
 
-// Resolve returns the absolute path without symbolic links, as git reports paths. For a path that does not exist,
+// RealPath returns the absolute path without symbolic links, as git reports paths. For a path that does not exist,
 // it returns the absolute form.
-func Resolve(path string) string {
+func RealPath(path string) string {
 	if abs, err := filepath.Abs(path); err == nil {
 		path = abs
 	}

@@ -26,7 +26,7 @@ func TestFoldersBehindLinks(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", path, err, want)
 		}
 	}
-	if got, want := userfile.Resolve("link/a"), filepath.Join(userfile.Resolve("."), "checkout/a"); got != want {
+	if got, want := userfile.RealPath("link/a"), filepath.Join(userfile.RealPath("."), "checkout/a"); got != want {
 		t.Errorf("got the path %s, want %s", got, want)
 	}
 	var got []string
