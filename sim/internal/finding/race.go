@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 )
 
-// A RaceDetails is what only the finding of an envtest suite has.
+// RaceDetails are what only the finding of an envtest suite has.
 type RaceDetails struct {
 	// Class is "controller", "test" or "undecided". Cause.Check has it in words.
 	Class string `json:"class"`

@@ -4,7 +4,7 @@ import (
 	"slices"
 )
 
-// A SuiteDetails is what only the report of an envtest suite has. The schedules of such a report are rounds, each of which runs
+// SuiteDetails are what only the report of an envtest suite has. The schedules of such a report are rounds, each of which runs
 // all selected tests.
 type SuiteDetails struct {
 	// Command repeats the search, or is empty if there was none.
@@ -22,7 +22,7 @@ type SuiteDetails struct {
 type Note struct {
 	Kind string `json:"kind"`
 	Text string `json:"text"`
-	// FailsAt is as in Race, if the note is about a failure.
+	// FailsAt is as in RaceDetails, if the note is about a failure.
 	FailsAt string `json:"failsAt,omitempty"`
 	// ExitCode is what the note gives if nothing else fails.
 	ExitCode int `json:"exitCode,omitempty"`

@@ -1,12 +1,3 @@
-// Package answers reads what the user tells vmreplay about an operator, under the key "answers" of vmreplay.yaml.
-//
-// An answer adds one input to those that discovery has found, and replaces nothing else. For example,
-//
-//	answers:
-//	  - {file: /etc/shop/version, value: 1.2.0}
-//
-// gives the operator's pod one more file, while its arguments and variables still follow the manifests. A question of
-// try prints such an entry with a Blank in the place of what only the user knows.
 package operator
 
 import (
@@ -24,7 +15,15 @@ const AnswersKey = "answers"
 // Blank marks what the user has to fill in.
 const Blank = "<FILL IN>"
 
-// An Answer is one entry. Paths of the repository are absolute.
+// An Answer is one entry under the key "answers" of vmreplay.yaml. Paths of the repository are absolute.
+//
+// An answer adds one input to those that discovery has found, and replaces nothing else. For example,
+//
+//	answers:
+//	  - {file: /etc/shop/version, value: 1.2.0}
+//
+// gives the operator's pod one more file, while its arguments and variables still follow the manifests. A question of
+// try prints such an entry with a Blank in the place of what only the user knows.
 type Answer struct {
 	Pos  syntax.Pos
 	Args []string

@@ -1,7 +1,3 @@
-// Package profile describes what a pack knows about the repository of its product, and discovery cannot find out.
-//
-// For example, a controller needs a database. Its profile has a binding that serves the database beside the
-// controller's main function, the argument with the database's address, and scenarios in which the database matters.
 package operator
 
 import (
@@ -33,7 +29,11 @@ func ProfileOf(dir string) *Profile {
 	return nil
 }
 
-// A Profile applies to every checkout that has its Marks, so it also fits a fork under another module path.
+// A Profile is what a pack knows about the repository of its product, and discovery cannot find out. It applies to every
+// checkout that has its Marks, so it also fits a fork under another module path.
+//
+// For example, a controller needs a database. Its profile has a binding that serves the database beside the
+// controller's main function, the argument with the database's address, and scenarios in which the database matters.
 type Profile struct {
 	// Product is the name of the product in messages.
 	Product string

@@ -4,6 +4,7 @@
 //   - faults looks for the schedules that make a scenario fail, and shrinks them.
 //   - directed steers such a search towards given lines of code, such as those that a bug report has logged.
 //   - triage receives every violation, and makes one finding of each mistake.
-//   - simulate runs the loop's cases in the simulator, and looptest scripts them for tests.
+//   - simulate runs the loop's cases in the simulator.
+//   - looptest scripts the loop's cases for tests.
 //   - shard keeps the results of a search that several machines share.
 package search

@@ -146,5 +146,5 @@ func Widens(wide, narrow *WriteDifference) bool {
 	return same == *narrow && !slices.ContainsFunc(strings.Split(narrow.Unknown, kindSeparator), func(k string) bool { return !slices.Contains(kinds, k) })
 }
 
-// kindSeparator joins the entries of Difference.Unknown, which is a released field and therefore no list.
+// kindSeparator joins the entries of WriteDifference.Unknown, which is a released field and therefore no list.
 const kindSeparator = " and "

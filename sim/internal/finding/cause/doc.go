@@ -1,4 +1,4 @@
-// Package rootcause explains a failing run by comparing it with a reference run of the same scenario, which
+// Package cause explains a failing run by comparing it with a reference run of the same scenario, which
 // is usually the run without faults.
 //
 // Suppose that a controller lists Pods in its cache, and creates one with a generated name if it finds
@@ -14,7 +14,7 @@
 //     Its Mark is the source line to show.
 //
 // An Analyzer computes the first two from one comparison, the Divergence. Diagnose starts from the same comparison, and
-// follows it into the code. Analyzer.Locate lists further Code to look at, which needs no traced branches, and so also
+// follows it into the code. Analyzer.Locate lists further Suspects to look at, which needs no traced branches, and so also
 // serves the built-in controllers.
 //
 // # Marks
@@ -60,6 +60,6 @@
 //   - Failures in generated files and in other modules are identified only by their call stacks.
 //   - The path through the code does not say which object a reconcile is for.
 //
-// Package search re-exports several types, such as Cause, Difference, Code, Mark and Diagnosis, so their
+// Package sim/search re-exports several types, such as Cause, WriteDifference, Suspects, Mark and Diagnosis, so their
 // exported fields and methods are public API.
 package cause

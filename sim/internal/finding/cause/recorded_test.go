@@ -231,7 +231,7 @@ func (r *runs) id() string {
 	return r.analyzer().Cause(r.failing).ID()
 }
 
-// describe returns everything that the packages rootcause and narrate say about the failure.
+// describe returns everything that the packages cause and narrate say about the failure.
 func (r *runs) describe() string {
 	var text strings.Builder
 	section := func(name string, lines ...string) {

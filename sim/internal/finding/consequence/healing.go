@@ -1,6 +1,3 @@
-// Package healing finds out how long a failure lasts: whether the state heals by itself, only when the
-// operator restarts, or never. It repeats the failing run several times and continues each beyond its end
-// (see run.Aftermath). That is expensive, so it is meant for confirmed findings.
 package consequence
 
 import (

@@ -1,9 +1,3 @@
-// Package consequence ranks a failure by what it does to the users of the operator. It decides from the typed
-// observations of the failing run, and reads no message.
-//
-// Suppose that another client deletes a child which the operator does not watch, and that a restart brings the child
-// back. If the child is a PodDisruptionBudget, the failure is Minor, because any later reconcile repairs it. If the
-// child is the Service in front of the pods, the failure is an Outage until then.
 package consequence
 
 import (

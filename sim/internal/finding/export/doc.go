@@ -8,7 +8,7 @@
 //     Deployment has the label, so that a cluster without the operator does not pass.
 //  3. Rehearse runs those steps in the simulation, without the scenario's fakes. The check must still fail. A second
 //     rehearsal has only an API server, as envtest does.
-//  4. Plan.Script and Plan.Spec render the plan. Both evaluate the same JSONPath as the rehearsal.
+//  4. ExportPlan.Script and ExportPlan.Spec render the plan. Both evaluate the same JSONPath as the rehearsal.
 //
 // A panic and a loop have no difference. Their scripts read the operator's log, or wait until an object stops changing.
 //

@@ -1,6 +1,6 @@
 package ids
 
-// The classes of mistakes that the path of the code shows: see package rootcause.
+// The classes of mistakes that the path of the code shows: see package cause.
 const (
 	Decides      = "decides"
 	DropsError   = "drops-error"
@@ -27,7 +27,7 @@ const (
 	LacksBackOff = "lacks-back-off"
 )
 
-// The classes of mistakes that the end of a history shows: see package histories. Package rootcause uses the first two
+// The classes of mistakes that the end of a history shows: see history/generate. Package cause uses the first two
 // as well. A failure of no such class has the name of its check or oracle instead.
 const (
 	DeletionHangs     = "deletion-hangs"

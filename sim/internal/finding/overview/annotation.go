@@ -1,4 +1,3 @@
-// Package annotation describes the limit that GitHub sets on the annotations of a workflow step.
 package overview
 
 import "fmt"

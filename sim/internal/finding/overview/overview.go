@@ -1,5 +1,6 @@
 // Package overview holds what the HTML page shows of a search, as plain values. It imports neither the
 // page nor the packages that produce the values, because those depend on package report themselves.
+// The package also has the limit that GitHub sets on the annotations of a workflow step.
 package overview
 
 // A PageSearch is the outcome of all searches of one command.

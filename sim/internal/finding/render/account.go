@@ -19,7 +19,7 @@ type Account struct {
 	Search string `json:"-"`
 	// Number is the number under which the finding was announced, or 0.
 	Number int `json:"-"`
-	// Indexed reports that the finding is in this machine's index (package saved), so that "vmreplay run
+	// Indexed reports that the finding is in this machine's index (package scenario), so that "vmreplay run
 	// ID" replays it.
 	Indexed bool `json:"-"`
 }

@@ -52,7 +52,7 @@ func (s Section) Shortened(l Layout, n int) string {
 // Brief renders the summary in at most MaxSummaryLines lines, and ends it with the first of the next steps. details is
 // the place that has the rest. It stays on one line, so that it can be copied.
 func (s *Summary) Brief(l Layout, details string) string {
-	end := DetailsSection(details).String()
+	end := detailsSection(details).String()
 	room := MaxSummaryLines - 1 - (columns(strings.TrimSpace(end))-1)/l.columns()
 	next := ""
 	if len(s.Next) > 0 {
@@ -90,8 +90,8 @@ func (s *Summary) Brief(l Layout, details string) string {
 	return head + list + strings.Join(texts, "") + end + next
 }
 
-// DetailsSection names the place that has what a calm screen leaves out.
-func DetailsSection(place string) Section { return Section{Label: "details", Text: verbatim(place)} }
+// detailsSection names the place that has what a calm screen leaves out.
+func detailsSection(place string) Section { return Section{Label: "details", Text: verbatim(place)} }
 
 // list renders at most n items about the findings. Each has one line, unless whole is set.
 func (s *Summary) list(l Layout, n int, whole bool) (text string) {
@@ -127,12 +127,12 @@ func (s *Summary) briefSections() []Section {
 	}
 	all = slices.DeleteFunc(all, func(section Section) bool { return section.Role == Outcome })
 	slices.SortStableFunc(all, func(a, b Section) int { return cmp.Compare(a.Role, b.Role) })
-	return OnePerLabel(all)
+	return onePerLabel(all)
 }
 
-// OnePerLabel keeps the first section of each label. If the label has others, the section begins with their number,
+// onePerLabel keeps the first section of each label. If the label has others, the section begins with their number,
 // because its end may be cut off.
-func OnePerLabel(sections []Section) (first []Section) {
+func onePerLabel(sections []Section) (first []Section) {
 	counts := map[string]int{}
 	for _, section := range sections {
 		if counts[section.Label]++; counts[section.Label] == 1 {

@@ -66,7 +66,7 @@ func (f *Description) Markdown() string {
 // maxScriptBytes keeps an issue within GitHub's limit of 65,536 characters.
 const maxScriptBytes = 48 << 10
 
-// MarkdownSteps continues Finding.Markdown with a script that shows the finding. It returns "" if there is no script,
+// MarkdownSteps continues Description.Markdown with a script that shows the finding. It returns "" if there is no script,
 // or if an issue cannot hold it.
 func MarkdownSteps(script string) string {
 	if script == "" || len(script) > maxScriptBytes {

@@ -1,11 +1,3 @@
-// Package notice carries what the stages of a command tell the user while they work.
-//
-// A stage never prints. It passes a topic and a text to the command's Log, for example
-//
-//	log.Notify(render.Skipped, "gear-created: the API server rejects the sample")
-//
-// and the command's Screen decides whether the line is shown.
-// A trial of another installation gets a Log that drops everything.
 package render
 
 import (
@@ -102,6 +94,13 @@ func NewSection(topic Topic, text string, details ...string) Section {
 }
 
 // A Log passes notices and findings on to the command. The zero value drops them.
+//
+// A stage never prints. It passes a topic and a text to the command's Log, for example
+//
+//	log.Notify(render.Skipped, "gear-created: the API server rejects the sample")
+//
+// and the command's Screen decides whether the line is shown. A trial of another installation gets a Log that drops
+// everything.
 type Log struct {
 	// OnNotice is called for each step, and OnFinding with the text of each finding as it is found.
 	OnNotice  func(Notice)

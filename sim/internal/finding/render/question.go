@@ -1,4 +1,3 @@
-// Package question describes what vmreplay asks an operator's author when it cannot get a kind running.
 package render
 
 import (
@@ -6,7 +5,8 @@ import (
 	"strings"
 )
 
-// A Question names the one input that blocks a kind, and the lines that supply it.
+// A Question is what vmreplay asks an operator's author when it cannot get a kind running. It names the one input that
+// blocks the kind, and the lines that supply it.
 type Question struct {
 	// Kind is the kind that is blocked. If the operator does not start, its other kinds are blocked too.
 	Kind string `json:"kind"`

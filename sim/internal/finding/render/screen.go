@@ -145,10 +145,10 @@ func (s *Screen) Conclude(summary *Summary) {
 // Close shows the last text of a command that has no summary.
 func (s *Screen) Close(last string) {
 	s.end(last, func(gaps []Section, details string) (text string) {
-		for _, section := range OnePerLabel(gaps) {
+		for _, section := range onePerLabel(gaps) {
 			text += section.Shortened(s.Layout, noticeLines)
 		}
-		return text + DetailsSection(details).String() + last
+		return text + detailsSection(details).String() + last
 	})
 }
 

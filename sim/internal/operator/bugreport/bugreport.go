@@ -67,7 +67,7 @@ type LogLine struct {
 // A Severity is the severity of a LogLine.
 type Severity string
 
-// The values of Level. LevelError includes fatal errors.
+// The values of Severity. LevelError includes fatal errors.
 const (
 	LevelDebug   Severity = "debug"
 	LevelInfo    Severity = "info"
@@ -129,7 +129,7 @@ func Read(paths []string, o Options) (*BugReport, error) {
 	return (&ReportFiles{Paths: paths, Options: o}).Report()
 }
 
-// Report is Read for a ReportFiles.
+// Report reads the files, as Read does.
 func (in *ReportFiles) Report() (*BugReport, error) {
 	c := &collector{}
 	if err := in.each(c.readFile); err != nil {

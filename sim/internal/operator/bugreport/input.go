@@ -72,7 +72,7 @@ func (m *meter) report() {
 	}
 }
 
-// A ReportFiles is the files of one report. The path "-" stands for Options.Stdin.
+// ReportFiles are the files of one report. The path "-" stands for Options.Stdin.
 type ReportFiles struct {
 	Paths []string
 	Options

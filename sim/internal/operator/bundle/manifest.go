@@ -35,7 +35,7 @@ type Manifest struct {
 	Release *BundledRelease `json:"release,omitempty"`
 }
 
-// An Overrides holds the flags with which the user has corrected discovery.
+// Overrides are the flags with which the user has corrected discovery.
 type Overrides struct {
 	Main         string   `json:"main,omitempty"`
 	Deployment   string   `json:"deployment,omitempty"`

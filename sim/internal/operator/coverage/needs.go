@@ -130,7 +130,7 @@ func (t *tracer) followCall(call *ast.CallExpr, hops int) {
 	}
 }
 
-// settingReadBy returns the variable or the flag that a call reads, or the zero Need.
+// settingReadBy returns the variable or the flag that a call reads, or the zero Prerequisite.
 func settingReadBy(p *Codebase, call *ast.CallExpr) Prerequisite {
 	switch name := source.TypeName(call.Fun); {
 	case (name == "Getenv" || name == "LookupEnv") && len(call.Args) == 1:

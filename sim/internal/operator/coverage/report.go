@@ -1,10 +1,3 @@
-// Package coverage measures how much of an operator's reconcile code ran, and finds the conditions that
-// guard the rest. A Codebase is the operator's source code; a BlockSet holds the blocks of it that ran.
-//
-// Reconcile code is the code that a call graph reaches from a Reconcile method, or from a function that
-// drains a work queue. The graph is an estimate, because dependencies are not loaded: a reference to a
-// function counts as a call, and a call of an interface's method may run any of the program's
-// implementations.
 package coverage
 
 // A Measurement says how much of an operator a session exercised.
@@ -74,7 +67,7 @@ type CoveredFile struct {
 	Blocks []CoveredBlock
 }
 
-// A CoveredBlock is a sequence of statements that run together, as package block delimits it. Lines and
+// A CoveredBlock is a sequence of statements that run together, as source.SplitBlocks delimits it. Lines and
 // columns count from 1, columns in bytes, and the end is exclusive.
 type CoveredBlock struct {
 	StartLine, StartColumn, EndLine, EndColumn int
@@ -105,7 +98,7 @@ type VariedInput struct {
 	States []string `json:"states"`
 }
 
-// KindReadiness is the State that an object reached, and what shows it.
+// KindReadiness is the ObjectStage that an object reached, and what shows it.
 type KindReadiness struct {
 	State ObjectStage `json:"state"`
 	// Evidence is text for people, such as "Ready is False: no leader".

@@ -5,7 +5,7 @@
 // writes nothing and does not use the network. docs/reference/discovery.md describes how it chooses.
 //
 // Where the files allow several choices, Find makes the most likely one. Modes, FlagValues, ProposeNames
-// and OtherInstallations propose others, among which package prepare decides by running the operator.
+// and OtherInstallations propose others, among which package setup decides by running the operator.
 //
 // Some missing prerequisites are visible only when the operator runs. Package diagnose finds them
 // in a trace and calls the methods of Operator and Sample that add them.

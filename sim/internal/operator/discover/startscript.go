@@ -1,10 +1,3 @@
-// Package startscript reads the shell script with which a container starts its program. It executes nothing.
-//
-// For example, with the argument --verbose, this script starts "./manager --port=80 --verbose", and the flag --peer
-// is unknown:
-//
-//	PORT=${PORT:-80}
-//	exec ./manager --port="$PORT" --peer="$(hostname)" "$@"
 package discover
 
 import (
@@ -16,7 +9,7 @@ import (
 	"mvdan.cc/sh/v3/syntax"
 )
 
-// A ScriptStart is what a script does to start its program.
+// A ScriptStart is what the shell script of a container does to start its program.
 type ScriptStart struct {
 	// Line is the program and its arguments. The first word is "" if the script does not tell the program's name.
 	Line []string
@@ -29,6 +22,12 @@ type ScriptStart struct {
 
 // ReadStartScript finds the command that starts the program: the first exec that no condition guards, or else the last command of
 // the script. args and env are the script's arguments and environment.
+//
+// ReadStartScript executes nothing. For example, with the argument --verbose, this script starts
+// "./manager --port=80 --verbose", and the flag --peer is unknown:
+//
+//	PORT=${PORT:-80}
+//	exec ./manager --port="$PORT" --peer="$(hostname)" "$@"
 func ReadStartScript(text string, args []string, env map[string]string) (*ScriptStart, error) {
 	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
-// PositionRoot precedes File.Name in the positions of the generated code. The compiler would put the folder of the
+// PositionRoot precedes FakesFile.Name in the positions of the generated code. The compiler would put the folder of the
 // overlay's files before a relative path.
 const PositionRoot = "/vmreplay-fakes/"
 

@@ -19,5 +19,5 @@
 // AddMember to the same file. No line moves, and the real body still uses the file's imports. The new function has
 // lockstep turn each call into a decision point, at which the engine runs fakeAddMember with the saved members.
 //
-// Package propose writes such files.
+// Package command/fake writes such files.
 package fakes

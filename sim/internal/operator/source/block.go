@@ -1,5 +1,3 @@
-// Package block divides Go source code into the blocks that statement coverage counts. Their boundaries
-// and statement counts are those of go test -cover up to Go 1.26. Later versions divide these blocks further.
 package source
 
 import (
@@ -21,6 +19,9 @@ func FirstBlockID(name string, text []byte) uint64 {
 const NoBlock = -1
 
 // A Block is a sequence of statements that run together. Only its last statement may branch.
+//
+// Blocks are what statement coverage counts. Their boundaries and statement counts are those of go test -cover up to
+// Go 1.26. Later versions divide these blocks further.
 type Block struct {
 	Start, End token.Pos
 	Statements []ast.Stmt

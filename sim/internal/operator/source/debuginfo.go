@@ -1,7 +1,3 @@
-// Package debuginfo gives a few dependencies of a Go program debug information, and leaves the rest to the build cache.
-//
-// With -gcflags for those packages, the go command would compile all their importers again. Debug information does not
-// change what a package exports, so the importers fit both forms, and only the linker needs the new one.
 package source
 
 import (
@@ -25,8 +21,12 @@ esac
 exec "$@"
 `
 
-// CompileWithDebugInfo compiles the usual packages and some more with debug information, and returns the content of the file for
-// LinkScript. runGo returns the output of a go command, and flags are those of the build.
+// CompileWithDebugInfo compiles the usual packages and some more with debug information, and returns the content of
+// the file for DebugLinkScript. runGo returns the output of a go command, and flags are those of the build.
+//
+// All other packages come from the build cache. With -gcflags for the described packages, the go command would compile all
+// their importers again. Debug information does not change what a package exports, so the importers fit both forms, and only
+// the linker needs the new one.
 func CompileWithDebugInfo(runGo func(args ...string) ([]byte, error), flags []string, more ...string) (entries []byte, _ error) {
 	for _, pkg := range slices.Concat(described, more) { // one at a time, because they import each other
 		const entry = `{{if .Export}}packagefile {{.ImportPath}}={{.Export}}{{end}}`

@@ -31,7 +31,7 @@ type entry struct {
 	Outcome  *ScheduleOutcome `json:"outcome"`
 }
 
-// journalFormat must be incremented whenever Outcome changes.
+// journalFormat must be incremented whenever ScheduleOutcome changes.
 const journalFormat = 3
 
 // ErrOther means that a journal belongs to a different search.

@@ -23,14 +23,14 @@ type Assignment struct {
 	Bound   time.Duration
 }
 
-// Task returns the Task from which a worker process recreates s.
+// Task returns the Assignment from which a worker process recreates s.
 func (s *RunSetting) Task() Assignment {
 	return Assignment{s.Story.Pos.File, s.Variant, s.Seed, s.Bound}
 }
 
 // Serve is the main loop of a worker process. It runs the schedules that it reads from in, and
 // writes their outcomes to out, until in is closed. open loads the task's scenario and its source
-// tree, if any. subjects replace the built-in controllers, as in Setting.
+// tree, if any. subjects replace the built-in controllers, as in RunSetting.
 func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Assignment) (*run.Story, *Tree, error), subjects ...run.RunnableController) error {
 	decoder, buffered := gob.NewDecoder(in), bufio.NewWriter(out)
 	encoder := gob.NewEncoder(buffered)

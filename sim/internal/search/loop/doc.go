@@ -16,5 +16,5 @@
 // lowest Order goes first. Idle workers meanwhile run the cases that will probably be due next. The number of workers
 // therefore changes the speed of a search, and never its findings.
 //
-// Loop.Do is the whole loop. Package looptest has a World whose runs are scripted.
+// Loop.Do is the whole loop. Package looptest has a ScriptedWorld, whose runs are scripted.
 package loop

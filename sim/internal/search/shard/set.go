@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// A ShardJournals holds the finished journals of all shards of one search. It is safe for concurrent use.
+// ShardJournals holds the finished journals of all shards of one search. It is safe for concurrent use.
 type ShardJournals struct {
 	// Header is that of the first shard.
 	*Header

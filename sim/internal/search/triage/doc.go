@@ -4,12 +4,16 @@
 // arrives at Triage.Report as a loop.Violation. Later, a search for faults gets two pods after a lost response. For each
 // failure, Triage
 //
-//  1. has package rootcause diagnose the failure, and package findings make a finding with the ID of the mistake;
+//  1. has package cause diagnose the failure, and package finding make a finding with the ID of the mistake;
 //  2. has the violation's Judge decide whether the failure may be due to what the simulation lacks;
 //  3. asks the command whether to announce, withhold or drop the failure: see Decision;
-//  4. adds the failure to a finding.Set, where the second one becomes another way to the first finding;
+//  4. adds the failure to a finding.Set, where the second one becomes a variant of the first finding;
 //  5. saves a new finding as a regression test, unless it is doubtful, and announces it.
 //
 // If a later failure settles the doubt about a finding or raises its rank, the finding keeps its number and takes the evidence of
 // that failure. The hazards of an upgrade and the failures of the project's own files join the same Findings.
+//
+// Before it reports a violation, a task makes the further runs from which triage describes it. Suppose that a history ends
+// without a Service. Confirm runs the history twice more, with call stacks and the second time in a fresh process. Examine
+// then continues the run for hours, and also restarts the operator, and so finds that only the restart brings the Service back.
 package triage

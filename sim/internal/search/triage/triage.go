@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
-// Triage passes the failures of a campaign to package findings, and handles what comes of them: it diagnoses a failure,
+// Triage passes the failures of a campaign to package finding, and handles what comes of them: it diagnoses a failure,
 // decides whether the failure is doubtful, and saves and announces what is new.
 type Triage struct {
 	Log       *render.Log

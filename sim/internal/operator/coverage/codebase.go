@@ -25,7 +25,7 @@ type SourceFile struct {
 
 // A Codebase is the source code of an operator, divided into blocks.
 type Codebase struct {
-	// paths holds the Source.Path of each file, by its path in the index.
+	// paths holds the SourceFile.Path of each file, by its path in the index.
 	paths map[string]string
 	files []*file
 	nodes []*node
@@ -210,7 +210,7 @@ func (p *Codebase) Reached(blocks []uint64) (statements int) {
 	return statements
 }
 
-// Blockers returns the blockers of the Report for one run.
+// Blockers returns the blockers of the Measurement for one run.
 func (p *Codebase) Blockers(blocks []uint64, misses []Miss) []Blocker {
 	ran := BlockSet{}
 	ran.Add(blocks)

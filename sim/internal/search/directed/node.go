@@ -1,5 +1,3 @@
-// Package directed has what the searches for given lines of code share: reproduce looks for the lines of a bug report, and diff
-// for those of a change. Both extend the run that has come nearest with its most promising move.
 package directed
 
 import (
@@ -35,7 +33,7 @@ type Node[M any] struct {
 // A Feature is a comparable value. Moves with the same feature probably have similar effects.
 type Feature any
 
-// A UntriedMove is a move that has not been tried.
+// An UntriedMove is a move that has not been tried.
 type UntriedMove[M any] struct {
 	Move    M
 	Feature Feature

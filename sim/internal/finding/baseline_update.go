@@ -1,5 +1,3 @@
-// Package baseline compares the reports of a whole command with a baseline file, and updates the
-// file. A baseline lists the findings that a project accepts for now.
 package finding
 
 import (
@@ -70,7 +68,7 @@ const (
 	PerScenario
 )
 
-// A BaselineUpdate counts the entries that Update added and removed, and those whose former IDs it replaced.
+// A BaselineUpdate counts the entries that UpdateBaseline added and removed, and those whose former IDs it replaced.
 type BaselineUpdate struct{ Added, Removed, Migrated int }
 
 // UpdateBaseline adds the new findings of the reports to the baseline at path, and removes the entries

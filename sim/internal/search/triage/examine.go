@@ -1,8 +1,3 @@
-// Package diagnosis is the task that makes the further runs from which triage describes a violation.
-//
-// Suppose that a history ends without a Service. Confirm runs the history twice more, with call stacks and the second
-// time in a fresh process. Examine then continues the run for hours, and also restarts the operator, and so finds that
-// only the restart brings the Service back.
 package triage
 
 import (

@@ -1,7 +1,3 @@
-// Package changed maps the difference between two revisions of an operator to functions, and to the blocks of statements that
-// runs report. It reads only source code, so it also works for an operator whose main function cannot start.
-//
-// A deleted line is a block of the base. A changed constant or template is each block that reads it.
 package coverage
 
 import (
@@ -21,6 +17,8 @@ const (
 var Sides = [2]Side{Base, Head}
 
 // ChangedCode is what a change touches. Its paths are relative to the operator's module, with forward slashes.
+//
+// A deleted line is a block of the base. A changed constant or template is each block that reads it.
 type ChangedCode struct {
 	// Modules holds the folder of the module in each revision, and Programs all its packages apart from test code.
 	Modules  [2]string
@@ -38,7 +36,7 @@ type ChangedCode struct {
 
 // A ChangedFunction is a function that has changed lines, or that reads a changed constant, variable, field or file.
 type ChangedFunction struct {
-	// Function is the version of the working tree, unless the change removes it.
+	// Callable is the version of the working tree, unless the change removes it.
 	*Callable
 	// Versions has nil for a revision that lacks the function.
 	Versions [2]*Callable

@@ -1,7 +1,3 @@
-// Package reproduce searches for a run that fails as a bug report says. The search follows the report's log lines:
-// it prefers the histories and schedules that log more of them, or come nearer to the next one.
-//
-// docs/guides/reproduce.md describes the method.
 package directed
 
 import (
@@ -21,7 +17,7 @@ import (
 // DefaultBudget is the number of runs after which a search gives up.
 const DefaultBudget = 1000
 
-// symptomCheck is the name of the check that Request.Symptom adds to every scenario.
+// symptomCheck is the name of the check that LogQuery.Symptom adds to every scenario.
 const symptomCheck = "symptom"
 
 // A LogQuery is what the user asks for.
