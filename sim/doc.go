@@ -12,9 +12,9 @@
 // Most types here are aliases of types in sim/internal/simulator and sim/internal/run. Their fields and
 // methods are public API, and are documented in full there:
 //
-//	go doc github.com/vmreplay/vmreplay/sim/internal/world.Options
-//	go doc github.com/vmreplay/vmreplay/sim/internal/simrun.Result
-//	go doc -u github.com/vmreplay/vmreplay/sim/internal/simrun.loader # the methods of a Simulator
+//	go doc github.com/vmreplay/vmreplay/sim/internal/simulator.Options
+//	go doc github.com/vmreplay/vmreplay/sim/internal/run.Result
+//	go doc -u github.com/vmreplay/vmreplay/sim/internal/run.loader # the methods of a Simulator
 //
 // Packages for writing and running scenarios:
 //

@@ -21,9 +21,9 @@
 // because client-go uses math/rand's global source, which concurrent runs in one process would
 // share. A Runner distributes schedules over either.
 //
-// The types here are aliases of types in sim/internal/search/faults and sim/internal/finding. Their fields and methods are
-// public API, and are documented in full there:
+// The types here are aliases of types in sim/internal/search/faults and sim/internal/finding. Their fields and
+// methods are public API, and are documented in full there:
 //
-//	go doc github.com/vmreplay/vmreplay/sim/internal/faults.Options
-//	go doc github.com/vmreplay/vmreplay/sim/internal/findings.Finding
+//	go doc github.com/vmreplay/vmreplay/sim/internal/search/faults.Options
+//	go doc github.com/vmreplay/vmreplay/sim/internal/finding.Finding
 package search

@@ -9,7 +9,7 @@ import (
 )
 
 // overlay applies patch to base as a JSON merge patch: mappings merge, null removes a field, and any other value replaces
-// the old one. Unlike package mergepatch, it keeps the positions. base may be nil.
+// the old one. Unlike jsonobj.MergePatch, it keeps the positions. base may be nil.
 func overlay(base, patch *yaml.Node) *yaml.Node {
 	if patch.Kind != yaml.MappingNode {
 		return patch

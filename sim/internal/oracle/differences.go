@@ -4,7 +4,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
-// A Violation is expressed in these types of package state.
+// A run.OracleFailure is expressed in these types of package state.
 type (
 	// A State is the cluster at one moment of a run.
 	State = state.Snapshot

@@ -10,9 +10,9 @@
 //     more minutes of the run show that the difference lasts.
 //  4. The oracles get their turns, the most specific first. The history has no deletion, no bad spec and no
 //     disturbance, so path-independent is the first to claim the difference.
-//  5. The verdict has one failed check: "Deployment shop has metadata.labels.tier: expected none, found "gold"".
+//  5. The Judgement has one failed check: "Deployment shop has metadata.labels.tier: expected none, found "gold"".
 //
-// Had the operator reported that it declines the edit, the verdict would hold an exemption instead.
+// Had the operator reported that it declines the edit, the Judgement would hold an exemption instead.
 //
 // The oracles of contracts need no difference between two runs. Each describes what it finds as a Breach. Checks
 // generates the other checks of a scenario, from what its runs without faults did.

@@ -18,7 +18,7 @@ const (
 	RestartChangesNothing = check.RestartChangesNothing
 )
 
-// An Oracle is one oracle: its wording, the histories that it needs, and its check.
+// An Oracle is one rule that a run must obey: its wording, the histories that it needs, and its check.
 type Oracle struct {
 	// Name appears in the IDs of findings, and must not change.
 	Name string

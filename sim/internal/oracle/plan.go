@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 )
 
-// A Pass is what the plan of an oracle works with, for one subject. Package histories fills it in. Only that oracle
+// A Pass is what the plan of an oracle works with, for one subject. Package generate fills it in. Only that oracle
 // judges the histories of its plan.
 type Pass struct {
 	*action.Subject
@@ -58,7 +58,7 @@ type Creation struct {
 	Troubled bool
 }
 
-// A FieldFacts is the part of a coverage.FieldUse that plans need. The zero value means that the use is unknown.
+// FieldFacts is the part of a coverage.FieldUse that plans need. The zero value means that the use is unknown.
 type FieldFacts struct {
 	// Unread reports that no code reads the field, and Indexed that the code picks an item of it by a variable.
 	Unread, Indexed bool

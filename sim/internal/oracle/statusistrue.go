@@ -32,7 +32,7 @@ func historiesWithoutPods(s *action.Subject) []action.Proposal {
 	return nil
 }
 
-// The ways in which a status is not true, beside those that package oracle declares.
+// The ways in which a status is not true, beside those that differences.go exports.
 const (
 	behind state.Change = "behind"
 	// logged is like ListedTwice for a list that records the changes of the object, and mayMiscount like Miscounted for a

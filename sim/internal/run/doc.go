@@ -1,9 +1,19 @@
-// Package simrun holds what a run starts from and what it returns: a Simulator compiles a scenario into a Story, a
-// Runner executes the Story's Subjects, and the Result holds the trace, the checks and the Violations of oracles.
+// Package run holds what a run starts from and what it returns: a Simulator compiles a scenario into a Story, a
+// Runner executes the Story's controllers, and the Result holds the trace, the checks and each OracleFailure.
 //
-// Package world implements the Simulator and makes the runs. Code that only plans or judges runs imports this package
+// Package simulator implements the Simulator and makes the runs. Code that only plans or judges runs imports this package
 // instead. For example, a test of package narrate builds a Result by hand, and so links no Kubernetes component.
 //
 // Package sim re-exports most types of this package. Their exported fields and methods are therefore public, and must
 // stay compatible with earlier releases. That is why some operations on them are functions and not methods.
+//
+// The subfolders hold the other data of a run:
+//
+//   - action is the model of histories: what happens to an object, and when.
+//   - callstack reads the call stacks that a run records.
+//   - delta describes changes of the fields of an object.
+//   - setting holds the types that this package shares with the fakes and the API server.
+//   - state says what the cluster holds at a moment, and how two moments differ.
+//   - statetest writes runs down as text, for tests.
+//   - stop ends a command's work after a signal or at a deadline.
 package run

@@ -13,7 +13,7 @@ type Simulator struct{ loader }
 // NewSimulator returns the Simulator that has the methods of l.
 func NewSimulator(l loader) *Simulator { return &Simulator{l} }
 
-// A loader has the methods of a Simulator. Package world implements them.
+// A loader has the methods of a Simulator. Package simulator implements them.
 type loader interface {
 	// Load reads and compiles scenarios. Each path is a file or a directory. With no paths, it loads
 	// the built-in scenarios. An error in any file fails the whole call.

@@ -18,7 +18,7 @@ type Story struct {
 	text []byte
 }
 
-// Compiled holds the parts of a Story that only package world reads, such as its fakes.
+// Compiled holds the parts of a Story that only package simulator reads, such as its fakes.
 type Compiled interface {
 	// SharesJitter reports whether all runs in this process draw the jitter of their retries from one source.
 	SharesJitter() bool

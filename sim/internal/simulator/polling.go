@@ -35,8 +35,8 @@ func (w *SimulatedCluster) driver() lockstep.Engine {
 	return skippingWorld{w}
 }
 
-// ClusterOf returns the World behind the engine that a Runner has created, or nil if the scenario's initial state is invalid.
-// The function paused returns the processes that are paused, which an engine that wraps e must pass on.
+// ClusterOf returns the cluster behind the engine that a Runner has created, or nil if the scenario's initial state is
+// invalid. The function paused returns the processes that are paused, which an engine that wraps e must pass on.
 func ClusterOf(e lockstep.Engine) (w *SimulatedCluster, paused func() []string) {
 	if skipping, ok := e.(skippingWorld); ok {
 		return skipping.SimulatedCluster, skipping.Paused
@@ -73,11 +73,13 @@ func (w skippingWorld) Connect(post lockstep.Post) {
 // They apply even without those checks, so that a finding that is saved with only one check has the same run.
 var usualAllowances = []time.Duration{90 * time.Second, 2 * time.Minute, 3 * time.Minute}
 
-// deadlines implements simulator.pollingTimes.
+// deadlines tells a pollSkipper which times of a run matter.
 type deadlines struct{ world *SimulatedCluster }
 
+// Healed returns the time at which the last fault ends.
 func (d deadlines) Healed() time.Duration { return d.world.Engine.Healed() }
 
+// NextDeadline returns the first time after now at which the user acts, a check looks at the state, or the run ends.
 func (d deadlines) NextDeadline(now time.Duration) time.Duration {
 	w := d.world
 	next := w.ending.at
@@ -100,6 +102,7 @@ func (d deadlines) NextDeadline(now time.Duration) time.Duration {
 	return next
 }
 
+// CountsWrites returns the time from which a check counts the writes per minute, if one does.
 func (d deadlines) CountsWrites() (time.Duration, bool) {
 	allowed, e := usualAllowances[0], &d.world.ending
 	for _, c := range d.world.Story.Expect {

@@ -54,12 +54,12 @@ const noWriteLoop = "expect: [{name: loops-end, noWriteLoop: 90s}]\n"
 // runPoller runs a controller twice, in a scenario that ends with the given text.
 func runPoller(t *testing.T, skip bool, scenario string, program func(poller)) *run.Result {
 	t.Helper()
-	result := func(ctx context.Context, env *lockstep.Env, _ string) error {
+	operate := func(ctx context.Context, env *lockstep.Env, _ string) error {
 		program(poller{ctx, kubernetes.NewForConfigOrDie(sim.RESTConfig(env))})
 		<-ctx.Done()
 		return nil
 	}
-	simulator, err := sim.New(sim.Pack{Name: "poller", Controllers: []run.RunnableController{{Type: "poller", Variants: []string{"none"}, Run: result}}})
+	simulator, err := sim.New(sim.Pack{Name: "poller", Controllers: []run.RunnableController{{Type: "poller", Variants: []string{"none"}, Run: operate}}})
 	if err != nil {
 		t.Fatal(err)
 	}

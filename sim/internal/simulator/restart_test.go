@@ -18,13 +18,13 @@ import (
 // lead to two copies of it.
 func TestRestartOvertakesThatOfACrash(t *testing.T) {
 	starts := 0
-	result := func(ctx context.Context, env *lockstep.Env, _ string) error {
+	operate := func(ctx context.Context, env *lockstep.Env, _ string) error {
 		starts++
 		_, _ = kubernetes.NewForConfigOrDie(sim.RESTConfig(env)).CoreV1().ConfigMaps("default").Get(ctx, "a", metav1.GetOptions{})
 		<-ctx.Done()
 		return nil
 	}
-	simulator, err := sim.New(sim.Pack{Name: "reader", Controllers: []run.RunnableController{{Type: "reader", Variants: []string{"none"}, Run: result}}})
+	simulator, err := sim.New(sim.Pack{Name: "reader", Controllers: []run.RunnableController{{Type: "reader", Variants: []string{"none"}, Run: operate}}})
 	if err != nil {
 		t.Fatal(err)
 	}

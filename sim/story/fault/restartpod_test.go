@@ -8,7 +8,7 @@ import (
 )
 
 // A search tries the fault only at calls to faked pods. Its effect is tested with the applications of
-// package world.
+// package simulator.
 func TestRestartPod(t *testing.T) {
 	same(t, "tried at", []string(nil), triedAt(RestartPod(true)))
 	m := Moment{Point: engine.Point{Process: "ctl", Verb: engine.VerbCall, Kind: engine.PodCallee("db", "default/db-0:80"), Detail: "GET", N: 1}}

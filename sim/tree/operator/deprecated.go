@@ -1,5 +1,5 @@
 // Package operator finds what it takes to run the operator of a repository, and generates scenarios
-// for it. It forwards to the packages discover, workload, oracle and diagnose under sim/internal,
+// for it. It forwards to the packages discover, history, oracle and diagnose under sim/internal,
 // which document the behavior.
 //
 // Deprecated: Run "vmreplay try" or "vmreplay init" instead. This package gets no new features.
@@ -340,7 +340,7 @@ type Story struct {
 	Steady  []check.KeepsMaking
 	Every   time.Duration // the interval of the sample's cron schedule
 
-	state history.Scenario // for the fields that only package workload has
+	state history.Scenario // for the fields that only package history has
 	of    *Operator
 }
 

@@ -7,7 +7,7 @@ import (
 )
 
 // Edit is the user's change of some fields: it sets, changes, zeroes or removes them, or adds or removes
-// a list item or a map key. Package histories chooses the fields.
+// a list item or a map key. Package generate chooses the fields.
 type Edit struct{ Changes []delta.FieldChange }
 
 func (e Edit) perform(s *Script) {

@@ -44,13 +44,13 @@ func TimerWait(s *Subject) (_ Wait, ok bool) {
 }
 
 // observeIdle fills in what the last minute of a run shows.
-func observeIdle(s *Subject, result *engine.Trace) {
+func observeIdle(s *Subject, trace *engine.Trace) {
 	asks, changes := false, false
-	for i := len(result.Steps) - 1; i >= 0 && result.Steps[i].At > result.End-time.Minute; i-- {
-		p := result.Steps[i].Point
+	for i := len(trace.Steps) - 1; i >= 0 && trace.Steps[i].At > trace.End-time.Minute; i-- {
+		p := trace.Steps[i].Point
 		s.IdleStepsPerHour += int(time.Hour / time.Minute)
 		asks = asks || slices.Contains(s.Processes, p.Process) && p.Verb != engine.VerbDeliver && !check.Heartbeat(engine.Ref{Kind: p.Kind}, nil)
-		changes = changes || run.Wrote(result.Steps[i:i+1], []string{p.Process})
+		changes = changes || run.Wrote(trace.Steps[i:i+1], []string{p.Process})
 	}
 	s.Polls = asks && !changes
 }

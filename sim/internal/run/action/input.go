@@ -36,7 +36,7 @@ func nameOf(manifest map[string]any) string {
 // An InputState is a condition into which a history brings an input.
 type InputState string
 
-// The states. An input that gets a status has the state "status: " followed by Status.Name.
+// The states. An input that gets a status has the state "status: " followed by InputStatus.Name.
 const (
 	Supplied    InputState = "supplied"
 	Absent      InputState = "absent"

@@ -2,7 +2,7 @@ package delta
 
 import "reflect"
 
-// A ClaimedPaths holds the paths that the changes of one history touch. The zero value holds none.
+// ClaimedPaths holds the paths that the changes of one history touch. The zero value holds none.
 type ClaimedPaths struct {
 	// Fields counts the fields that the changes stand for.
 	Fields int

@@ -1,5 +1,3 @@
-// Package grant holds the type that the API server and the result of a run share. Package simrun cannot hold the type,
-// because the API server does not depend on scenarios.
 package setting
 
 import "github.com/vmreplay/vmreplay/sim/engine"

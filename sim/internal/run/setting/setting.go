@@ -1,5 +1,5 @@
-// Package setting holds the type that the fakes and a Simulator share. Package simrun cannot hold the type, because
-// the fakes do not depend on scenarios.
+// Package setting holds the types that package run shares with the simulated cluster: a Setting with the fakes, and a Grant
+// with the API server. Package run cannot hold the types, because the fakes and the API server do not depend on scenarios.
 package setting
 
 // A Setting is a cluster parameter that a scenario can set.

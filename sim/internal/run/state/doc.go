@@ -12,9 +12,12 @@
 //     value: an address in the Database's spec is compared, and the replicas under an autoscaler are not.
 //  4. One Difference remains: "ConfigMap db-2 exists, but should not". Comparison.Masked lists what was hidden.
 //
-// Three other views of an object use the same table, each under its own Scope. FinalState is what a run with faults
-// must still reach, FieldsByIndex shows where two runs part, and Fingerprint recognizes an earlier state.
+// Three other views of an object use the same table, each under its own Purpose. FinalState is what a run with
+// faults must still reach, FieldsByIndex shows where two runs part, and Fingerprint recognizes an earlier state.
 //
 // words.go is the vocabulary of phases and conditions. ReadinessOf and ProblemOf apply it to one object, and
 // Snapshot.Healthy to the whole cluster.
+//
+// Some facts take the whole trace and not one moment: an Election follows a Lease, and FirstRetryBurst and StillFailing
+// follow the keys of work queues.
 package state

@@ -1,4 +1,3 @@
-// Package keyset holds work queue keys in a value that == compares by content.
 package state
 
 import (
@@ -6,7 +5,7 @@ import (
 	"strings"
 )
 
-// A KeySet has one line for each key. The zero value is empty.
+// A KeySet holds work queue keys, one on each line, so that == compares sets by content. The zero value is empty.
 type KeySet string
 
 // With returns a set that also has the given key.

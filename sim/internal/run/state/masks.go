@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// A Purpose is a purpose for which states are compared. Masks differ by scope only where a purpose needs it.
+// A Purpose says why states are compared. Masks differ between purposes only where one needs it.
 type Purpose uint8
 
 const (

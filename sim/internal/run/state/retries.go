@@ -1,8 +1,3 @@
-// Package retries finds a work queue key that is retried without back-off.
-//
-// Suppose that a reconciler answers every error with RequeueAfter: 10ms. While the API server is down, it then sends 90
-// requests a second for each object. That is too few for a hot loop, and stops with the outage. The operations of the queue
-// show it all the same: each attempt fails, requeues its own key, and is followed at once by the next.
 package state
 
 import (
@@ -13,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A key lacks back-off if it is retried Count times within Window. client-go's default limiter takes more than an hour for
-// that many retries, and a fixed delay of 100 ms takes just too long.
+// A key lacks back-off if it is retried BurstRetries times within BurstWindow. client-go's default limiter takes more than
+// an hour for that many retries, and a fixed delay of 100 ms takes just too long.
 const (
 	BurstRetries = 20
 	BurstWindow  = 2 * time.Second
@@ -42,7 +37,11 @@ type attempt struct {
 	starts []time.Duration
 }
 
-// FirstRetryBurst returns the first burst of a run, or nil.
+// FirstRetryBurst returns the first burst of a run, or nil. The key of a burst is retried without back-off.
+//
+// Suppose that a reconciler answers every error with RequeueAfter: 10ms. While the API server is down, it then sends 90
+// requests a second for each object. That is too few for a hot loop, and stops with the outage. The operations of the queue
+// show it all the same: each attempt fails, requeues its own key, and is followed at once by the next.
 func FirstRetryBurst(t *engine.Trace) *RetryBurst {
 	latest := map[[3]string]*attempt{}
 	for i := range t.Notes {

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A realRun drives one world. As the engine requires, one goroutine handles everything that arrives. A run implements
-// realtime.Host.
+// A realRun drives one world. As the engine requires, one goroutine handles everything that arrives. A realRun
+// implements Host.
 type realRun struct {
 	cluster *Cluster
 	plane   *Plane
@@ -62,7 +62,7 @@ func (r *realRun) Elapsed() time.Duration {
 // Wall implements engine.Clock.
 func (*realRun) Wall() time.Time { return time.Now() }
 
-// Post implements realtime.Host.
+// Post implements Host.
 func (r *realRun) Post(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -73,10 +73,10 @@ func (r *realRun) Post(f func()) {
 	}
 }
 
-// Step implements realtime.Host.
+// Step implements Host.
 func (r *realRun) Step(p engine.Point, f func() engine.Outcome) { r.world.Engine.After(p, 0, f) }
 
-// Fail implements realtime.Host.
+// Fail implements Host.
 func (r *realRun) Fail(err error) { r.cancel(err) }
 
 func (r *realRun) failure() error { return context.Cause(r.ctx) }

@@ -1,8 +1,3 @@
-// Package sandbox runs an ordinary program as a container would: with a root directory, a network and process IDs of
-// its own. It needs Linux's user namespaces, and no privilege.
-//
-// The network has only a loopback interface, so the program reaches neither the host nor the Internet. The caller
-// talks to it through sockets that are created inside: see SandboxProcess.Listen and SandboxProcess.Dial.
 package realtime
 
 import (
@@ -13,7 +8,11 @@ import (
 // ErrNoSandbox means that this machine cannot create a sandbox.
 var ErrNoSandbox = errors.New("the operator needs a network and files of its own, for which this machine must offer Linux user namespaces")
 
-// A SandboxSpec describes a program and its container.
+// A SandboxSpec describes a program and its sandbox, which runs the program as a container would: with a root directory, a
+// network and process IDs of its own. A sandbox needs Linux's user namespaces, and no privilege.
+//
+// The network has only a loopback interface, so the program reaches neither the host nor the Internet. The caller
+// talks to it through sockets that are created inside: see SandboxProcess.Listen and SandboxProcess.Dial.
 type SandboxSpec struct {
 	// Root is the directory that becomes the program's /. The host's programs and libraries are added read-only.
 	Root string

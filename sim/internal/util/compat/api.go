@@ -66,7 +66,7 @@ func (a *ModuleAPI) Listing() Listing {
 	return a.list(func(_ string, t *types.TypeName) bool { return !t.IsAlias() }, true)
 }
 
-// Breaks returns the items of a released listing that the ModuleAPI no longer satisfies. A type is
+// Breaks returns the items of a released listing that the API no longer satisfies. A type is
 // identified by its released name, so it may move to another package if an alias remains.
 func (a *ModuleAPI) Breaks(released Listing) []Break {
 	return breaks(released, a.list(released.definesType, false), func(released, current string) bool {
@@ -98,7 +98,7 @@ func (l Listing) definesType(name string, _ *types.TypeName) bool {
 	return strings.HasPrefix(l[name], "type")
 }
 
-// list describes the ModuleAPI. Signatures refer to a type of this module by the exported name for
+// list describes the API. Signatures refer to a type of this module by the exported name for
 // which preferred is true. With orAlias, a type that has no such name takes that of an alias.
 func (a *ModuleAPI) list(preferred func(string, *types.TypeName) bool, orAlias bool) Listing {
 	l := &lister{module: a.module, names: map[*types.TypeName]string{}, listing: Listing{}}

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// A typePrinter prints the types in one ModuleAPI item. It omits details that do not affect
+// A typePrinter prints the types in one API item. It omits details that do not affect
 // compatibility: the names of parameters and type parameters, aliases, and the package that a type
 // is declared in.
 type typePrinter struct {

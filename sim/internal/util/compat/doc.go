@@ -1,6 +1,6 @@
 // Package compat checks that what a release published keeps working: its exported Go API,
 // its commands and flags, the files that it wrote, and the hashes of its built-in scenarios.
-// It also checks that the ModuleAPI gains only reviewed names, because the next release makes them permanent.
+// It also checks that the API gains only reviewed names, because the next release makes them permanent.
 //
 // Each release has a directory under fixtures/releases with text listings and a corpus. The
 // tests of this package compare the checkout with all of them; the commands and flags are

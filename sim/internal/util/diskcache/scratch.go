@@ -1,7 +1,3 @@
-// Package scratch gives a command one temporary folder for all its files, and for those of the programs that it starts.
-//
-// The command holds a lock on the folder, which the kernel releases however the process ends. A folder without a lock
-// therefore belongs to a command that was killed, and the next command removes it.
 package diskcache
 
 import (
@@ -20,7 +16,11 @@ const (
 	envTempDir    = "TMPDIR"
 )
 
-// A Scratch is the temporary folder of one command. A nil Folder stands for the system's own.
+// A Scratch is the temporary folder for all files of one command, and for those of the programs that the command starts.
+// A nil Scratch stands for the system's own folder.
+//
+// The command holds a lock on the folder, which the kernel releases however the process ends. A folder without a lock
+// therefore belongs to a command that was killed, and the next command removes it.
 type Scratch struct {
 	lock *os.File
 	// previous is the user's value of TMPDIR, which may be "".
@@ -120,7 +120,8 @@ func (f *Scratch) UserEnviron() []string {
 	return env
 }
 
-// ExplainMissingTempDir says what to do if err is about a file in a temporary folder that does not exist. It returns other errors unchanged.
+// ExplainMissingTempDir says what to do if err is about a file in a temporary folder that does not exist.
+// It returns other errors unchanged.
 func ExplainMissingTempDir(err error) error {
 	parent := os.TempDir()
 	failed, isPath := errors.AsType[*fs.PathError](err)

@@ -1,9 +1,8 @@
-// Package mergepatch applies JSON merge patches to decoded objects, and keeps the types of their numbers.
 package jsonobj
 
 import "maps"
 
-// MergePatch applies a JSON merge patch (RFC 7386) to a copy of an object.
+// MergePatch applies a JSON merge patch (RFC 7386) to a copy of an object, and keeps the types of its numbers.
 func MergePatch(object, patch map[string]any) map[string]any {
 	out := make(map[string]any, len(object))
 	maps.Copy(out, object)

@@ -1,7 +1,6 @@
-// Package ownerref reads the owner references of an unstructured Kubernetes object.
 package jsonobj
 
-// OwnerUIDs returns the OwnerUIDs of an object's owners, in the order of its references. Malformed references are left out.
+// OwnerUIDs returns the UIDs of an object's owners, in the order of its references. Malformed references are left out.
 func OwnerUIDs(object map[string]any) (uids []string) {
 	metadata, _ := object["metadata"].(map[string]any)
 	references, _ := metadata["ownerReferences"].([]any)

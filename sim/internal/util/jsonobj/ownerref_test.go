@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestUIDs(t *testing.T) {
+func TestOwnerUIDs(t *testing.T) {
 	for text, want := range map[string][]string{
 		`null`:                                   nil,
 		`{"metadata": {"ownerReferences": "a"}}`: nil,

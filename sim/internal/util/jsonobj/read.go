@@ -1,5 +1,5 @@
-// Package jsonobj reads and copies Kubernetes objects that are decoded JSON. For example, String(pod, "spec", "nodeName")
-// returns the node of a pod. A missing field, or one of another type, reads as the zero value.
+// Package jsonobj reads, copies, patches and compares Kubernetes objects that are decoded JSON. For example,
+// String(pod, "spec", "nodeName") returns the node of a pod. A missing field, or one of another type, reads as the zero value.
 package jsonobj
 
 import (

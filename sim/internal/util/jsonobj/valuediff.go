@@ -1,5 +1,3 @@
-// Package valuediff finds the parts in which two values of decoded JSON differ. A message that prints both values in full
-// would be cut off before the difference.
 package jsonobj
 
 import (
@@ -46,7 +44,8 @@ func Format(value any) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// DifferingParts returns the parts in which two values differ.
+// DifferingParts returns the parts in which two values differ. A message that prints both values in full would be cut
+// off before the difference.
 func DifferingParts(left, right any) []DifferingPart { return parts("", left, right) }
 
 func parts(path string, left, right any) (all []DifferingPart) {

@@ -1,7 +1,3 @@
-// Package generated writes files that vmreplay keeps up to date until the user edits them.
-//
-// For example, vmreplay init rewrites scenarios/gear-created.yaml each time. Once the user has changed a line of the
-// file, its checksum no longer matches, and init leaves the file alone.
 package userfile
 
 import (
@@ -27,7 +23,7 @@ const (
 // An Author says who wrote a file last.
 type Author int
 
-// The origins of a file.
+// The authors of a file.
 const (
 	Absent      Author = iota
 	Generated          // vmreplay wrote it, and it is unchanged
@@ -39,7 +35,7 @@ func header(path string, body []byte) string {
 	return fmt.Sprintf("%s%s%.4x%s", commentStart(path), headerStart, sha256.Sum256(body), headerEnd)
 }
 
-// IsGeneratedHeader reports whether a line is the comment that Write adds.
+// IsGeneratedHeader reports whether a line is the comment that WriteGenerated adds.
 func IsGeneratedHeader(line string) bool { return strings.Contains(line, headerStart) }
 
 func commentStart(path string) string {

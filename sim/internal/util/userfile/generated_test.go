@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestOriginOf(t *testing.T) {
+func TestAuthorOf(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "a.yaml")
 	for name, test := range map[string]struct {
 		change func(string) string

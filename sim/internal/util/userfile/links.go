@@ -1,4 +1,3 @@
-// Package links reads folders that the user names through a symbolic link.
 package userfile
 
 import (

@@ -1,4 +1,3 @@
-// Package repopath names files as a code host does: by their path from the root of their git repository.
 package userfile
 
 import (

@@ -1,4 +1,3 @@
-// Package workdir converts paths from and to the working directory, for messages and printed commands.
 package userfile
 
 import "path/filepath"

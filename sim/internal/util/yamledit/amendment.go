@@ -1,4 +1,3 @@
-// Package amendment adds checks and objects to the text of a scenario.
 package yamledit
 
 import (

@@ -1,7 +1,3 @@
-// Package lease follows a leader election through the steps of a run.
-//
-// A program chooses its own identity in the Lease, often a random one. An identity therefore belongs
-// to the replica that wrote it. One that no replica wrote is taken as the name of a process.
 package state
 
 import (
@@ -15,7 +11,10 @@ import (
 // LeaseKind is the kind of a Lease in traces.
 const LeaseKind = "Lease"
 
-// An Election is the state of the competition for one Lease.
+// An Election is the state of the competition for one Lease, which it follows through the steps of a run.
+//
+// A program chooses its own identity in the Lease, often a random one. An identity therefore belongs
+// to the replica that wrote it. One that no replica wrote is taken as the name of a process.
 type Election struct {
 	Ref engine.Ref
 	// Holder is the process that the Lease names, or "".

@@ -1,7 +1,3 @@
-// Package crlog recognises the log lines in which controller-runtime reports a missing CRD.
-//
-// A client that cannot map a kind queries discovery for the whole API group, so its requests do not
-// show which kind is missing. Only its log does.
 package run
 
 import (
@@ -11,6 +7,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
+// These patterns match the log lines in which controller-runtime reports a missing CRD. A client that cannot map a kind
+// queries discovery for the whole API group, so its requests do not show which kind is missing. Only its log does.
 var (
 	// Structured loggers escape the quotes in the error.
 	noKind   = regexp.MustCompile(`no matches for kind \\?"(\w+)\\?" in version \\?"([\w./-]+)`)

@@ -21,7 +21,7 @@ func writeServers(t *testing.T, dir, script string) {
 	}
 }
 
-func TestFindAssets(t *testing.T) {
+func TestFindBinaries(t *testing.T) {
 	data := t.TempDir()
 	t.Setenv("XDG_DATA_HOME", data)
 	t.Setenv("KUBEBUILDER_ASSETS", "")

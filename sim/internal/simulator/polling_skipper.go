@@ -1,9 +1,3 @@
-// Package polling skips the equal turns of a controller's polling loop.
-//
-// If a controller repeats its requests at a steady interval while nothing changes in the cluster, its
-// process is paused between two turns, as SIGSTOP would pause it. A pause is never longer than the time
-// since the last change, so a long timer fires late, but it fires. Any change ends the pause, and
-// pauses get shorter towards the next deadline, so that the controller has caught up by then.
 package simulator
 
 import (
@@ -15,21 +9,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A pollingTimes tells a pollSkipper which times of a run matter.
-type pollingTimes interface {
-	// Healed returns the time at which the last fault ends.
-	Healed() time.Duration
-	// NextDeadline returns the first time after now at which the user acts, a check looks at the state,
-	// or the run ends.
-	NextDeadline(now time.Duration) time.Duration
-	// CountsWrites returns the time from which a check counts the writes per minute, if one does.
-	CountsWrites() (from time.Duration, ok bool)
-}
-
-// A pollSkipper decides when the controllers of one run are paused. Its decisions depend only on the run's
+// A pollSkipper skips the equal turns of the controllers' polling loops in one run. Its decisions depend only on the run's
 // steps and times, so they are the same in every repetition.
+//
+// If a controller repeats its requests at a steady interval while nothing changes in the cluster, its
+// process is paused between two turns, as SIGSTOP would pause it. A pause is never longer than the time
+// since the last change, so a long timer fires late, but it fires. Any change ends the pause, and
+// pauses get shorter towards the next deadline, so that the controller has caught up by then.
 type pollSkipper struct {
-	run   pollingTimes
+	times deadlines
 	loops []*pollingLoop
 	// changed is the time of the last significant step.
 	changed time.Duration
@@ -41,8 +29,8 @@ type pollSkipper struct {
 }
 
 // newPollSkipper returns a pollSkipper for the named processes.
-func newPollSkipper(run pollingTimes, processes []string) *pollSkipper {
-	s := &pollSkipper{run: run, idle: map[uint64]bool{}, pending: map[uint64]*pollingLoop{}}
+func newPollSkipper(times deadlines, processes []string) *pollSkipper {
+	s := &pollSkipper{times: times, idle: map[uint64]bool{}, pending: map[uint64]*pollingLoop{}}
 	for _, name := range processes {
 		s.loops = append(s.loops, &pollingLoop{process: name, seen: map[pollRequest]time.Duration{}})
 	}
@@ -93,7 +81,7 @@ func (s *pollSkipper) Observe(step *engine.Step) {
 		}
 	case own != nil && isPoll(step.Point):
 		own.note(step, s.steps)
-		if from, counted := s.run.CountsWrites(); counted && engine.IsWrite(step.Point.Verb) {
+		if from, counted := s.times.CountsWrites(); counted && engine.IsWrite(step.Point.Verb) {
 			own.countWrite(step, from)
 		}
 	}
@@ -113,7 +101,7 @@ func (s *pollSkipper) Plan(now time.Duration, turn *lockstep.Turn) time.Duration
 	s.noteReplies(turn.Actions)
 	until := turn.Until
 	for _, l := range s.loops {
-		if now >= l.until || now < s.run.Healed() {
+		if now >= l.until || now < s.times.Healed() {
 			l.resume()
 		}
 		if l.until == 0 && l.repeats() && !s.isWaiting(l) {
@@ -162,7 +150,7 @@ func (s *pollSkipper) isWaiting(l *pollingLoop) bool {
 
 // mayHideWriteLoop reports whether a check has to see more turns, up to a minute of them, to judge a loop's writes.
 func (s *pollSkipper) mayHideWriteLoop(l *pollingLoop, now time.Duration) bool {
-	from, counted := s.run.CountsWrites()
+	from, counted := s.times.CountsWrites()
 	proven := l.provenLoop && l.countedFrom == from
 	return counted && l.writesOften && !proven && now >= from && now <= max(from, s.changed)+time.Minute+l.period
 }
@@ -176,11 +164,11 @@ const (
 
 // pauseLength returns how long a process may be paused from now on.
 func (s *pollSkipper) pauseLength(l *pollingLoop, now time.Duration) time.Duration {
-	if now < s.run.Healed() || s.mayHideWriteLoop(l, now) {
+	if now < s.times.Healed() || s.mayHideWriteLoop(l, now) {
 		return 0
 	}
 	quiet := now - s.changed
-	length := min(quiet, max(maxDelay, quiet/delayDivisor), (s.run.NextDeadline(now)-now)*3/4)
+	length := min(quiet, max(maxDelay, quiet/delayDivisor), (s.times.NextDeadline(now)-now)*3/4)
 	if l.renewBy > now {
 		length = min(length, l.renewBy-now)
 	}

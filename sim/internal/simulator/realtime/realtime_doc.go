@@ -1,9 +1,0 @@
-// Package realtime makes runs in real time, on a real kube-apiserver, with operators that are ordinary programs.
-//
-// The world is the same as in a simulated run: its timeline, fakes, faults and checks. The engine becomes a proxy
-// between the processes and the server. It names every request and watch event as usual, so the faults of a schedule
-// apply, and the oracles read the trace that they are used to.
-//
-// Nothing here is deterministic. The engine's clock follows the machine's, but jumps to the next planned step once the
-// cluster has converged: see Pace. The clocks of the processes and the server cannot jump.
-package realtime
