@@ -1,4 +1,4 @@
-// Package triage handles the failures of a campaign, so that one mistake in the code is reported once.
+// Package triage handles the violations of a search, so that one mistake in the code is reported once.
 //
 // Suppose that an operator forgets to record a pod that it has created. A history with a restart ends with two pods, and
 // arrives at Triage.Report as a loop.Violation. Later, a search for faults gets two pods after a lost response. For each
@@ -7,7 +7,8 @@
 //  1. has package cause diagnose the failure, and package finding make a finding with the ID of the mistake;
 //  2. has the violation's Judge decide whether the failure may be due to what the simulation lacks;
 //  3. asks the command whether to announce, withhold or drop the failure: see Decision;
-//  4. adds the failure to a finding.Set, where the second one becomes a variant of the first finding;
+//  4. adds the failure to a finding.Set, where the second one becomes a variant of the first finding, because it has the
+//     same ID or because one change of the code would fix both: see kin.go;
 //  5. saves a new finding as a regression test, unless it is doubtful, and announces it.
 //
 // If a later failure settles the doubt about a finding or raises its rank, the finding keeps its number and takes the evidence of
