@@ -35,7 +35,7 @@ func Readiness(s *discover.Sample, run *engine.Trace) coverage.KindReadiness {
 	}
 	if problem := StatusProblem(s, run); last.Evidence != "" {
 		return coverage.KindReadiness{State: coverage.NeverReady, Evidence: cmp.Or(problem, shorten(last.Evidence))}
-	} else if !works(s, run) {
+	} else if !Works(s, run) {
 		return coverage.KindReadiness{State: coverage.Idle, Evidence: cmp.Or(problem, LoggedError(s, run))}
 	} else if problem != "" && problem != shorten(lastWarning(s, run)) { // a warning alone may be about a detail
 		return coverage.KindReadiness{State: coverage.NeverReady, Evidence: problem}
@@ -57,9 +57,9 @@ func checkedReadiness(s *discover.Sample, run *engine.Trace, said state.Readines
 	return coverage.KindReadiness{State: coverage.Ready, Evidence: shorten(said.Evidence)}
 }
 
-// works reports whether the operator, after the user created the sample, changed an object or got an answer
+// Works reports whether the operator, after the user created the sample, changed an object or got an answer
 // from an external system. Heartbeats and the sample's own finalizers do not count.
-func works(s *discover.Sample, run *engine.Trace) bool {
+func Works(s *discover.Sample, run *engine.Trace) bool {
 	created := false
 	return slices.ContainsFunc(run.Steps, func(step engine.Step) bool {
 		created = created || step.Point.Process == engine.User && isKind(s, step.Point.Kind)

@@ -11,7 +11,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
@@ -106,8 +105,7 @@ func (c *creation) requests(kind string, from int, matches func(engine.Point) bo
 }
 
 // reported returns a read for each object that the operator, or a rejection of the user's request, reports as not found.
-// Such an error is the only sign of a miss in a client-go lister. The error has no namespace, so a recorded read of the
-// same name takes its place.
+// Such an error is the only sign of a miss in a client-go lister.
 func (c *creation) reported() (all []diagnose.Read) {
 	var answers []string
 	for i := range c.ledger.Trace.Steps {
@@ -116,14 +114,26 @@ func (c *creation) reported() (all []diagnose.Read) {
 		}
 	}
 	for _, ref := range diagnose.ReportedMissing(c.sample.Process(), c.ledger.Trace, answers...) {
-		kind, _ := c.Operator.KindCalled(ref.Kind)
-		read := diagnose.Read{Kind: ref.Kind, Name: ref.Name, Missing: true}
-		if i := slices.IndexFunc(c.reads, func(known diagnose.Read) bool { return known.Kind == kind.Kind && known.Name == ref.Name }); i >= 0 {
-			read = c.reads[i]
-		}
-		all = append(all, read)
+		all = append(all, c.readBehind(ref))
 	}
 	return all
+}
+
+// readBehind returns the read of an object that an error reports as not found. The error has no namespace, so a read from
+// the cache or a request for the same name supplies one. That request may also be a write, such as a patch.
+func (c *creation) readBehind(reported engine.Ref) diagnose.Read {
+	kind, _ := c.Operator.KindCalled(reported.Kind)
+	if i := slices.IndexFunc(c.cached, func(read diagnose.Read) bool { return read.Kind == kind.Kind && read.Name == reported.Name }); i >= 0 {
+		return c.cached[i]
+	}
+	for i := range c.ledger.Trace.Steps {
+		p := &c.ledger.Trace.Steps[i].Point
+		requested, ref := schema.ParseGroupKind(p.Kind), engine.ParseKey(p.Kind, p.Object)
+		if requested.Kind == kind.Kind && ref.Name == reported.Name {
+			return diagnose.Read{Kind: requested.Kind, Group: requested.Group, Namespace: ref.Namespace, Name: ref.Name, Missing: true}
+		}
+	}
+	return diagnose.Read{Kind: reported.Kind, Name: reported.Name, Missing: true}
 }
 
 // sought returns the gets of the operator, and those of its lists that may be for an object of someone else.
@@ -138,7 +148,7 @@ func (c *creation) sought() (all []diagnose.Read) {
 		}
 	}
 	// A sample for which the operator does nothing probably configures another custom object, as a route does a gateway.
-	isIdle := !c.writesOthers && diagnose.Readiness(c.sample, c.ledger.Trace).State == coverage.Idle
+	isIdle := !c.writesOthers && !diagnose.Works(c.sample, c.ledger.Trace)
 	for _, read := range c.cached {
 		kind, _ := c.Operator.KindCalled(read.Kind + "." + read.Group)
 		isSelection := read.Selector != "" && !c.childKinds[read.Kind]

@@ -29,6 +29,16 @@ func TestPrerequisites(t *testing.T) {
 		return func(r *recording) { r.Trace.Notes = append(r.Trace.Notes, engine.Note{Text: text}) }
 	}
 	miss := func(r *recording) { r.miss("Service", "a/db") }
+	// The CRD has defaulted the phase, and the operator only adds its finalizer.
+	hold := func(r *recording) {
+		before := manifestOf(t, "Shop", "shop", "status: {phase: Pending}")
+		after := manifestOf(t, "Shop", "shop", "metadata: {finalizers: [example.com/hold]}, status: {phase: Pending}")
+		r.add(engine.Step{Point: engine.Point{Process: engine.User, Verb: "create", Kind: "Shop"}, Outcome: "201 Created"})
+		r.add(engine.Step{
+			Point: engine.Point{Process: operator, Verb: "update", Kind: "Shop"}, Outcome: "200 OK",
+			Changes: []engine.Change{{Ref: refOf(after), Before: statetest.Revision(before), After: statetest.Revision(after)}},
+		})
+	}
 	child := create(operator, "Pod", "metadata: {labels: {app: shop}}")
 	token, tasks := cache(lockstep.CacheRead{Kind: "Secret", Namespace: "ops", Name: "token"}), cache(lockstep.CacheRead{Kind: "Task"})
 
@@ -54,8 +64,10 @@ func TestPrerequisites(t *testing.T) {
 		"a list for a cache":           {"", []step{send("list", "Deployment", ""), send("watch", "Deployment", "")}, nil},
 		"a hit that the trace lacks":   {"", []step{cache(lockstep.CacheRead{Kind: "Namespace", Labels: "a=b", Found: true})}, nil},
 		"a lister's error":             {"", []step{send("watch", "Service", ""), logs(`services "db" not found`)}, []string{"Service default/db"}},
+		"the error of a patch":         {"", []step{send("patch", "Service", "a/db"), logs(`services "db" not found`)}, []string{"Service a/db"}},
 		"a search for children":        {"", []step{child, cache(lockstep.CacheRead{Kind: "Pod", Labels: "role=leader"})}, nil},
 		"a partner for an idle sample": {"", []step{tasks}, []string{"a Task"}},
+		"one with a default phase":     {"", []step{tasks, hold}, []string{"a Task"}},
 		"none for another sample":      {"", []step{tasks, child}, nil},
 		"a selector that a list has": {
 			"storeSelector: {matchLabels: {store: web}}",
