@@ -24,7 +24,7 @@
 //     field of Spec or Status that only one object has, the mark also gives the value;
 //   - the statement that sets a wrong value, or else the request that writes it;
 //   - the creation of the object, if the reconciler has no code that updates or deletes it;
-//   - the return statement at which an error starts, if every reconcile ends with that error;
+//   - the return statement to which an error can be followed back, if every reconcile ends with that error;
 //   - the return statement or the block that requeues a key without back-off;
 //   - the function that sets up the watches, if the reconciler is not called after the change; or
 //   - the request that fails, is repeated or is one too many, or the last place that its error reaches.
