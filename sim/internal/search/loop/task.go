@@ -158,8 +158,12 @@ func (t *T) Analyse(work func()) {
 // IsAnalysing reports whether some task is analysing a failure.
 func (t *T) IsAnalysing() bool { return t.loop.analyst != nil }
 
-// Report passes a violation to triage.
+// Report passes a violation to triage. Completing a violation without About takes further runs, and so is an analysis.
+// Any other violation is recorded at once: an upgrade, for example, must not wait for the analyses of all failed histories.
 func (t *T) Report(v Violation) (verdict Disposition) {
+	if v.About != nil {
+		return t.Triage(t, v)
+	}
 	t.Analyse(func() { verdict = t.Triage(t, v) })
 	return verdict
 }

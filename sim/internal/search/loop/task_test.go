@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/looptest"
 )
@@ -99,6 +100,20 @@ func TestOneFailureIsAnalysedAtATime(t *testing.T) {
 		})
 		j.want(t, "a", "a", "finding a true", "b", "b", "finding b true", "false")
 	})
+}
+
+func TestOnlyAnIncompleteViolationWaitsForAnotherAnalysis(t *testing.T) {
+	var j journal
+	looptest.Do(t, 1, func(t *loop.T) {
+		t.Triage = func(_ *loop.T, v loop.Violation) loop.Disposition {
+			j = append(j, v.Check)
+			return loop.Disposition{}
+		}
+		t.Spawn(in(loop.Fields), func(t *loop.T) { t.Report(loop.Violation{Check: "incomplete"}) })
+		t.Spawn(in(loop.Upgrades), func(t *loop.T) { t.Report(loop.Violation{Check: "complete", About: &finding.Report{}}) })
+		t.Analyse(func() { j.note("analysis", t.One(loop.Case{World: costing(900)})) })
+	})
+	j.want(t, "complete", "analysis", "incomplete")
 }
 
 func TestAnAnalysisHasItsOwnShare(t *testing.T) {
