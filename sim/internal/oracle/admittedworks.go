@@ -290,9 +290,9 @@ func (a *admitter) renamedItems() (all []form) {
 		name, _ := f.Path.Get(a.Manifest)
 		isName := len(f.Path) > 2 && f.Path[len(f.Path)-1].Key == "name" && f.Path[len(f.Path)-2].Item
 		if c := f.Values[0]; isName && f.Present && len(c.Objects) == 0 && f.Source != delta.Guessed &&
-			strings.Count(state.AsJSON(a.Manifest["spec"]), state.AsJSON(name)) == 1 {
+			strings.Count(jsonobj.Format(a.Manifest["spec"]), jsonobj.Format(name)) == 1 {
 			all = append(all, form{
-				changes: []delta.FieldChange{c}, control: []delta.FieldChange{{Path: f.Path, Value: name}}, title: fmt.Sprintf("whose %s is not %s", f.Path, state.AsJSON(name)),
+				changes: []delta.FieldChange{c}, control: []delta.FieldChange{{Path: f.Path, Value: name}}, title: fmt.Sprintf("whose %s is not %s", f.Path, jsonobj.Format(name)),
 			})
 		}
 	}

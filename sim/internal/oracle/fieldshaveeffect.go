@@ -157,24 +157,12 @@ func (j *judge) follows(m *manifest, place ValuePlace, replacements map[any]any,
 
 // replaced returns a copy of a value in which each leaf that is a key of replacements has the value of that key.
 func replaced(value any, replacements map[any]any) any {
-	switch v := value.(type) {
-	case map[string]any:
-		copied := map[string]any{}
-		for key, inner := range v {
-			copied[key] = replaced(inner, replacements)
+	return jsonobj.MapLeaves(value, func(leaf any) any {
+		if other, has := replacements[leaf]; has {
+			return other
 		}
-		return copied
-	case []any:
-		copied := make([]any, len(v))
-		for i, item := range v {
-			copied[i] = replaced(item, replacements)
-		}
-		return copied
-	}
-	if other, has := replacements[value]; has {
-		return other
-	}
-	return value
+		return leaf
+	})
 }
 
 // displacing returns the field of a manifest whose value seems to be in the place of an ignored field, or nil.
@@ -312,7 +300,7 @@ func describeLostField(d state.Difference) Breach {
 		b.Remedy = "use every item, or limit the list with maxItems"
 	default:
 		b.Title = fmt.Sprintf("the field %s of the %s has no effect", d.Field, kind)
-		b.Effect = fmt.Sprintf("the value %s changes no object, call or status: not at creation, in an edit or at deletion", state.AsJSON(d.Expected))
+		b.Effect = fmt.Sprintf("the value %s changes no object, call or status: not at creation, in an edit or at deletion", jsonobj.Format(d.Expected))
 		b.Evident = false // an answer might have led the operator to code that encodes the whole block
 		b.Remedy = "use the field, or say in its description that it has no effect"
 	}

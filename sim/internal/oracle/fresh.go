@@ -146,7 +146,7 @@ func (j *judge) against(r *reference, l *state.Ledger) ([]state.Diff, run.Reason
 func mirrorsImmutable(d state.Diff, immutable []state.Diff) bool {
 	_, isText := d.Found.(string)
 	return isText && d.Change == state.Changed && slices.ContainsFunc(immutable, func(other state.Diff) bool {
-		return isVolumeSpec(other) && strings.Contains(state.AsJSON(other.Found), state.AsJSON(d.Found)) && strings.Contains(state.AsJSON(other.Expected), state.AsJSON(d.Expected))
+		return isVolumeSpec(other) && strings.Contains(jsonobj.Format(other.Found), jsonobj.Format(d.Found)) && strings.Contains(jsonobj.Format(other.Expected), jsonobj.Format(d.Expected))
 	})
 }
 

@@ -194,11 +194,11 @@ func (z zero) isMeant(schema map[string]any) bool {
 		}
 		isNamed = isNamed || names
 	}
-	return isNamed || z.value != "" && (state.AsJSON(schema["minimum"]) == "0" || strings.HasSuffix(strings.ToLower(z.field()), "replicas"))
+	return isNamed || z.value != "" && (jsonobj.Format(schema["minimum"]) == "0" || strings.HasSuffix(strings.ToLower(z.field()), "replicas"))
 }
 
 func describeLostInput(d state.Difference) Breach {
-	wrote, has := state.AsJSON(d.Expected), state.AsJSON(d.Found)
+	wrote, has := jsonobj.Format(d.Expected), jsonobj.Format(d.Found)
 	by, culprit := "a write of the operator", SpecWrite
 	if d.Change == lostAtAdmission {
 		by, culprit = "a webhook", Webhook

@@ -256,13 +256,13 @@ func planGrowth(p *Pass) {
 	var sizes []string
 	for _, o := range state.NewLedger(p.Creation.Trace, p.Processes).Objects {
 		if o.Ref.Kind == "PersistentVolumeClaim" && o.Creator() == state.ByCluster {
-			sizes = append(sizes, state.AsJSON(o.Last().Fields().Leaves[claimSize]))
+			sizes = append(sizes, jsonobj.Format(o.Last().Fields().Leaves[claimSize]))
 		}
 	}
 	var edits []action.Transition
 	for _, f := range p.LeafFields() {
 		own, _ := f.Path.Get(p.Manifest)
-		text := f.Path.String() + state.AsJSON([]any{own, f.Default})
+		text := f.Path.String() + jsonobj.Format([]any{own, f.Default})
 		if !f.Immutable && !strings.Contains(text, "memory") && slices.ContainsFunc(sizes, func(size string) bool { return strings.Contains(text, size) }) {
 			edits = append(edits, action.Transition{To: f.Values[:1]})
 		}

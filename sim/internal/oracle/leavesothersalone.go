@@ -211,7 +211,7 @@ func losesNamespace(alone *state.Object, l *state.Ledger, namespace string) bool
 	}
 	// A ServiceAccount may have the name of its namespace, as "default" does.
 	mentions := func(r *state.ObjectVersion) int {
-		return strings.Count(state.AsJSON(r.Fields().Leaves), state.AsJSON(namespace))
+		return strings.Count(jsonobj.Format(r.Fields().Leaves), jsonobj.Format(namespace))
 	}
 	needed := mentions(alone.Last())
 	names := func(r *state.ObjectVersion) bool { return mentions(r) >= needed }
@@ -260,7 +260,7 @@ func onlyAdds(d state.Diff) bool {
 		}
 		items, _ := value.([]any)
 		for _, item := range items {
-			all = append(all, state.AsJSON(item))
+			all = append(all, jsonobj.Format(item))
 		}
 		return all
 	}

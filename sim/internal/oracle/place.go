@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A ValuePlace is a value in a child: a field, or one line of a field that holds text or a list.
@@ -31,7 +32,7 @@ func PlacesOf(object engine.Ref, field string, value any) (all []ValuePlace) {
 	case value == nil:
 	case isList:
 		for _, item := range items {
-			all = append(all, ValuePlace{object, field, state.AsJSON(item), true})
+			all = append(all, ValuePlace{object, field, jsonobj.Format(item), true})
 		}
 	case isText && strings.ContainsAny(text, "\n =:"):
 		for line := range strings.Lines(text) {

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 var referencedValuesArriveOracle = Oracle{
@@ -41,7 +42,7 @@ func (j *judge) droppedLists() (all []state.Diff, _ run.Reason) {
 		if i < 0 {
 			continue
 		}
-		t := tracing{judge: j, source: referenced, places: places(), known: state.AsJSON(specs[i].final)}
+		t := tracing{judge: j, source: referenced, places: places(), known: jsonobj.Format(specs[i].final)}
 		all = append(all, t.dropsIn("spec", referenced.final["spec"])...)
 	}
 	return all, ""

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -71,7 +72,7 @@ func digest(s *story.Scenario, second bool) [sha256.Size]byte {
 	around := s.Given.Around
 	around.Ignore = nil
 	var setting any
-	if err := json.Unmarshal([]byte(state.AsJSON([]any{around, s.Controllers, s.Given.Later})), &setting); err != nil {
+	if err := json.Unmarshal([]byte(jsonobj.Format([]any{around, s.Controllers, s.Given.Later})), &setting); err != nil {
 		setting = fmt.Sprint(s)
 	}
 	all := []any{second, s.Until, withoutPositions(setting), s.Given.CRDs, s.Given.StandIns, s.Given.Settings}
@@ -85,7 +86,7 @@ func digest(s *story.Scenario, second bool) [sha256.Size]byte {
 			all = append(all, e.At, e.Do.Point("").Verb, e.Do)
 		}
 	}
-	return sha256.Sum256([]byte(state.AsJSON(all)))
+	return sha256.Sum256([]byte(jsonobj.Format(all)))
 }
 
 func withoutPositions(value any) any {

@@ -84,7 +84,7 @@ func repeatedConditions(o *state.Object) (all []state.Diff) {
 			text, isText := value.(string)
 			return !isText || text == "" || state.Blur(text) == "*" || slices.Contains([]string{"status", "reason", "message", "severity"}, name)
 		})
-		key := [2]string{jsonobj.String(c, "type"), state.AsJSON(about)}
+		key := [2]string{jsonobj.String(c, "type"), jsonobj.Format(about)}
 		entries[key] = append(entries[key], strings.TrimSuffix(fmt.Sprintf("%v (%s)", c["status"], jsonobj.String(c, "reason")), " ()"))
 	}
 	for key, found := range entries {
@@ -275,7 +275,7 @@ func describeStatus(d state.Difference) Breach {
 		b.Remedy, b.Evident = "replace the entry that has the same type, as meta.SetStatusCondition does", true
 	case FalselyReady:
 		b.Title = object + " stays ready although none of its pods is"
-		b.Effect = fmt.Sprintf("%s of %s is %s, but 0 of %v pods are ready", d.Field, object, state.AsJSON(d.Found), d.Expected)
+		b.Effect = fmt.Sprintf("%s of %s is %s, but 0 of %v pods are ready", d.Field, object, jsonobj.Format(d.Found), d.Expected)
 		b.Remedy = "derive readiness from the workload in every reconcile, also after the object has been ready"
 	case Miscounted, mayMiscount:
 		b.Mistake = string(Miscounted)

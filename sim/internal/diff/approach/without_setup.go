@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
@@ -96,7 +95,7 @@ func (s *sections) lacks(usual *sections, installed int) (names []string) {
 func beyond[T any](items, others []T) []T {
 	known := map[string]bool{}
 	for _, other := range others {
-		known[state.AsJSON(other)] = true
+		known[jsonobj.Format(other)] = true
 	}
-	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return known[state.AsJSON(item)] })
+	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return known[jsonobj.Format(item)] })
 }

@@ -12,9 +12,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 )
 
@@ -47,7 +47,7 @@ func (c scripted) Run(_ *loop.T, side coverage.Side, attempt uint64) *behaviour.
 		block, _ := strconv.ParseUint(line, 10, 64)
 		r.Blocks = append(r.Blocks, block)
 	}
-	r.Trace = statetest.Trace(c.t, "operator ConfigMap c data: "+state.AsJSON(data))
+	r.Trace = statetest.Trace(c.t, "operator ConfigMap c data: "+jsonobj.Format(data))
 	if r.Trace.End = time.Minute; side == coverage.Base && attempt >= c.unapplied {
 		r.Unapplied = []string{"a fault"}
 	}

@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
@@ -30,7 +30,7 @@ func draftOf(e *Example, head *behaviour.Observation) draft {
 	case !is && len(existing) > 0:
 		return draft{whyNot: "its scenario already fails on the base"}
 	case !is && len(added) > 0:
-		return draft{whyNot: "it is a scenario of the project; add this check to it: " + state.AsJSON(added[0])}
+		return draft{whyNot: "it is a scenario of the project; add this check to it: " + jsonobj.Format(added[0])}
 	case head.FailedBuiltIn() != "":
 		return draft{whyNot: "the working tree fails the built-in check " + head.FailedBuiltIn() + " in it, so its scenario could not pass"}
 	case len(added)+len(existing) == 0:

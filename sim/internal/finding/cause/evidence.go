@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -104,7 +105,7 @@ func (q evidence) valuesOf(condition string) string {
 		for ref, r := range q.finalObjects() {
 			for field, value := range state.Flatten(r.Content()).Leaves {
 				if strings.EqualFold(field, path) {
-					found = append(found, fmt.Sprintf("%s of %s %s is %s", field, strings.Split(ref.Kind, ".")[0], ref.Name, state.AsJSON(value)))
+					found = append(found, fmt.Sprintf("%s of %s %s is %s", field, strings.Split(ref.Kind, ".")[0], ref.Name, jsonobj.Format(value)))
 				}
 			}
 		}

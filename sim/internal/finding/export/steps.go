@@ -213,7 +213,7 @@ func difference(from, to map[string]any) (patch map[string]any, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	text, err := patches.CreateMergePatch(old, []byte(state.AsJSON(to)))
+	text, err := patches.CreateMergePatch(old, []byte(jsonobj.Format(to)))
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -54,7 +54,7 @@ func goString(text string) string {
 // jsonOf returns a value as JSON on one line.
 func jsonOf(value any) string {
 	var b strings.Builder
-	for _, r := range state.AsJSON(value) {
+	for _, r := range jsonobj.Format(value) {
 		if isPrintable(string(r)) {
 			b.WriteRune(r)
 			continue
@@ -69,7 +69,7 @@ func jsonOf(value any) string {
 // manifestOf returns an object as YAML, or as JSON if that alone can be printed. Each line is indented, or has a colon,
 // so none ends a here-document.
 func manifestOf(content any) string {
-	if text, err := yaml.Marshal(content); err == nil && isPrintable(string(text)) && jsonOf(content) == state.AsJSON(content) {
+	if text, err := yaml.Marshal(content); err == nil && isPrintable(string(text)) && jsonOf(content) == jsonobj.Format(content) {
 		return string(text)
 	}
 	return jsonOf(content) + "\n"

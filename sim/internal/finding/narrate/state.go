@@ -2,7 +2,6 @@ package narrate
 
 import (
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -195,7 +195,7 @@ func effect(d oracle.Difference) string {
 	if d.Object.Kind == "Secret" && strings.HasPrefix(d.Field, "data.") {
 		d.Expected, d.Found = decoded(d.Expected), decoded(d.Found)
 	}
-	expected, found := quote(d.Expected), quote(d.Found)
+	expected, found := jsonobj.Format(d.Expected), jsonobj.Format(d.Found)
 	switch {
 	case d.Field == "" || d.Change == oracle.Stuck || d.Change == oracle.Recreated || max(len(expected), len(found)) > maxValue:
 		return d.String() // it shows the part in which long values differ
@@ -214,17 +214,6 @@ func decoded(value any) any {
 		return string(text)
 	}
 	return value
-}
-
-// quote formats a value of an object as JSON.
-func quote(value any) string {
-	var b strings.Builder
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	if e.Encode(value) != nil {
-		return fmt.Sprint(value)
-	}
-	return strings.TrimSpace(b.String())
 }
 
 // untilRestart converts the changes that a restart makes into the defects of the state before the restart.

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -131,7 +130,7 @@ func bodyOf(body []byte) string {
 	var value any
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	if decoder.UseNumber(); json.Valid(body) && decoder.Decode(&value) == nil {
-		return state.AsJSON(value)
+		return jsonobj.Format(value)
 	}
 	return strings.ToValidUTF8(string(body), "?")
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -147,7 +148,7 @@ func (p *pair) pinField(m *match, leaf oracle.Difference) pin {
 		return state.Blur(digest.ReplaceAllString(sourcePosition.ReplaceAllString(text, "*"), ""))
 	}
 	kept := func(text string) string { return digest.ReplaceAllString(text, "") }
-	hasAlias := slices.ContainsFunc(p.sides[head].aliases, func(one [2]string) bool { return strings.Contains(state.AsJSON(leaf.Found), one[1]) })
+	hasAlias := slices.ContainsFunc(p.sides[head].aliases, func(one [2]string) bool { return strings.Contains(jsonobj.Format(leaf.Found), one[1]) })
 	value := m.objects[head].Last().Fields().Leaves[leaf.Field]
 	if value != nil && !hasAlias && (p.sides[head].requested.Has(fmt.Sprint(value)) || reflect.DeepEqual(mapTexts(value, nil, issued), mapTexts(value, nil, kept))) {
 		exact = assert(walk{field: leaf.Field, isExact: true}, head, selection, "")
@@ -177,7 +178,7 @@ func (w walk) test(from, path string, value any) string {
 	case !strings.HasPrefix(w.field, path):
 		return ""
 	case path == w.field && w.isExact:
-		return from + " == " + state.AsJSON(value)
+		return from + " == " + jsonobj.Format(value)
 	case path == w.field:
 		return from + ".hasValue()"
 	}
@@ -210,12 +211,12 @@ func (w walk) testItems(from, path string, list []any) string {
 	for i, name := range state.ItemNames(path, list) {
 		below := path + "[" + name + "]"
 		if below == w.field { // a finalizer
-			return fmt.Sprintf("(%s in %s)", state.AsJSON(list[i]), from)
+			return fmt.Sprintf("(%s in %s)", jsonobj.Format(list[i]), from)
 		}
 		fields, _ := list[i].(map[string]any)
 		key := slices.IndexFunc(state.ItemKeys, func(key string) bool { return fmt.Sprint(fields[key]) == name })
 		if inner := w.test(item, below, fields); inner != "" && key >= 0 {
-			tests := []string{fmt.Sprintf("%s.%s == %s", item, state.ItemKeys[key], state.AsJSON(fields[state.ItemKeys[key]])), inner}
+			tests := []string{fmt.Sprintf("%s.%s == %s", item, state.ItemKeys[key], jsonobj.Format(fields[state.ItemKeys[key]])), inner}
 			return fmt.Sprintf("%s.exists(%s, %s)", from, item, strings.Join(slices.Compact(tests), " && "))
 		}
 	}

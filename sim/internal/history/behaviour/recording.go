@@ -183,5 +183,5 @@ func (r *recording) plain(value any) string {
 	if text, _ := value.(string); text != "" {
 		return text
 	}
-	return state.AsJSON(value)
+	return jsonobj.Format(value)
 }

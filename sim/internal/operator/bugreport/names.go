@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"unicode"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 var (
@@ -34,8 +36,8 @@ func (n *names) learn(o map[string]any) {
 		n.keys, n.words = map[string]bool{}, map[string]bool{}
 	}
 	metadata, _ := o["metadata"].(map[string]any)
-	kind := stringAt(o, "kind")
-	n.learnWords(kind, stringAt(o, "apiVersion"), stringAt(metadata, "name"), stringAt(metadata, "namespace"))
+	kind := jsonobj.String(o, "kind")
+	n.learnWords(kind, jsonobj.String(o, "apiVersion"), jsonobj.String(metadata, "name"), jsonobj.String(metadata, "namespace"))
 	n.learnImages("", o)
 	if kind != "Secret" && kind != "ConfigMap" {
 		return
@@ -125,5 +127,5 @@ func (n *names) selectsKey(parent string, o map[string]any, name, value string) 
 			return true
 		}
 	}
-	return strings.HasSuffix(parent, "Ref") || stringAt(o, "secretName") != ""
+	return strings.HasSuffix(parent, "Ref") || jsonobj.String(o, "secretName") != ""
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A document is the text of one YAML or JSON value.
@@ -99,7 +101,7 @@ func (b *block) endObject() {
 	b.objectBytes += d.size
 	var value any
 	err := yaml.Unmarshal([]byte(text+"\n"), &value, useNumber)
-	if o, _ := value.(map[string]any); err != nil || stringAt(o, "kind") == "" {
+	if o, _ := value.(map[string]any); err != nil || jsonobj.String(o, "kind") == "" {
 		b.secrets.learnDocument(d.lines)
 	}
 	if err != nil {
@@ -159,7 +161,7 @@ func (c *collector) addValue(at ReportPosition, value any, cut bool) {
 		return
 	}
 	o, _ := value.(map[string]any)
-	kind, version := stringAt(o, "kind"), stringAt(o, "apiVersion")
+	kind, version := jsonobj.String(o, "kind"), jsonobj.String(o, "apiVersion")
 	if items, ok := o["items"].([]any); ok && (kind == "" || strings.HasSuffix(kind, "List")) {
 		for _, item := range items {
 			if m, ok := item.(map[string]any); ok && m["kind"] == nil && len(kind) > len("List") {
@@ -174,7 +176,7 @@ func (c *collector) addValue(at ReportPosition, value any, cut bool) {
 	case kind == "" && version == "" && o["spec"] == nil && metadata == nil:
 	case kind == "" || version == "":
 		c.problem(at, "this manifest is left out: it is truncated or a fragment, without apiVersion or kind")
-	case stringAt(metadata, "name") == "" && stringAt(metadata, "generateName") == "":
+	case jsonobj.String(metadata, "name") == "" && jsonobj.String(metadata, "generateName") == "":
 		c.problem(at, "this %s is left out: it is truncated or has no metadata.name", kind)
 	case cut && !isLive(o):
 		c.problem(at, "this %s is left out: it is truncated", kind)
@@ -183,11 +185,6 @@ func (c *collector) addValue(at ReportPosition, value any, cut bool) {
 		return
 	}
 	c.secrets.learnObject("", o)
-}
-
-func stringAt(m map[string]any, key string) string {
-	s, _ := m[key].(string)
-	return s
 }
 
 // isLive reports whether an object was read from a cluster. Generated manifests have an empty status.

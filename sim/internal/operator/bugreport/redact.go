@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A value shorter than minSecret is replaced only where its position marks it as secret. One shorter than
@@ -163,14 +165,14 @@ func (r *redactor) object(parent string, o map[string]any) {
 		switch {
 		case key == "apiVersion" || key == "kind":
 		case key == lastApplied:
-			o[key] = r.applied(stringAt(o, key))
+			o[key] = r.applied(jsonobj.String(o, key))
 		case r.isSecretMember(parent, o, key):
 			if _, isNumber := o[key].(int64); isNumber {
 				o[key] = int64(1)
 			} else {
 				o[key] = r.dummy(scalar(o[key]))
 			}
-		case (key == "data" || key == "stringData") && stringAt(o, "kind") == "Secret":
+		case (key == "data" || key == "stringData") && jsonobj.String(o, "kind") == "Secret":
 			delete(o, key) // it is not a map
 		case parent == "annotations" && credentialsName.MatchString(key):
 			o[key] = r.value(key, o[key], false)

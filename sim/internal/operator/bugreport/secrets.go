@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
@@ -199,7 +201,7 @@ func (r *redactor) learnObject(parent string, value any) {
 				for _, name := range slices.Sorted(maps.Keys(data)) {
 					r.learnData(scalar(data[name]), key == "data")
 				}
-			} else if key == lastApplied && json.Unmarshal([]byte(stringAt(v, key)), &applied) == nil {
+			} else if key == lastApplied && json.Unmarshal([]byte(jsonobj.String(v, key)), &applied) == nil {
 				r.learnObject("", applied)
 			} else if r.isSecretMember(parent, v, key) {
 				r.learn(scalar(v[key]))
@@ -231,7 +233,7 @@ func isSecretFlag(arg any) bool {
 // secretData returns o[key] if it holds the values of a Secret.
 func secretData(o map[string]any, key string) (map[string]any, bool) {
 	data, ok := o[key].(map[string]any)
-	return data, ok && stringAt(o, "kind") == "Secret" && (key == "data" || key == "stringData")
+	return data, ok && jsonobj.String(o, "kind") == "Secret" && (key == "data" || key == "stringData")
 }
 
 // isSecretMember reports whether o[key] is a credential, judging by its name or by that of its variable. parent is
@@ -241,7 +243,7 @@ func (r *redactor) isSecretMember(parent string, o map[string]any, key string) b
 	name := key
 	isSecret := secretField.MatchString(key)
 	if key == "value" {
-		name = stringAt(o, "name")
+		name = jsonobj.String(o, "name")
 		isSecret = isSecretEnv(name)
 	}
 	return isSecret && !harmless.MatchString(value) && !r.names.selectsKey(parent, o, name, value)

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -14,7 +13,7 @@ func TestUndoTakesBackOnlyWhatTheHistoryHasChanged(t *testing.T) {
 	for _, h := range []History{Sequence(d, Undo{in}), History{}.StartingWith(d).Then(Undo{in})} {
 		script := h.Script(shopTarget())
 		const want = `{"metadata":{"labels":{"tier":null}}}`
-		if got := state.AsJSON(jsonobj.Map(script.Events[1], "patch", "merge")); got != want || script.Unusable {
+		if got := jsonobj.Format(jsonobj.Map(script.Events[1], "patch", "merge")); got != want || script.Unusable {
 			t.Errorf("%s, unusable: %v: got the patch %s, want %s", script.Name, script.Unusable, got, want)
 		}
 	}

@@ -1,7 +1,6 @@
 package action
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"reflect"
@@ -10,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A description lists at most maxListed fields, and abbreviates values to maxValue bytes.
@@ -108,11 +108,7 @@ func list(changes []fieldChange, describe func(fieldChange) string) string {
 }
 
 func brief(value any) string {
-	var text strings.Builder
-	e := json.NewEncoder(&text)
-	e.SetEscapeHTML(false)
-	_ = e.Encode(value) // cannot fail: manifests hold JSON values
-	short := strings.TrimSpace(text.String())
+	short := jsonobj.Format(value)
 	if len(short) > maxValue {
 		return strings.ToValidUTF8(short[:maxValue], "") + "…"
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A Change is the way in which an object or a field differs from what is expected.
@@ -58,7 +59,7 @@ const maxValue = 60
 
 // short formats a value. Of a long one it shows the part in which it starts to differ from other.
 func short(value, other any) string {
-	text, beside := []rune(AsJSON(value)), []rune(AsJSON(other))
+	text, beside := []rune(jsonobj.Format(value)), []rune(jsonobj.Format(other))
 	same := 0
 	for same < min(len(text), len(beside)) && text[same] == beside[same] {
 		same++

@@ -1,11 +1,12 @@
 package state
 
 import (
-	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 var (
@@ -115,21 +116,10 @@ func canonical(value any, blur func(string) string) string {
 	case string:
 		return blur(v)
 	default:
-		return blur(AsJSON(v))
+		return blur(jsonobj.Format(v))
 	}
 	slices.Sort(parts)
 	return "(" + strings.Join(parts, ",") + ")"
-}
-
-// AsJSON formats a value as JSON on one line, without escapes for HTML.
-func AsJSON(value any) string {
-	var b strings.Builder
-	encoder := json.NewEncoder(&b)
-	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(value); err != nil {
-		return fmt.Sprint(value)
-	}
-	return strings.TrimSpace(b.String())
 }
 
 // Mentions reports whether a value has name as a whole word. Namespaces do not count, and neither do
@@ -153,7 +143,7 @@ func (f *Flat) Names(name string) bool {
 		if strings.HasPrefix(path, "metadata.") || IsStatus(path) || strings.HasSuffix(strings.ToLower(path), "namespace") {
 			continue
 		}
-		if list, _ := value.([]any); value == name || list != nil && strings.Contains(AsJSON(list), AsJSON(name)) {
+		if list, _ := value.([]any); value == name || list != nil && strings.Contains(jsonobj.Format(list), jsonobj.Format(name)) {
 			return true
 		}
 	}

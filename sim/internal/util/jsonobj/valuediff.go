@@ -33,7 +33,7 @@ func PartsHelp(left, right any) bool {
 	return fmt.Sprintf("%T", left) == fmt.Sprintf("%T", right) && (isLong(left) || isLong(right))
 }
 
-// Format formats a value on one line.
+// Format formats a value as JSON on one line, without escapes for HTML.
 func Format(value any) string {
 	var b strings.Builder
 	e := json.NewEncoder(&b)

@@ -174,7 +174,7 @@ func (r *reading) writesAnyLabel(d action.Departure) bool {
 	return slices.ContainsFunc(d.Changes, func(c delta.FieldChange) bool {
 		key := c.Path[len(c.Path)-1].Key
 		isGiven := c.Remove || slices.ContainsFunc(r.ledger.End().Specs(), func(o *state.Object) bool {
-			return strings.Contains(state.AsJSON(o.Content()["spec"]), state.AsJSON(key))
+			return strings.Contains(jsonobj.Format(o.Content()["spec"]), jsonobj.Format(key))
 		})
 		return !isGiven && c.Value == r.sample.GetName() || slices.ContainsFunc(r.ledger.Objects, func(o *state.Object) bool {
 			i := slices.IndexFunc(o.Revisions, func(r *state.ObjectVersion) bool { return jsonobj.LabelsOf(r.Content).Has(key) })
