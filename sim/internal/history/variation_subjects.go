@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	events "github.com/vmreplay/vmreplay/sim/story/event"
 )
@@ -70,7 +71,7 @@ func (v *Variations) Subjects(run *engine.Trace) (all []*action.Subject) {
 func lifeOf(manifest map[string]any, run *engine.Trace) (created time.Duration, lasts bool) {
 	for i := range run.Steps {
 		for _, c := range run.Steps[i].Changes {
-			if kind, _, _ := strings.Cut(c.Ref.Kind, "."); kind != jsonobj.KindOf(manifest) || c.Ref.Key() != jsonobj.KeyOf(manifest) {
+			if state.BareKind(c.Ref.Kind) != jsonobj.KindOf(manifest) || c.Ref.Key() != jsonobj.KeyOf(manifest) {
 				continue
 			}
 			if c.After == nil {
@@ -87,7 +88,6 @@ func lifeOf(manifest map[string]any, run *engine.Trace) (created time.Duration, 
 // requests reports whether one of the target's processes requests a kind.
 func requests(t *action.Target, kind string, run *engine.Trace) bool {
 	return slices.ContainsFunc(run.Steps, func(step engine.Step) bool {
-		requested, _, _ := strings.Cut(step.Point.Kind, ".")
-		return requested == kind && slices.Contains(t.Processes, step.Point.Process)
+		return state.BareKind(step.Point.Kind) == kind && slices.Contains(t.Processes, step.Point.Process)
 	})
 }

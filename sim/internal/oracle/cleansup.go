@@ -72,8 +72,7 @@ func (j *judge) stuckDeletions() (stuck []state.Diff, reason run.Reason) {
 // operatorsFinalizers returns the finalizers that the operator added and must remove. Kubernetes removes its own,
 // such as foregroundDeletion and kubernetes.io/pvc-protection, whoever added them.
 func operatorsFinalizers(o *state.Object) (names []string) {
-	finalizers, _ := jsonobj.Field(o.Content(), "metadata", "finalizers").([]any)
-	for _, finalizer := range finalizers {
+	for _, finalizer := range jsonobj.List(o.Content(), "metadata", "finalizers") {
 		name := fmt.Sprint(finalizer)
 		if by, _ := o.Writer("metadata.finalizers[" + state.Role(name) + "]"); by == state.ByOperator && strings.ContainsAny(name, "./") && !strings.HasPrefix(name, "kubernetes.io/") {
 			names = append(names, name)

@@ -21,10 +21,7 @@ func breach(o *state.Object, field string, change state.Change, expected, found 
 // nameOf names an object in a title, without its group and its namespace.
 func nameOf(ref engine.Ref) string { return kindOf(ref) + " " + ref.Name }
 
-func kindOf(ref engine.Ref) string {
-	kind, _, _ := strings.Cut(ref.Kind, ".")
-	return kind
-}
+func kindOf(ref engine.Ref) string { return state.BareKind(ref.Kind) }
 
 // lasting returns the diffs that find returns both at the end of the run and after more time.
 func (j *judge) lasting(find func(*state.Ledger) []state.Diff) ([]state.Diff, run.Reason) {

@@ -38,7 +38,7 @@ func (u user) reapply(ref engine.Ref, stored, manifest map[string]any) error {
 	if uid := jsonobj.String(stated, "uid"); uid == "" || uid == live["uid"] { // another UID describes another object
 		next := withOthersMetadata(stated, jsonobj.Map(u.lastWritten(ref), "metadata"), live)
 		manifest = jsonobj.WithKey(manifest, "metadata", next)
-		if live["deletionTimestamp"] != nil && len(listOf(live["finalizers"])) > 0 && len(listOf(next["finalizers"])) == 0 {
+		if live["deletionTimestamp"] != nil && len(jsonobj.List(live, "finalizers")) > 0 && len(jsonobj.List(next, "finalizers")) == 0 {
 			next["finalizers"] = nil
 			return u.Patch(ref, "", manifest) // unlike a replacement, a patch completes the deletion
 		}
@@ -61,17 +61,12 @@ func withOthersMetadata(stated, previous, live map[string]any) map[string]any {
 		}
 	}
 	for _, field := range []string{"finalizers", "ownerReferences"} {
-		kept := slices.DeleteFunc(slices.Clone(listOf(live[field])), func(item any) bool {
-			return slices.ContainsFunc(listOf(previous[field]), func(own any) bool { return jsonobj.Equal(own, item) })
+		kept := slices.DeleteFunc(slices.Clone(jsonobj.List(live, field)), func(item any) bool {
+			return slices.ContainsFunc(jsonobj.List(previous, field), func(own any) bool { return jsonobj.Equal(own, item) })
 		})
 		if _, isStated := stated[field]; !isStated && len(kept) > 0 {
 			next[field] = kept
 		}
 	}
 	return next
-}
-
-func listOf(value any) []any {
-	list, _ := value.([]any)
-	return list
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // The functions of client-go and controller-runtime that send each type of write.
@@ -26,8 +27,7 @@ type writers struct {
 }
 
 func (l *listing) writersOf(kind string, methods []string) *writers {
-	kind, _, _ = strings.Cut(kind, ".")
-	return &writers{l, kind, methods, map[*routine]bool{}}
+	return &writers{l, state.BareKind(kind), methods, map[*routine]bool{}}
 }
 
 // sends reports whether a call in a routine is one of the methods of a client, for an object of the kind.

@@ -363,7 +363,7 @@ func (p *planner) holdOwner() error {
 		return fmt.Errorf("expected a timeline that creates and deletes the owner of %s, found none", p.want.object)
 	}
 	owner := &p.steps[creation]
-	finalizers, _ := jsonobj.Field(owner.body.(map[string]any), "metadata", "finalizers").([]any)
+	finalizers := jsonobj.List(owner.body.(map[string]any), "metadata", "finalizers")
 	owner.body = jsonobj.MergePatch(owner.body.(map[string]any), map[string]any{"metadata": map[string]any{"finalizers": append([]any{holdFinalizer}, finalizers...)}})
 	p.release = append(p.release, step{verb: jsonPatch, probe: owner.probe, body: []any{
 		map[string]any{"op": "test", "path": "/metadata/finalizers/0", "value": holdFinalizer}, map[string]any{"op": "remove", "path": "/metadata/finalizers/0"},

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -75,7 +76,7 @@ func (f *FailingRun) duplicate() render.Account {
 		}
 	}
 	slices.Sort(names)
-	kind := kindOf(made.Ref.Kind)
+	kind := state.BareKind(made.Ref.Kind)
 	a := render.Account{Title: actor(f.Check.After.Process) + " creates one " + kind + " too many"}
 	a.Effect = []string{fmt.Sprintf("%s is created as number %d of its kind", nameOf(made.Ref), len(names))}
 	if owner != "" {
@@ -154,7 +155,7 @@ func (f *FailingRun) growth() (a render.Account) {
 		return f.isTested(s.Point.Process) && changes(s) && s.Changes[0].Type == engine.Added
 	}); i >= 0 {
 		s := &f.Run.Trace.Steps[i]
-		a.Title = actor(s.Point.Process) + " never stops creating " + kindOf(s.Changes[0].Ref.Kind) + " objects"
+		a.Title = actor(s.Point.Process) + " never stops creating " + state.BareKind(s.Changes[0].Ref.Kind) + " objects"
 		a.Effect = []string{"the objects pile up until the run ends; the last one is " + nameOf(s.Changes[0].Ref)}
 	}
 	return a

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -44,7 +45,7 @@ func Faults(t *engine.Trace, faults []engine.Fault) (sentences []string) {
 		}
 		l.events++
 		l.longest = max(l.longest, f.Delay)
-		sentences[l.sentence] = fmt.Sprintf("%s sees %d %s events up to %s late", actor(p.Process), l.events, kindOf(p.Kind), span(l.longest))
+		sentences[l.sentence] = fmt.Sprintf("%s sees %d %s events up to %s late", actor(p.Process), l.events, state.BareKind(p.Kind), span(l.longest))
 	}
 	return sentences
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -130,7 +131,7 @@ func (f *FailingRun) describe() render.Account {
 	case *check.ComplaintsEnd:
 		a.Title = "a status keeps reporting that an existing object is missing"
 	case *check.KeepsMaking:
-		a.Title = actor(demand.By) + " stops creating its periodic " + kindOf(demand.Kind)
+		a.Title = actor(demand.By) + " stops creating its periodic " + state.BareKind(demand.Kind)
 	case *check.LeaderOnly, *check.LeaderStops:
 		a.Title, a.Remedy = "a replica writes although it is not the leader", "stop all work when the lease is lost"
 	}

@@ -42,7 +42,7 @@ func (f *FailingRun) lostWakeUp(a *render.Account) {
 		}
 		if event := f.lateEvent(k); event != nil {
 			a.Conduct = []string{fmt.Sprintf("the reconcile of %s returns without a requeue, and %s, which arrives later, does not enqueue it", k.Name, news(event.Point))}
-			a.Remedy = "requeue the key, or enqueue it when the cache receives " + withArticle(kindOf(event.Point.Kind))
+			a.Remedy = "requeue the key, or enqueue it when the cache receives " + withArticle(state.BareKind(event.Point.Kind))
 			return
 		}
 	}

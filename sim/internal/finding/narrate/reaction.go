@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -30,7 +31,7 @@ func (f *FailingRun) reaction(d oracle.Difference) (conduct []string, remedy str
 		if f.lastStep(func(s *engine.Step) bool {
 			return f.isTested(s.Point.Process) && s.Point.Verb == "watch" && s.Point.Kind == changed.Kind
 		}) < 0 {
-			return []string{fmt.Sprintf("%s does not watch %s objects, so no reconcile follows", who, kindOf(changed.Kind))}, "add Owns or Watches for this kind"
+			return []string{fmt.Sprintf("%s does not watch %s objects, so no reconcile follows", who, state.BareKind(changed.Kind))}, "add Owns or Watches for this kind"
 		}
 		return []string{fmt.Sprintf("%s receives the event for %s, but no reconcile follows", who, nameOf(changed))},
 			"add Owns or Watches for this kind, with no predicate that drops the event"

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -116,7 +117,7 @@ func (f *FailingRun) lastEvent(named string) string {
 	c := s.Changes[0]
 	object := nameOf(c.Ref)
 	if strings.HasPrefix(named, c.Ref.Name) {
-		object = "the " + kindOf(c.Ref.Kind)
+		object = "the " + state.BareKind(c.Ref.Kind)
 	}
 	switch {
 	case c.After == nil || s.Point.Verb == "delete":
@@ -191,7 +192,7 @@ func effects(differences []oracle.Difference) (lines []string) {
 const maxValue = 60
 
 func effect(d oracle.Difference) string {
-	d.Object = engine.Ref{Kind: kindOf(d.Object.Kind), Name: d.Object.Name}
+	d.Object = engine.Ref{Kind: state.BareKind(d.Object.Kind), Name: d.Object.Name}
 	if d.Object.Kind == "Secret" && strings.HasPrefix(d.Field, "data.") {
 		d.Expected, d.Found = decoded(d.Expected), decoded(d.Found)
 	}

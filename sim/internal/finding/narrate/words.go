@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // actor names a process in a sentence.
@@ -17,14 +18,10 @@ func actor(process string) string {
 	return process
 }
 
-// kindOf returns a kind without the group that a trace may add.
-func kindOf(kind string) string {
-	kind, _, _ = strings.Cut(kind, ".")
-	return kind
-}
-
 // nameOf names an object without its namespace: "Job sample-4".
-func nameOf(ref engine.Ref) string { return strings.TrimSpace(kindOf(ref.Kind) + " " + ref.Name) }
+func nameOf(ref engine.Ref) string {
+	return strings.TrimSpace(state.BareKind(ref.Kind) + " " + ref.Name)
+}
 
 // withArticle returns "a Pod" or "an Ingress".
 func withArticle(noun string) string {
@@ -83,12 +80,12 @@ func target(s *engine.Step) string {
 	p := s.Point
 	switch {
 	case p.Verb == "list" || p.Verb == "watch" || p.Verb == "deletecollection":
-		return "the " + kindOf(p.Kind) + " objects"
+		return "the " + state.BareKind(p.Kind) + " objects"
 	case p.Verb != "create" || strings.Contains(p.Object, "/"):
 	case len(s.Changes) > 0:
 		return nameOf(s.Changes[0].Ref)
 	default: // the server was to generate the name
-		return withArticle(kindOf(p.Kind))
+		return withArticle(state.BareKind(p.Kind))
 	}
 	return nameOf(engine.ParseKey(p.Kind, p.Object))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
@@ -78,7 +79,7 @@ func (r *Observation) creations(byUser bool, known substitution) (all []creation
 	for i := range r.to() {
 		step := &r.Trace.Steps[i]
 		for _, c := range step.Changes {
-			if c.Before != nil || c.After == nil || isHeartbeat(c) || seen[c.Ref.Name] || byUser != (step.Point.Process == engine.User) {
+			if c.Before != nil || c.After == nil || cause.IsHeartbeat(c) || seen[c.Ref.Name] || byUser != (step.Point.Process == engine.User) {
 				continue
 			}
 			one := creation{name: c.Ref.Name, role: c.Ref.Name, label: strings.ToLower(c.Ref.Kind)}

@@ -57,8 +57,7 @@ func (d Delta) Checks() (added []map[string]any, existing []string) {
 func (d *RevisionDifference) Name() string {
 	name := cmp.Or(d.check, string(d.Aspect))
 	if d.Subject == "" {
-		kind, _, _ := strings.Cut(d.Object.Kind, ".")
-		name = kind + " " + cmp.Or(d.Field[strings.LastIndexAny(d.Field, "./[")+1:], state.Role(d.Object.Name))
+		name = state.BareKind(d.Object.Kind) + " " + cmp.Or(d.Field[strings.LastIndexAny(d.Field, "./[")+1:], state.Role(d.Object.Name))
 	}
 	return strings.Trim(fmt.Sprintf("%.50s", notInName.ReplaceAllString(strings.ToLower(name), "-")), "-")
 }

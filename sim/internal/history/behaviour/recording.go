@@ -1,7 +1,6 @@
 package behaviour
 
 import (
-	"cmp"
 	"fmt"
 	"net/http"
 	"regexp"
@@ -13,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
@@ -112,12 +112,7 @@ func hasLostRace(s *engine.Step) bool {
 	return s.Status() == http.StatusConflict || s.Status() == http.StatusNotFound
 }
 
-func isHeartbeat(c engine.Change) bool {
-	revision := cmp.Or(c.After, c.Before)
-	return revision != nil && state.IsHeartbeat(c.Ref, revision.Content())
-}
-
-func isLasting(c engine.Change) bool { return !isHeartbeat(c) }
+func isLasting(c engine.Change) bool { return !cause.IsHeartbeat(c) }
 
 // timeOf returns the time of a step, or that of the end of the compared steps.
 func (r *recording) timeOf(step int) time.Duration {

@@ -52,7 +52,7 @@ func (o *optionalChildren) queueUpdate(enabling []delta.FieldChange, created []c
 // sample. For the Service shop-node-port beside the Service shop, that includes spec.nodePortService.annotations.
 func (o *optionalChildren) fieldsNamedAfter(c child) (all []delta.FieldChange) {
 	s := o.subject
-	words := slices.DeleteFunc(state.Words(bareKind(c.kind)+" "+c.role), func(word string) bool {
+	words := slices.DeleteFunc(state.Words(state.BareKind(c.kind)+" "+c.role), func(word string) bool {
 		return slices.ContainsFunc(s.creation.children, func(other child) bool { return slices.Contains(state.Words(other.kind+" "+other.role), word) })
 	})
 	for _, f := range s.LeafFields() {

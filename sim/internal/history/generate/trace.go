@@ -153,7 +153,7 @@ func placesBetween(before, after oracle.State) (all []Landing) {
 		diffs = direct
 	}
 	for _, d := range state.Ranked(diffs) {
-		kind := bareKind(d.Object.Kind)
+		kind := state.BareKind(d.Object.Kind)
 		place, old := Landing{Kind: kind, Name: d.Object.Name, Field: d.Field}, oracle.PlacesOf(d.Object, d.Field, d.Expected)
 		lines := slices.DeleteFunc(oracle.PlacesOf(d.Object, d.Field, d.Found), func(p oracle.ValuePlace) bool { return slices.Contains(old, p) })
 		if text, _ := d.Found.(string); len(lines) > 0 && strings.Contains(text, "\n") && kind != "Secret" {
@@ -240,7 +240,7 @@ func (t *Tracer) compareLives(f traced, without, with *run.Result) {
 		entry.Effect = AffectsTiming
 	default:
 		p := parting.Step.Point
-		entry.Note = "no compared field changes, but the runs part at " + strings.Join([]string{p.Verb, bareKind(p.Kind), p.Object}, " ")
+		entry.Note = "no compared field changes, but the runs part at " + strings.Join([]string{p.Verb, state.BareKind(p.Kind), p.Object}, " ")
 	}
 }
 

@@ -207,10 +207,4 @@ func (ob observer) observeSteps(w *window, steps []engine.Step) {
 }
 
 // isOwnKind reports whether a kind in a trace is that of the subject.
-func (ob observer) isOwnKind(kind string) bool { return bareKind(kind) == ob.target.Kind() }
-
-// bareKind returns a kind in a trace without the group in which it may end.
-func bareKind(kind string) string {
-	kind, _, _ = strings.Cut(kind, ".")
-	return kind
-}
+func (ob observer) isOwnKind(kind string) bool { return state.BareKind(kind) == ob.target.Kind() }

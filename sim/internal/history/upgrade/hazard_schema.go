@@ -62,15 +62,15 @@ func (c *schemaComparison) compare(path string, from, to map[string]any) {
 		c.reject(path, fmt.Sprintf("%s has the type %s instead of %s", path, is, was))
 		return
 	}
-	for _, value := range list(from, "enum") {
-		if allowed := list(to, "enum"); allowed != nil && !slices.ContainsFunc(allowed, func(v any) bool { return fmt.Sprint(v) == fmt.Sprint(value) }) {
+	for _, value := range jsonobj.List(from, "enum") {
+		if allowed := jsonobj.List(to, "enum"); allowed != nil && !slices.ContainsFunc(allowed, func(v any) bool { return fmt.Sprint(v) == fmt.Sprint(value) }) {
 			c.reject(path, fmt.Sprintf("%s no longer allows the value %v", path, value))
 		}
 	}
 	before, after := jsonobj.Map(from, "properties"), jsonobj.Map(to, "properties")
-	for _, required := range list(to, "required") {
+	for _, required := range jsonobj.List(to, "required") {
 		name := fmt.Sprint(required)
-		if !slices.Contains(list(from, "required"), required) && jsonobj.Field(after, name, "default") == nil && jsonobj.Field(before, name, "default") == nil {
+		if !slices.Contains(jsonobj.List(from, "required"), required) && jsonobj.Field(after, name, "default") == nil && jsonobj.Field(before, name, "default") == nil {
 			c.reject(path+"."+name, path+"."+name+" is now required, and has no default")
 		}
 	}
@@ -82,11 +82,6 @@ func (c *schemaComparison) compare(path string, from, to map[string]any) {
 	}
 	c.compare(path+"[]", jsonobj.Map(from, "items"), jsonobj.Map(to, "items"))
 	c.compare(path+".*", jsonobj.Map(from, "additionalProperties"), jsonobj.Map(to, "additionalProperties"))
-}
-
-func list(schema map[string]any, keyword string) []any {
-	items, _ := schema[keyword].([]any)
-	return items
 }
 
 // hazards returns at most one hazard of each type, named after the field with the shortest path.

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -197,9 +198,5 @@ func changedObjects(from, to []map[string]any) (applied, deleted []any) {
 // identify returns the fields by which an event identifies an object.
 func identify(object map[string]any) map[string]any {
 	u := unstructured.Unstructured{Object: object}
-	name := u.GetName()
-	if u.GetNamespace() != "" {
-		name = u.GetNamespace() + "/" + name
-	}
-	return map[string]any{"apiVersion": u.GetAPIVersion(), "kind": u.GetKind(), "name": name}
+	return map[string]any{"apiVersion": u.GetAPIVersion(), "kind": u.GetKind(), "name": jsonobj.KeyOf(object)}
 }

@@ -30,7 +30,7 @@ func (d DeleteHeld) perform(s *Script) {
 	// A merge patch would replace the operator's finalizers, so the object has the foreign one from its creation. For the
 	// same reason, the finalizer is not removed until it is the only one.
 	object, path := s.current, delta.PathOf("metadata", "finalizers")
-	own, _ := jsonobj.Field(s.Initial, "metadata", "finalizers").([]any)
+	own := jsonobj.List(s.Initial, "metadata", "finalizers")
 	s.Initial = delta.Apply(s.Initial, delta.FieldChange{Path: path, Value: append(slices.Clone(own), ForeignFinalizer)})
 	s.emit("deleted", event{"delete": identify(object)})
 	s.vary(object, Terminating)

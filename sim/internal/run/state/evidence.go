@@ -22,17 +22,21 @@ var rules = []rule{
 	{"harmless status", "a status may tell what happened earlier, unless the object is worse off", (*Comparison).isHarmlessStatus},
 }
 
+// BareKind removes the group that a trace appends to a kind which several groups have.
+func BareKind(kind string) string {
+	kind, _, _ = strings.Cut(kind, ".")
+	return kind
+}
+
 // IsKept reports whether a kind holds data or other objects, so that an operator may leave its objects behind.
 func IsKept(kind string) bool {
-	name, _, _ := strings.Cut(kind, ".")
 	return slices.Contains([]string{"PersistentVolumeClaim", "PersistentVolume", "Namespace"}, kind) ||
-		endsInOneOf(name, []string{"Snapshot", "SnapshotContent", "Backup"})
+		endsInOneOf(BareKind(kind), []string{"Snapshot", "SnapshotContent", "Backup"})
 }
 
 // hasRevisions reports whether an operator may keep old objects of a kind under generated names.
 func hasRevisions(kind string) bool {
-	name, _, _ := strings.Cut(kind, ".")
-	return slices.Contains([]string{"ConfigMap", "Secret", "ReplicaSet", "Job"}, kind) || strings.HasSuffix(name, "Revision")
+	return slices.Contains([]string{"ConfigMap", "Secret", "ReplicaSet", "Job"}, kind) || strings.HasSuffix(BareKind(kind), "Revision")
 }
 
 // mayNameLeader reports whether a field may name the member of a group that has won an election.

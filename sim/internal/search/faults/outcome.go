@@ -6,6 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -112,8 +113,7 @@ func phaseOf(r engine.Revision) string {
 	if r == nil {
 		return ""
 	}
-	status, _ := r.Content()["status"].(map[string]any)
-	phase, _ := status["phase"].(string)
+	phase := jsonobj.String(r.Content(), "status", "phase")
 	return phase
 }
 

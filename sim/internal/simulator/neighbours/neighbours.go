@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // Name is the fake's name, and Process its process name in traces and fault schedules.
@@ -95,12 +96,7 @@ func IsLoadBalancer(content map[string]any) bool {
 
 // holds reports whether the neighbour's finalizer delays the deletion of o, which may be nil.
 func (c *controller) holds(o *standin.Meta) bool {
-	return o != nil && o.Deleting && slices.Contains(finalizersOf(o.Content()), any(c.Finalizer))
-}
-
-func finalizersOf(content map[string]any) []any {
-	all, _ := standin.Field(content, "metadata", "finalizers").([]any)
-	return all
+	return o != nil && o.Deleting && o.HasFinalizer(c.Finalizer)
 }
 
 // later changes an object after the neighbour's delay.
@@ -111,7 +107,7 @@ func (c *controller) later(o *standin.Meta, what, subresource string, change fun
 }
 
 func (c *controller) removeFinalizer(content map[string]any) bool {
-	before := finalizersOf(content)
+	before := jsonobj.List(content, "metadata", "finalizers")
 	after := slices.DeleteFunc(slices.Clone(before), func(name any) bool { return name == c.Finalizer })
 	standin.SetList(content, after, "metadata", "finalizers")
 	return len(after) < len(before)

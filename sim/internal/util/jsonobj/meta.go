@@ -55,10 +55,7 @@ func (m *Meta) HasFinalizer(name string) bool {
 }
 
 // Finalizers returns the object's finalizers as decoded JSON, or nil.
-func (m *Meta) Finalizers() []any {
-	list, _ := Field(m.Content(), "metadata", "finalizers").([]any)
-	return list
-}
+func (m *Meta) Finalizers() []any { return List(m.Content(), "metadata", "finalizers") }
 
 // WithoutFinalizer returns a copy of the finalizers without the named one.
 func (m *Meta) WithoutFinalizer(name string) []any {

@@ -39,9 +39,15 @@ func Map(content map[string]any, path ...string) map[string]any {
 	return m
 }
 
+// List returns the list at a path.
+func List(content map[string]any, path ...string) []any {
+	list, _ := Field(content, path...).([]any)
+	return list
+}
+
 // Items returns the objects in the list at a path.
 func Items(content map[string]any, path ...string) []map[string]any {
-	list, _ := Field(content, path...).([]any)
+	list := List(content, path...)
 	items := make([]map[string]any, 0, len(list))
 	for _, v := range list {
 		if m, ok := v.(map[string]any); ok {

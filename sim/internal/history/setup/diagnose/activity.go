@@ -7,11 +7,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // isKind reports whether a kind in a trace is that of the sample.
-func isKind(s *discover.Sample, kind string) bool { return bareKind(kind) == s.GetKind() }
+func isKind(s *discover.Sample, kind string) bool { return state.BareKind(kind) == s.GetKind() }
 
 func isSample(s *discover.Sample, ref engine.Ref) bool {
 	return isKind(s, ref.Kind) && ref.Name == s.GetName()

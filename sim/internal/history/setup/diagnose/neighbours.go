@@ -51,8 +51,7 @@ func Finalizers(processes []string, run *engine.Trace) (added, holding []Finaliz
 		if r == nil {
 			return nil
 		}
-		names, _ := jsonobj.Field(r.Content(), "metadata", "finalizers").([]any)
-		for _, name := range names {
+		for _, name := range jsonobj.List(r.Content(), "metadata", "finalizers") {
 			if text, ok := name.(string); ok {
 				all = append(all, Finalizer{kindOfRevision(r), text})
 			}

@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -99,7 +100,7 @@ func existedIn(run *engine.Trace) map[engine.Ref]bool {
 	existed := map[engine.Ref]bool{}
 	note := func(changes []engine.Change) {
 		for _, c := range changes {
-			c.Ref.Kind, _, _ = strings.Cut(c.Ref.Kind, ".") // a trace appends the group to a kind that several groups have
+			c.Ref.Kind = state.BareKind(c.Ref.Kind)
 			existed[c.Ref], existed[engine.Ref{Kind: c.Ref.Kind}] = true, true
 		}
 	}

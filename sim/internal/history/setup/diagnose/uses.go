@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -25,16 +26,10 @@ func Processes(o *discover.Operator) []string {
 	return all
 }
 
-// bareKind removes the group that a trace appends to a kind which several groups have.
-func bareKind(kind string) string {
-	kind, _, _ = strings.Cut(kind, ".")
-	return kind
-}
-
 // sameObject compares an object of a trace with one of the repository, which has a namespace even if its
 // kind is cluster-scoped.
 func sameObject(traced, object engine.Ref) bool {
-	return bareKind(traced.Kind) == bareKind(object.Kind) && traced.Name == object.Name && (traced.Namespace == "" || traced.Namespace == object.Namespace)
+	return state.BareKind(traced.Kind) == state.BareKind(object.Kind) && traced.Name == object.Name && (traced.Namespace == "" || traced.Namespace == object.Namespace)
 }
 
 // lastContent returns the last revision that an object had in a run, or nil if it never existed.
@@ -72,7 +67,7 @@ func UsesObject(processes []string, r *run.Result, object engine.Ref) bool {
 	}
 	own := labels.Set((&unstructured.Unstructured{Object: content}).GetLabels())
 	if slices.ContainsFunc(r.CacheReads, func(read lockstep.CacheRead) bool {
-		if !read.Found || read.Kind != bareKind(object.Kind) || read.Namespace != "" && read.Namespace != object.Namespace {
+		if !read.Found || read.Kind != state.BareKind(object.Kind) || read.Namespace != "" && read.Namespace != object.Namespace {
 			return false
 		}
 		selector, err := labels.Parse(read.Labels)
@@ -83,7 +78,7 @@ func UsesObject(processes []string, r *run.Result, object engine.Ref) bool {
 	listed, watched := false, false
 	for i := range r.Trace.Steps {
 		switch p := &r.Trace.Steps[i].Point; {
-		case bareKind(p.Kind) != bareKind(object.Kind) || !slices.Contains(processes, p.Process) || p.Verb == engine.VerbDeliver:
+		case state.BareKind(p.Kind) != state.BareKind(object.Kind) || !slices.Contains(processes, p.Process) || p.Verb == engine.VerbDeliver:
 		case p.Verb == "list" || p.Verb == "watch":
 			listed = listed || p.Object == "" || p.Object == object.Namespace
 			watched = watched || p.Verb == "watch"
