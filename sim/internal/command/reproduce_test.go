@@ -40,7 +40,7 @@ func optionsFor(t *testing.T, program, mistake string) *pipeline.Options {
 // guidedRuns returns how many histories and schedules reproduce runs until it has the reported bug.
 func guidedRuns(t *testing.T, program, mistake string) int {
 	file := filepath.Join(fixturesDir, "reports", mistake+".md")
-	report, err := bugreport.Read([]string{file}, bugreport.Options{})
+	report, err := (&bugreport.ReportFiles{Paths: []string{file}}).Report()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,7 +48,7 @@ func reproduceLine(t *testing.T, op creator, line string) (*reported, directed.R
 	if err := os.WriteFile(file, []byte("```\nE0101 10:00:01.000000 1 main.go:6] "+line+"\n```\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	report, err := bugreport.Read([]string{file}, bugreport.Options{})
+	report, err := (&bugreport.ReportFiles{Paths: []string{file}}).Report()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,13 +5,13 @@ import (
 	"io"
 )
 
-// The limits of Read.
+// The limits of ReportFiles.Report.
 const (
-	// MaxInputBytes is the largest total size of the input. Read refuses more.
+	// MaxInputBytes is the largest total size of the input. Report refuses more.
 	MaxInputBytes = 1 << 30
 	// MaxLines is the largest number of log lines in a BugReport. The last quarter is reserved for errors.
 	MaxLines = 2000
-	// MaxObjectBytes is the largest total size of the YAML and JSON that Read decodes into objects.
+	// MaxObjectBytes is the largest total size of the YAML and JSON that Report decodes into objects.
 	MaxObjectBytes = 4 << 20
 
 	maxLineBytes   = 1 << 20 // a longer line is cut off
@@ -20,7 +20,7 @@ const (
 	maxProblems    = 100
 )
 
-// Options configure Read.
+// Options configure ReportFiles.
 type Options struct {
 	// Stdin is read for the path "-".
 	Stdin io.Reader
@@ -96,13 +96,10 @@ type ReportPosition struct {
 // String returns the position as "file:line".
 func (o ReportPosition) String() string { return fmt.Sprintf("%s:%d", o.File, o.Line) }
 
-// A ReportedObject is a Kubernetes object. Whole numbers in Content are int64.
-type ReportedObject struct {
-	Origin  ReportPosition
-	Content map[string]any
-}
+// A ReportedObject is a Kubernetes object as decoded JSON. Its whole numbers are int64.
+type ReportedObject = map[string]any
 
-// A Problem is a part of the input that Read left out, such as a truncated manifest.
+// A Problem is a part of the input that Report left out, such as a truncated manifest.
 type Problem struct {
 	Origin ReportPosition
 	Text   string
@@ -123,13 +120,7 @@ func (c *collector) problem(at ReportPosition, format string, args ...any) {
 	}
 }
 
-// Read reads the files of one report. The path "-" stands for o.Stdin. A report without log lines is not
-// an error.
-func Read(paths []string, o Options) (*BugReport, error) {
-	return (&ReportFiles{Paths: paths, Options: o}).Report()
-}
-
-// Report reads the files, as Read does.
+// Report reads the files. A report without log lines is not an error.
 func (in *ReportFiles) Report() (*BugReport, error) {
 	c := &collector{}
 	if err := in.each(c.readFile); err != nil {
@@ -141,10 +132,10 @@ func (in *ReportFiles) Report() (*BugReport, error) {
 // finish redacts what was collected. That happens last, since a Secret may follow the line that quotes it.
 func (c *collector) finish() (*BugReport, error) {
 	for _, o := range c.objects {
-		c.secrets.names.learn(o.Content)
+		c.secrets.names.learn(o)
 	}
 	for _, o := range c.objects {
-		c.secrets.learnObject("", o.Content)
+		c.secrets.learnObject("", o)
 	}
 	for _, l := range c.lines.kept {
 		c.secrets.learnText(l.Text)
@@ -157,8 +148,8 @@ func (c *collector) finish() (*BugReport, error) {
 		r.Lines = append(r.Lines, c.secrets.line(l))
 	}
 	for _, o := range c.objects {
-		c.secrets.object("", o.Content)
-		if isLive(o.Content) {
+		c.secrets.object("", o)
+		if isLive(o) {
 			r.Dump = append(r.Dump, o)
 		} else {
 			r.Manifests = append(r.Manifests, o)

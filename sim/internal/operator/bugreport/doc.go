@@ -7,7 +7,7 @@
 //
 //	E0102 15:04:05.000000 1 db.go:42] "Login failed" err="bad password s3cr3t-pw"
 //
-// Read removes the Markdown, joins lines that a terminal has wrapped, and drops the prose. The Secret goes
+// ReportFiles.Report removes the Markdown, joins lines that a terminal has wrapped, and drops the prose. The Secret goes
 // into BugReport.Manifests; an object with a status, a UID or a resource version would go into BugReport.Dump.
 // The log line becomes a LogLine with the Level "error", the Caller "db.go:42" and the Message "Login failed".
 // Redaction comes last, because a Secret may follow the line that quotes it: the password becomes a dummy

@@ -181,7 +181,7 @@ func (c *collector) addValue(at ReportPosition, value any, cut bool) {
 	case cut && !isLive(o):
 		c.problem(at, "this %s is left out: it is truncated", kind)
 	default:
-		c.objects = append(c.objects, ReportedObject{at, o})
+		c.objects = append(c.objects, o)
 		return
 	}
 	c.secrets.learnObject("", o)

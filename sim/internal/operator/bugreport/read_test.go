@@ -16,10 +16,14 @@ import (
 	"unicode/utf16"
 )
 
+func readFiles(paths []string, o Options) (*BugReport, error) {
+	return (&ReportFiles{Paths: paths, Options: o}).Report()
+}
+
 // read reads text in which ´ stands for a backquote.
 func read(t testing.TB, text string) *BugReport {
 	t.Helper()
-	r, err := Read([]string{"-"}, Options{Stdin: strings.NewReader(strings.ReplaceAll(text, "´", "`"))})
+	r, err := readFiles([]string{"-"}, Options{Stdin: strings.NewReader(strings.ReplaceAll(text, "´", "`"))})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -247,7 +251,7 @@ func TestRefusals(t *testing.T) {
 		t.Fatal(err)
 	}
 	for path, want := range map[string]string{huge: "limit of 1 GiB", packed: "unpack it", dir: "is a directory", dir + "/none": "no such file", "-": "no standard input"} {
-		if _, err := Read([]string{path}, Options{}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := readFiles([]string{path}, Options{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", path, err, want)
 		}
 	}
@@ -278,7 +282,7 @@ func longLog(size int) (log io.Reader, lines *int) {
 func TestLongLog(t *testing.T) {
 	log, lines := longLog(2 << 20)
 	var progress []int64
-	r, err := Read([]string{"-"}, Options{Stdin: log, Progress: func(read, _ int64) { progress = append(progress, read) }})
+	r, err := readFiles([]string{"-"}, Options{Stdin: log, Progress: func(read, _ int64) { progress = append(progress, read) }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -302,7 +306,7 @@ func BenchmarkRead(b *testing.B) {
 	b.SetBytes(200e6)
 	for b.Loop() {
 		log, _ := longLog(200e6)
-		if _, err := Read([]string{"-"}, Options{Stdin: log}); err != nil {
+		if _, err := readFiles([]string{"-"}, Options{Stdin: log}); err != nil {
 			b.Fatal(err)
 		}
 	}
@@ -320,7 +324,7 @@ func FuzzRead(f *testing.F) {
 	f.Add(plainLog)
 	f.Fuzz(func(t *testing.T, text string) {
 		ParseLine(text)
-		r, err := Read([]string{"-"}, Options{Stdin: strings.NewReader(text)})
+		r, err := readFiles([]string{"-"}, Options{Stdin: strings.NewReader(text)})
 		if err != nil {
 			return
 		}

@@ -54,7 +54,7 @@ func TestBlockingFields(t *testing.T) {
 	p, _ := load(map[string]string{"a.go": twoControllers})
 	target := p.Target(Position{File: "a.go", Line: 19})
 	entry := []uint64{p.Target(Position{File: "a.go", Line: 9}).block.id}
-	if target.Ran(entry) || !slices.Equal(BlockingFields(target.Blocker(entry)), []string{"spec.oiled"}) {
+	if slices.Contains(entry, target.block.id) || !slices.Equal(BlockingFields(target.Blocker(entry)), []string{"spec.oiled"}) {
 		t.Errorf("want a target behind spec.oiled, found %+v", target)
 	}
 }

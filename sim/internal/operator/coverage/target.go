@@ -78,9 +78,6 @@ func (p *Codebase) targetOf(block *node, callers map[*node][]*node) *TargetLine 
 	return t
 }
 
-// Ran reports whether the blocks of a run include the target.
-func (t *TargetLine) Ran(blocks []uint64) bool { return slices.Contains(blocks, t.block.id) }
-
 // nearest returns the block of a run from which the way to the target is shortest, or nil.
 func (t *TargetLine) nearest(blocks []uint64) (best *node) {
 	for _, id := range blocks {

@@ -27,7 +27,7 @@ func TestFixtureReports(t *testing.T) {
 			t.Fatal(err)
 		}
 		for name, want := range reports {
-			r, err := bugreport.Read([]string{fixtures + "reports/" + name + ".md"}, bugreport.Options{})
+			r, err := (&bugreport.ReportFiles{Paths: []string{fixtures + "reports/" + name + ".md"}}).Report()
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -28,8 +28,8 @@ const deletionFact = "being deleted"
 // endStates returns the distinct end states of a dump. Most objects, such as a ConfigMap, say nothing.
 func endStates(dump []bugreport.ReportedObject) (all []endState) {
 	for _, o := range dump {
-		object := unstructured.Unstructured{Object: o.Content}
-		e := endState{object.GetKind(), object.GetName(), factsOf(o.Content)}
+		object := unstructured.Unstructured{Object: o}
+		e := endState{object.GetKind(), object.GetName(), factsOf(o)}
 		repeats := slices.ContainsFunc(all, func(other endState) bool { return other.kind == e.kind && maps.Equal(other.facts, e.facts) })
 		if len(e.facts) > 0 && e.kind != "Node" && !repeats && len(all) < maxEndStates { // a node's conditions come from its kubelet
 			all = append(all, e)

@@ -47,7 +47,7 @@ func goalOf(t *testing.T, text string) (*Goal, error) {
 			t.Fatal(err)
 		}
 	}
-	report, err := bugreport.Read([]string{filepath.Join(dir, "report.md")}, bugreport.Options{})
+	report, err := (&bugreport.ReportFiles{Paths: []string{filepath.Join(dir, "report.md")}}).Report()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -46,7 +46,7 @@ func (r *LogQuery) Manifests() (all []unstructured.Unstructured) {
 		first, second = second, first
 	}
 	for _, o := range slices.Concat(first, second) {
-		object := unstructured.Unstructured{Object: without(o.Content, "uid", "generation", "finalizers", "deletionTimestamp", "deletionGracePeriodSeconds")}
+		object := unstructured.Unstructured{Object: without(o, "uid", "generation", "finalizers", "deletionTimestamp", "deletionGracePeriodSeconds")}
 		delete(object.Object, "status")
 		if len(object.GetOwnerReferences()) == 0 && object.GetKind() != "Event" && !slices.ContainsFunc(all, func(other unstructured.Unstructured) bool { return same(&object, &other) }) {
 			all = append(all, object)
@@ -80,7 +80,7 @@ func (r *LogQuery) Amendment() (a yamledit.Amendment) {
 	}
 	if r.FromDump {
 		for _, o := range r.Report.Dump {
-			a.Objects = append(a.Objects, without(o.Content))
+			a.Objects = append(a.Objects, without(o))
 		}
 	}
 	return a

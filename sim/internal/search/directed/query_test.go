@@ -19,7 +19,7 @@ func parse(t *testing.T, text string) (content map[string]any) {
 
 func dumpOf(t *testing.T, texts ...string) (all []bugreport.ReportedObject) {
 	for _, text := range texts {
-		all = append(all, bugreport.ReportedObject{Content: parse(t, text)})
+		all = append(all, parse(t, text))
 	}
 	return all
 }
