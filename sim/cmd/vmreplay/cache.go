@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
@@ -95,7 +96,7 @@ func cacheTable(w io.Writer, u *diskcache.Usage) error {
 	row := func(name string, entries any, size diskcache.Size, note string) {
 		b.WriteString(strings.TrimRight(fmt.Sprintf("%-14s %7v %11v  %s", name, entries, size, note), " ") + "\n")
 	}
-	fmt.Fprintf(&b, "%s\n\n%-14s %7s %11s\n", onOneLine(u.Dir), "", "ENTRIES", "SIZE")
+	fmt.Fprintf(&b, "%s\n\n%-14s %7s %11s\n", render.OnOneLine(u.Dir), "", "ENTRIES", "SIZE")
 	for _, p := range u.Parts {
 		row(p.Name, p.Entries, p.Size, "")
 	}
@@ -107,7 +108,7 @@ func cacheTable(w io.Writer, u *diskcache.Usage) error {
 	}
 	b.WriteString("\nTo free space: vmreplay cache trim --to SIZE\n")
 	if u.Go != nil {
-		fmt.Fprintf(&b, "Go's build cache has %v in %s. To empty it: go clean -cache\n", u.Go.Size, onOneLine(u.Go.Dir))
+		fmt.Fprintf(&b, "Go's build cache has %v in %s. To empty it: go clean -cache\n", u.Go.Size, render.OnOneLine(u.Go.Dir))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

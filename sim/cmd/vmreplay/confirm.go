@@ -218,7 +218,7 @@ func (a *app) realTimeline() timeline.Options {
 }
 
 func (a *app) printIndented(heading string, lines []string) {
-	fmt.Fprintf(a.out, "\n%s\n", onOneLine(heading))
+	fmt.Fprintf(a.out, "\n%s\n", render.OnOneLine(heading))
 	for _, text := range lines {
 		fmt.Fprintln(a.out, "  "+strings.ReplaceAll(report.Printable(strings.TrimSpace(text)), "\n", "\n  "))
 	}

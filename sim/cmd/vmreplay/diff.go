@@ -139,7 +139,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		}
 	}
 	if change.Repository.IsCheckedOut(ctx, change.Base) {
-		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", onOneLine(change.Base.String()))
+		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", render.OnOneLine(change.Base.String()))
 		if run = change.RunScenarios; len(o.scenarios) == 0 {
 			empty := &explore.SessionResult{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
 			return o.writer(write, behaviour.NewChanges(change.Base.Commit), effect.NewSheet(&coverage.ChangedCode{}).Report())(a.out, empty)

@@ -26,7 +26,7 @@ func (a *app) fail(err error) {
 		return
 	}
 	for _, p := range problems {
-		fmt.Fprintln(a.err, onOneLine(p.Error()))
+		fmt.Fprintln(a.err, render.OnOneLine(p.Error()))
 		if terminal(a.err) == nil {
 			continue
 		}
@@ -35,9 +35,6 @@ func (a *app) fail(err error) {
 		}
 	}
 }
-
-// onOneLine escapes control characters and line breaks, which a path may contain.
-func onOneLine(text string) string { return render.OnOneLine(text) }
 
 // caret returns a line of text and a caret under one of its columns, counted in runes. It returns
 // "" if there is no such position.

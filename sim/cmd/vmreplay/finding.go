@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -25,7 +26,7 @@ func (a *app) resolveFindings(s *scenario.Selection, args []string) ([]string, e
 	}
 	path, record, err := scenario.ResolveFinding(s, args[0])
 	if warning := record.Warning(); warning != "" {
-		fmt.Fprintln(a.err, "warning:", onOneLine(warning))
+		fmt.Fprintln(a.err, "warning:", render.OnOneLine(warning))
 	}
 	return []string{path}, err
 }
@@ -52,7 +53,7 @@ func (a *app) planFindings(s *scenario.Selection, args []string) (*scenario.Plan
 		return nil, err
 	}
 	if err := checkout.UseCurrentRoles(cmp.Or(s.Trees.Context, context.Background()), a.tryOptions(), &s.Trees, p.Cases); err != nil {
-		fmt.Fprintln(a.err, "warning: saved scenarios run with their copies of the roles, which may be outdated:", onOneLine(err.Error()))
+		fmt.Fprintln(a.err, "warning: saved scenarios run with their copies of the roles, which may be outdated:", render.OnOneLine(err.Error()))
 	}
 	return p, nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -41,7 +42,7 @@ func (a *app) conclude(r *replay.Reports, runs []page.Run, v replay.Verdict, sho
 	}
 	for _, path := range written {
 		if !a.quiet {
-			fmt.Fprintf(a.err, "wrote %s\n", onOneLine(path))
+			fmt.Fprintf(a.err, "wrote %s\n", render.OnOneLine(path))
 		}
 	}
 	if unwritten != nil {

@@ -153,7 +153,7 @@ func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, v
 		if change.Migrated > 0 {
 			migrated = fmt.Sprintf(", %d given their current IDs", change.Migrated)
 		}
-		fmt.Fprintf(a.err, "updated %s: %s added, %d removed%s\n", onOneLine(s.Baseline), render.Plural(change.Added, "finding"), change.Removed, migrated)
+		fmt.Fprintf(a.err, "updated %s: %s added, %d removed%s\n", render.OnOneLine(s.Baseline), render.Plural(change.Added, "finding"), change.Removed, migrated)
 	}
 	if _, isCode := errors.AsType[exit](code); failure != nil && (isCode || code == nil) {
 		return failure

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 )
@@ -55,7 +56,7 @@ func (a *app) valid(scenarios []*sim.Story) string {
 	var b strings.Builder
 	if a.verbose {
 		for _, s := range scenarios {
-			fmt.Fprintf(&b, "%s: valid, for %d variants of %s\n", onOneLine(s.Pos.File), len(s.Variants()), cmp.Or(s.Type(), "the cluster alone"))
+			fmt.Fprintf(&b, "%s: valid, for %d variants of %s\n", render.OnOneLine(s.Pos.File), len(s.Variants()), cmp.Or(s.Type(), "the cluster alone"))
 		}
 	}
 	if len(scenarios) == 1 {

@@ -148,7 +148,7 @@ func removeCopies(dir string, current, earlier *Record) {
 
 func (r *Record) makeAbsolute() {
 	for _, path := range append(r.paths(), &r.Scenario) {
-		if *path != "" && (path != &r.Trees.Dir || exists(*path)) { // otherwise it is the name of a tree
+		if *path != "" && (path != &r.Trees.Dir || userfile.Exists(*path)) { // otherwise it is the name of a tree
 			*path = userfile.Absolute(*path)
 		}
 	}
@@ -182,7 +182,7 @@ func records(id string) (all []*Record) {
 	}
 	repositories, _ := os.ReadDir(base) // nothing has been saved yet
 	for _, repository := range repositories {
-		if r := readRecord(filepath.Join(base, repository.Name(), id)); r != nil && exists(r.Scenario) {
+		if r := readRecord(filepath.Join(base, repository.Name(), id)); r != nil && userfile.Exists(r.Scenario) {
 			all = append(all, r)
 		}
 	}
@@ -202,9 +202,4 @@ func readRecord(dir string) *Record {
 		return r
 	}
 	return nil
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

@@ -24,7 +24,7 @@ type SavedCheckout struct {
 // rootOf returns the git repository that contains dir, or else its module, or else dir.
 func rootOf(dir string) string {
 	root := render.RepositoryRoot(dir)
-	if exists(filepath.Join(root, ".git")) {
+	if userfile.Exists(filepath.Join(root, ".git")) {
 		return root
 	}
 	return cmp.Or(source.ModuleOf(root), root)

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
@@ -29,7 +30,7 @@ func FindingFiles(id, name string) (paths []string) {
 	}
 	repositories, _ := os.ReadDir(base) // nothing has been saved yet
 	for _, repository := range repositories {
-		if path := filepath.Join(base, repository.Name(), id, name); exists(path) {
+		if path := filepath.Join(base, repository.Name(), id, name); userfile.Exists(path) {
 			paths = append(paths, path)
 		}
 	}

@@ -22,7 +22,7 @@ var (
 func isID(text string) bool { return idPattern.MatchString(text) }
 
 // NamesFinding reports whether the argument of a command is the ID of a finding, and not a path.
-func NamesFinding(arg string) bool { return isID(arg) && !exists(arg) }
+func NamesFinding(arg string) bool { return isID(arg) && !userfile.Exists(arg) }
 
 // ResolveFinding returns the file that the argument of a command means: a path, or the ID of a finding. For an ID, it
 // completes s with the variant and the source trees of the search, as far as the user has chosen none; in
@@ -42,7 +42,7 @@ func ResolveFinding(s *Selection, arg string) (path string, _ *Record, _ error) 
 			r = all[i]
 		} else if err := requireOne(arg, all); err != nil {
 			return "", nil, err
-		} else if r = all[0]; !exists(r.Repository) {
+		} else if r = all[0]; !userfile.Exists(r.Repository) {
 			return "", nil, fmt.Errorf("%s: expected the code of this finding in %s, found no such folder: run the command in another checkout of it, or repeat the search where the repository is now", arg, r.Repository)
 		}
 		if !choosesTrees(s) {
@@ -106,7 +106,7 @@ func resolvePath(s *Selection, path string) *Record {
 		// These are the layouts of try --out and try --keep.
 		for _, trees := range []string{"_operator/trees.yaml", "../trees.yaml"} {
 			trees = filepath.Join(filepath.Dir(path), trees)
-			if s.Trees.File == "" && exists(trees) {
+			if s.Trees.File == "" && userfile.Exists(trees) {
 				s.Trees.File = trees
 			}
 		}
@@ -142,7 +142,7 @@ func (r *Record) apply(s *Selection) {
 	t.As = or(t.As, was.As)
 	t.Real = or(t.Real, was.Real)
 	t.Isolate, t.PlainGo = t.Isolate || was.Isolate, t.PlainGo || was.PlainGo
-	if p, err := Project("."); exists(r.Project) && (err != nil || userfile.Absolute(p.Path) != r.Project) { // the user stands outside the project
+	if p, err := Project("."); userfile.Exists(r.Project) && (err != nil || userfile.Absolute(p.Path) != r.Project) { // the user stands outside the project
 		if t.File == "" {
 			t.File = r.Project
 		} else {
@@ -161,7 +161,7 @@ func or(chosen, saved []string) []string {
 // Warning says that the replay runs another checkout than the user is in, or that the marked source has changed since
 // the finding was saved. It returns "" otherwise. r may be nil.
 func (r *Record) Warning() string {
-	if root := render.RepositoryRoot("."); r != nil && r.Trees.File != "" && exists(filepath.Join(root, ".git")) && root != render.RepositoryRoot(r.Repository) && r.Dir != userfile.Absolute(".") {
+	if root := render.RepositoryRoot("."); r != nil && r.Trees.File != "" && userfile.Exists(filepath.Join(root, ".git")) && root != render.RepositoryRoot(r.Repository) && r.Dir != userfile.Absolute(".") {
 		return fmt.Sprintf("finding %s replays the code in %s, not this checkout: repeat the search here to replay it here", r.ID, r.Repository)
 	}
 	if r == nil || r.Source == nil || !r.Source.Changed() {

@@ -125,15 +125,15 @@ func TestTheIndexIsBounded(t *testing.T) {
 		latest = save(t, Record{ID: fmt.Sprintf("%08x", i), Repository: "."})
 	}
 	repository := filepath.Join(latest, "../../..")
-	if left, _ := os.ReadDir(repository); len(left) != maxFindings || exists(oldest) {
-		t.Errorf("got %d findings, the oldest among them: %v", len(left), exists(oldest))
+	if left, _ := os.ReadDir(repository); len(left) != maxFindings || userfile.Exists(oldest) {
+		t.Errorf("got %d findings, the oldest among them: %v", len(left), userfile.Exists(oldest))
 	}
 	age(repository)
 	for i := range maxRepositories {
 		save(t, Record{ID: id, Repository: fmt.Sprint(i)})
 	}
-	if left, _ := os.ReadDir(filepath.Dir(repository)); len(left) != maxRepositories || exists(latest) {
-		t.Errorf("got %d repositories, the oldest among them: %v", len(left), exists(latest))
+	if left, _ := os.ReadDir(filepath.Dir(repository)); len(left) != maxRepositories || userfile.Exists(latest) {
+		t.Errorf("got %d repositories, the oldest among them: %v", len(left), userfile.Exists(latest))
 	}
 }
 
@@ -149,13 +149,13 @@ func TestAFailedSaveLosesNothing(t *testing.T) {
 		t.Fatalf("got %s, error %v; want %s", path, err, first)
 	}
 	second := save(t, Record{ID: id, Repository: "."})
-	if path, _, err := ResolveFinding(&Selection{}, id); err != nil || path != second || exists(first) || !exists(abandoned) {
+	if path, _, err := ResolveFinding(&Selection{}, id); err != nil || path != second || userfile.Exists(first) || !userfile.Exists(abandoned) {
 		t.Errorf("got %s, error %v; want %s in place of the first copy, and the folder that may still be written", path, err, second)
 	}
 	if err := os.Chtimes(abandoned, time.Time{}, time.Unix(1, 0)); err != nil {
 		t.Fatal(err)
 	}
-	if save(t, Record{ID: id, Repository: "."}); exists(abandoned) {
+	if save(t, Record{ID: id, Repository: "."}); userfile.Exists(abandoned) {
 		t.Error("the folder of the failed attempt remains")
 	}
 }

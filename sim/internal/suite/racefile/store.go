@@ -59,7 +59,7 @@ func (f *RaceFile) Cache() (string, error) {
 // accepted. It replaces no damaged file, which may hold the user's edits.
 func (f *RaceFile) Save() (string, error) {
 	path, kept := filepath.Join(f.Dir, Folder, f.Race.ID+".yaml"), *f
-	if exists(path) {
+	if userfile.Exists(path) {
 		earlier, err := open(path)
 		if err != nil {
 			return "", err
@@ -77,7 +77,7 @@ func (f *RaceFile) Save() (string, error) {
 // Saved returns the saved findings of the package in dir. It also returns the intact ones if some are damaged.
 func Saved(dir string) (all []*RaceFile, _ error) {
 	entries, err := os.ReadDir(filepath.Join(dir, Folder))
-	if err != nil && exists(filepath.Join(dir, Folder)) {
+	if err != nil && userfile.Exists(filepath.Join(dir, Folder)) {
 		return nil, err
 	}
 	var damaged story.Errors
@@ -148,7 +148,7 @@ func inModule(id string) (found string) {
 			if dir != "." && (strings.ContainsAny(e.Name()[:1], "._") || e.Name() == "vendor" || e.Name() == "node_modules") {
 				return fs.SkipDir
 			}
-			if path := filepath.Join(root, dir, Folder, id+".yaml"); exists(path) {
+			if path := filepath.Join(root, dir, Folder, id+".yaml"); userfile.Exists(path) {
 				found = path
 				return fs.SkipAll
 			}
@@ -187,16 +187,11 @@ func open(path string) (*RaceFile, error) {
 		return f, nil
 	}
 	module := currentModule()
-	if searched := searchedModule(path); exists(searched) && source.ModulePath(searched) != source.ModulePath(module) {
+	if searched := searchedModule(path); userfile.Exists(searched) && source.ModulePath(searched) != source.ModulePath(module) {
 		module = searched
 	}
-	if f.Dir = filepath.Join(module, f.Package); module == "" || !exists(f.Dir) {
+	if f.Dir = filepath.Join(module, f.Package); module == "" || !userfile.Exists(f.Dir) {
 		return nil, fmt.Errorf("%s: expected the package %s of finding %s, found no such folder in this module: run the command in the module that was searched", shown, f.Package, f.Race.ID)
 	}
 	return f, nil
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

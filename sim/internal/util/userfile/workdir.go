@@ -1,6 +1,9 @@
 package userfile
 
-import "path/filepath"
+import (
+	"os"
+	"path/filepath"
+)
 
 // Absolute returns path as an absolute path, or unchanged if the working directory is unknown.
 func Absolute(path string) string {
@@ -16,4 +19,10 @@ func Relative(path string) string {
 		return rel
 	}
 	return Absolute(path)
+}
+
+// Exists reports whether a path names a file or a folder. It follows links.
+func Exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
