@@ -84,13 +84,9 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 	for _, sc := range known.Scenarios() {
 		names = append(names, sc.Name)
 	}
-	isFile := func(arg string) bool {
-		_, err := os.Stat(arg)
-		return err == nil
-	}
-	ofPack := func(arg string) bool { return !isFile(arg) && slices.Contains(names, arg) }
+	ofPack := func(arg string) bool { return !userfile.Exists(arg) && slices.Contains(names, arg) }
 	for _, arg := range args {
-		if near := nearest.Word(arg, names); near != "" && near != arg && !isFile(arg) && filepath.Base(arg) == arg {
+		if near := nearest.Word(arg, names); near != "" && near != arg && !userfile.Exists(arg) && filepath.Base(arg) == arg {
 			return nil, nearest.Unknown("unknown scenario", arg, names)
 		}
 	}

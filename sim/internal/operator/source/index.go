@@ -6,10 +6,11 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"weak"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // A File is a parsed Go file with its comments.
@@ -41,9 +42,7 @@ var index = struct {
 
 // Parse returns the syntax of a file that the caller has read. The caller must not modify text afterwards.
 func Parse(path string, text []byte) *File {
-	if absolute, err := filepath.Abs(path); err == nil {
-		path = absolute
-	}
+	path = userfile.Absolute(path)
 	index.Lock()
 	defer index.Unlock()
 	if known := index.byPath[path].Value(); known != nil && bytes.Equal(known.Text, text) {

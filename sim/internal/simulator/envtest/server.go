@@ -13,6 +13,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // RunEtcd answers envtest's health checks until the process should exit. It stores nothing,
@@ -88,7 +90,4 @@ func (a Assets) serve(ctx context.Context, host, port string, handler http.Handl
 	}
 }
 
-func (a Assets) exist() bool {
-	_, err := os.Stat(string(a))
-	return err == nil
-}
+func (a Assets) exist() bool { return userfile.Exists(string(a)) }

@@ -12,6 +12,8 @@ import (
 	"sync"
 
 	"golang.org/x/mod/modfile"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // Modules are the Go modules in a folder. All other paths are relative to Root, and have slashes.
@@ -36,10 +38,7 @@ func OpenModules(dir string) (*Modules, error) {
 		return nil, err
 	}
 	c := &Modules{Root: dir, files: map[string][]string{}, tests: map[string][]string{}, modules: map[string]string{}, parsed: map[string]*source{}}
-	for !slices.ContainsFunc([]string{"go.mod", "go.work", ".git"}, func(name string) bool {
-		_, err := os.Stat(c.Path(name))
-		return err == nil
-	}) {
+	for !slices.ContainsFunc([]string{"go.mod", "go.work", ".git"}, func(name string) bool { return userfile.Exists(c.Path(name)) }) {
 		if c.Root == filepath.Dir(c.Root) {
 			return nil, errors.New("expected a Go module in " + dir + ", found none: run the command in a checkout of the tests, or pass --dir")
 		}

@@ -31,9 +31,7 @@ func CheckFolder(path string) error {
 // RealPath returns the absolute path without symbolic links, as git reports paths. For a path that does not exist,
 // it returns the absolute form.
 func RealPath(path string) string {
-	if abs, err := filepath.Abs(path); err == nil {
-		path = abs
-	}
+	path = Absolute(path)
 	if resolved, err := filepath.EvalSymlinks(path); err == nil {
 		return resolved
 	}

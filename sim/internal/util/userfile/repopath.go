@@ -1,9 +1,6 @@
 package userfile
 
-import (
-	"os"
-	"path/filepath"
-)
+import "path/filepath"
 
 // InRepository returns the path of a file relative to the git repository that contains it. Without one, the path is
 // relative to the working directory if that contains the file, or else to module, which may be "".
@@ -32,7 +29,7 @@ func InRepository(file, module string) string {
 // RepositoryRoot returns the git repository that contains an absolute path, or "". It does not run git.
 func RepositoryRoot(dir string) string {
 	for at := dir; ; at = filepath.Dir(at) {
-		if _, err := os.Stat(filepath.Join(at, ".git")); err == nil {
+		if Exists(filepath.Join(at, ".git")) {
 			return at
 		}
 		if at == filepath.Dir(at) {

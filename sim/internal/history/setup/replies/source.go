@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // A Proposer derives replies from an operator's repository. It parses files when it needs them.
@@ -39,9 +40,7 @@ var testFolders = []string{"test", "tests", "e2e", "testdata", "fixtures"}
 
 // Open lists the files of the repository in dir. locate returns the folder of an imported package, or "".
 func Open(dir string, locate func(importPath string) string) *Proposer {
-	if absolute, err := filepath.Abs(dir); err == nil {
-		dir = absolute
-	}
+	dir = userfile.Absolute(dir)
 	s := &Proposer{dir: dir, locate: locate, packages: map[string][]*source.File{}, located: map[string]string{}}
 	paths, _ := source.List(dir, nil) // a folder that cannot be read gives no proposal
 	for _, name := range paths {
