@@ -22,11 +22,11 @@ func (l List) Apply(pod lockstep.Pod, packageDir string) lockstep.Pod {
 			words := subcommand(a.Args)
 			pod.Args = slices.Concat(withSubcommand(pod.Args, words), a.Args[len(words):])
 		case a.Env != "":
-			pod.Env = with(pod.Env, a.Env, a.Value)
+			pod.Env = WithEntry(pod.Env, a.Env, a.Value)
 		case a.From != "":
 			pod = WithCopy(pod, a.File, a.From, packageDir)
 		case a.File != "":
-			pod.Files = with(pod.Files, a.File, a.Value)
+			pod.Files = WithEntry(pod.Files, a.File, a.Value)
 		}
 	}
 	return pod
@@ -38,7 +38,7 @@ var usualVolumes = []string{"/var/run/secrets/kubernetes.io/serviceaccount", "/e
 // WithCopy returns a copy of a pod that has the repository's file or folder from at a path.
 func WithCopy(pod lockstep.Pod, path, from, packageDir string) lockstep.Pod {
 	relative, _ := filepath.Rel(userfile.RealPath(userfile.Absolute(packageDir)), from) // cannot fail: both paths are absolute
-	pod.Image, pod.Files = with(pod.Image, path, filepath.ToSlash(relative)), restore(pod.Files, nil, path)
+	pod.Image, pod.Files = WithEntry(pod.Image, path, filepath.ToSlash(relative)), restore(pod.Files, nil, path)
 	volumes := slices.Concat(usualVolumes, pod.Certificates, pod.CertificateFiles, slices.Collect(maps.Keys(pod.Files)))
 	if !slices.ContainsFunc(volumes, func(folder string) bool { return strings.HasPrefix(path+"/", strings.TrimSuffix(folder, "/")+"/") }) {
 		return pod
@@ -49,7 +49,7 @@ func WithCopy(pod lockstep.Pod, path, from, packageDir string) lockstep.Pod {
 			return nil //nolint:nilerr // the operator reports a file that is missing
 		}
 		if text, err := os.ReadFile(name); err == nil && utf8.Valid(text) {
-			pod.Files = with(pod.Files, path+filepath.ToSlash(name[len(from):]), string(text))
+			pod.Files = WithEntry(pod.Files, path+filepath.ToSlash(name[len(from):]), string(text))
 		}
 		return nil
 	})
@@ -104,7 +104,8 @@ func withoutLast(args, part []string) []string {
 	return args
 }
 
-func with(m map[string]string, key, value string) map[string]string {
+// WithEntry returns a copy of a map, which may be nil, with one entry set.
+func WithEntry(m map[string]string, key, value string) map[string]string {
 	all := map[string]string{}
 	maps.Copy(all, m)
 	all[key] = value
@@ -114,7 +115,7 @@ func with(m map[string]string, key, value string) map[string]string {
 // restore returns a copy of m in which a key is as in original.
 func restore(m, original map[string]string, key string) map[string]string {
 	if value, had := original[key]; had {
-		return with(m, key, value)
+		return WithEntry(m, key, value)
 	}
 	m = maps.Clone(m)
 	delete(m, key)

@@ -26,10 +26,10 @@ func KeyOf(d oracle.Difference) RevisionDifferenceKey {
 }
 
 // Differences returns how the objects of head differ from those of base. Expected holds the value in base.
-func Differences(base, head oracle.State, waivers []oracle.Waiver) []oracle.Difference {
-	all := oracle.Compare(base, head, waivers)
+func Differences(base, head oracle.State) []oracle.Difference {
+	all := oracle.Compare(base, head, nil)
 	// Compare lets some things be extra, such as a field of a status, but not be missing.
-	for _, d := range oracle.Compare(head, base, waivers) {
+	for _, d := range oracle.Compare(head, base, nil) {
 		d.Expected, d.Found = d.Found, d.Expected
 		d.Change = cmp.Or(map[oracle.Change]oracle.Change{oracle.Missing: oracle.Extra, oracle.Extra: oracle.Missing}[d.Change], d.Change)
 		if d.Change != oracle.Stuck && !slices.ContainsFunc(all, func(other oracle.Difference) bool { return same(d, other) }) {

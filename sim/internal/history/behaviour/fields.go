@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // compareFields compares an object that both sides have.
@@ -91,8 +92,7 @@ func (p *pair) isIssued(objects [2]*state.Object, field string, before, after an
 }
 
 func isGenerationOf(o *state.Object, value any) bool {
-	metadata, _ := o.Content()["metadata"].(map[string]any)
-	return state.Equal(value, metadata["generation"])
+	return state.Equal(value, jsonobj.Field(o.Content(), "metadata", "generation"))
 }
 
 // aspectOf says who answers for a field that differs. It returns "" if the field is the cluster's or the installation's.

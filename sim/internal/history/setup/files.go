@@ -34,7 +34,7 @@ func (p *proposer) file(t *trial, read *diagnose.Read, named bool) need {
 // withFile returns a copy of the operator's pod with one more file.
 func withFile(o *discover.Operator, pod lockstep.Pod, path string, v discover.FileValue) lockstep.Pod {
 	if v.From == "" {
-		pod.Files = withEntry(pod.Files, path, v.Text)
+		pod.Files = operator.WithEntry(pod.Files, path, v.Text)
 		return pod
 	}
 	return operator.WithCopy(pod, path, filepath.Join(o.Dir, v.From), filepath.Join(o.Dir, o.Programs[0].Dir))

@@ -1,7 +1,6 @@
 package setup
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
@@ -65,12 +64,4 @@ func (t *trial) failing() string {
 		return "exits"
 	}
 	return "fails"
-}
-
-// withEntry returns a copy of a map with one more entry.
-func withEntry(m map[string]string, key, value string) map[string]string {
-	all := map[string]string{}
-	maps.Copy(all, m)
-	all[key] = value
-	return all
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 )
 
@@ -31,7 +32,7 @@ func (p *proposer) variable(t *trial, read *diagnose.Read, named bool) need {
 // withVariable returns a copy of an environment with an assignment of the form NAME=VALUE.
 func withVariable(env map[string]string, assignment string) map[string]string {
 	name, value, _ := strings.Cut(assignment, "=")
-	return withEntry(env, name, value)
+	return operator.WithEntry(env, name, value)
 }
 
 // restoreVariables sets the stored variables, unless the installation or the user has come to set them.

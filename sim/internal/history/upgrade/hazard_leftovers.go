@@ -19,7 +19,7 @@ func (t *UpgradeTrial) leftovers() (all []Hazard) {
 		return nil
 	}
 	fresh := [2]oracle.State{t.Fresh[0].End(), t.Fresh[1].End()}
-	again, random := oracle.Compare(fresh[1], t.after, t.Waivers), behaviour.Differences(fresh[0], fresh[1], nil)
+	again, random := oracle.Compare(fresh[1], t.after, t.Waivers), behaviour.Differences(fresh[0], fresh[1])
 	var others []oracle.Difference
 	for _, d := range oracle.Compare(fresh[0], t.after, t.Waivers) {
 		same := func(other oracle.Difference) bool { return behaviour.KeyOf(other) == behaviour.KeyOf(d) }

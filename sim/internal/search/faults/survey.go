@@ -221,6 +221,5 @@ func deliveredMeta(s *engine.Step) map[string]any {
 	if s.Revision == nil {
 		return nil
 	}
-	meta, _ := s.Revision.Content()["metadata"].(map[string]any)
-	return meta
+	return jsonobj.Map(s.Revision.Content(), "metadata")
 }
