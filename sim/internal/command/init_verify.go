@@ -9,7 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -17,8 +17,8 @@ import (
 // verifyScenarios runs the generated scenarios from their saved files, as vmreplay run --strict does, and returns those that do not pass.
 func verifyScenarios(ctx context.Context, p *pipeline.Pipeline) ([]report.Result, error) {
 	paths := slices.DeleteFunc(slices.Sorted(maps.Values(p.Folders.Exported)), func(path string) bool {
-		was, _ := userfile.AuthorOf(path) // the file has just been written
-		return was != userfile.Generated
+		was, _ := generated.AuthorOf(path) // the file has just been written
+		return was != generated.Generated
 	})
 	if len(paths) == 0 && p.Subject.Tree != nil && p.Subject.Started { // the files of the user or of an earlier init stay
 		return nil, nil

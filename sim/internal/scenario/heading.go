@@ -4,7 +4,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 )
 
 // FindingHeading returns the comment at the top of a saved finding, which tells the finding as the search saw it. The file
@@ -20,7 +20,7 @@ func FindingHeading(path string) (string, error) {
 		if !isComment {
 			break
 		}
-		if !userfile.IsGeneratedHeader(comment) {
+		if !generated.IsHeader(comment) {
 			lines = append(lines, strings.TrimPrefix(comment, " "))
 		}
 	}

@@ -12,6 +12,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -53,7 +54,7 @@ func ScenariosOf(p *project.File, dir string) []string {
 		}
 	}
 	for _, s := range sources {
-		if was, _ := userfile.AuthorOf(s.Path()); was != userfile.Generated && !listed[canonical(s.Path())] {
+		if was, _ := generated.AuthorOf(s.Path()); was != generated.Generated && !listed[canonical(s.Path())] {
 			all = append(all, s.Path())
 		}
 	}

@@ -1,18 +1,19 @@
 // Package util has no code. Its subfolders are helpers that know nothing about operators, runs or findings.
 //
-// For example, when init adds a key to the user's vmreplay.yaml, yamledit keeps the file's comments, and userfile tells
+// For example, when init adds a key to the user's vmreplay.yaml, yamledit keeps the file's comments, and generated tells
 // a file that the user has edited from one that is only outdated. A helper belongs here if another program could use it
 // unchanged.
 //
 //   - compat checks that what a release published keeps working.
 //   - diskcache manages vmreplay's cache folder, and the temporary folder of a command.
 //   - frozen remembers what has been computed from an OpenAPI schema.
+//   - generated keeps a file up to date until the user edits it.
 //   - jsonobj reads, copies, patches and compares objects that are decoded JSON.
 //   - layout holds the tests of the repository's structure.
 //   - proctree ends or stops a process together with its descendants.
 //   - protobuf converts the bodies of the Kubernetes API between JSON and protobuf.
 //   - quietstart keeps the garbage collector from running during initialization.
-//   - userfile names, reads and writes files in the user's repository.
+//   - userfile names and finds files in the user's repository.
 //   - wildcard matches patterns with "*".
 //   - yamledit changes a YAML document and keeps its comments.
 package util

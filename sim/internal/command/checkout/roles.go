@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 )
 
 // UseCurrentRoles gives the project's generated scenarios and saved findings the roles that the installation has today.
@@ -25,7 +25,7 @@ func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *scenario.T
 		if sc.Type() != run.TypeTree || !sc.Given.RBAC.Enforced() || slices.Contains(copies, sc) || !filepath.IsLocal(run.SeenFrom(filepath.Dir(file.Path), sc.Pos.File)) {
 			continue
 		}
-		if origin, _ := userfile.AuthorOf(sc.Pos.File); origin == userfile.Generated || ids.IsSaved(sc.Metadata.Name) {
+		if origin, _ := generated.AuthorOf(sc.Pos.File); origin == generated.Generated || ids.IsSaved(sc.Metadata.Name) {
 			copies = append(copies, sc)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -108,8 +109,8 @@ func (p *pair) applies(sc *run.Story) bool {
 		return true
 	}
 	subject := p.head.operator.Subject
-	origin, _ := userfile.AuthorOf(sc.Pos.File) // the file has just been read
-	return subject.RunsOperator(sc) && (origin != userfile.Generated || len(subject.Choice.Args) == 0)
+	origin, _ := generated.AuthorOf(sc.Pos.File) // the file has just been read
+	return subject.RunsOperator(sc) && (origin != generated.Generated || len(subject.Choice.Args) == 0)
 }
 
 func (p *pair) plan(s *side, paths []string) error {

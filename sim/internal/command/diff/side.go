@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -99,7 +100,7 @@ func (s *side) adapt(loaded *run.Story) (_ *run.Story, err error) {
 	sc := *loaded.Scenario
 	sc.Given.Objects = s.objects(&sc)
 	adapted, err := m.Compile(&sc)
-	if origin, _ := userfile.AuthorOf(sc.Pos.File); err == nil && s.operator != nil && (origin == userfile.Generated || ids.IsSaved(sc.Metadata.Name)) {
+	if origin, _ := generated.AuthorOf(sc.Pos.File); err == nil && s.operator != nil && (origin == generated.Generated || ids.IsSaved(sc.Metadata.Name)) {
 		s.operator.Subject.UseCurrentRoles(adapted)
 	}
 	return adapted, err

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
@@ -74,9 +75,9 @@ func (pf *ProjectFiles) projectScenarios() (paths []string) {
 			pf.Triage.Unusable(dir, err)
 		}
 		for _, source := range sources {
-			was, _ := userfile.AuthorOf(source.Path())
+			was, _ := generated.AuthorOf(source.Path())
 			fresh := slices.ContainsFunc(slices.Collect(maps.Values(pf.Folders.Exported)), func(path string) bool { return userfile.Absolute(path) == userfile.Absolute(source.Path()) })
-			if was != userfile.Generated || !fresh && len(pf.Subject.Choice.Args) == 0 { // other arguments may change the recorded behavior
+			if was != generated.Generated || !fresh && len(pf.Subject.Choice.Args) == 0 { // other arguments may change the recorded behavior
 				paths = append(paths, source.Path())
 			}
 		}
@@ -92,8 +93,8 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection scenario.Selection, path str
 	}
 	name := l.Story.Metadata.Name
 	isSaved := ids.IsSaved(name)
-	origin, _ := userfile.AuthorOf(path)
-	recorded := origin == userfile.Generated
+	origin, _ := generated.AuthorOf(path)
+	recorded := origin == generated.Generated
 	if isSaved || recorded {
 		pf.Subject.UseCurrentRoles(l.Story)
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -64,7 +64,7 @@ func (s *OperatorUnderTest) ApplyProject(keep string) error {
 // installation. The findings that it saved need them.
 func (s *OperatorUnderTest) adoptKeptArgs(keep string) error {
 	path := filepath.Join(keep, TreesFile)
-	if was, err := userfile.AuthorOf(path); was != userfile.Generated && was != userfile.Edited {
+	if was, err := generated.AuthorOf(path); was != generated.Generated && was != generated.Edited {
 		return err
 	}
 	kept, err := project.Load(path, packs.Simulator().Catalog())

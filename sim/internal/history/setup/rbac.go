@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -59,7 +59,7 @@ func (pm *Permissions) Choose() error {
 	}
 	problems := o.RBACProblems(o.Pod)
 	path := filepath.Join(pm.Subject.Home, history.InstallationFile)
-	if was, _ := userfile.AuthorOf(path); pm.Subject.Home != "" && (was == userfile.Edited || was == userfile.HandWritten) { // writing the inputs reports an error
+	if was, _ := generated.AuthorOf(path); pm.Subject.Home != "" && (was == generated.Edited || was == generated.HandWritten) { // writing the inputs reports an error
 		problems = append(problems, "the roles in "+path+", which you edited or an earlier release wrote, may be outdated")
 	}
 	if len(problems) > 0 && mode != RBACOn {

@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -75,7 +75,7 @@ func (s *RunFolder) useEditedInstallation() error {
 		return nil
 	}
 	path := filepath.Join(s.Subject.Home, history.InstallationFile)
-	if was, err := userfile.AuthorOf(path); err != nil || was != userfile.Edited && was != userfile.HandWritten {
+	if was, err := generated.AuthorOf(path); err != nil || was != generated.Edited && was != generated.HandWritten {
 		return err
 	}
 	if answered := s.Subject.Answered; len(answered) > 0 && s.Subject.Log.FirstTime(path) {

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -22,7 +22,7 @@ func (ch *Chooser) Store(withStubs bool) error {
 		return err
 	}
 	path := ch.Subject.GuessesPath()
-	written, err := userfile.WriteGenerated(path, text)
+	written, err := generated.Write(path, text)
 	if written && err == nil {
 		ch.Log.Notifyf(render.Wrote, "what was chosen and guessed to %s; review it", path)
 	} else if err == nil {

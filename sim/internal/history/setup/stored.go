@@ -16,6 +16,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -137,8 +138,8 @@ func readChoices(path string) (_ *choices, edited bool, _ error) {
 	if err != nil {
 		return nil, false, fmt.Errorf("%s: %w\ncorrect the file, or delete it to search again", path, err)
 	}
-	was, err := userfile.AuthorOf(path)
-	return c, was != userfile.Generated, err
+	was, err := generated.AuthorOf(path)
+	return c, was != generated.Generated, err
 }
 
 func parseChoices(text []byte) (*choices, error) {

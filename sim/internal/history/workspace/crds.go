@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -35,7 +35,7 @@ func (w *Folders) exportCRDs() ([]string, error) {
 	}
 	inProject := w.Keep != "" && (w.Subject.Installing || w.Subject.Tree != nil) && !hasHomonyms(kinds)
 	whole := filepath.Join(w.support, history.CRDFile)
-	if was, _ := userfile.AuthorOf(whole); !inProject || was == userfile.Generated { // findings of an earlier --keep use the copy
+	if was, _ := generated.AuthorOf(whole); !inProject || was == generated.Generated { // findings of an earlier --keep use the copy
 		if err := w.exportKinds(whole, kinds); err != nil {
 			return nil, err
 		}
@@ -106,7 +106,7 @@ func (w *Folders) candidatePaths(kind discover.RepositoryObject) []string {
 	group, _, _ := unstructured.NestedString(kind.Object, "spec", "group")
 	plural, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "plural")
 	file := tree.Definition(w.Subject.Operator.Dir, schema.GroupResource{Group: group, Resource: plural})
-	if was, _ := userfile.AuthorOf(file); was != userfile.HandWritten { // there is none, or it is our own copy
+	if was, _ := generated.AuthorOf(file); was != generated.HandWritten { // there is none, or it is our own copy
 		return nil
 	}
 	for dir := filepath.Dir(file); len(dir) > len(w.Subject.Operator.Dir); dir = filepath.Dir(dir) {

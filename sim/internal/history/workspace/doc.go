@@ -5,5 +5,5 @@
 // vmreplay/scenarios, with paths that are valid from there. A finding goes to vmreplay/found as a regression test, or to
 // the user's cache if there is no --keep. For init, the Installer also writes vmreplay.yaml.
 //
-// A file that the user has edited is never overwritten. See userfile.WriteGenerated.
+// A file that the user has edited is never overwritten. See generated.Write.
 package workspace

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -96,8 +97,8 @@ func (w *Folders) ReplacedByUser(name string) bool {
 		return false
 	}
 	return slices.ContainsFunc(w.Subject.Project.Scenarios, func(dir string) bool {
-		was, _ := userfile.AuthorOf(filepath.Join(dir, name+".yaml"))
-		return was == userfile.Edited
+		was, _ := generated.AuthorOf(filepath.Join(dir, name+".yaml"))
+		return was == generated.Edited
 	})
 }
 
@@ -111,7 +112,7 @@ func ScenariosIn(dir string) string {
 
 // Export copies a file to a lasting folder, unless the user owns the file there.
 func (w *Folders) Export(path string, body []byte) (written bool, _ error) {
-	written, err := userfile.WriteGenerated(path, body)
+	written, err := generated.Write(path, body)
 	if err == nil && !written && w.Log.FirstTime(path) {
 		w.Log.Notify(render.Kept, path+", which you edited or an earlier release wrote; delete it to generate it again")
 	}
@@ -244,7 +245,7 @@ func (w *Folders) RemoveOutdated() error {
 	current := slices.Concat(slices.Collect(maps.Values(w.Exported)), w.kept)
 	for _, entry := range entries {
 		path := filepath.Join(dir, entry.Name())
-		if was, _ := userfile.AuthorOf(path); was == userfile.Generated && !slices.Contains(current, path) {
+		if was, _ := generated.AuthorOf(path); was == generated.Generated && !slices.Contains(current, path) {
 			err = errors.Join(err, os.Remove(path))
 		}
 	}

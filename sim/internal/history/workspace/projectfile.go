@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -41,7 +42,7 @@ type Installer struct {
 // an earlier init learned.
 func (in *Installer) ExportUnlearned() error {
 	for _, sc := range history.All(in.Subject.Operator) {
-		if was, _ := userfile.AuthorOf(filepath.Join(ScenariosIn(in.Folders.Keep), sc.Name+".yaml")); was != userfile.Absent || sc.Redundant() || sc.Sample.Base != nil {
+		if was, _ := generated.AuthorOf(filepath.Join(ScenariosIn(in.Folders.Keep), sc.Name+".yaml")); was != generated.Absent || sc.Redundant() || sc.Sample.Base != nil {
 			continue
 		}
 		if err := in.Folders.ExportScenario(sc); err != nil {
@@ -55,7 +56,7 @@ func (in *Installer) ExportUnlearned() error {
 // try --keep saved before init refer to a copy, which would become outdated.
 func (in *Installer) RelocateFindings() error {
 	for _, path := range scenario.SavedFindings(&project.File{Findings: in.Folders.Found}) {
-		if was, _ := userfile.AuthorOf(path); was != userfile.Generated {
+		if was, _ := generated.AuthorOf(path); was != generated.Generated {
 			continue
 		}
 		text, err := os.ReadFile(path)

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -16,8 +16,8 @@ import (
 
 // Review says which checks and stubs a run has exercised.
 func Review(r *run.Result) vacuity.Review {
-	origin, _ := userfile.AuthorOf(r.Story.Pos.File) // a built-in scenario has no file
-	return simulator.Review(r, origin == userfile.Generated || origin == userfile.Edited || ids.IsSaved(r.Story.Metadata.Name))
+	origin, _ := generated.AuthorOf(r.Story.Pos.File) // a built-in scenario has no file
+	return simulator.Review(r, origin == generated.Generated || origin == generated.Edited || ids.IsSaved(r.Story.Metadata.Name))
 }
 
 // WarningsOf returns the warnings about the scenario of a single run, as lines of text.

@@ -1,4 +1,7 @@
-package userfile
+// Package generated writes files that vmreplay keeps up to date until the user edits them. For example, vmreplay init
+// rewrites scenarios/gear-created.yaml each time. Once the user has changed a line of the file, its checksum no longer
+// matches, and init leaves the file alone.
+package generated
 
 import (
 	"bytes"
@@ -35,8 +38,8 @@ func header(path string, body []byte) string {
 	return fmt.Sprintf("%s%s%.4x%s", commentStart(path), headerStart, sha256.Sum256(body), headerEnd)
 }
 
-// IsGeneratedHeader reports whether a line is the comment that WriteGenerated adds.
-func IsGeneratedHeader(line string) bool { return strings.Contains(line, headerStart) }
+// IsHeader reports whether a line is the comment that Write adds.
+func IsHeader(line string) bool { return strings.Contains(line, headerStart) }
 
 func commentStart(path string) string {
 	if filepath.Ext(path) == ".go" {
@@ -65,9 +68,9 @@ func AuthorOf(path string) (Author, error) {
 	return HandWritten, nil
 }
 
-// WriteGenerated writes body to path below a header, unless the user owns the file there. It
+// Write writes body to path below a header, unless the user owns the file there. It
 // reports whether the file holds body afterwards.
-func WriteGenerated(path string, body []byte) (written bool, _ error) {
+func Write(path string, body []byte) (written bool, _ error) {
 	switch was, err := AuthorOf(path); {
 	case err != nil:
 		return false, err

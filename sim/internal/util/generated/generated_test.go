@@ -1,4 +1,4 @@
-package userfile
+package generated
 
 import (
 	"os"
@@ -27,7 +27,7 @@ func TestAuthorOf(t *testing.T) {
 			if got, err := AuthorOf(path); got != test.want || err != nil {
 				t.Errorf("got %v, %v; want %v", got, err, test.want)
 			}
-			written, err := WriteGenerated(path, []byte("a: 3\n"))
+			written, err := Write(path, []byte("a: 3\n"))
 			if after, _ := os.ReadFile(path); err != nil || written != (test.want == Generated) || written == (string(after) == text) {
 				t.Errorf("written is %v, error %v, and the file has\n%s", written, err, after)
 			}
