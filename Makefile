@@ -1,5 +1,5 @@
 # The checks have three tiers; see docs/contributing/testing.md:
-#   make test    go test -short with the tag tools, and the bats tests
+#   make test    go test with the tag tools, and the bats tests
 #   .ci/run      make test, the linter, the race detector and the conformance tests
 #   make night   what is too slow for every change
 # Every target builds the Go tools that it needs. hack/programs.sh installs or names other missing programs.
@@ -15,7 +15,7 @@ GO ?= go
 export GOTOOLCHAIN ?= local
 
 # The nightly tests are left out unless PACKAGES or BATS_FILES is given.
-SHORT = $(if $(filter file,$(origin PACKAGES)),-short)
+GO_NIGHT = $(if $(filter file,$(origin PACKAGES)),,$(NIGHT_ENV))
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 PACKAGES ?= ./...
 BATS_FILES ?= $(shell grep -L '^. bats file_tags=night' hack/bats/*.bats)
@@ -62,8 +62,7 @@ status=0; $(3) $(GOTESTSUM) --format pkgname-and-test-fails --hide-summary=skipp
 endef
 # Without this variable, each package that needs the command links it again.
 TEST_ENV := VMREPLAY_UNDER_TEST="$(CURDIR)/bin/vmreplay"
-# Under -short, rapid tries a fifth of its cases with half of their steps. These values restore its defaults for the gate.
-ALL_PROPERTIES := RAPID_CHECKS=500 RAPID_STEPS=60
+NIGHT_ENV := VMREPLAY_NIGHT=1
 
 .PHONY: help
 help: ## list the targets
@@ -101,12 +100,12 @@ check: build $(LINT) ## two-minute check before a push: format, vet, lint of cha
 test: programs test-go test-bats ## the Go tests and the bats tests, except the nightly ones
 
 .PHONY: test-go
-test-go: build $(GOTESTSUM) $(DELVE) ## go test -short, with the tests that need Delve or make (PACKAGES=./sim/engine for all tests of a package)
-	$(call go-test,go,$(SHORT) -tags tools $(PACKAGES),$(TEST_ENV) $(if $(SHORT),$(ALL_PROPERTIES)))
+test-go: build $(GOTESTSUM) $(DELVE) ## go test, with the tests that need Delve or make (PACKAGES=./sim/engine for all tests of a package)
+	$(call go-test,go,-tags tools $(PACKAGES),$(TEST_ENV) $(GO_NIGHT))
 
 .PHONY: night-go
-night-go: build $(GOTESTSUM) $(DELVE) ## the Go tests that skip themselves under -short
-	$(call go-test,night-go,-tags tools $$(hack/nightly-tests.sh),$(TEST_ENV))
+night-go: build $(GOTESTSUM) $(DELVE) ## the Go tests that run only if VMREPLAY_NIGHT is set
+	$(call go-test,night-go,-tags tools $$(hack/nightly-tests.sh),$(TEST_ENV) $(NIGHT_ENV))
 
 .PHONY: test-race
 test-race: $(GOTESTSUM) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)

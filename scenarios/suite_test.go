@@ -3,6 +3,7 @@ package scenarios_test
 import (
 	"fmt"
 	"maps"
+	"os"
 	"runtime"
 	"testing"
 
@@ -51,7 +52,7 @@ var _ = Describe("built-in scenarios", func() {
 })
 
 func TestVariantsWithTheSameRun(t *testing.T) {
-	if testing.Short() {
+	if os.Getenv("VMREPLAY_NIGHT") == "" {
 		t.Skip("nightly: TestScenarios makes each distinct run under one variant")
 	}
 	useOneThread(t)

@@ -1,5 +1,5 @@
 # The nightly checks, which find what .ci/run cannot. Each part is a target, and a job of .github/workflows/night.yaml.
-# A bats test joins night-PART with the tags night,PART. A Go test joins night-go by skipping itself under -short.
+# A bats test joins night-PART with the tags night,PART. A Go test joins night-go by skipping itself without VMREPLAY_NIGHT.
 
 NIGHT_COMPUTING := night-mistakes night-mistakes-fleet night-mutants night-go night-guides night-commands night-repeat night-builds night-race
 # These parts run real servers in real time, and mostly wait.
@@ -31,7 +31,7 @@ night-mistakes-fleet: programs build $(BATS) ## the same for fixtures/fleet, who
 	$(night-bats)
 
 night-mutants: build $(GOTESTSUM) ## explore finds the mutants of the built-in controllers, and nothing in their fixed variants (NIGHT="BUDGET SEED")
-	$(call go-test,mutants,./sim/packs/mutants -run '^TestMutants$$' -all-mutants)
+	$(call go-test,mutants,./sim/packs/mutants -run '^TestMutants$$' -all-mutants,$(NIGHT_ENV))
 	hack/night/search.sh $(NIGHT)
 
 night-guides: programs build $(BATS) ## the commands of the guides that make test leaves out or makes smaller
@@ -51,7 +51,7 @@ night-builds: programs build $(BATS) ## other versions of client-go and controll
 night-race: build $(GOTESTSUM) ## the race detector on the worker pools
 	@hack/programs.sh $(C_COMPILER)
 	$(call go-test,race-loop,$(RACE) ./sim/internal/search/loop)
-	$(call go-test,race-pools,$(RACE) -run '^TestWorkerPools$$' ./sim/cmd/vmreplay,$(TEST_ENV))
+	$(call go-test,race-pools,$(RACE) -run '^TestWorkerPools$$' ./sim/cmd/vmreplay,$(TEST_ENV) $(NIGHT_ENV))
 
 # The filter names the tests of which make conformance runs only a sample.
 night-conformance: ## all API cases, workloads and random clusters, and a quarter of an hour of scenarios, on real servers

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -49,7 +50,7 @@ var corrections = map[string]correction{
 // TestVerdictsOfOldRelease runs every variant of the 110 scenarios of the built-in controllers.
 // hack/bats/upgrade.bats runs those that need a source tree.
 func TestVerdictsOfOldRelease(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestSampledVerdictsOfOldRelease runs a sample")
 	}
 	checkOldRelease(t, false)

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -105,7 +106,7 @@ func TestRacesOfMigrations(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.variant, func(t *testing.T) {
-			if testing.Short() && strings.HasSuffix(test.variant, "-retry") {
+			if !night.Enabled() && strings.HasSuffix(test.variant, "-retry") {
 				t.Skip("nightly: the variants none and both have the same two races")
 			}
 			r := searched(t, "scenarios/ovn/live-migration.yaml", test.variant, search.Options{Budget: 45, Depth: 1})
@@ -167,7 +168,7 @@ func TestSearchesOfReplicasRepeat(t *testing.T) {
 // simple scenario. In it, a node selector that matches no node is corrected after all components
 // have seen that the VM is unschedulable.
 func TestRacesOfPlacement(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: two searches of 1,000 schedules")
 	}
 	const (

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -28,7 +29,7 @@ func TestBindCompiles(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.style, func(t *testing.T) {
-			if testing.Short() && test.plain {
+			if !night.Enabled() && test.plain {
 				t.Skip("nightly: gate-manager.bats covers another version of controller-runtime")
 			}
 			text, err := Bind(test.tree, test.style, lockstep.Pod{})

@@ -45,6 +45,9 @@ func (o *electionEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival
 
 // TestPatchedRuntimeIsDeterministic builds the package election once, for all its cases.
 func TestPatchedRuntimeIsDeterministic(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles client-go with the patched runtime")
+	}
 	s := open(t, Config{
 		Tree:    Tree{Dir: "../../fixtures/tree", Package: "./election"},
 		Binding: "../../fixtures/bindings/election_test.go.txt", Kinds: []string{None}, Cache: t.TempDir(),

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -137,7 +138,7 @@ func (s *stubEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lo
 
 // Stubs answer a program's SQL and gRPC calls as they do its HTTP requests.
 func TestSQLAndGRPCStubs(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: compiles the gRPC library with the patched runtime")
 	}
 	own, err := os.ReadFile("../../go.mod")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -71,7 +72,7 @@ func TestSubjectRunsEverySet(t *testing.T) {
 
 // A change to any input of a binary causes a rebuild.
 func TestChangesAreBuilt(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: links ten binaries; TestKeyFollowsPatchesBindingAndFlags covers the key")
 	}
 	tests := []struct {
@@ -114,7 +115,7 @@ func TestChangesAreBuilt(t *testing.T) {
 
 // A change to an embedded file causes a rebuild, whatever its name.
 func TestEmbeddedFilesAreBuilt(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestKeyFollowsTheFilesOfTheBuild covers the key without a build")
 	}
 	c := tiny(t)
@@ -179,7 +180,7 @@ func TestWaysToBuild(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			if testing.Short() && (test.name == "workspace" || test.name == "vendor folder") {
+			if !night.Enabled() && (test.name == "workspace" || test.name == "vendor folder") {
 				t.Skip("nightly: TestKubernetesJSONIsCached builds in the same layout")
 			}
 			c := tiny(t)

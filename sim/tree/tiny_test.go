@@ -111,6 +111,9 @@ func tiny(t *testing.T) Config {
 // fixtures/webapp, which other tests compile anyway. more is added to its go.mod.
 func withWebappModules(t *testing.T, more string, files map[string]string) string {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("compiles client-go again")
+	}
 	dir := testfiles.New(t, files)
 	for name, end := range map[string]string{"go.mod": more, "go.sum": ""} {
 		text, err := os.ReadFile("../../fixtures/webapp/" + name)

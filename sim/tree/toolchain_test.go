@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -56,7 +57,7 @@ func TestGoAndToolchainLines(t *testing.T) {
 		"a missing toolchain":      "go 1.24.0\ntoolchain go1.999.0",
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name != "only a missing toolchain" {
+			if !night.Enabled() && name != "only a missing toolchain" {
 				t.Skip("nightly: each language version compiles lockstep again")
 			}
 			requests := useProxy(t, http.NotFound)

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -64,7 +65,7 @@ func firstFinding(t *testing.T, code string) *search.Report {
 // If a fault leads into a new branch, the search soon adds a second fault there, and does so
 // deterministically.
 func TestBranchesLeadTheSearch(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: two searches for a pair of faults")
 	}
 	var found [2]string

@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // checkoutDir is absolute, because tests change the working directory.
@@ -316,7 +317,7 @@ func connectEditor(d *debugger) (_ *editor, goroutine int) {
 }
 
 func TestDebugBindingInEditor(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestDebugMainFunction serves an editor without a binding")
 	}
 	clitest.UsePinnedDelve(t, checkoutDir)

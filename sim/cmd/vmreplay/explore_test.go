@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -63,7 +64,7 @@ func TestJournalsOfSeveralScenarios(t *testing.T) {
 
 // A write that breaks a check is one cause, whether a late event or a crash led to it.
 func TestOneWriteIsOneCause(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestOneRaceFourChecks covers a smaller controller")
 	}
 	_, out, err := call(t, "explore", "scenarios/ovn/two-migrations.yaml", "--variant=both", "--budget=44", "--depth=1", "--jobs=1", "--verbose")

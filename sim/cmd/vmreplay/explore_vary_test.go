@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -67,7 +68,7 @@ func TestVaryFindsTheDroppedMigration(t *testing.T) {
 }
 
 func TestVaryFindsTheUnschedulableVM(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestVaryFindsTheDroppedMigration covers another pack")
 	}
 	const line, cause = "scenarios/deckhouse/plain-vm.yaml --histories=12 --budget=1 --jobs=1", "the VirtualMachine does not recover"
@@ -126,7 +127,7 @@ func TestVaryWithWorkersAndReports(t *testing.T) {
 		"fails with faults": "scenarios/ovn/plain-migration.yaml --variant=none --histories=1 --budget=12",
 	} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && line != failsAsWritten {
+			if !night.Enabled() && line != failsAsWritten {
 				t.Skip("nightly: two searches with faults")
 			}
 			alone := ids(varyFindings(t, exitFailed, line, "--jobs=1"))

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // newStoreRepository returns a copy of the operator that manages a replicated store.
@@ -31,7 +33,7 @@ func TestTryDerivesAReply(t *testing.T) {
 		t.Errorf("want no pod address, got\n%s", out)
 	}
 	t.Run("a second search", func(t *testing.T) {
-		if testing.Short() {
+		if !night.Enabled() {
 			t.Skip("nightly: TestStoredChoicesAreNotSearchedAgain covers stored choices")
 		}
 		if out := (&repository{t, r.dir}).try("--budget 1 --kind Store", exitOK, "became ready"); strings.Contains(out, "an answer to") {

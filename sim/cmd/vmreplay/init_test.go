@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // After init, commands need no flags in any folder of the repository. A second init changes nothing.
@@ -36,7 +38,7 @@ func TestInit(t *testing.T) {
 		t.Errorf("the results differ (-1 job +3 jobs):\n%s", diff)
 	}
 	t.Run("again without arguments", func(t *testing.T) {
-		if testing.Short() {
+		if !night.Enabled() {
 			t.Skip("nightly: the next line repeats init with its arguments")
 		}
 		expect(t, []string{"init"}, exitOK)
@@ -45,7 +47,7 @@ func TestInit(t *testing.T) {
 	keep := []string{"try", "--jobs", "1", "--histories", "0", "--budget", "1", "--keep", "../vmreplay"}
 	expect(t, append(keep, "--scenario", "widget-created"), exitOK)
 	t.Run("try keeps all scenarios", func(t *testing.T) {
-		if testing.Short() {
+		if !night.Enabled() {
 			t.Skip("nightly: the previous line keeps one scenario")
 		}
 		expect(t, keep, exitOK)
@@ -59,7 +61,7 @@ func TestInit(t *testing.T) {
 func TestInitAndKeepInAnyOrder(t *testing.T) {
 	for _, name := range []string{"keep first", "init first"} {
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && name == "init first" {
+			if !night.Enabled() && name == "init first" {
 				t.Skip("nightly: searches every scenario")
 			}
 			r := newSmallRepository(t, "stale")
@@ -76,7 +78,7 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 				r.try(keep, exitFailed)
 			}
 			t.Run("the go command", func(t *testing.T) {
-				if testing.Short() {
+				if !night.Enabled() {
 					t.Skip("nightly: go vet analyzes the standard library")
 				}
 				shell(t, "go test -vet=off ./... && go vet ./... && GOFLAGS=-mod=mod GOPROXY=off go mod tidy -diff", exitOK)
@@ -149,7 +151,7 @@ func TestTryAppliesTheRecordedChecks(t *testing.T) {
 	r.replace("cmd/widgets.go", "for i := range size {", "for i := range size - 1 {")
 	r.try("--budget 1", exitFailed, "ConfigMap example-0 is never created", "the operator no longer behaves as init recorded")
 	t.Run("until init records others", func(t *testing.T) {
-		if testing.Short() {
+		if !night.Enabled() {
 			t.Skip("nightly: TestInit also runs try after init")
 		}
 		if err := os.RemoveAll("vmreplay"); err != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -77,7 +78,7 @@ func main() {
 
 // Programs of one run can also call each other over gRPC, using the message types that both import.
 func TestNeighboursByRPC(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: compiles the gRPC library with the patched runtime")
 	}
 	shareBuildCache(t)

@@ -17,8 +17,13 @@ var userCache, userCacheErr = os.UserCacheDir()
 
 // shareBuildCache lets a test reuse the operators that other tests have built, including the bats tests. Findings stay
 // apart, because tests that run at the same time save different ones under the same ID.
+//
+// With -short the test is skipped, because on 2 cores these builds and their searches exceed go test's default timeout.
 func shareBuildCache(t testing.TB) {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("builds an operator")
+	}
 	builds := filepath.Join(userCache, "vmreplay-tests", "builds")
 	cache := t.TempDir()
 	t.Setenv("XDG_CACHE_HOME", cache)

@@ -7,13 +7,15 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // TestWorkerPools drives every worker pool: parallel runs in one process, the worker processes
 // of a search with its journal, and the child processes of a source tree. Each must give the
 // same report with several jobs as with one. It is most useful with the race detector.
 func TestWorkerPools(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: faster tests compare the results of each pool, but not under load")
 	}
 	t.Setenv("GORACE", "halt_on_error=1") // workers are killed, so a race must end them at once

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // newChoosyRepository returns the fixture with more ways to run it. All of them share one build.
@@ -116,7 +118,7 @@ func TestTryChoosesANameOrAnInstallation(t *testing.T) {
 }
 
 func TestInitChoosesANameOrAnInstallation(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestTryChoosesANameOrAnInstallation covers the same choices in try")
 	}
 	r := newChoosyRepository(t, "picky")

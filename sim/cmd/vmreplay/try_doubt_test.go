@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -108,7 +109,7 @@ func newStampingRepository(t *testing.T, condition, statement string) *repositor
 }
 
 func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: four searches of an operator that is in a hot loop")
 	}
 	for name, c := range map[string]struct {

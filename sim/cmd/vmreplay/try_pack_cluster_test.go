@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 const (
@@ -46,7 +48,7 @@ func TestTryRunsInTheClusterOfAPack(t *testing.T) {
 }
 
 func TestDiffSaysWhichBugOfAPackIsFixed(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestDiffInTheCheckoutOfAPack covers another pack")
 	}
 	r := newMachinesRepository(t)
@@ -59,7 +61,7 @@ func TestDiffSaysWhichBugOfAPackIsFixed(t *testing.T) {
 }
 
 func TestRevisionLacksAFlagOfItsPack(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestCheckoutThatDoesNotFitAPack covers another pack")
 	}
 	r := newMachinesRepository(t)

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // portNotSetUp is a part of the title of the check is-set-up.
@@ -38,7 +40,7 @@ func (r *repository) runGit(args ...string) {
 }
 
 func TestTrySearchesTheScenariosOfAPack(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestDiffInTheCheckoutOfAPack finds the same failure")
 	}
 	r := newSwitchesRepository(t)
@@ -52,7 +54,7 @@ func TestTrySearchesTheScenariosOfAPack(t *testing.T) {
 }
 
 func TestTryFindsNothingInAPackWithBothFixes(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestDiffInTheCheckoutOfAPack shows with fewer runs that the second fix ends the failure")
 	}
 	r := newSwitchesRepository(t)
@@ -133,7 +135,7 @@ func TestGateInTheCheckoutOfAPack(t *testing.T) {
 	r := newSwitchesRepository(t)
 	gate := []string{"gate", "--tree", r.dir, "--scenarios", "target-pod-not-created", "--scenarios", "target-node-unknown", "--scenarios", "already-scheduled"}
 	t.Run("two fixes", func(t *testing.T) {
-		if testing.Short() {
+		if !night.Enabled() {
 			t.Skip("nightly: builds four patch sets")
 		}
 		out := expect(t, append(gate, "--patches", filepath.Join(switchesPatches, "*.diff")), exitOK)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // needsSource gives the fixture more needs, which the variable NEED lists. All tests share its build.
@@ -20,7 +21,6 @@ import (
 	"log"
 	"net/http"
 	"os"
-	"reflect"
 	"path/filepath"
 	"strings"
 	"text/template"
@@ -126,7 +126,7 @@ func TestTryMeetsSeveralNeedsAndStoresItsGuesses(t *testing.T) {
 }
 
 func TestTryStartsAnOperatorUnaided(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestTryMeetsSeveralNeedsAndStoresItsGuesses meets several needs in one search")
 	}
 	for need, guess := range guessFor {
@@ -140,7 +140,7 @@ func TestTryStartsAnOperatorUnaided(t *testing.T) {
 }
 
 func TestAGuessedFileIsStored(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestTryMeetsSeveralNeedsAndStoresItsGuesses stores other guesses")
 	}
 	r := newNeedyRepository(t, "version")
@@ -197,7 +197,7 @@ func TestInitExpectsNothingOfABlockedKind(t *testing.T) {
 func TestTryAsksAnOperatorWithManyReadsForArguments(t *testing.T) {
 	for _, reads := range []string{"several", "many"} {
 		t.Run(reads, func(t *testing.T) {
-			if testing.Short() && reads == "many" {
+			if !night.Enabled() && reads == "many" {
 				t.Skip("nightly: TestReadsAreBoundedAndOrdered covers the limit without runs")
 			}
 			newNeedyRepository(t, reads).question(exitBadInput, "found no plug-in")

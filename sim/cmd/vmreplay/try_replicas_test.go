@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // withFlag adds an argument to the operator's Deployment.
@@ -20,7 +22,7 @@ func replays(t *testing.T, out string) {
 }
 
 func TestTryRestartsOnStaleState(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: the recorded run travels covers the diagnosis")
 	}
 	r := newSmallRepository(t, "travels").withFlag("-cached-lists")
@@ -28,7 +30,7 @@ func TestTryRestartsOnStaleState(t *testing.T) {
 }
 
 func TestTryFindsALeaderThatDoesNotStop(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: the recorded run usurps covers the diagnosis")
 	}
 	r := newSmallRepository(t, "usurps").withFlag("-leader-elect")
@@ -42,7 +44,7 @@ func TestTryAcceptsFailoverAndStaleLists(t *testing.T) {
 		acceptsFailover(t, newSmallRepository(t, "").withFlag("-hooks=false"), "--scenario widget-recreated")
 	})
 	t.Run("whole", func(t *testing.T) {
-		if testing.Short() {
+		if !night.Enabled() {
 			t.Skip("nightly: searches every scenario for a false finding")
 		}
 		acceptsFailover(t, newRepository(t, ""), "")

@@ -3,6 +3,8 @@ package main
 import (
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // newScriptedRepository returns the fixture as a program that chooses its role by its name. Its pod has an optional
@@ -34,7 +36,7 @@ func TestTryReportsAnExitWithARequestPending(t *testing.T) {
 }
 
 func TestTryNamesTheProgramAsItsImageDoes(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestCommandLineOfTheProgram covers the rule without a run")
 	}
 	r := newScriptedRepository(t)
@@ -61,7 +63,7 @@ func TestTryReadsAStartScriptAndAssumesEmptyAnswers(t *testing.T) {
 }
 
 func TestTryFollowsAStartScript(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestTryReadsAStartScriptAndAssumesEmptyAnswers covers the script without a search")
 	}
 	out := newScriptedRepository(t).withStartScript().try("--budget 10", exitFailed, "-mistake= -mistake=stale", "one ConfigMap too many")

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -78,7 +79,7 @@ func TestTryFindsMistakes(t *testing.T) {
 		{"a correct cron job", "", cron, "--budget 1", exitOK, []string{"nothing was found"}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			if testing.Short() && !strings.Contains(test.flags, "--scenario") {
+			if !night.Enabled() && !strings.Contains(test.flags, "--scenario") {
 				t.Skip("nightly: searches every scenario")
 			}
 			r := newRepository(t, test.mistake).withoutEdits().withoutWebhook().withSwitchesOff()
@@ -106,7 +107,7 @@ func TestTryGivesEveryScenarioAQuickPassFirst(t *testing.T) {
 }
 
 func TestTryFindsNoHistoryThatBreaksACorrectOperator(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: runs 100 histories")
 	}
 	newRepository(t, "").try("--budget 1 --histories 100", exitOK, "9 of 9 fields changed\n", "nothing was found")
@@ -149,7 +150,7 @@ func TestTryFormats(t *testing.T) {
 		t.Error(err)
 	}
 	t.Run("two jobs", func(t *testing.T) {
-		if testing.Short() {
+		if !night.Enabled() {
 			t.Skip("nightly: TestTryInterruptedAndResumed also compares two searches")
 		}
 		if diff := cmp.Diff(out, (&repository{t, r.dir}).try(flags+" --format json --jobs 2", exitFailed)); diff != "" {
@@ -236,7 +237,7 @@ func TestTryExplainsWhyTheOperatorDoesNotStart(t *testing.T) {
 		{"file", "", "panic: its image has gears\n"},
 	} {
 		t.Run(lacks.what, func(t *testing.T) {
-			if testing.Short() && lacks.what == "file" {
+			if !night.Enabled() && lacks.what == "file" {
 				t.Skip("nightly: searches for the missing file first")
 			}
 			r := newPlainRepository(t, lacks.what)
@@ -368,7 +369,7 @@ func TestABaselineEntryNamesTheBudgetOfItsHistory(t *testing.T) {
 // A baseline entry names a budget that runs the history of its finding, so that a search with fewer
 // histories does not call it gone.
 func TestTryKeepsABaselineEntryThatNeedsMoreHistories(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestABaselineEntryNamesTheBudgetOfItsHistory covers the entry without a second search")
 	}
 	r, known := newRepository(t, ""), filepath.Join(t.TempDir(), "baseline.yaml")

@@ -10,6 +10,7 @@
 //   - generated keeps a file up to date until the user edits it.
 //   - jsonobj reads, copies, patches and compares objects that are decoded JSON.
 //   - layout holds the tests of the repository's structure.
+//   - night tells a test whether the nightly tests are to run.
 //   - proctree ends or stops a process together with its descendants.
 //   - protobuf converts the bodies of the Kubernetes API between JSON and protobuf.
 //   - quietstart keeps the garbage collector from running during initialization.

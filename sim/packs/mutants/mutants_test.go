@@ -17,6 +17,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -73,7 +74,7 @@ func TestMutantsApply(t *testing.T) {
 // A default search finds the mutants, and finds nothing when none is enabled. Each search stops
 // at the first failing schedule.
 func TestMutants(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: builds the command again, and searches once for each mutant")
 	}
 	root, err := filepath.Abs("../../..")

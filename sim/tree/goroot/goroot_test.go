@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // The TestBubble tests pass with the patched runtime and print the same output in every process.
@@ -30,7 +32,7 @@ func TestPointerKeysAcrossProcesses(t *testing.T) {
 	overlay := overlayFlag(t)
 	for _, mode := range []string{"exe", "pie"} {
 		t.Run(mode, func(t *testing.T) {
-			if testing.Short() && mode == "pie" {
+			if !night.Enabled() && mode == "pie" {
 				t.Skip("nightly: compiles the standard library again")
 			}
 			binary := filepath.Join(t.TempDir(), mode)

@@ -64,6 +64,9 @@ func expect(t *testing.T, text string, patterns ...string) {
 }
 
 func TestSpecsAreComparedAndJudgedAsGuards(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles controller-runtime with the patched runtime")
+	}
 	dir := t.TempDir()
 	must(0, os.CopyFS(dir, os.DirFS("../../../../fixtures/suite")))
 	must(0, os.RemoveAll(filepath.Join(dir, "features")))

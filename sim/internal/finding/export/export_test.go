@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // hostile is a text in YAML that a shell, a here-document, a Go literal or a terminal might take for more.
@@ -117,7 +118,7 @@ func TestPlansPassAfterAFix(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			if testing.Short() && c.name == "hot loop" {
+			if !night.Enabled() && c.name == "hot loop" {
 				t.Skip("nightly: the case loops has the same writes, but fewer of them")
 			}
 			r, p := c.sharedPlan(t)

@@ -6,13 +6,14 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/generate"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // A run with more than 2,000 objects is too large.
 func TestOperatorThatCreatesTooManyObjects(t *testing.T) { checkTooLarge(t, 2_050) }
 
 func TestOperatorThatCreatesTenThousandObjects(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestOperatorThatCreatesTooManyObjects is the small form")
 	}
 	checkTooLarge(t, 10_000)

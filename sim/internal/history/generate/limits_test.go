@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/generate"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 var manyFields = flag.Int("fields", 2000, "the size of the schema in TestThousandsOfFields")
@@ -37,7 +38,7 @@ func TestPreservedUnknownFields(t *testing.T) {
 func TestHundredsOfFields(t *testing.T) { checkManyFields(t, 400) }
 
 func TestThousandsOfFields(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestHundredsOfFields is the small form")
 	}
 	checkManyFields(t, *manyFields)

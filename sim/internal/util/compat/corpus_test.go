@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // The files that a release wrote keep their meaning. Each txtar file of a release holds such
@@ -35,7 +37,7 @@ func TestReleasedFiles(t *testing.T) {
 		run(t, release, quick)
 		if len(slow) > 0 {
 			t.Run("with many runs", func(t *testing.T) {
-				if testing.Short() {
+				if !night.Enabled() {
 					t.Skip("nightly: TestReleasedFilesWithFewerRuns and TestComparisonKeepsItsReleasedJSON cover the same formats")
 				}
 				run(t, release, slow)

@@ -12,13 +12,15 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // Every built-in scenario of a release gives the released trace hash with every controller variant,
 // unless corrections.txt lists the new hash and the correction to the simulation that changed it.
 // The suite in scenarios compares the same hashes in its own process.
 func TestReleasedHashes(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestSampleOfReleasedHashes runs a sample")
 	}
 	compareHashes(t)

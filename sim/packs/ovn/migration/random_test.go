@@ -12,6 +12,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	kubevirtv1 "kubevirt.io/api/core/v1"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // TestRandomLifecycles migrates a VM three times with random outcomes, pauses, latencies, OVN
@@ -21,7 +23,7 @@ import (
 func TestRandomLifecycles(t *testing.T) {
 	for _, runs := range []int{25, 100} {
 		t.Run(fmt.Sprint(runs, " seeds"), func(t *testing.T) {
-			if testing.Short() && runs > 25 {
+			if !night.Enabled() && runs > 25 {
 				t.Skip("nightly: more seeds")
 			}
 			checkLifecycles(t, runs)

@@ -3,6 +3,7 @@ package suitetest
 import (
 	"bytes"
 	"errors"
+	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -30,6 +31,10 @@ var checkout, _ = filepath.Abs("../../../../..")
 var binary = os.Getenv("VMREPLAY_UNDER_TEST")
 
 func TestMain(m *testing.M) {
+	if flag.Parse(); testing.Short() {
+		fmt.Println("-short skips this package, which compiles controller-runtime with the patched runtime")
+		return
+	}
 	if binary == "" {
 		dir, err := os.MkdirTemp("", "vmreplay-suitetest")
 		if err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 const plantedSuite, lookalikeSuite = "./testdata/races", "./testdata/lookalikes"
@@ -86,7 +87,7 @@ func TestPlantedRacesAreFoundKeptAndFixed(t *testing.T) {
 }
 
 func TestPlantedRacesDoNotDependOnJobs(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: TestTheNumberOfJobsChangesNoRace covers scripted runs")
 	}
 	search := func(jobs string) *finding.Report {
@@ -106,7 +107,7 @@ func TestPlantedRacesDoNotDependOnJobs(t *testing.T) {
 func TestFixedSuiteHasNoFinding(t *testing.T) {
 	for _, rounds := range []int{16, 1000} {
 		t.Run(fmt.Sprint(rounds, " rounds"), func(t *testing.T) {
-			if testing.Short() && rounds > 16 {
+			if !night.Enabled() && rounds > 16 {
 				t.Skip("nightly: a long search for a false finding")
 			}
 			r := vmreplayTest(t, suiteFixture, plantedSuite, fmt.Sprint("--budget=", rounds)).with("FIXED=all").searched(exitOK)

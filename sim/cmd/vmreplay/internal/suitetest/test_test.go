@@ -19,6 +19,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 const suiteFixture, troubles = "../../../../../fixtures/suite", "./testdata/troubles"
@@ -140,7 +142,7 @@ func TestTestSeesEditsInAWorkspace(t *testing.T) {
 }
 
 func TestTestWithAVendorFolder(t *testing.T) {
-	if testing.Short() {
+	if !night.Enabled() {
 		t.Skip("nightly: a vendor folder compiles client-go again")
 	}
 	dir := t.TempDir()
