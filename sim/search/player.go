@@ -11,7 +11,7 @@ import (
 )
 
 // A Setting holds the inputs that all runs of a search share.
-type Setting = faults.RunSetting
+type Setting = faults.Setting
 
 // A Tree describes controllers that are built from a source tree. Their variants are patch sets.
 type Tree = faults.Tree

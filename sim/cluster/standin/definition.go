@@ -79,7 +79,7 @@ func Offered[T any](s *Site) T {
 
 // A Setting is a cluster parameter that a scenario can set. It has a Key, a Default, a line About it, and a function to
 // Check a value. Pace is set if the setting is the fake's processing time per event.
-type Setting = setting.Setting
+type Setting = setting.Parameter
 
 // Settings derives settings and their defaults from the tagged fields of a struct. The tag
 // "setting" holds the key, and "about" the description. A bool can name its false and true values,

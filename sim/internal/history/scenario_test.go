@@ -96,7 +96,7 @@ func TestBuiltinKind(t *testing.T) {
 	o, err := discover.Find(testfiles.New(t, map[string]string{
 		"main.go": "package main\n\nconst key = \"restarter.example.com/on-change\"\n",
 		"examples/web.yaml": `{apiVersion: apps/v1, kind: Deployment, metadata: {name: web, annotations: {restarter.example.com/on-change: "true"}},
-  spec: {template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: web, envFrom: [{secretRef: {name: login}}]}]}}}}`,
+  spec: {selector: {matchLabels: {app: web}}, template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: web, envFrom: [{secretRef: {name: login}}]}]}}}}`,
 	}), discover.Options{})
 	if err != nil {
 		t.Fatal(err)

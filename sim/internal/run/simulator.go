@@ -42,7 +42,7 @@ type loader interface {
 	// Subjects returns the controllers that scenarios can run, sorted by type.
 	Subjects() []RunnableController
 	// Settings returns the settings that scenarios may set, sorted by key.
-	Settings() []setting.Setting
+	Settings() []setting.Parameter
 	// CRDs returns the files and directories from which the simulator loaded CRDs.
 	CRDs() []string
 	// NamedCRDs is like CRDs, but leaves out those added by ByDefault. A path that both the project and the

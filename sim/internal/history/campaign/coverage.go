@@ -15,7 +15,7 @@ import (
 // kindProgress is the furthest that the operator got with the creation of a kind's sample.
 type kindProgress struct {
 	name string
-	coverage.KindReadiness
+	coverage.Readiness
 	// missed are the first scenarios in each of which the operator had a new unmet request.
 	missed []*history.Scenario
 }
@@ -69,7 +69,7 @@ func (cv *CoverageTotal) addRun(sc *history.Scenario, r *run.Result) {
 	k := cv.progressOf(sc.Sample.GetKind())
 	if sc.OnlyCreates() {
 		if now := cv.Subject.Readiness(sc.Sample, r.Trace); !k.State.Better(now.State) {
-			k.KindReadiness = now
+			k.Readiness = now
 		}
 	}
 	for _, m := range diagnose.Misses(diagnose.ReadsOf(cv.Subject.Operator, r)) {
@@ -82,7 +82,7 @@ func (cv *CoverageTotal) addRun(sc *history.Scenario, r *run.Result) {
 func (cv *CoverageTotal) progressOf(kind string) *kindProgress {
 	i := slices.IndexFunc(cv.kinds, func(k *kindProgress) bool { return k.name == kind })
 	if i < 0 {
-		i, cv.kinds = len(cv.kinds), append(cv.kinds, &kindProgress{name: kind, KindReadiness: coverage.KindReadiness{State: coverage.NotRun}})
+		i, cv.kinds = len(cv.kinds), append(cv.kinds, &kindProgress{name: kind, Readiness: coverage.Readiness{State: coverage.NotRun}})
 	}
 	return cv.kinds[i]
 }
@@ -95,7 +95,7 @@ func (cv *CoverageTotal) Report(samples []*SampleHistories, health *Health) *cov
 	for i := range cv.Subject.Operator.Samples {
 		sample := &cv.Subject.Operator.Samples[i]
 		if k := cv.progressOf(sample.GetKind()); cv.Subject.Skipped[sample] && !k.State.Better(coverage.Idle) {
-			k.KindReadiness = coverage.KindReadiness{State: coverage.NotRun, Evidence: "it was skipped"}
+			k.Readiness = coverage.Readiness{State: coverage.NotRun, Evidence: "it was skipped"}
 		} else if k.State == coverage.NotRun && health.of(sample) == nil && len(cv.Subject.PackScenarios()) == 0 {
 			k.Evidence = "the search ended while the samples were being prepared"
 		}
@@ -113,7 +113,7 @@ func (cv *CoverageTotal) Report(samples []*SampleHistories, health *Health) *cov
 		if cv.WithoutSamples && !k.State.Exercised() {
 			continue
 		}
-		kind := coverage.KindProgress{Name: k.name, KindReadiness: k.KindReadiness}
+		kind := coverage.KindProgress{Name: k.name, Readiness: k.Readiness}
 		var inputs []coverage.VariedInput
 		for _, h := range samples {
 			if h.creation.Sample.GetKind() != k.name {
@@ -121,7 +121,7 @@ func (cv *CoverageTotal) Report(samples []*SampleHistories, health *Health) *cov
 			}
 			kind.Histories += h.Subject.Tally.Histories
 			if kind.State == coverage.Idle && h.Subject.Tally.ActsInSomeWorld {
-				kind.KindReadiness = coverage.KindReadiness{State: coverage.Unreported, Evidence: "the operator acts only after a long wait, or with other objects"}
+				kind.Readiness = coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acts only after a long wait, or with other objects"}
 			}
 			inputs = h.Subject.Tally.AddInputsTo(inputs)
 			if h.Subject.FieldsTried() >= kind.FieldsTried {

@@ -7,8 +7,8 @@ import (
 )
 
 func TestOnlyAKindThatHasNotRunLacksTime(t *testing.T) {
-	waiting := coverage.KindProgress{KindReadiness: coverage.KindReadiness{State: coverage.NeverReady}}
-	notRun := coverage.KindProgress{KindReadiness: coverage.KindReadiness{State: coverage.NotRun}}
+	waiting := coverage.KindProgress{Readiness: coverage.Readiness{State: coverage.NeverReady}}
+	notRun := coverage.KindProgress{Readiness: coverage.Readiness{State: coverage.NotRun}}
 	for name, c := range map[string]struct {
 		kinds []coverage.KindProgress
 		want  bool

@@ -15,7 +15,7 @@ func TestOpenConnectsEveryStage(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer p.Close()
-	optional := []string{"Subject.Progress", "Subject.Tree", "Chooser.Err", "Runner.Memory", "Searcher.Division"}
+	optional := []string{"OperatorUnderTest.Progress", "OperatorUnderTest.Tree", "Chooser.Err", "CaseSettings.Memory", "Searcher.Division"}
 	stages := []any{
 		p, p.Subject, p.Guesses, p.Stubs, p.Permissions, p.Chooser, p.FaultFree.Repairer, p.Scratch, p.Folders, p.Triage,
 		p.Runner, p.Coverage, p.FaultFree, p.Learner, p.Searcher, p.Histories, p.Loader, p.Pack, p.ProjectFiles,

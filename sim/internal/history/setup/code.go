@@ -29,14 +29,14 @@ func (s *OperatorUnderTest) Ready(sample *discover.Sample, run *engine.Trace) bo
 
 // Readiness returns how far the operator got with a sample. The schema and the source code tell what
 // its own phases mean.
-func (s *OperatorUnderTest) Readiness(sample *discover.Sample, run *engine.Trace) coverage.KindReadiness {
+func (s *OperatorUnderTest) Readiness(sample *discover.Sample, run *engine.Trace) coverage.Readiness {
 	found := diagnose.Readiness(sample, run)
 	if found.State == coverage.Unreported {
 		siblings := func(field, value string) []string {
 			return slices.Concat(s.Operator.StatusEnum(sample.GroupVersionKind().GroupKind(), field), s.Code().DeclaredWith(value))
 		}
 		if why := diagnose.UnreachedPhase(sample, run, siblings); why != "" {
-			return coverage.KindReadiness{State: coverage.NeverReady, Evidence: why}
+			return coverage.Readiness{State: coverage.NeverReady, Evidence: why}
 		}
 	}
 	return found

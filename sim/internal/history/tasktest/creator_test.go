@@ -85,7 +85,7 @@ func queryOf(t *loop.T, w *looptest.ScriptedWorld) *faults.Query {
 		r.Story = s
 		return r
 	}
-	return &faults.Query{Task: t, Setting: faults.RunSetting{Story: scenarioOf(operator)}, Simulate: simulate}
+	return &faults.Query{Task: t, Setting: faults.Setting{Story: scenarioOf(operator)}, Simulate: simulate}
 }
 
 // A faultSearch is a series of searches for faults in one world.

@@ -153,7 +153,7 @@ func main() { // ran
 	}
 }`})
 	r := p.Report(ran, nil)
-	r.Kinds = []KindProgress{{Name: "Thing", KindReadiness: KindReadiness{NeverReady, "phase: Pending"}, Fields: 9, FieldsTried: 4}}
+	r.Kinds = []KindProgress{{Name: "Thing", Readiness: Readiness{NeverReady, "phase: Pending"}, Fields: 9, FieldsTried: 4}}
 	want := []string{
 		"40% of 5 reconcile statements ran; 0 of 1 kind exercised",
 		"A      100% of 2 statements",

@@ -80,7 +80,7 @@ type CoveredBlock struct {
 // A KindProgress says how far the operator got with the samples of one kind.
 type KindProgress struct {
 	Name string `json:"name"`
-	KindReadiness
+	Readiness
 	// Fields is the number of fields that histories can change, and FieldsTried how many they did.
 	Fields      int `json:"fields"`
 	FieldsTried int `json:"fieldsTried"`
@@ -98,8 +98,8 @@ type VariedInput struct {
 	States []string `json:"states"`
 }
 
-// KindReadiness is the ObjectStage that an object reached, and what shows it.
-type KindReadiness struct {
+// Readiness is the ObjectStage that an object reached, and what shows it.
+type Readiness struct {
 	State ObjectStage `json:"state"`
 	// Evidence is text for people, such as "Ready is False: no leader".
 	Evidence string `json:"evidence,omitempty"`

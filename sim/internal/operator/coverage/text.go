@@ -57,7 +57,7 @@ func (r *Measurement) Lines() (lines []string) {
 		lines = append(lines, fmt.Sprintf("%-*s  %s", width, c.Name, text))
 	}
 	for _, k := range r.Kinds {
-		text := k.KindReadiness.String()
+		text := k.Readiness.String()
 		if k.Fields > 0 {
 			text += fmt.Sprintf("; %d of %d fields tried", k.FieldsTried, k.Fields)
 		}
@@ -76,7 +76,7 @@ var stateText = map[ObjectStage]string{
 }
 
 // String describes the state and its evidence.
-func (r KindReadiness) String() string {
+func (r Readiness) String() string {
 	if r.Evidence == "" {
 		return stateText[r.State]
 	}

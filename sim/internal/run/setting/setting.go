@@ -1,9 +1,9 @@
-// Package setting holds the types that package run shares with the simulated cluster: a Setting with the fakes, and a Grant
+// Package setting holds the types that package run shares with the simulated cluster: a Parameter with the fakes, and a Grant
 // with the API server. Package run cannot hold the types, because the fakes and the API server do not depend on scenarios.
 package setting
 
-// A Setting is a cluster parameter that a scenario can set.
-type Setting struct {
+// A Parameter is a cluster parameter that a scenario can set.
+type Parameter struct {
 	Key     string // "scheduler.latency"
 	Default string // in scenario syntax: "5ms"
 	About   string // one-line description for the scenario reference

@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
-// A Readiness is what a status says about whether its object works.
-type Readiness struct {
+// A StatusReport is what a status says about whether its object works.
+type StatusReport struct {
 	Ready bool
 	// Evidence quotes the status, as in "phase: Pending". It is "" if the status says nothing.
 	Evidence string
@@ -23,55 +23,55 @@ type Readiness struct {
 
 // ReadinessOf reads the most explicit part of the status of a custom resource: the condition Ready or Available, the
 // flag ready, the phase, the number of ready replicas, and last the conditions of its parts.
-func ReadinessOf(content map[string]any) Readiness {
+func ReadinessOf(content map[string]any) StatusReport {
 	status := jsonobj.Map(content, "status")
 	conditions := Conditions(status["conditions"])
 	return cmp.Or(byReadyCondition(conditions), byFlag(status), byPhase(status), byReplicas(content), byParts(conditions))
 }
 
-func byCondition(name string, condition map[string]any) Readiness {
-	return Readiness{Ready: condition["status"] == "True", Evidence: fmt.Sprintf("%s is %v", name, condition["status"])}
+func byCondition(name string, condition map[string]any) StatusReport {
+	return StatusReport{Ready: condition["status"] == "True", Evidence: fmt.Sprintf("%s is %v", name, condition["status"])}
 }
 
-func byReadyCondition(conditions map[string]map[string]any) Readiness {
+func byReadyCondition(conditions map[string]map[string]any) StatusReport {
 	for _, name := range ReadyConditions {
 		if c, has := conditions[name]; has {
 			return byCondition(name, c)
 		}
 	}
-	return Readiness{}
+	return StatusReport{}
 }
 
-func byFlag(status map[string]any) Readiness {
+func byFlag(status map[string]any) StatusReport {
 	if ready, is := status["ready"].(bool); is {
-		return Readiness{Ready: ready, Evidence: fmt.Sprintf("ready: %t", ready)}
+		return StatusReport{Ready: ready, Evidence: fmt.Sprintf("ready: %t", ready)}
 	}
-	return Readiness{}
+	return StatusReport{}
 }
 
-func byPhase(status map[string]any) Readiness {
+func byPhase(status map[string]any) StatusReport {
 	for _, name := range PhaseFields {
 		phase := jsonobj.String(status, name)
 		if meaning := MeaningOf(phase); meaning != Silent {
-			return Readiness{Ready: meaning == Working, Evidence: name + ": " + phase}
+			return StatusReport{Ready: meaning == Working, Evidence: name + ": " + phase}
 		}
 	}
-	return Readiness{}
+	return StatusReport{}
 }
 
-func byReplicas(content map[string]any) Readiness {
+func byReplicas(content map[string]any) StatusReport {
 	wanted := max(numberAt(content, "spec", "replicas"), numberAt(content, "status", "replicas"), 1)
 	for _, name := range []string{"readyReplicas", "availableReplicas"} {
 		if jsonobj.Field(content, "status", name) != nil {
 			ready := numberAt(content, "status", name)
-			return Readiness{Ready: ready >= wanted, Evidence: fmt.Sprintf("%s: %d of %d", name, ready, wanted)}
+			return StatusReport{Ready: ready >= wanted, Evidence: fmt.Sprintf("%s: %d of %d", name, ready, wanted)}
 		}
 	}
-	return Readiness{}
+	return StatusReport{}
 }
 
 // byParts reads conditions such as DatabaseReady and Synced, all of which must be True.
-func byParts(conditions map[string]map[string]any) (found Readiness) {
+func byParts(conditions map[string]map[string]any) (found StatusReport) {
 	for _, name := range slices.Sorted(maps.Keys(conditions)) {
 		if !isGoodCondition(name, outcomeConditions...) {
 			continue

@@ -196,7 +196,7 @@ func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResul
 func (s *Session) Query(start *Seed, o faults.Options) *faults.Query {
 	o.Fixtures = fixtures.FS
 	q := &faults.Query{
-		Setting:  faults.RunSetting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree},
+		Setting:  faults.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree},
 		Simulate: simulate.Programs(s.T), Options: o, For: s.For,
 		Workers: faults.Workers{Jobs: s.Jobs, Command: s.workerCommand, WriteCoverage: s.Coverage != "", Warnings: s.Selection.Trees.Warnings},
 	}

@@ -118,7 +118,7 @@ func overviewCoverage(c *coverage.Measurement) *overview.PageCoverage {
 		out.Controllers = append(out.Controllers, overview.PageController{Name: controller.Name, Share: share(controller.Count)})
 	}
 	for _, k := range c.Kinds {
-		out.Kinds = append(out.Kinds, overview.PageKind{Name: k.Name, State: k.KindReadiness.String(), Exercised: k.State.Exercised(), Fields: k.Fields, FieldsTried: k.FieldsTried})
+		out.Kinds = append(out.Kinds, overview.PageKind{Name: k.Name, State: k.Readiness.String(), Exercised: k.State.Exercised(), Fields: k.Fields, FieldsTried: k.FieldsTried})
 	}
 	for _, b := range c.Blockers {
 		out.Blockers = append(out.Blockers, overview.PageBlocker{File: b.File, Line: b.Line, Statements: b.Statements, Source: b.Source, Outcome: b.Outcome.Text(), Needs: b.NeedsText()})
@@ -141,7 +141,7 @@ func overviewCoverage(c *coverage.Measurement) *overview.PageCoverage {
 func notExercised(c *coverage.Measurement) (lines []string) {
 	for _, k := range c.Kinds {
 		if !k.State.Exercised() {
-			lines = append(lines, k.Name+": "+k.KindReadiness.String())
+			lines = append(lines, k.Name+": "+k.Readiness.String())
 		} else if k.FieldsTried < k.Fields {
 			lines = append(lines, fmt.Sprintf("%s: no history changed %d of its %s", k.Name, k.Fields-k.FieldsTried, render.Plural(k.Fields, "field")))
 		}

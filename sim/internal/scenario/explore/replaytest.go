@@ -176,7 +176,7 @@ func (t *ScenarioTest) explain(r *run.Result) (replay.Verdict, error) {
 func (t *ScenarioTest) search(s *run.Story, source story.Source) (replay.Verdict, error) {
 	var unsaved error
 	q := &faults.Query{
-		Setting:  faults.RunSetting{Story: s, Variant: tree.None, Seed: 1, Bound: OperatorBound, Tree: t.tree()},
+		Setting:  faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: OperatorBound, Tree: t.tree()},
 		Simulate: simulate.Programs(t.T),
 		Options:  faults.Options{Budget: t.Budget, First: true, Fixtures: fixtures.FS},
 		Workers: faults.Workers{Jobs: runtime.NumCPU(), Command: func() (*exec.Cmd, error) {

@@ -12,7 +12,7 @@ import (
 
 // A Query asks Drive for the search of one scenario. Only Setting and Simulate are required.
 type Query struct {
-	Setting  RunSetting
+	Setting  Setting
 	Simulate Simulator
 	// Options configure the search. Drive sets their Found, and with a Meter their Progress.
 	Options Options
@@ -107,14 +107,14 @@ func (q *Query) Open(ctx context.Context) (*Player, error) {
 }
 
 // unsearchedReport returns the report of a search that was stopped during its run without faults.
-func (s *RunSetting) unsearchedReport() *finding.Report {
+func (s *Setting) unsearchedReport() *finding.Report {
 	r := s.emptyReport(&Options{Budget: 1, Depth: 1, Shard: 1, Shards: 1}, finding.PCT{Depth: 1})
 	r.Interrupted = true
 	return r
 }
 
 // emptyReport returns the report of a search before its first schedule. Its lists are not nil, because JSON shows them.
-func (s *RunSetting) emptyReport(o *Options, pct finding.PCT) *finding.Report {
+func (s *Setting) emptyReport(o *Options, pct finding.PCT) *finding.Report {
 	return &finding.Report{
 		Scenario: s.Story.Metadata.Name, Path: s.Story.Pos.File, Variant: s.Variant, Flags: s.flags(), Module: s.module(),
 		Seed: s.Seed, Budget: o.Budget, Depth: o.Depth, Bound: s.Bound.String(),

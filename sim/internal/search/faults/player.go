@@ -15,8 +15,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A RunSetting holds the inputs that all runs of a search share.
-type RunSetting struct {
+// A Setting holds the inputs that all runs of a search share.
+type Setting struct {
 	Story   *run.Story
 	Variant string
 	// Seed determines the randomness within a run, so that generated names are the same in all
@@ -56,7 +56,7 @@ type Simulator = func(scenario *run.Story, variant string, builtIn []run.Runnabl
 
 // A Player runs schedules one at a time in this process.
 type Player struct {
-	RunSetting
+	Setting
 	simulate Simulator
 	// task asks the loop for the player's runs. It is nil outside the loop, as on a worker, which makes the runs itself.
 	task      *loop.T
@@ -92,15 +92,15 @@ type referenceRun struct {
 
 // Open executes a scenario without added faults, and fails if that run hangs or is nondeterministic. Only the task t may
 // use the player. If t is nil, the player makes its runs outside the loop.
-func Open(t *loop.T, s RunSetting, simulate Simulator) (*Player, error) {
+func Open(t *loop.T, s Setting, simulate Simulator) (*Player, error) {
 	return newPlayer(t, s, simulate, &finding.NoVerdict{})
 }
 
-func newPlayer(t *loop.T, s RunSetting, simulate Simulator, lost *finding.NoVerdict) (*Player, error) {
+func newPlayer(t *loop.T, s Setting, simulate Simulator, lost *finding.NoVerdict) (*Player, error) {
 	if s.Bound == 0 {
 		s.Bound = finding.DefaultBound
 	}
-	p := &Player{task: t, simulate: simulate, RunSetting: s, lost: lost, underTest: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, ran: map[uint64]bool{}, recurring: map[int]bool{}}
+	p := &Player{task: t, simulate: simulate, Setting: s, lost: lost, underTest: map[string]bool{}, elects: map[string]bool{}, seen: map[string]bool{}, met: map[engine.Point]bool{}, ran: map[uint64]bool{}, recurring: map[int]bool{}}
 	for _, c := range s.Story.Controllers {
 		p.underTest[c.Name], p.elects[c.Name] = true, c.Lease != ""
 	}
@@ -180,7 +180,7 @@ func (p *Player) detailedReference() *run.Result {
 }
 
 // runnerOf returns the runner for a variant, or nil if its controllers run in this process.
-func (s *RunSetting) runnerOf(variant string) (run.Runner, error) {
+func (s *Setting) runnerOf(variant string) (run.Runner, error) {
 	if s.Tree == nil {
 		return nil, nil
 	}
@@ -188,7 +188,7 @@ func (s *RunSetting) runnerOf(variant string) (run.Runner, error) {
 }
 
 // flags returns Tree.Flags, or "" if the controllers are not built from a source tree.
-func (s *RunSetting) flags() string {
+func (s *Setting) flags() string {
 	if s.Tree == nil {
 		return ""
 	}
@@ -196,7 +196,7 @@ func (s *RunSetting) flags() string {
 }
 
 // module returns Tree.Module, or "" if the controllers are not built from a source tree.
-func (s *RunSetting) module() string {
+func (s *Setting) module() string {
 	if s.Tree == nil {
 		return ""
 	}
@@ -204,7 +204,7 @@ func (s *RunSetting) module() string {
 }
 
 // test returns the go test command that runs a scenario, or "" if there is none.
-func (s *RunSetting) test(path string) string {
+func (s *Setting) test(path string) string {
 	if s.Tree == nil || s.Tree.Test == nil {
 		return ""
 	}

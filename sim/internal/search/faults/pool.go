@@ -24,7 +24,7 @@ type Assignment struct {
 }
 
 // Task returns the Assignment from which a worker process recreates s.
-func (s *RunSetting) Task() Assignment {
+func (s *Setting) Task() Assignment {
 	return Assignment{s.Story.Pos.File, s.Variant, s.Seed, s.Bound}
 }
 
@@ -42,7 +42,7 @@ func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Assignmen
 	if err != nil {
 		return err
 	}
-	p, err := Open(nil, RunSetting{Story: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound, Subjects: subjects, Tree: source}, simulate)
+	p, err := Open(nil, Setting{Story: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound, Subjects: subjects, Tree: source}, simulate)
 	if err != nil {
 		return err
 	}

@@ -45,7 +45,7 @@ func countCausesWith(t *testing.T, seed uint64, path string, want ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := NewPlayer(t, RunSetting{Story: story, Variant: "none", Seed: seed, Subjects: []run.RunnableController{host}})
+	p, err := NewPlayer(t, Setting{Story: story, Variant: "none", Seed: seed, Subjects: []run.RunnableController{host}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -45,7 +45,7 @@ func (p *Player) reduce(s fault.Schedule, c cause.Cause) reduction {
 // If the original scenario fails without faults, the reduced one must fail with the same message,
 // not only the same check.
 func (r *reduction) fails(of *Player, s fault.Schedule, c cause.Cause) bool {
-	setting := of.RunSetting
+	setting := of.Setting
 	setting.Story = r.story
 	var err error
 	if r.player, err = newPlayer(of.task, setting, of.simulate, of.lost); err != nil {

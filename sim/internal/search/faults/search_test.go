@@ -133,7 +133,7 @@ func TestWrittenScenario(t *testing.T) {
 	}
 	source.FS = fstest.MapFS{source.Name: {Data: text}}
 	t.Chdir(t.TempDir())
-	p, err := NewPlayer(t, RunSetting{Story: s, Variant: "none", Seed: 1, Subjects: []run.RunnableController{web}})
+	p, err := NewPlayer(t, Setting{Story: s, Variant: "none", Seed: 1, Subjects: []run.RunnableController{web}})
 	if err != nil {
 		t.Fatal(err)
 	}

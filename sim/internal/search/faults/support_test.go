@@ -50,7 +50,7 @@ func playerFor(t *testing.T, path, variant string, subject run.RunnableControlle
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := NewPlayer(t, RunSetting{Story: s, Variant: variant, Seed: 1, Subjects: []run.RunnableController{subject}})
+	p, err := NewPlayer(t, Setting{Story: s, Variant: variant, Seed: 1, Subjects: []run.RunnableController{subject}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,6 +108,6 @@ func workerProcess(env ...string) func() (*exec.Cmd, error) {
 }
 
 // NewPlayer is the function of package search, which these tests cannot import.
-func NewPlayer(t *testing.T, s RunSetting) (*Player, error) {
+func NewPlayer(t *testing.T, s Setting) (*Player, error) {
 	return Open(nil, s, simulate.Programs(t))
 }

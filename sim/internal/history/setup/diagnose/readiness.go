@@ -15,8 +15,8 @@ import (
 
 // Readiness returns how far the operator got with a sample in one run. The sample's own status decides
 // if it reports the readiness of the whole. Otherwise the workloads that the operator created do.
-func Readiness(s *discover.Sample, run *engine.Trace) coverage.KindReadiness {
-	var last state.Readiness
+func Readiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
+	var last state.StatusReport
 	for _, step := range run.Steps {
 		for _, c := range step.Changes {
 			// The status of a built-in kind is the work of Kubernetes, not of the operator.
@@ -31,21 +31,21 @@ func Readiness(s *discover.Sample, run *engine.Trace) coverage.KindReadiness {
 		}
 	}
 	if DeletedByOperator(s, run) && !HasChildren(s, run) { // an operator may delete a request that it has served
-		return coverage.KindReadiness{State: coverage.NeverReady, Evidence: "the operator deletes it"}
+		return coverage.Readiness{State: coverage.NeverReady, Evidence: "the operator deletes it"}
 	}
 	if problem := StatusProblem(s, run); last.Evidence != "" {
-		return coverage.KindReadiness{State: coverage.NeverReady, Evidence: cmp.Or(problem, shorten(last.Evidence))}
+		return coverage.Readiness{State: coverage.NeverReady, Evidence: cmp.Or(problem, shorten(last.Evidence))}
 	} else if !Works(s, run) {
-		return coverage.KindReadiness{State: coverage.Idle, Evidence: cmp.Or(problem, LoggedError(s, run))}
+		return coverage.Readiness{State: coverage.Idle, Evidence: cmp.Or(problem, LoggedError(s, run))}
 	} else if problem != "" && problem != shorten(lastWarning(s, run)) { // a warning alone may be about a detail
-		return coverage.KindReadiness{State: coverage.NeverReady, Evidence: problem}
+		return coverage.Readiness{State: coverage.NeverReady, Evidence: problem}
 	}
 	return childReadiness(s, run)
 }
 
 // checkedReadiness returns the readiness of a sample whose status says that it is ready. A status that speaks only of
 // parts is believed unless a workload or the operator's log contradicts it.
-func checkedReadiness(s *discover.Sample, run *engine.Trace, said state.Readiness) coverage.KindReadiness {
+func checkedReadiness(s *discover.Sample, run *engine.Trace, said state.StatusReport) coverage.Readiness {
 	if said.Partial {
 		if children := childReadiness(s, run); children.State == coverage.NeverReady {
 			return children
@@ -54,7 +54,7 @@ func checkedReadiness(s *discover.Sample, run *engine.Trace, said state.Readines
 			return keepsLogging(repeated)
 		}
 	}
-	return coverage.KindReadiness{State: coverage.Ready, Evidence: shorten(said.Evidence)}
+	return coverage.Readiness{State: coverage.Ready, Evidence: shorten(said.Evidence)}
 }
 
 // Works reports whether the operator, after the user created the sample, changed an object or got an answer
@@ -109,7 +109,7 @@ func withoutZeros(value any) any {
 }
 
 // childReadiness judges a sample whose status is silent by the workloads that the operator created.
-func childReadiness(s *discover.Sample, run *engine.Trace) coverage.KindReadiness {
+func childReadiness(s *discover.Sample, run *engine.Trace) coverage.Readiness {
 	ready := map[engine.Ref]bool{}
 	for _, step := range run.Steps {
 		for _, c := range step.Changes {
@@ -126,20 +126,20 @@ func childReadiness(s *discover.Sample, run *engine.Trace) coverage.KindReadines
 	}
 	for _, ref := range slices.SortedFunc(maps.Keys(ready), func(a, b engine.Ref) int { return cmp.Compare(a.String(), b.String()) }) {
 		if !ready[ref] {
-			return coverage.KindReadiness{State: coverage.NeverReady, Evidence: fmt.Sprintf("its %s %s is not ready", ref.Kind, ref.Name)}
+			return coverage.Readiness{State: coverage.NeverReady, Evidence: fmt.Sprintf("its %s %s is not ready", ref.Kind, ref.Name)}
 		}
 	}
 	if len(ready) == 0 {
 		if repeated := repeatedError(s, run); repeated != "" {
 			return keepsLogging(repeated)
 		}
-		return coverage.KindReadiness{State: coverage.Unreported, Evidence: "the operator acted on it"}
+		return coverage.Readiness{State: coverage.Unreported, Evidence: "the operator acted on it"}
 	}
-	return coverage.KindReadiness{State: coverage.Unreported, Evidence: "its workloads became ready"}
+	return coverage.Readiness{State: coverage.Unreported, Evidence: "its workloads became ready"}
 }
 
-func keepsLogging(message string) coverage.KindReadiness {
-	return coverage.KindReadiness{State: coverage.NeverReady, Evidence: "the operator keeps logging: " + message}
+func keepsLogging(message string) coverage.Readiness {
+	return coverage.Readiness{State: coverage.NeverReady, Evidence: "the operator keeps logging: " + message}
 }
 
 // Stall returns the error that the operator keeps logging, or reports, for a sample without ever getting to work, or "". After

@@ -43,8 +43,8 @@ func Prerequisites(o *discover.Operator, sample *discover.Sample, run *run.Resul
 
 // A creation collects the needs of a run that creates a sample.
 type creation struct {
-	*reading
-	needs []Need
+	reading *reading
+	needs   []Need
 	// cached are the reads from the operator's cache. They are sorted, so the timing of reconciles cannot change a guess.
 	cached []diagnose.Read
 	// childKinds holds the kinds of which the operator or the cluster has created an object after the sample.
@@ -55,13 +55,13 @@ type creation struct {
 
 func creationOf(s *Vicinity, run *run.Result) *creation {
 	c := &creation{reading: s.readingSince(0, run), childKinds: map[string]bool{}}
-	c.cached = slices.DeleteFunc(slices.Clone(c.reads), func(read diagnose.Read) bool { return !read.IsCached })
+	c.cached = slices.DeleteFunc(slices.Clone(c.reading.reads), func(read diagnose.Read) bool { return !read.IsCached })
 	slices.SortStableFunc(c.cached, func(a, b diagnose.Read) int {
 		return slices.Compare([]string{a.Kind, a.Group, a.Namespace, a.Name, a.Selector}, []string{b.Kind, b.Group, b.Namespace, b.Name, b.Selector})
 	})
 	sampleExists := false
 	for i := range run.Trace.Steps {
-		by := c.ledger.ActorOf(run.Trace.Steps[i].Point.Process)
+		by := c.reading.ledger.ActorOf(run.Trace.Steps[i].Point.Process)
 		for _, change := range run.Trace.Steps[i].Changes {
 			kind := schema.ParseGroupKind(change.Ref.Kind).Kind
 			if isSample := kind == s.sample.GetKind() && change.Ref.Name == s.sample.GetName(); isSample || !sampleExists {
@@ -77,7 +77,7 @@ func creationOf(s *Vicinity, run *run.Result) *creation {
 
 // add adds the needs of some reads, except those that an object could not help.
 func (c *creation) add(asked ...diagnose.Read) {
-	for _, need := range c.needsOf(asked) {
+	for _, need := range c.reading.needsOf(asked) {
 		if !slices.ContainsFunc(c.needs, func(known Need) bool { return known.Want == need.Want }) && c.couldHelp(need.Want) {
 			c.needs = append(c.needs, need)
 		}
@@ -91,16 +91,16 @@ func (c *creation) couldHelp(want discover.Want) bool {
 	if want.Name == "" {
 		return isRequested || kind == "Node" // pods need a node that matches even if the operator never reads nodes
 	}
-	isSample := kind == c.sample.GetKind() && want.Name == c.sample.GetName()
-	return isRequested && !isSample && !diagnose.Exists(c.ledger.Trace)(ref) &&
+	isSample := kind == c.reading.sample.GetKind() && want.Name == c.reading.sample.GetName()
+	return isRequested && !isSample && !diagnose.Exists(c.reading.ledger.Trace)(ref) &&
 		!c.requests(kind, 0, func(p engine.Point) bool { return p.Verb == "create" && p.Object == ref.Key() })
 }
 
 // requests reports whether the operator has sent a matching request for a kind, from a step on.
 func (c *creation) requests(kind string, from int, matches func(engine.Point) bool) bool {
-	return slices.ContainsFunc(c.ledger.Trace.Steps[from:], func(step engine.Step) bool {
+	return slices.ContainsFunc(c.reading.ledger.Trace.Steps[from:], func(step engine.Step) bool {
 		p := step.Point
-		return schema.ParseGroupKind(p.Kind).Kind == kind && p.Verb != engine.VerbCall && c.ledger.ActorOf(p.Process) == state.ByOperator && matches(p)
+		return schema.ParseGroupKind(p.Kind).Kind == kind && p.Verb != engine.VerbCall && c.reading.ledger.ActorOf(p.Process) == state.ByOperator && matches(p)
 	})
 }
 
@@ -108,12 +108,12 @@ func (c *creation) requests(kind string, from int, matches func(engine.Point) bo
 // Such an error is the only sign of a miss in a client-go lister.
 func (c *creation) reported() (all []diagnose.Read) {
 	var answers []string
-	for i := range c.ledger.Trace.Steps {
-		if step := &c.ledger.Trace.Steps[i]; step.Point.Process == engine.User {
+	for i := range c.reading.ledger.Trace.Steps {
+		if step := &c.reading.ledger.Trace.Steps[i]; step.Point.Process == engine.User {
 			answers = append(answers, step.Outcome)
 		}
 	}
-	for _, ref := range diagnose.ReportedMissing(c.sample.Process(), c.ledger.Trace, answers...) {
+	for _, ref := range diagnose.ReportedMissing(c.reading.sample.Process(), c.reading.ledger.Trace, answers...) {
 		all = append(all, c.readBehind(ref))
 	}
 	return all
@@ -122,12 +122,12 @@ func (c *creation) reported() (all []diagnose.Read) {
 // readBehind returns the read of an object that an error reports as not found. The error has no namespace, so a read from
 // the cache or a request for the same name supplies one. That request may also be a write, such as a patch.
 func (c *creation) readBehind(reported engine.Ref) diagnose.Read {
-	kind, _ := c.Operator.KindCalled(reported.Kind)
+	kind, _ := c.reading.Operator.KindCalled(reported.Kind)
 	if i := slices.IndexFunc(c.cached, func(read diagnose.Read) bool { return read.Kind == kind.Kind && read.Name == reported.Name }); i >= 0 {
 		return c.cached[i]
 	}
-	for i := range c.ledger.Trace.Steps {
-		p := &c.ledger.Trace.Steps[i].Point
+	for i := range c.reading.ledger.Trace.Steps {
+		p := &c.reading.ledger.Trace.Steps[i].Point
 		requested, ref := schema.ParseGroupKind(p.Kind), engine.ParseKey(p.Kind, p.Object)
 		if requested.Kind == kind.Kind && ref.Name == reported.Name {
 			return diagnose.Read{Kind: requested.Kind, Group: requested.Group, Namespace: ref.Namespace, Name: ref.Name, Missing: true}
@@ -141,16 +141,16 @@ func (c *creation) sought() (all []diagnose.Read) {
 	hasVerb := func(verb string) func(engine.Point) bool { return func(p engine.Point) bool { return p.Verb == verb } }
 	// An operator that lists workloads and creates none acts on other people's applications.
 	isApplication := func(kind string) bool { return (kind == "Deployment" || kind == "StatefulSet") && !c.childKinds[kind] }
-	for _, read := range c.reads {
+	for _, read := range c.reading.reads {
 		if !read.IsCached && (read.Name != "" ||
-			isApplication(read.Kind) && c.requests(read.Kind, c.ledger.FirstUser, hasVerb("list")) && !c.requests(read.Kind, 0, hasVerb("watch"))) {
+			isApplication(read.Kind) && c.requests(read.Kind, c.reading.ledger.FirstUser, hasVerb("list")) && !c.requests(read.Kind, 0, hasVerb("watch"))) {
 			all = append(all, read)
 		}
 	}
 	// A sample for which the operator does nothing probably configures another custom object, as a route does a gateway.
-	isIdle := !c.writesOthers && !diagnose.Works(c.sample, c.ledger.Trace)
+	isIdle := !c.writesOthers && !diagnose.Works(c.reading.sample, c.reading.ledger.Trace)
 	for _, read := range c.cached {
-		kind, _ := c.Operator.KindCalled(read.Kind + "." + read.Group)
+		kind, _ := c.reading.Operator.KindCalled(read.Kind + "." + read.Group)
 		isSelection := read.Selector != "" && !c.childKinds[read.Kind]
 		if !read.IsHit && (read.Name != "" || isApplication(read.Kind) || read.Fields == "" && (isSelection || isIdle && kind.Custom)) {
 			all = append(all, read)
@@ -192,12 +192,12 @@ func (c *creation) addStated(field string, value any) {
 // kind. Otherwise the selector may be for any kind that the operator lists and does not create.
 func (c *creation) addSelected(prefix, selector string) {
 	for start := range len(prefix) {
-		if kind, served := c.Operator.KindCalled(prefix[start:]); served {
+		if kind, served := c.reading.Operator.KindCalled(prefix[start:]); served {
 			c.add(diagnose.Read{Kind: kind.Kind, Group: kind.Group, Selector: selector})
 			return
 		}
 	}
-	if slices.ContainsFunc(c.ledger.Objects, func(o *state.Object) bool {
+	if slices.ContainsFunc(c.reading.ledger.Objects, func(o *state.Object) bool {
 		return covers(&diagnose.Read{Kind: jsonobj.KindOf(o.Content()), Selector: selector}, o)
 	}) {
 		return
@@ -208,7 +208,7 @@ func (c *creation) addSelected(prefix, selector string) {
 	}
 	limit := len(c.needs) + maxSelectedKinds
 	for _, read := range c.cached {
-		isOthers := !c.childKinds[read.Kind] && read.Kind != c.sample.GetKind()
+		isOthers := !c.childKinds[read.Kind] && read.Kind != c.reading.sample.GetKind()
 		if read.Name == "" && read.Fields == "" && (read.Selector == "" || !read.IsHit) && isOthers && len(c.needs) < limit {
 			read.Selector = selector
 			c.add(read)
