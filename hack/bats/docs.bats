@@ -207,7 +207,7 @@ EOF
   mkdir -p ../release/{hack,sim/cmd/vmreplay}
   cd ../release
   cp -r "$checkout"/{Makefile,README.md,LICENSE} .
-  cp -r "$checkout"/hack/{release,lint} hack/
+  cp -r "$checkout"/hack/{release,lint,night} hack/
   cp -r "$checkout/sim/lockstep" sim/
   printf 'module github.com/vmreplay/vmreplay\n\ngo 1.25\n' >go.mod
   printf 'package main\n\nfunc main() {}\n' >sim/cmd/vmreplay/main.go
