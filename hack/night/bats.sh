@@ -12,4 +12,12 @@ if ! files=$(grep -lE "^# bats (file|test)_tags=night,$part\$" hack/bats/*.bats)
 fi
 # shellcheck disable=SC2086 # the names have no spaces
 hack/bats/run.sh --timing --filter-tags "night,$part" "${@:2}" $files |
-  awk '{ print; fflush() } /^ok .* # skip/ { skipped = 1 } END { exit skipped }'
+  {
+    # Unlike mawk, read passes each result on at once, so a part that is stopped has shown its results so far.
+    skipped=0
+    while IFS= read -r line; do
+      printf '%s\n' "$line"
+      if [[ $line == "ok "*" # skip"* ]]; then skipped=1; fi
+    done
+    exit "$skipped"
+  }
