@@ -3,7 +3,7 @@
 version: "2"
 
 run:
-  build-tags: [conformance, tools]
+  build-tags: [conformance, tools, kustomize_disable_go_plugin_support]
 
 linters:
   default: standard

@@ -10,7 +10,7 @@ SHELL := bash
 .DELETE_ON_ERROR:
 .NOTPARALLEL:
 
-# No GOFLAGS are set here, so make and a plain go test share one build cache and test the same code.
+# No GOFLAGS are set here, so make and a plain go test compile the same files of this module.
 GO ?= go
 export GOTOOLCHAIN ?= local
 
@@ -42,8 +42,11 @@ RACE_PACKAGES ?= $(shell hack/race-packages.sh)
 
 # `vmreplay version` prints the commit if git can read the checkout.
 STAMP := $(shell git status >/dev/null 2>&1 && echo true || echo false)
-# The tag disables kustomize's Go plug-ins, which force the linker to keep every method. The binary is a fifth smaller without them.
-BUILD_FLAGS := -buildvcs=$(STAMP) -tags=kustomize_disable_go_plugin_support
+# The tag disables kustomize's Go plug-ins, which need the slow external linker and make it keep every method. The binary is a
+# fifth smaller without them. The tests and .golangci.yml have the tag too, so that no package is compiled twice.
+TAGS := kustomize_disable_go_plugin_support
+TEST_TAGS := $(TAGS),tools
+BUILD_FLAGS := -buildvcs=$(STAMP) -tags=$(TAGS)
 
 # The linter is built once for each go.sum and Go version. Its cache stays in the user's cache
 # directory, so that a new checkout does not analyze Kubernetes again.
@@ -101,11 +104,11 @@ test: programs test-go test-bats ## the Go tests and the bats tests, except the 
 
 .PHONY: test-go
 test-go: build $(GOTESTSUM) $(DELVE) ## go test, with the tests that need Delve or make (PACKAGES=./sim/engine for all tests of a package)
-	$(call go-test,go,-tags tools $(PACKAGES),$(TEST_ENV) $(GO_NIGHT))
+	$(call go-test,go,-tags $(TEST_TAGS) $(PACKAGES),$(TEST_ENV) $(GO_NIGHT))
 
 .PHONY: night-go
 night-go: build $(GOTESTSUM) $(DELVE) ## the Go tests that run only if VMREPLAY_NIGHT is set
-	$(call go-test,night-go,-tags tools $$(hack/nightly-tests.sh),$(TEST_ENV) $(NIGHT_ENV))
+	$(call go-test,night-go,-tags $(TEST_TAGS) $$(hack/nightly-tests.sh),$(TEST_ENV) $(NIGHT_ENV))
 
 .PHONY: test-race
 test-race: $(GOTESTSUM) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)
@@ -120,7 +123,7 @@ times: $(GOTESTSUM) ## print the slowest Go tests and bats tests of the last run
 # The real servers are built once and cached outside the checkout. Both scripts print the path of
 # what they provide, or an error that names what the machine lacks.
 SERVERS := KUBEBUILDER_ASSETS=$$(hack/envtest/build.sh) OVN_NB_SCHEMA=$$(hack/envtest/ovn.sh)
-CONFORMANCE := -tags conformance ./sim/conformance
+CONFORMANCE := -tags $(TAGS),conformance ./sim/conformance
 
 .PHONY: servers
 servers:

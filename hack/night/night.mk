@@ -31,7 +31,7 @@ night-mistakes-fleet: programs build $(BATS) ## the same for fixtures/fleet, who
 	$(night-bats)
 
 night-mutants: build $(GOTESTSUM) ## explore finds the mutants of the built-in controllers, and nothing in their fixed variants (NIGHT="BUDGET SEED")
-	$(call go-test,mutants,./sim/packs/mutants -run '^TestMutants$$' -all-mutants,$(NIGHT_ENV))
+	$(call go-test,mutants,-tags $(TAGS) ./sim/packs/mutants -run '^TestMutants$$' -all-mutants,$(NIGHT_ENV))
 	hack/night/search.sh $(NIGHT)
 
 night-guides: programs build $(BATS) ## the commands of the guides that make test leaves out or makes smaller
@@ -51,7 +51,7 @@ night-builds: programs build $(BATS) ## other versions of client-go and controll
 night-race: build $(GOTESTSUM) ## the race detector on the worker pools
 	@hack/programs.sh $(C_COMPILER)
 	$(call go-test,race-loop,$(RACE) ./sim/internal/search/loop)
-	$(call go-test,race-pools,$(RACE) -run '^TestWorkerPools$$' ./sim/cmd/vmreplay,$(TEST_ENV) $(NIGHT_ENV))
+	$(call go-test,race-pools,$(RACE) -tags $(TAGS) -run '^TestWorkerPools$$' ./sim/cmd/vmreplay,$(TEST_ENV) $(NIGHT_ENV))
 
 # The filter names the tests of which make conformance runs only a sample.
 night-conformance: ## all API cases, workloads and random clusters, and a quarter of an hour of scenarios, on real servers
