@@ -44,7 +44,7 @@ assert_exports() {
 @test "try finds the child that a rename leaves behind, and export and the page give its steps" {
   local page=$BATS_TEST_TMPDIR/page.html
   vmreplay try "${webapp[@]}" --histories 18 --verbose --report "html=$page" -- --mistake=renamed-child
-  assert_one_finding 'spec.service' 'is left behind after WebApp shop changes' ' minor   '
+  assert_one_finding 'spec.service' 'is left behind after the WebApp changes' ' minor   '
   assert_exports 'Service .* is deleted' "$page"
 }
 

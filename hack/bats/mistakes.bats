@@ -86,7 +86,7 @@ has_id() {
 
 @test "webapp: renamed-child" {
   in_fixture webapp has_id 9fa4b4b8 .service 1:18 2:24 --kind WebApp -- --mistake=renamed-child
-  assert_output --partial 'is left behind after WebApp shop changes'
+  assert_output --partial 'is left behind after the WebApp changes'
 }
 
 @test "webapp: nil-field" {
