@@ -27,13 +27,14 @@ setup() {
 search=(--kind Campaign --budget 30 --upgrade-from none)
 
 # finds_once MISTAKE TEXT expects that the mistake fails its own scenario, and that a search has exactly one finding, with
-# the text in the output.
+# the text in the output. The text may span a wrapped line.
 finds_once() {
   vmreplay run "scenarios/$1.yaml" --trees test/trees.yaml --tree "$1"
   assert_exit 1
   vmreplay try "${search[@]}" -- "--mistake=$1"
   assert_exit 1
   assert_line --regexp '^done +1 new finding,'
+  output=$(tr -s ' \n' ' ' <<<"$output")
   assert_output --partial "$2"
 }
 
