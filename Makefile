@@ -97,7 +97,7 @@ matrix: build ## print which variant of a controller passes which scenario
 
 .PHONY: check
 check: build $(LINT) ## two-minute check before a push: format, vet, lint of changed packages, unit tests, one scenario per pack
-	@hack/check.sh $(LINT)
+	@hack/check.sh $(LINT) $(TAGS)
 
 .PHONY: test
 test: programs test-go test-bats ## the Go tests and the bats tests, except the nightly ones

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Runs the quick checks before a push; `make check` calls it. With warm caches it takes two
 # minutes on two cores. It ends with a list of what only `.ci/run` checks.
-# usage: hack/check.sh LINTER
+# usage: hack/check.sh LINTER BUILD_TAGS
 set -euo pipefail
-linter=$(realpath "$1")
+linter=$(realpath "$1") tags=$2
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # Packages whose tests compile other trees, run searches, or run every scenario.
@@ -29,13 +29,13 @@ if ((${#files[@]})); then
 fi
 
 step "go vet ./..."
-go vet ./...
+go vet -tags "$tags" ./...
 
 step "lint of ${#packages[@]} changed packages"
 ((${#packages[@]} == 0)) || "$linter" run "${packages[@]/#/./}"
 
 step "unit tests"
-go list ./... | grep -vE "$slow" | xargs go test -short
+go list ./... | grep -vE "$slow" | xargs go test -short -tags "$tags"
 
 step "one scenario per pack"
 scenarios=()
