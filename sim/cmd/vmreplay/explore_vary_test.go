@@ -71,7 +71,7 @@ func TestVaryFindsTheUnschedulableVM(t *testing.T) {
 	if !night.Enabled() {
 		t.Skip("nightly: TestVaryFindsTheDroppedMigration covers another pack")
 	}
-	const line, cause = "scenarios/deckhouse/plain-vm.yaml --histories=12 --budget=1 --jobs=1", "the VirtualMachine does not recover"
+	const line, cause = "scenarios/deckhouse/plain-vm.yaml --histories=20 --budget=1 --jobs=1", "the VirtualMachine does not recover"
 	found := varyFindings(t, exitFailed, line, "--variant=none", "--out", t.TempDir())
 	f := findingWithCause(found, cause)
 	if f == nil || len(f.Schedule) > 0 || len(f.Story) != 2 {
