@@ -1,6 +1,7 @@
 package tasktest_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -113,5 +114,32 @@ func TestTheControlRunsOfARewindKeepTheLatencies(t *testing.T) {
 	}
 	if triage.NeedsTiming(failsWithoutJitter, c, scenarioOf(operator), finalState) {
 		t.Error("want a failure that needs the state which its rewind selects to have no doubt")
+	}
+}
+
+func TestAControlRunWhoseFaultHadNoEffectGetsAnotherSeed(t *testing.T) {
+	const point = "operator: update Site shop #1"
+	for name, test := range map[string]struct {
+		// appliesFrom is the lowest seed with which the fault has an effect, and fails whether the check then fails.
+		appliesFrom        uint64
+		fails, needsTiming bool
+		seeds              []uint64
+	}{
+		"the fault applies later, and the check fails":  {4, true, false, []uint64{1, 4}},
+		"the fault applies later, and the check passes": {4, false, true, []uint64{1, 4, 2, 5, 0, 3, 6}},
+		"the fault never applies":                       {100, true, true, []uint64{1, 4, 7, 2, 5, 8, 0, 3, 6}},
+	} {
+		var seeds []uint64
+		result := func(c loop.Case) *run.Result {
+			seeds = append(seeds, c.Seed)
+			if c.Seed < test.appliesFrom {
+				return &run.Result{Status: run.Judged, Unapplied: []string{point}}
+			}
+			return &run.Result{Status: run.Judged, Checks: []check.Result{{Name: finalState, OK: !test.fails}}}
+		}
+		c := loop.Case{Schedule: []engine.Fault{{Point: point, Effect: fault.Steal(true)}}}
+		if got := triage.NeedsTiming(result, c, scenarioOf(operator), finalState); got != test.needsTiming || !slices.Equal(seeds, test.seeds) {
+			t.Errorf("%s: got NeedsTiming: %t after the seeds %v, want %t after %v", name, got, seeds, test.needsTiming, test.seeds)
+		}
 	}
 }

@@ -22,6 +22,10 @@ type control struct {
 // because a fault names a request by its number and by the name of its object, which may be generated.
 var controls = []control{{seed: 1, jitter: 1}, {seed: 2, jitter: 0.5}, {jitter: 0.25}}
 
+// seedsPerControl limits the runs of one control. A run in which a fault had no effect does not repeat the failing history, so
+// the control gets another seed. For example, a fault names a request of one replica, but the other replica has won the election.
+const seedsPerControl = 3
+
 // A loop gets responses that take as long as watch events, so that either may arrive first, as on a real server. Its
 // requests are then slower, and fewer of them in a second make a hot loop.
 const (
@@ -52,13 +56,24 @@ func NeedsTiming(result func(loop.Case) *run.Result, c loop.Case, s *run.Story, 
 		if isLoop {
 			other.Latency.Answer, other.Latency.Deliver, other.Limits.PerKey = loopLatency, loopLatency, loopRepeats
 		}
-		r := result(other)
-		if r.Status != run.Judged || slices.ContainsFunc(r.Failed(), func(failed string) bool {
-			// A loop may fail another check at another pace. A panic or an exit keeps any check from being evaluated.
-			return failed == name || isLoop && IsUnrest(r.Story, failed) || failed == check.NoPanic || failed == check.NoExit
-		}) {
-			return false
+		for range seedsPerControl {
+			r := result(other)
+			if r.Status != run.Judged || slices.ContainsFunc(r.Failed(), func(failed string) bool {
+				// A loop may fail another check at another pace. A panic or an exit keeps any check from being evaluated.
+				return failed == name || isLoop && IsUnrest(r.Story, failed) || failed == check.NoPanic || failed == check.NoExit
+			}) {
+				return false
+			}
+			if appliedAll(r, c.Schedule) {
+				break
+			}
+			other.Seed += uint64(len(controls))
 		}
 	}
 	return true
+}
+
+// appliedAll reports whether each fault of the schedule had an effect in the run.
+func appliedAll(r *run.Result, schedule fault.Schedule) bool {
+	return !slices.ContainsFunc(schedule, func(f engine.Fault) bool { return slices.Contains(r.Unapplied, f.Point) })
 }
