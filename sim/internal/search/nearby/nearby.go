@@ -11,19 +11,19 @@ import (
 	"time"
 )
 
-// A Conclusion is what the similar schedules say about a saved bug. The values appear in JSON.
-type Conclusion string
+// A NearbyOutcome is what the similar schedules say about a saved bug. The values appear in JSON.
+type NearbyOutcome string
 
 const (
 	// Passed means that every similar schedule had a verdict, and that none showed the bug.
-	Passed Conclusion = "passed"
+	Passed NearbyOutcome = "passed"
 	// Failed means that a similar schedule shows the bug.
-	Failed Conclusion = "failed"
+	Failed NearbyOutcome = "failed"
 	// NoVerdict means that no similar schedule showed the bug, but that at least one had no verdict. That is no pass,
 	// because a false fix may spin where the bug failed.
-	NoVerdict Conclusion = "no-verdict"
+	NoVerdict NearbyOutcome = "no-verdict"
 	// NothingToTry means that there is no similar schedule.
-	NothingToTry Conclusion = "nothing-to-try"
+	NothingToTry NearbyOutcome = "nothing-to-try"
 )
 
 // Attempts records the similar schedules that have run after a saved schedule passed.
@@ -59,7 +59,7 @@ func (a *Attempts) AddNoVerdict() {
 }
 
 // Conclusion applies the rule.
-func (a *Attempts) Conclusion() Conclusion {
+func (a *Attempts) Conclusion() NearbyOutcome {
 	switch {
 	case a.Failed > 0:
 		return Failed

@@ -8,7 +8,7 @@ import (
 
 func TestTheWorstAttemptDecides(t *testing.T) {
 	a := Attempts{Unapplied: []string{"op: get Pod a #1"}}
-	expect := func(want Conclusion, part string) {
+	expect := func(want NearbyOutcome, part string) {
 		t.Helper()
 		text := a.Describe("bug")
 		if a.Conclusion() != want || !strings.Contains(text, part) || a.Untested() != (want == NothingToTry) {
