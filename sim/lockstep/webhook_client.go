@@ -6,7 +6,37 @@ import (
 	"crypto/x509"
 	"errors"
 	"net/http"
+	"time"
 )
+
+// clientFor returns the API server's HTTP client for a request.
+func (n *network) clientFor(request *Letter) *http.Client {
+	if servesSuite {
+		return n.suiteClient(request.Authorities, request.Header["Host"])
+	}
+	return n.client(request.Authorities)
+}
+
+// idleTimeout is how long client-go keeps an unused connection. The next connection verifies the certificate again.
+const idleTimeout = 90 * time.Second
+
+// suiteClient is like client, with ordinary TLS verification by the suite's clock. The certificate must be for serverName,
+// or for the host of the URL if serverName is empty.
+func (n *network) suiteClient(authorities, serverName string) *http.Client {
+	key := serverName + "\n" + authorities
+	if n.clients[key] == nil {
+		roots := x509.NewCertPool()
+		roots.AppendCertsFromPEM([]byte(authorities))
+		settings := &tls.Config{RootCAs: roots, ServerName: serverName, InsecureSkipVerify: authorities == ""}
+		n.clients[key] = &http.Client{
+			Transport:     &http.Transport{DialContext: n.dial, TLSClientConfig: settings, IdleConnTimeout: idleTimeout},
+			CheckRedirect: leaveRedirectToCaller,
+		}
+	}
+	return n.clients[key]
+}
+
+func leaveRedirectToCaller(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
 // client returns the API server's HTTP client for a CA bundle (PEM). An empty bundle accepts any
 // certificate. As in a real API server, each bundle has its own connections, and an open connection
@@ -26,7 +56,7 @@ func (n *network) client(authorities string) *http.Client {
 	http2.Protocols.SetUnencryptedHTTP2(true)
 	n.clients[authorities] = &http.Client{
 		Transport:     rpcTransport{own, http2},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // the caller follows redirects
+		CheckRedirect: leaveRedirectToCaller,
 	}
 	return n.clients[authorities]
 }

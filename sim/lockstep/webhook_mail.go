@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"strings"
 	"time"
 )
 
@@ -107,7 +108,7 @@ func roundTrip(ctx context.Context, client *http.Client, request *Letter) (*Lett
 		return nil, err
 	}
 	for name, value := range request.Header {
-		req.Header.Set(name, value)
+		req.Header[http.CanonicalHeaderKey(name)] = strings.Split(value, "\n") // a repeated field has one value in each line
 	}
 	resp, err := client.Do(req)
 	if err != nil {

@@ -95,7 +95,7 @@ func (r *run) post(request Letter) (*Letter, error) {
 	if request.Method == ToConnect {
 		return &Letter{Status: http.StatusOK}, nil
 	}
-	r.mail.Client = podNetwork.client(request.Authorities)
+	r.mail.Client = podNetwork.clientFor(&request)
 	key, id := r.mail.send(request)
 	waitQuiescent()
 	return r.mail.take(key, id)

@@ -2,10 +2,12 @@ package suite
 
 import (
 	"bytes"
+	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
@@ -20,6 +22,8 @@ import (
 // may count their calls, and one that adds a random value would give the waiting webhook a new question each time.
 type webhooks struct {
 	post lockstep.Post
+	// usableBundle is the last caBundle that had a certificate. Nearly every call has the same one.
+	usableBundle string
 	// waiting holds the answered calls of each request that waits for a webhook.
 	waiting map[*engine.Request][]webhookCall
 	// request is being served, and may be nil. It has made the calls answered, and an earlier attempt the calls earlier.
@@ -40,7 +44,11 @@ func (w *webhooks) attempt(r *engine.Request) {
 
 // call implements apiserver.Webhooks. As on real envtest, a webhook behind a Service cannot be reached.
 func (w *webhooks) call(to kind.Webhook, review []byte) (answer []byte, err error) {
-	if answer = w.recall(to.URL, review); answer == nil {
+	if !w.isUsableBundle(to.Authorities) {
+		return nil, errors.New("unable to load root certificates: unable to parse bytes as PEM block")
+	}
+	answer = w.recall(to.URL, review)
+	if answer == nil {
 		answer, err = simulator.CallWebhook(w.post, to, review)
 	}
 	switch {
@@ -53,6 +61,18 @@ func (w *webhooks) call(to kind.Webhook, review []byte) (answer []byte, err erro
 		w.answered = append(w.answered, webhookCall{to.URL, review, answer})
 	}
 	return answer, err
+}
+
+// isUsableBundle reports whether a caBundle is blank or has a certificate.
+func (w *webhooks) isUsableBundle(bundle string) bool {
+	if bundle == w.usableBundle || strings.TrimSpace(bundle) == "" {
+		return true
+	}
+	isUsable := x509.NewCertPool().AppendCertsFromPEM([]byte(bundle))
+	if isUsable {
+		w.usableBundle = bundle
+	}
+	return isUsable
 }
 
 // recall returns the answer that an admission webhook gave in the earlier attempt. It returns nil if there is none, or if the
