@@ -41,6 +41,7 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 	if err != nil {
 		return nil, false, err
 	}
+	w.apply = true
 	w.managed = true
 	if !create {
 		o, err := s.update(old, content, w)

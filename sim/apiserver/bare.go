@@ -7,6 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"k8s.io/apiserver/pkg/authentication/user"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // A bare server is a kube-apiserver without the rest of a cluster, as envtest starts it. Tests assert on
@@ -20,6 +24,9 @@ type bareConfig struct {
 	audiences     []any           // of the tokens that the server accepts
 	anonymous     bool
 	rbac          bool
+	etcdLimit     int                                                                        // etcd's --max-request-bytes
+	sizeBuffer    []byte                                                                     // reused to measure each written object
+	aggregate     func(*engine.Request, user.Info, func() *engine.Response) *engine.Response // see SetAggregator
 }
 
 const ownerReferencesPlugin = "OwnerReferencesPermissionEnforcement"
@@ -34,14 +41,14 @@ var optionalPlugins = []string{
 
 // NewBare returns a server that behaves like a kube-apiserver with the given flags and no other component.
 // The names of the flags have no leading dashes. ignored has the flags, or the parts of their values, that
-// the server does not honour, each as "--name=value".
+// the server does not honour, each as "--name=value". A flag of etcd has the prefix "etcd.".
 //
 // Options.Cluster means that fakes of Kubernetes' controllers run. The flags replace Options.RBAC and
 // Options.ServiceAccounts, and the server always offers protobuf.
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func NewBare(o Options, flags map[string]string) (s *Server, ignored []string) {
-	c := &bareConfig{controllers: o.Cluster, plugins: map[string]bool{}, serviceRanges: []string{"10.0.0.0/24"}, anonymous: true}
+	c := &bareConfig{controllers: o.Cluster, plugins: map[string]bool{}, serviceRanges: []string{"10.0.0.0/24"}, anonymous: true, etcdLimit: defaultEtcdLimit}
 	for _, name := range slices.Sorted(maps.Keys(flags)) {
 		if rest := c.setFlag(name, flags[name]); len(rest) > 0 {
 			ignored = append(ignored, "--"+name+"="+strings.Join(rest, ","))
@@ -56,6 +63,14 @@ func NewBare(o Options, flags map[string]string) (s *Server, ignored []string) {
 	s.bare, s.protectStorage = c, !c.controllers
 	s.Observe(s.syncDerivedObjects)
 	return s, ignored
+}
+
+// SetAggregator passes each authorized request of a bare server to aggregate, as kube-apiserver passes it to its
+// aggregation layer. The function "local" serves the request as the server would without that layer.
+//
+// Deprecated: Only vmreplay itself is meant to use this name.
+func (s *Server) SetAggregator(aggregate func(r *engine.Request, sender user.Info, local func() *engine.Response) *engine.Response) {
+	s.bare.aggregate = aggregate
 }
 
 // setFlag applies a flag, and returns the parts of its value that have no effect.
@@ -81,6 +96,12 @@ func (c *bareConfig) setFlag(name, value string) (ignored []string) {
 			c.plugins[plugin] = true
 		}
 		return slices.DeleteFunc(list, func(plugin string) bool { return slices.Contains(optionalPlugins, plugin) })
+	case "etcd.max-request-bytes":
+		limit, err := strconv.ParseInt(value, 0, 0)
+		if err != nil {
+			return list
+		}
+		c.etcdLimit = int(limit)
 	case "service-cluster-ip-range":
 		if !validServiceRanges(list) {
 			return list

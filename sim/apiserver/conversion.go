@@ -52,17 +52,11 @@ func (s *Server) convert(by kind.Webhook, content map[string]any, to string) (ma
 		Request: &apiextensionsv1.ConversionRequest{UID: types.UID(s.identity.uid("ConversionReview", by.Name)), DesiredAPIVersion: to,
 			Objects: []runtime.RawExtension{{Raw: kind.AppendJSON(nil, content)}}},
 	}
-	var answer apiextensionsv1.ConversionReview
-	switch err := s.post(s.withCleanPath(by), review, &answer); {
-	case errors.Is(err, ErrUnserved):
-		return nil, fmt.Errorf("%s is converted by a webhook that nobody serves: use its stored version, or add under given of the scenario: webhooks: [{name: %s}]",
-			by.Name, by.Name)
-	case err != nil:
-		return nil, fmt.Errorf("conversion webhook for %v, Kind=%v failed: %w", content["apiVersion"], content["kind"], err)
-	case answer.Response == nil || answer.Response.Result.Status != metav1.StatusSuccess || len(answer.Response.ConvertedObjects) != 1:
-		return nil, fmt.Errorf("conversion webhook for %v, Kind=%v failed: want one converted object, got %+v", content["apiVersion"], content["kind"], answer.Response)
+	call := s.lenientConversion
+	if s.bare != nil {
+		call = s.verifiedConversion
 	}
-	after, err := decodeObject(answer.Response.ConvertedObjects[0].Raw)
+	after, err := call(by, review, content)
 	if err != nil {
 		return nil, err
 	}
@@ -72,4 +66,20 @@ func (s *Server) convert(by kind.Webhook, content map[string]any, to string) (ma
 	}
 	after["metadata"] = meta
 	return after, nil
+}
+
+// lenientConversion sends a review of content for the server of a scenario, and returns the converted object. Saved runs
+// depend on its messages, and on what it accepts.
+func (s *Server) lenientConversion(by kind.Webhook, review apiextensionsv1.ConversionReview, content map[string]any) (map[string]any, error) {
+	var answer apiextensionsv1.ConversionReview
+	switch err := s.post(by, review, &answer); {
+	case errors.Is(err, ErrUnserved):
+		return nil, fmt.Errorf("%s is converted by a webhook that nobody serves: use its stored version, or add under given of the scenario: webhooks: [{name: %s}]",
+			by.Name, by.Name)
+	case err != nil:
+		return nil, fmt.Errorf("conversion webhook for %v, Kind=%v failed: %w", content["apiVersion"], content["kind"], err)
+	case answer.Response == nil || answer.Response.Result.Status != metav1.StatusSuccess || len(answer.Response.ConvertedObjects) != 1:
+		return nil, fmt.Errorf("conversion webhook for %v, Kind=%v failed: want one converted object, got %+v", content["apiVersion"], content["kind"], answer.Response)
+	}
+	return decodeObject(answer.Response.ConvertedObjects[0].Raw)
 }

@@ -46,6 +46,7 @@ type write struct {
 	at          endpoint // the API version that the request addressed; zero for direct Go calls
 	subresource string
 	put         bool // the write replaces the whole object, as opposed to patching it
+	apply       bool // the write is a server-side apply
 	dryRun      bool
 	manager     string
 	force       bool    // an apply may take over fields of other managers
@@ -109,6 +110,9 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 		return nil, err
 	}
 	if next, err = s.toStorage(next); err != nil {
+		return nil, err
+	}
+	if err := s.fitIntoEtcd(next, w); err != nil {
 		return nil, err
 	}
 	if s.store(res).get(ref.Key()) != nil {

@@ -44,6 +44,21 @@ func (s *Server) serve(to *route, r *engine.Request) (*engine.Response, error) {
 	if err := to.access.checkRequest(); err != nil {
 		return nil, err
 	}
+	if s.bare == nil || s.bare.aggregate == nil {
+		return s.serveLocal(to, r)
+	}
+	local := func() *engine.Response {
+		response, err := s.serveLocal(to, r)
+		if err != nil {
+			return errorResponse(err)
+		}
+		return response
+	}
+	return s.bare.aggregate(r, s.sender, local), nil
+}
+
+// serveLocal serves an authorized request that belongs to no aggregated server.
+func (s *Server) serveLocal(to *route, r *engine.Request) (*engine.Response, error) {
 	if to.res == nil {
 		return s.serveOther(to, r)
 	}

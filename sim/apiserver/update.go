@@ -106,6 +106,9 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 		s.remove(old)
 		return unsaved, nil
 	}
+	if err := s.fitIntoEtcd(unsaved, w); err != nil {
+		return nil, err
+	}
 	o := s.write(unsaved.res, old, unsaved.content)
 	o.cacheState(state.State)
 	o.writer = w.managerID()

@@ -1,7 +1,6 @@
 package apiserver
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/url"
@@ -10,8 +9,10 @@ import (
 	"slices"
 
 	admissionv1 "k8s.io/api/admission/v1"
+	admissionv1beta1 "k8s.io/api/admission/v1beta1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/plugin/webhook/generic"
@@ -40,12 +41,16 @@ func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocat
 	uid := types.UID(r.identity.uid("AdmissionReview", h.GetUID()))
 	payload := request.CreateV1AdmissionReview(uid, seen, invocation)
 	payload.SetGroupVersionKind(admissionv1.SchemeGroupVersion.WithKind("AdmissionReview"))
-	var answer admissionv1.AdmissionReview
+	var answer runtime.Object = &admissionv1.AdmissionReview{}
+	if r.sendsBetaReview(h.GetAdmissionReviewVersions()) {
+		payload.APIVersion = admissionv1beta1.SchemeGroupVersion.String() // the two versions have the same fields
+		answer = &admissionv1beta1.AdmissionReview{}
+	}
 	to := r.withCleanPath(kind.WebhookOf(h.GetName(), h.GetClientConfig()))
 	if timeout := h.GetTimeoutSeconds(); timeout != nil {
 		to.URL += fmt.Sprintf("?timeout=%ds", *timeout)
 	}
-	switch err := r.post(to, payload, &answer); {
+	switch err := r.post(to, payload, answer); {
 	case errors.Is(err, ErrUnserved):
 		if !slices.Contains(r.skipped, h.GetName()) {
 			r.skipped = append(r.skipped, h.GetName())
@@ -58,9 +63,12 @@ func (r *review) sendReview(h hook, seen *admission.VersionedAttributes, invocat
 		return nil, fmt.Errorf("failed to call webhook: %w", &url.Error{Op: "Post", URL: to.URL, Err: err})
 	}
 	_, mutating := h.GetMutatingWebhook()
-	checked, err := request.VerifyAdmissionResponse(uid, mutating, &answer)
+	checked, err := request.VerifyAdmissionResponse(uid, mutating, answer)
 	if err != nil {
 		return nil, fmt.Errorf("received invalid webhook response: %w", err)
+	}
+	if r.bare != nil && checked.Allowed && len(checked.Patch) > 0 && checked.PatchType != admissionv1.PatchTypeJSONPatch {
+		return nil, fmt.Errorf("unsupported patch type %q", checked.PatchType)
 	}
 	return checked, nil
 }
@@ -79,7 +87,7 @@ func (s *Server) withCleanPath(to kind.Webhook) kind.Webhook {
 }
 
 // post encodes a review, calls the webhook and decodes its response.
-func (s *Server) post(to kind.Webhook, payload, answer any) error {
+func (s *Server) post(to kind.Webhook, payload any, answer runtime.Object) error {
 	if s.webhooks == nil {
 		return ErrUnserved
 	}
@@ -91,7 +99,7 @@ func (s *Server) post(to kind.Webhook, payload, answer any) error {
 	if err != nil {
 		return err
 	}
-	return json.Unmarshal(pointerText.ReplaceAll(body, []byte("(0x…)")), answer)
+	return s.decodeReview(pointerText.ReplaceAll(body, []byte("(0x…)")), answer)
 }
 
 // pointerText matches a Go pointer as fmt prints it. Some webhooks print the whole object in a

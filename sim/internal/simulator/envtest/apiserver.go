@@ -20,8 +20,21 @@ import (
 func NewServer(args []string, o apiserver.Options) (s *apiserver.Server, ignored []string) {
 	f := parseFlags(args)
 	f["feature-gates"] = strings.Join(slices.DeleteFunc(strings.Split(f["feature-gates"], ","), isDefaultGate), ",")
+	if f["audit-policy-file"] == "" { // without a policy, a real server records no events either
+		delete(f, "audit-log-path")
+		delete(f, "audit-webhook-config-file")
+	}
 	maps.DeleteFunc(f, isHarmless)
 	return apiserver.NewBare(o, f)
+}
+
+// WithEtcdFlags returns the flags for NewServer, given those of kube-apiserver and those of its etcd.
+func WithEtcdFlags(args, etcdArgs []string) []string {
+	limit := parseFlags(etcdArgs).last("max-request-bytes")
+	if limit == "" {
+		return args
+	}
+	return append(slices.Clone(args), "--etcd.max-request-bytes="+limit)
 }
 
 // harmlessFlags concern only how a real server listens, stores, logs and sheds load. A name that ends in a dash is a prefix.
@@ -38,7 +51,7 @@ func isHarmless(name, value string) bool {
 		return value == "" || strings.HasSuffix(value, "true") // the last of several values counts
 	case "enable-priority-and-fairness":
 		return value == "false"
-	case "feature-gates", "runtime-config":
+	case "audit-log-path", "audit-webhook-config-file", "feature-gates", "runtime-config":
 		return value == ""
 	}
 	return slices.ContainsFunc(harmlessFlags, func(harmless string) bool {

@@ -28,6 +28,9 @@ func parseFlags(args []string) flags {
 	return f
 }
 
+// last returns the value of a flag that is no list.
+func (f flags) last(name string) string { return f[name][strings.LastIndex(f[name], ",")+1:] }
+
 // anyValue marks a flag in defaultFlags whose value differs between environments.
 const anyValue = "*"
 
