@@ -28,16 +28,19 @@ type server struct {
 	described engine.RequestInfo
 }
 
-func (s *server) start(args []string, clock engine.Clock, seed uint64, hasFakes bool) {
+func (s *server) start(args []string, gate engine.Gate, seed uint64, hasFakes bool) {
 	var ignored []string
-	s.api, ignored = envtest.NewServer(args, apiserver.Options{Clock: clock, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.webhooks.call})
+	s.api, ignored = envtest.NewServer(args, apiserver.Options{Clock: gate, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.webhooks.call})
 	for _, flag := range ignored {
 		s.remark(wire.Remark{Kind: wire.IgnoredFlag, Subject: flag})
 	}
+	envtest.Aggregate(s.api, gate, s.webhooks.post, func(apiService string) {
+		s.remark(wire.Remark{Kind: wire.AggregatedServer, Subject: apiService})
+	})
 	s.crds = map[string]time.Duration{}
 	s.api.Observe(func(c engine.Change) {
 		if c.Type == engine.Added && c.Ref.Kind == "CustomResourceDefinition" {
-			s.crds[c.Ref.Name] = clock.Elapsed()
+			s.crds[c.Ref.Name] = gate.Elapsed()
 		}
 	})
 }
