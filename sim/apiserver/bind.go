@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/apiserver/pkg/util/feature"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -56,7 +57,7 @@ var topologyLabels = []string{"topology.kubernetes.io/zone", "topology.kubernete
 // admission plugin.
 func (s *Server) addTopologyLabels(meta map[string]any, node string) {
 	o := s.lookUp("Node", node)
-	if o == nil || s.disabled("PodTopologyLabels") {
+	if o == nil || s.disabled("PodTopologyLabels") || !feature.DefaultFeatureGate.Enabled("PodTopologyLabelsAdmission") {
 		return
 	}
 	where := maps.Clone(child(o.meta(), "labels"))

@@ -9,11 +9,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 )
 
-// A catalog holds everything that depends only on the set of resources. Servers with the same set
+// A catalog holds everything that depends only on the release and the set of resources. Servers that agree in both
 // share one, which makes creating a server cheap.
 type catalog struct {
+	release        emulation.Release
 	given          []Resource
 	resources      []*resource
 	byKind         map[string]*resource // resources by the kind name used in engine.Ref.Kind
@@ -46,15 +48,15 @@ var catalogs struct {
 
 const maxCatalogs = 32
 
-func catalogOf(given []Resource) *catalog {
+func catalogOf(release emulation.Release, given []Resource) *catalog {
 	catalogs.Lock()
 	defer catalogs.Unlock()
 	for _, c := range catalogs.all {
-		if slices.EqualFunc(c.given, given, sameResource) {
+		if c.release == release && slices.EqualFunc(c.given, given, sameResource) {
 			return c
 		}
 	}
-	c := newCatalog(slices.Clone(given))
+	c := newCatalog(release, slices.Clone(given))
 	if len(catalogs.all) == maxCatalogs {
 		catalogs.all = slices.Delete(catalogs.all, 0, 1)
 	}
@@ -73,12 +75,13 @@ func sameFunc(a, b any) bool {
 	return reflect.ValueOf(a).Pointer() == reflect.ValueOf(b).Pointer()
 }
 
-func newCatalog(given []Resource) *catalog {
+func newCatalog(release emulation.Release, given []Resource) *catalog {
 	c := &catalog{
-		given:  given,
-		byKind: make(map[string]*resource, len(given)),
-		byType: make(map[schema.GroupVersionKind]*resource, len(given)),
-		byPath: make(map[schema.GroupVersionResource]endpoint, len(given)),
+		release: release,
+		given:   given,
+		byKind:  make(map[string]*resource, len(given)),
+		byType:  make(map[schema.GroupVersionKind]*resource, len(given)),
+		byPath:  make(map[schema.GroupVersionResource]endpoint, len(given)),
 	}
 	for i, r := range given {
 		res := newResource(r, i)

@@ -28,7 +28,7 @@ func wantsAggregated(accept string) bool {
 	return parameter(first, "as") == "APIGroupDiscoveryList" && parameter(first, "v") == "v2"
 }
 
-// Version is the Kubernetes version whose behaviour the server has.
+// Version is the Kubernetes version whose behaviour the server has. Only the server of a suite may emulate an earlier one.
 const Version = "v1.37.2"
 
 // discoveryDocuments encodes the discovery responses by path: the lists of versions and groups,
@@ -37,8 +37,7 @@ const Version = "v1.37.2"
 func discoveryDocuments(c *catalog) map[string][]byte {
 	core, named := groupsOf(c)
 	docs := map[string][]byte{
-		"version": kind.Marshal(version.Info{Major: "1", Minor: "37", GitVersion: Version,
-			GitTreeState: "clean", GoVersion: "go1.26", Compiler: "gc", Platform: "linux/amd64"}),
+		"version":               kind.Marshal(versionInfo(c.release.Version)),
 		"api":                   kind.Marshal(metav1.APIVersions{TypeMeta: metav1.TypeMeta{Kind: "APIVersions"}, Versions: []string{"v1"}}),
 		aggregatedType + "api":  kind.Marshal(core),
 		aggregatedType + "apis": kind.Marshal(named),

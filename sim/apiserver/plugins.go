@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -34,6 +35,7 @@ type pluginChain struct {
 
 // A pluginInput holds everything that the result of a pluginChain depends on.
 type pluginInput struct {
+	release                    emulation.Release
 	object, old                recent.Hash
 	mutating, noTolerations    bool
 	subresource, plugins, read string
@@ -86,6 +88,7 @@ func (h *pluginChain) input(subresource string) pluginInput {
 		read = binary.BigEndian.AppendUint64(read, uint64(o.State().ID))
 	}
 	m := pluginInput{object: kind.Identify(h.object), mutating: h.mutating, subresource: subresource, plugins: strings.Join(h.plugins, " "), read: string(read)}
+	m.release = h.catalog.release
 	m.noTolerations = h.disabled("DefaultTolerationSeconds")
 	if h.old != nil {
 		m.old = h.old.State().ID

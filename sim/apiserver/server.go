@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/httpapi"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -93,7 +94,8 @@ func New(o Options) *Server {
 	if o.History == 0 {
 		o.History = defaultHistory
 	}
-	c := catalogOf(o.Resources)
+	release := emulation.Current()
+	c := catalogOf(release, servedIn(release.Version, o.Resources))
 	s := &Server{
 		clock:   o.Clock,
 		history: o.History,

@@ -1,6 +1,7 @@
 package project
 
 import (
+	"cmp"
 	"maps"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -30,6 +32,7 @@ func (d *document) file(f *File) syntax.Mapping {
 		d.paths("scenarios", "the scenario files and folders that commands use if none are given on the command line", &f.Scenarios),
 		d.Name("findings", "the folder of saved findings, which run and try replay; it may be missing or empty", &f.Findings, func(n syntax.Name) { f.Findings = resolve(d.dir, n.Text) }),
 		d.packages("realEnvtest", "the packages whose suites vmreplay test runs on real envtest instead of the simulation, as folders such as ./test/upgrade or ./api/...", &f.RealEnvtest),
+		d.kubernetes(&f.Kubernetes),
 		d.Settings(&f.Settings),
 		operator.AnswersField(d.Reader, d.move.Path(d.dir), &f.Answers),
 	}, story.AroundFields(d.Reader, &f.Around))}
@@ -122,6 +125,27 @@ func (d *document) packages(name, about string, to *[]string) syntax.Field {
 			*to = append(*to, d.existingPath(syntax.Name{Text: folder, Pos: n.Pos}, d.dir)+n.Text[len(folder):])
 		}
 	})
+}
+
+// kubernetes declares the version of suites. It reads the value as written, because YAML takes 1.40 for the number 1.4.
+func (d *document) kubernetes(to *string) syntax.Field {
+	const name = "kubernetes"
+	f := d.Text(name, "the Kubernetes version that the API servers of envtest suites emulate; by default, the version that each suite asks envtest for; scenarios always run on the newest", to)
+	f.Type = "a version from " + kubeversion.Range()
+	f.Schema = func() syntax.Schema { return syntax.Schema{"type": []string{"string", "number"}} }
+	f.Read = func(n *yaml.Node) {
+		value := cmp.Or(n.Alias, n)
+		version, err := kubeversion.Parse(value.Value)
+		switch {
+		case value.Kind != yaml.ScalarNode:
+			d.Errorf(d.Pos(n), "%s: expected %s, found %s", name, f.Type, syntax.Describe(value))
+		case err != nil:
+			d.Errorf(d.Pos(n), "%s: %v", name, err)
+		default:
+			*to = version.String()
+		}
+	}
+	return f
 }
 
 // lines declares a field with an ordered list of strings, which may contain duplicates.

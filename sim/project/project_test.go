@@ -58,6 +58,7 @@ trees:
 crds: [crds]
 scenarios: [scenarios]
 findings: not/yet
+kubernetes: 1.35
 settings: {scheduler.latency: 5ms}
 stages: [crds/stage.yaml]
 exec: [{command: ls}]
@@ -68,8 +69,9 @@ exec: [{command: ls}]
 	}
 	want := &project.File{
 		Path: "../../vmreplay.yaml", CRDs: []string{"../../crds"}, Scenarios: []string{"../../scenarios"}, Findings: "../../not/yet",
-		Settings: map[string]string{"scheduler.latency": "5ms"},
-		Around:   story.Around{Stages: []syntax.Name{{Text: "../../crds/stage.yaml"}}, Exec: []story.Exec{{Command: "ls"}}},
+		Kubernetes: "1.35",
+		Settings:   map[string]string{"scheduler.latency": "5ms"},
+		Around:     story.Around{Stages: []syntax.Name{{Text: "../../crds/stage.yaml"}}, Exec: []story.Exec{{Command: "ls"}}},
 		Trees: []project.Tree{
 			{Name: "new", Config: tree.Config{
 				Tree: tree.Tree{Dir: "../..", Package: "./cmd"},
@@ -100,6 +102,8 @@ func TestErrors(t *testing.T) {
 		{"trees: [{name: a, dir: nowhere, main: {}}]", `3:24: the path nowhere does not exist`},
 		{"trees: [{name: a, package: ./cmb, main: {}}]", `3:28: the path cmb does not exist`},
 		{"trees:\n\t- name: a", `4:1: bad YAML: this line is indented with a tab: YAML allows only spaces`},
+		{"kubernetes: 1.30", `3:13: kubernetes: expected a Kubernetes version from 1.34 to 1.37, found "1.30": choose the nearest, or test that version on real envtest`},
+		{"kubernetes: [1.34]", `3:13: kubernetes: expected a version from 1.34 to 1.37, found a list`},
 		{"crds: [config]", `3:8: the path config does not exist`},
 		{"settings: {scheduler.latencz: 1s}", `3:12: unknown setting "scheduler.latencz" (did you mean "scheduler.latency"?)`},
 	} {

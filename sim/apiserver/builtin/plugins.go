@@ -14,7 +14,6 @@ import (
 	"k8s.io/apiserver/pkg/admission"
 	"k8s.io/apiserver/pkg/admission/initializer"
 	"k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle"
-	"k8s.io/apiserver/pkg/util/compatibility"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/informers/core"
 	"k8s.io/client-go/informers/internalinterfaces"
@@ -35,6 +34,8 @@ import (
 	"k8s.io/kubernetes/plugin/pkg/admission/storage/persistentvolume/resize"
 	"k8s.io/kubernetes/plugin/pkg/admission/storage/storageclass/setdefault"
 	inuse "k8s.io/kubernetes/plugin/pkg/admission/storage/storageobjectinuseprotection"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 )
 
 // plugins registers the supported admission plugins of kube-apiserver.
@@ -72,7 +73,7 @@ type staticInformers struct {
 // Initialize implements admission.PluginInitializer.
 func (s staticInformers) Initialize(plugin admission.Interface) {
 	if wants, ok := plugin.(initializer.WantsEffectiveVersion); ok {
-		wants.InspectEffectiveVersion(compatibility.DefaultBuildEffectiveVersion())
+		wants.InspectEffectiveVersion(emulation.Current().EffectiveVersion())
 	}
 	if wants, ok := plugin.(initializer.WantsExternalKubeInformerFactory); ok {
 		wants.SetExternalKubeInformerFactory(s)

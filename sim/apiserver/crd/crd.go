@@ -22,7 +22,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // crdRules returns the rules for CRD objects themselves. They reject non-structural schemas, and
@@ -34,12 +36,22 @@ var crdRules = sync.OnceValue(func() *kind.Rules {
 
 // kindCache caches kinds by the state of their CRD, because compiling a schema takes much longer
 // than a run.
-var kindCache sync.Map // kind.State.ID -> kind.Resource
+var kindCache sync.Map // releaseKey of kind.State.ID -> kind.Resource
+
+// A releaseKey identifies a CRD in one release of Kubernetes. Releases differ in the CEL functions and the formats that they know.
+type releaseKey struct {
+	release emulation.Release
+	content recent.Hash
+}
+
+func inCurrentRelease(content recent.Hash) releaseKey {
+	return releaseKey{emulation.Current(), content}
+}
 
 // Define returns the kind that a CRD defines, in its storage version. Each other served version is a
 // kind.View with its own schema.
 func Define(content map[string]any) (kind.Resource, error) {
-	if known, ok := validCRDs.Load(outline.SchemaKey(content)); ok {
+	if known, ok := validCRDs.Load(inCurrentRelease(outline.SchemaKey(content))); ok {
 		return known.(*validCRD).redefine(content)
 	}
 	r, _, err := define(content)
@@ -68,7 +80,7 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 	if err != nil {
 		return kind.Resource{}, nil, err
 	}
-	if known, ok := kindCache.Load(state.ID); ok {
+	if known, ok := kindCache.Load(inCurrentRelease(state.ID)); ok {
 		return known.(kind.Resource), state.Content, nil
 	}
 	meta, _ := content["metadata"].(map[string]any)
@@ -82,8 +94,8 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 	whole := func() (*definition, error) { return d, nil }
 	r, err := resourceOf(d, whole)
 	if err == nil {
-		kindCache.Store(state.ID, r)
-		(&validCRD{kind: r, brief: d, whole: whole}).remember(content, state.Content)
+		kindCache.Store(inCurrentRelease(state.ID), r)
+		(&validCRD{kind: r, brief: d, whole: whole}).remember(emulation.Current(), content, state.Content)
 	}
 	return r, state.Content, err
 }
@@ -105,11 +117,12 @@ func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource
 	}
 	stored := &served[max(0, slices.IndexFunc(served, func(v version) bool { return v.Storage }))]
 	var r kind.Resource
+	release := emulation.Current()
 	accepted := sync.OnceValue(func() map[string]any {
 		content := acceptedCRD(whole)
 		frozen.Freeze(content)
 		if content["spec"] != nil { // a client can now write the CRD back
-			(&validCRD{kind: r, brief: d, whole: whole}).remember(content)
+			(&validCRD{kind: r, brief: d, whole: whole}).remember(release, content)
 		}
 		return content
 	})

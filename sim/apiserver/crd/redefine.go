@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 )
 
 // A validCRD is a CRD that has passed validation. Another CRD that differs from it only in its metadata
@@ -19,12 +20,12 @@ type validCRD struct {
 	variants sync.Map // kind.State.ID of the other CRD's outline -> kind.Resource
 }
 
-var validCRDs sync.Map // outline.SchemaKey -> *validCRD
+var validCRDs sync.Map // releaseKey of outline.SchemaKey -> *validCRD
 
 // remember registers the CRD under each of the given forms, such as with and without its defaults.
-func (v *validCRD) remember(forms ...map[string]any) {
+func (v *validCRD) remember(release emulation.Release, forms ...map[string]any) {
 	for _, content := range forms {
-		validCRDs.LoadOrStore(outline.SchemaKey(content), v)
+		validCRDs.LoadOrStore(releaseKey{release, outline.SchemaKey(content)}, v)
 	}
 }
 

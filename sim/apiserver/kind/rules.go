@@ -19,12 +19,13 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/klog/v2"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // Rules default and validate the writes of one kind with Kubernetes' own code. Results depend only
-// on the objects, and runs of one scenario repeat the same writes thousands of times, so results
+// on the objects and the release, and runs of one scenario repeat the same writes thousands of times, so results
 // are cached by content across all runs of the process.
 type Rules struct {
 	resource schema.GroupVersionResource
@@ -82,6 +83,7 @@ type Codec interface {
 }
 
 type write struct {
+	release     emulation.Release
 	subresource string
 	next, old   recent.Hash // content hashes after and before the write; old is zero for a create
 	taken       string
@@ -190,6 +192,7 @@ func (r *Rules) decodeOld(content map[string]any) (runtime.Object, metav1.Object
 }
 
 func (r *Rules) cached(this write, content, old map[string]any, apply func(*Warnings) (runtime.Object, error)) (Result, error) {
+	this.release = emulation.Current()
 	return r.results.Get(this, func() (made Result, _ error) {
 		object, err := apply(&made.Warnings)
 		if err != nil {

@@ -12,6 +12,8 @@
 //   - action is the model of histories: what happens to an object, and when.
 //   - callstack reads the call stacks that a run records.
 //   - delta describes changes of the fields of an object.
+//   - emulation makes Kubernetes' libraries behave as in an earlier release.
+//   - kubeversion chooses that release for a suite.
 //   - setting holds the types that this package shares with the fakes and the API server.
 //   - state says what the cluster holds at a moment, and how two moments differ.
 //   - statetest writes runs down as text, for tests.

@@ -7,6 +7,7 @@ import (
 	"hash/fnv"
 	"math"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -47,8 +48,10 @@ type driver struct {
 	runner       *runner // nil unless the binary is one of several processes
 	// roles gains an entry for each program of an environment's fakes.
 	roles map[string]lockstep.Role
-	post  lockstep.Post
-	hash  hash.Hash64
+	// releases maps the name of each such program to its emulation.Release.
+	releases sync.Map
+	post     lockstep.Post
+	hash     hash.Hash64
 	// lastChange is when a test has last started or ended.
 	lastChange time.Duration
 	hasTimeout bool
@@ -206,10 +209,11 @@ func (d *driver) changeServer(s *wire.Server) error {
 	i := slices.IndexFunc(d.environments, func(e *environment) bool { return e.name == s.Cluster })
 	switch {
 	case s.Change == wire.APIServerStarts && i < 0:
-		e, err := newEnvironment(s, setting{Invocation: d.Invocation, number: d.created, roles: d.roles, post: d.post, remark: d.progress.remark, recorder: d.recorder}, d.outer.Elapsed())
+		e, err := newEnvironment(s, setting{Invocation: d.Invocation, number: d.created, roles: d.roles, releases: &d.releases, post: d.post, remark: d.progress.remark, recorder: d.recorder}, d.outer.Elapsed())
 		if err != nil {
 			return err
 		}
+		d.recordKubernetes(e.kubernetes)
 		d.environments, d.created = append(d.environments, e), d.created+1
 	case i < 0:
 	case s.Change == wire.APIServerStarts:
@@ -227,6 +231,9 @@ func (d *driver) changeServer(s *wire.Server) error {
 func (d *driver) result() *SuiteResult {
 	for _, e := range d.environments {
 		fmt.Fprint(d.hash, e.engine.Trace().Hash)
+	}
+	if d.created == 0 {
+		d.recordKubernetes(d.kubernetesFor(&wire.Server{}))
 	}
 	r := d.progress.result()
 	r.Hash = d.hash.Sum64()

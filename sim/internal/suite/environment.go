@@ -1,15 +1,19 @@
 package suite
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -19,10 +23,11 @@ import (
 type setting struct {
 	*Invocation
 	// number counts the environments of the run, from 0.
-	number int
-	roles  map[string]lockstep.Role
-	post   lockstep.Post
-	remark func(wire.Remark)
+	number   int
+	roles    map[string]lockstep.Role
+	releases *sync.Map
+	post     lockstep.Post
+	remark   func(wire.Remark)
 	// recorder is nil unless the case has a FaultPlan.
 	recorder *recorder
 }
@@ -34,6 +39,9 @@ type environment struct {
 	server *server
 	engine *engine.Engine
 	isDown bool
+	// kubernetes is the version of the cluster. The server and the engine work only after release.Enter.
+	kubernetes kubeversion.VersionChoice
+	release    emulation.Release
 	// inbox holds the messages that the engine has not seen, and held the requests that it sees only later.
 	inbox []lockstep.Arrival
 	held  []heldRequest
@@ -52,6 +60,10 @@ type connection struct{ fromSuite, isWatch bool }
 
 func newEnvironment(s *wire.Server, in setting, now time.Duration) (*environment, error) {
 	e := &environment{setting: in, name: s.Cluster, open: map[uint64]connection{}, programs: map[string]string{}}
+	e.kubernetes = in.kubernetesFor(s)
+	release, args := emulation.ForServer(e.kubernetes.Version, s.Args)
+	e.release = release
+	defer release.Enter(context.Background())()
 	seed := in.Seed + uint64(in.number)<<32 // two clusters must not issue the same UIDs
 	e.server = &server{webhooks: webhooks{post: in.post, waiting: map[*engine.Request][]webhookCall{}}, remark: in.remark}
 	config := engine.Config{Seed: seed, Start: in.Start, Server: e.server}
@@ -61,7 +73,7 @@ func newEnvironment(s *wire.Server, in setting, now time.Duration) (*environment
 	}
 	e.engine = newEngine(config)
 	e.engine.Advance(now)
-	e.server.start(s.Args, e.engine, seed, len(in.Fakes.Names) > 0)
+	e.server.start(args, e.engine, seed, len(in.Fakes.Names) > 0)
 	if in.Plan != nil {
 		e.server.api.Observe(t.committed)
 	}
@@ -122,6 +134,7 @@ func (e *environment) cancel(id uint64) bool {
 
 // advance lets the engine work, and returns its actions and the time at which it has more to do.
 func (e *environment) advance(now time.Duration) (_ []lockstep.Action, until time.Duration) {
+	defer e.release.Enter(context.Background())()
 	isDue := func(h heldRequest) bool { return h.until <= now }
 	for _, h := range e.held {
 		if isDue(h) {
@@ -153,6 +166,7 @@ func (e *environment) follow(a *lockstep.Action) {
 	case lockstep.Start:
 		name := fmt.Sprintf("%s.cluster-%d", a.Process, e.number+1)
 		e.programs[name], e.roles[name] = a.Process, lockstep.Role{Program: a.Process}
+		e.releases.Store(name, e.release)
 		a.Process = name
 	}
 }

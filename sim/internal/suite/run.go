@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -18,6 +18,8 @@ type Options struct {
 	// Start is the time that the clocks show when a test binary starts.
 	Start time.Time
 	Fakes Fakes
+	// Kubernetes is the version of every API server. If it has no source, each server has the version that the suite asks envtest for.
+	Kubernetes kubeversion.VersionChoice
 	// Stuck is how much CPU time a suite may use without waiting for anything.
 	Stuck time.Duration
 }
@@ -61,6 +63,10 @@ type SuiteResult struct {
 	Remarks []wire.Remark
 	Loops   []wire.HotKey
 	Panics  []RecoveredPanic
+	// Kubernetes is the version of the first API server, or the version that a server would have had. OtherKubernetes has
+	// the versions of later servers that differ from it.
+	Kubernetes      kubeversion.VersionChoice
+	OtherKubernetes []kubeversion.VersionChoice
 	// Isolated reports that started programs had no network.
 	Isolated bool
 	// Elapsed is the virtual time that the run has taken.
@@ -130,15 +136,13 @@ func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) 
 	if c.Plan != nil {
 		o.Chances[lockstep.Goroutines], o.Callers = c.Plan.Goroutines, c.Debugger != nil
 	}
+	d := newDriver(&c, ensemble.Roles)
 	for _, fake := range c.Fakes.definitions() {
 		if fake.Run != nil {
 			o.KubeControllers = append(o.KubeControllers, fake.Process)
-			o.Programs[fake.Process] = func(ctx context.Context, env *lockstep.Env) error {
-				return fake.Run(ctx, simulator.RESTConfig(env), c.Seed)
-			}
+			o.Programs[fake.Process] = d.programOf(fake)
 		}
 	}
-	d := newDriver(&c, ensemble.Roles)
 	report := ensemble.Run(func(time.Time) lockstep.Engine { return d.lockstepEngine() }, o)
 	r := d.result()
 	r.Isolated = isolatedProcess() != nil

@@ -121,6 +121,10 @@ type Server struct {
 	Change  ServerChange
 	// Args are the flags of a kube-apiserver that starts.
 	Args []string `json:",omitempty"`
+	// Binary is the path of the kube-apiserver that envtest would start.
+	Binary string `json:",omitempty"`
+	// DownloadVersion is set if envtest would download that binary: Environment.DownloadBinaryAssetsVersion, or else "latest".
+	DownloadVersion string `json:",omitempty"`
 }
 
 // A ServerChange is what happens to a Server.

@@ -1,0 +1,63 @@
+// Package emulation makes Kubernetes' libraries behave as in an earlier release, with their own versioned feature gates
+// and compatibility version.
+//
+// Kubernetes keeps both in global variables, but one vmreplay process runs suites of several versions and scenarios at
+// the same time. This package therefore replaces the variables with values that answer for the calling goroutine. A
+// goroutine has the newest release unless it, or the goroutine that started it, has called Release.Enter. No run waits
+// for another, and no run sees the gates of another.
+//
+// A cache that outlives a run needs Current in its key if Kubernetes' code computes its values.
+package emulation
+
+import (
+	"context"
+	"runtime/pprof"
+	"sync"
+	"unsafe"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+)
+
+// A Release is the Kubernetes that a goroutine sees. It is comparable, and the zero value is the newest release.
+type Release struct {
+	Version kubeversion.Version
+	// newestGates lists the feature gates that keep their values of the newest release, each as ",NAME,".
+	newestGates string
+}
+
+// entered maps the address of a goroutine's profiler labels to its Release. The labels are the only state that a new
+// goroutine inherits, and the workers of Kubernetes' controllers must have the release of their cluster.
+var entered sync.Map
+
+//go:linkname goroutineLabels runtime/pprof.runtime_getProfLabel
+func goroutineLabels() unsafe.Pointer
+
+//go:linkname setGoroutineLabels runtime/pprof.runtime_setProfLabel
+func setGoroutineLabels(unsafe.Pointer)
+
+// Current returns the release of the calling goroutine.
+func Current() Release {
+	labels := goroutineLabels()
+	if labels == nil {
+		return Release{}
+	}
+	value, _ := entered.Load(labels)
+	release, _ := value.(Release)
+	return release
+}
+
+// Enter gives the release to the calling goroutine and to those that it starts, until it calls leave. Meanwhile these
+// goroutines have the profiler labels of ctx, and must not set others.
+func (r Release) Enter(ctx context.Context) (leave func()) {
+	if r == Current() {
+		return func() {}
+	}
+	previous := goroutineLabels()
+	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("kubernetes", r.Version.String())))
+	labels := goroutineLabels()
+	entered.Store(labels, r)
+	return func() {
+		entered.Delete(labels)
+		setGoroutineLabels(previous)
+	}
+}

@@ -1,0 +1,71 @@
+package kubeversion
+
+import "fmt"
+
+// A VersionSource says where a version comes from.
+type VersionSource string
+
+// The values of VersionSource, in the order of their precedence. The zero value means that nothing names a version.
+const (
+	FromSavedRace       VersionSource = "savedRace"
+	FromFlag            VersionSource = "flag"
+	FromProjectFile     VersionSource = "projectFile"
+	FromEmulatedVersion VersionSource = "emulatedVersion"
+	FromDownload        VersionSource = "download"
+	FromAssets          VersionSource = "assets"
+	FromVariable        VersionSource = "variable"
+	FromModule          VersionSource = "module"
+)
+
+var sourcePhrases = map[VersionSource]string{
+	FromSavedRace:       "the saved race",
+	FromFlag:            "--kubernetes",
+	FromProjectFile:     "vmreplay.yaml",
+	FromEmulatedVersion: "the suite's --emulated-version",
+	FromDownload:        "DownloadBinaryAssetsVersion",
+	FromAssets:          "the folder of envtest's binaries",
+	FromVariable:        envVersion,
+	FromModule:          "k8s.io/api in go.mod",
+}
+
+// A VersionChoice is a version with the reason for it. The zero value is the newest version, for lack of a source.
+type VersionChoice struct {
+	Version Version       `json:"version"`
+	Source  VersionSource `json:"source,omitempty"`
+	// Wanted is the version that the source names, such as "1.31", if that version cannot be emulated.
+	Wanted string `json:"wanted,omitempty"`
+}
+
+// Explicit returns the user's choice, given the values of --kubernetes and of the key in vmreplay.yaml. If both are empty,
+// the choice has no source.
+func Explicit(flag, key string) (VersionChoice, error) {
+	switch {
+	case flag != "":
+		return parseChoice(flag, FromFlag)
+	case key != "":
+		return parseChoice(key, FromProjectFile)
+	}
+	return VersionChoice{}, nil
+}
+
+func parseChoice(text string, source VersionSource) (VersionChoice, error) {
+	version, err := Parse(text)
+	if err != nil {
+		return VersionChoice{}, fmt.Errorf("%s: %w", sourcePhrases[source], err)
+	}
+	return VersionChoice{Version: version, Source: source}, nil
+}
+
+// HasSource reports whether anything has named a version.
+func (c VersionChoice) HasSource() bool { return c.Source != "" }
+
+// String describes the choice for a summary: "Kubernetes 1.34 (from ENVTEST_K8S_VERSION)".
+func (c VersionChoice) String() string {
+	switch {
+	case !c.HasSource():
+		return fmt.Sprintf("Kubernetes %s (the default)", c.Version)
+	case c.Wanted != "":
+		return fmt.Sprintf("Kubernetes %s (the nearest to %s from %s: vmreplay emulates %s)", c.Version, c.Wanted, sourcePhrases[c.Source], Range())
+	}
+	return fmt.Sprintf("Kubernetes %s (from %s)", c.Version, sourcePhrases[c.Source])
+}
