@@ -26,6 +26,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -36,6 +37,8 @@ var setupText string
 type InitSetup struct {
 	// Test runs the envtest suites, and Diff compares a pull request with its base. Try searches all of the code.
 	Test, Diff, Try string
+	// HasSuites reports that the module has an envtest suite.
+	HasSuites bool
 	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
 	// findings, which fail even if the baseline accepts them.
 	Scenarios string
@@ -67,17 +70,36 @@ func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
 		args = append(args, "--rbac", p.Options.RBAC)
 	}
 	root, module := render.RepositoryRoot(dir), source.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
-	test := "vmreplay test"
-	if folder := run.SeenFrom(dir, module); folder != "." {
-		test += scenario.ShellArgs([]string{"-C", folder})
-	}
+	suites := gotest.SelectSuites(p.Scope.Context(), module)
 	return &InitSetup{
-		Test: test + " --suites ./...", Diff: "vmreplay diff" + scenario.ShellArgs(args) + " --fail-on " + consequence.Regression.String(),
-		Try: "vmreplay try" + scenario.ShellArgs(args), Dir: run.SeenFrom(root, dir),
+		Test: testCommand(run.SeenFrom(dir, module), suites), HasSuites: len(suites) > 0,
+		Diff: "vmreplay diff" + scenario.ShellArgs(args) + " --fail-on " + consequence.Regression.String(),
+		Try:  "vmreplay try" + scenario.ShellArgs(args), Dir: run.SeenFrom(root, dir),
 		Scenarios: report.Quote(run.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep))),
 		Go:        goRelease(module), Version: ownVersion(),
 		GoMod: run.SeenFrom(root, filepath.Join(module, "go.mod")), Branches: defaultBranches(p.Scope.Context(), dir),
 	}
+}
+
+// testCommand returns the command that runs the suites of the module in a folder. Each selection holds arguments of go test.
+func testCommand(folder string, selections [][]string) string {
+	command := "vmreplay test"
+	inFolder := ""
+	if folder != "." {
+		inFolder = scenario.ShellArgs([]string{"-C", folder})
+	}
+	switch len(selections) {
+	case 0: // --strict would always fail
+		return command + inFolder + " --suites ./..."
+	case 1:
+		return command + inFolder + " --suites --strict" + scenario.ShellArgs(selections[0])
+	}
+	// One vmreplay test sees all builds, and so knows whether any of them has replayed a saved finding.
+	var steps []string
+	for _, args := range selections {
+		steps = append(steps, "go test"+inFolder+scenario.ShellArgs(args))
+	}
+	return command + " --suites --strict -- sh -c " + report.Quote(strings.Join(steps, "; "))
 }
 
 // defaultBranches returns the default branch of the remote "origin", or the usual names if git does not know it.

@@ -80,3 +80,15 @@ func TestWorkflowRunsOnTheDefaultBranch(t *testing.T) {
 		t.Errorf("got %q without a remote, and with one:\n%s", unknown, got)
 	}
 }
+
+func TestTheCommandForSuites(t *testing.T) {
+	for want, selections := range map[string][][]string{
+		"vmreplay test -C op --suites ./...":                                                           nil,
+		"vmreplay test -C op --suites --strict -tags slow ./...":                                       {{"-tags", "slow", "./..."}},
+		"vmreplay test --suites --strict -- sh -c 'go test -C op ./...; go test -C op -tags slow ./a'": {{"./..."}, {"-tags", "slow", "./a"}},
+	} {
+		if got := testCommand("op", selections); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

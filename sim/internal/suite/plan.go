@@ -21,6 +21,9 @@ type FaultPlan struct {
 	Rules map[string]Rule
 	// Until, if set, ends the run when the test of this name has failed or ended.
 	Until string
+	// AwaitsRetries lets a spec that has failed run to its end in spite of Until. If a later attempt passes, the spec gets
+	// the operations and the blocks of all attempts.
+	AwaitsRetries bool
 	// MaxOperations, if not 0, abandons a longer run.
 	MaxOperations int
 	// Enough, if not 0, ends the run with the first test that ends after that many operations.
@@ -48,7 +51,10 @@ type TestRun struct {
 	// End is the time of the failure, if there is one.
 	Start, End time.Duration
 	Failure    *wire.FailedAssertion
-	Waits      wire.Waits
+	// FailedAttempt is the run until the first failure, if Ginkgo's FlakeAttempts has repeated the spec and the last attempt
+	// has not failed. Failure is then nil.
+	FailedAttempt *TestRun
+	Waits         wire.Waits
 	// Operations are in the order in which they were raised.
 	Operations []*Operation
 	// Faults lists the faults that were injected. As FaultPlan.Faults, they give the same run as the rules that chose them.

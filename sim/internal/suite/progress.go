@@ -30,7 +30,7 @@ type FailedTest struct {
 // maxRemarks bounds the remarks of one kind, whose subjects may be generated names.
 const maxRemarks = 8
 
-// progress collects the events of a test binary into a SuiteResult. Its size does not grow with the specs and subtests that pass.
+// progress collects the events of a test binary into a SuiteResult.
 type progress struct {
 	SuiteResult
 	active []*activeTest
@@ -73,8 +73,8 @@ func (p *progress) observe(change wire.TestProgress) {
 		}
 	}
 	p.count(a, change, began)
-	if a.Kind == wire.GoTest && !strings.Contains(a.Name, "/") && change.State != wire.Skipped {
-		p.TopLevel[a.Name] = p.TopLevel[a.Name] || change.State == wire.Failed
+	if change.State == wire.Passed {
+		p.Successes = append(p.Successes, a.Test)
 	}
 	if i := slices.Index(p.awaited, a.Test); i >= 0 {
 		if p.awaited = slices.Delete(p.awaited, i, i+1); change.State == wire.Passed && !slices.Contains(p.awaited, a.Test) {

@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -36,17 +37,20 @@ type scope struct {
 	counts     map[engine.Point]int
 	schedule   map[string]engine.Fault
 	partFailed bool
+	// afterFailure collects what follows the failure of a spec, for FaultPlan.AwaitsRetries. It has no faults.
+	afterFailure *scope
 }
 
-// current returns the test that operations belong to. It returns nil during set-up, and after the test's failure.
+// current returns the test that operations belong to. It returns nil during set-up, and usually after the test's failure.
 func (r *recorder) current() *scope {
 	if len(r.running) == 0 {
 		return nil
 	}
-	if s := r.running[len(r.running)-1]; s.Kind != wire.SuiteNode && !s.HasSpecs && s.Failure == nil {
+	s := r.running[len(r.running)-1]
+	if s.Kind != wire.SuiteNode && !s.HasSpecs && s.Failure == nil {
 		return s
 	}
-	return nil
+	return s.afterFailure
 }
 
 func (r *recorder) observe(p wire.TestProgress, now time.Duration) {
@@ -101,7 +105,14 @@ func (r *recorder) begin(t wire.Test, now time.Duration) *scope {
 }
 
 func (r *recorder) end(s *scope, state wire.TestState, now time.Duration) {
-	if s.State = state; s.Failure == nil {
+	s.State = state
+	if s.afterFailure != nil {
+		s.afterFailure.State = state // its objects are left over from now on
+	}
+	if s.Kind == wire.Spec && s.Failure != nil && state != wire.Failed && !r.isDone {
+		s.acceptRetry()
+	}
+	if s.Failure == nil {
 		s.End = now
 	}
 	if state == wire.Failed {
@@ -119,7 +130,19 @@ func (r *recorder) end(s *scope, state wire.TestState, now time.Duration) {
 	if s.Name == r.Until { // the entries of a table may share their text
 		r.untilEnded++
 		namesakes := slices.DeleteFunc(slices.Concat(r.order...), func(name string) bool { return name != s.Name })
-		r.isDone = r.isDone || r.untilEnded >= len(namesakes)
+		r.isDone = r.isDone || r.untilEnded >= len(namesakes) || s.Failure != nil && r.AwaitsRetries
+	}
+}
+
+// acceptRetry withdraws the failure of a spec whose last attempt has not failed.
+func (s *scope) acceptRetry() {
+	attempt := *s.TestRun
+	s.FailedAttempt = &attempt
+	s.Failure = nil
+	if later := s.afterFailure; later != nil {
+		s.Operations = slices.Concat(s.Operations, later.Operations)
+		s.Blocks = union(s.Blocks, later.Blocks)
+		s.Trace = cmp.Or(later.Trace, s.Trace)
 	}
 }
 
@@ -130,7 +153,13 @@ func (r *recorder) fail(f *wire.FailedAssertion, now time.Duration) {
 	}
 	if s := r.running[len(r.running)-1]; s.Failure == nil {
 		r.module.Locate(f)
-		s.Failure, s.End, r.isDone = f, now, r.isDone || s.Name == r.Until
+		s.Failure = f
+		s.End = now
+		if r.AwaitsRetries && s.Kind == wire.Spec {
+			s.afterFailure = &scope{TestRun: &TestRun{State: wire.Running}, counts: s.counts}
+		} else if s.Name == r.Until {
+			r.isDone = true
+		}
 	}
 }
 

@@ -228,3 +228,28 @@ func TestRetriesWithoutBackOff(t *testing.T) {
 		expectEqual(t, name, r.storms.places, want)
 	}
 }
+
+func TestTheLastAttemptDecidesASpec(t *testing.T) {
+	for name, c := range map[string]struct {
+		plan       FaultPlan
+		last       wire.TestState
+		fails      bool
+		operations int
+	}{
+		"a round":                 {FaultPlan{}, wire.Passed, false, 1},
+		"a replay":                {FaultPlan{Until: "spec"}, wire.Passed, true, 1},
+		"a comparison":            {FaultPlan{Until: "spec", AwaitsRetries: true}, wire.Passed, false, 2},
+		"a comparison that fails": {FaultPlan{Until: "spec", AwaitsRetries: true}, wire.Failed, true, 1},
+	} {
+		c.plan.KeepsPassed = true
+		r := newRecording(c.plan)
+		r.report(wire.Spec, "spec", wire.Running)
+		r.send(fromTest, "get", "Pod", "web", 404)
+		r.fail(&wire.FailedAssertion{}, r.now)
+		r.send(fromTest, "get", "Pod", "web", 200)
+		r.report(wire.Spec, "spec", c.last)
+		expectEqual(t, name+": has a failure", r.test("spec").Failure != nil, c.fails)
+		expectEqual(t, name+": has a failed attempt", r.test("spec").FailedAttempt != nil, !c.fails)
+		expectEqual(t, name+": operations", len(r.points("spec")), c.operations)
+	}
+}

@@ -57,8 +57,10 @@ type SuiteResult struct {
 	Places     []string
 	Counts     Totals
 	Failures   []FailedTest
-	// TopLevel says for each top-level Go test that was not skipped whether it has failed.
+	// TopLevel is always empty.
 	TopLevel map[string]bool
+	// Successes holds the tests that have passed.
+	Successes []wire.Test
 	// Remarks are in the order of their first occurrences.
 	Remarks []wire.Remark
 	Loops   []wire.HotKey

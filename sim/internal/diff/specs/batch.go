@@ -43,7 +43,7 @@ func (r *run) partsOf(s *spec) []*suite.TestRun {
 
 // newBatch adds what the specs need, apart from specs that fail, after which Ginkgo would skip the rest of their container.
 func (p *tester) newBatch(specs []*spec) *batch {
-	b := &batch{tester: p, runs: map[attempt]*run{}, plan: suite.FaultPlan{KeepsPassed: true, KeepsTrace: true, KeepsPanics: true, FailsAny: true, MaxOperations: 10 * budget}}
+	b := &batch{tester: p, runs: map[attempt]*run{}, plan: suite.FaultPlan{KeepsPassed: true, KeepsTrace: true, KeepsPanics: true, FailsAny: true, AwaitsRetries: true, MaxOperations: 10 * budget}}
 	for _, s := range p.specs {
 		isNeeded := s.state(coverage.Head) != wire.Failed && slices.ContainsFunc(specs, func(later *spec) bool {
 			return slices.Contains(later.needs, s) && (later.isWidened || s.state(coverage.Base) != wire.Failed)

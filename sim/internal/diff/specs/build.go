@@ -50,9 +50,9 @@ func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []stri
 		}
 	}
 	// Without envtest, nothing else would link the simulation.
-	files[filepath.Join(root, b.dir, "vmreplay_guest_test.go")] = fmt.Appendf(nil, "package %s\n\nimport _ \"vmreplay/guest\"\n", b.tests[0].Clause)
+	files[filepath.Join(root, b.Dir, "vmreplay_guest_test.go")] = fmt.Appendf(nil, "package %s\n\nimport _ \"vmreplay/guest\"\n", b.Tests[0].Clause)
 	t := tree.Tree{Dir: root, Package: b.String(), Progress: b.Progress, Context: ctx, Flags: b.buildFlags()}
-	title, key := "the tests of "+b.String()+onSide[side], fmt.Sprint(filepath.Join(b.module.dir, b.dir), side)
+	title, key := "the tests of "+b.String()+onSide[side], fmt.Sprint(filepath.Join(b.module.Dir, b.Dir), side)
 	var built string
 	var err error
 	b.Clock.Pause(func() { built, err = b.sandbox.Build(t, files, title, key) })
@@ -63,18 +63,18 @@ func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []stri
 	if err != nil {
 		return nil, err
 	}
-	dir = filepath.Join(dir, b.dir)
+	dir = filepath.Join(dir, b.Dir)
 	return &races.BuiltSuite{
 		Options: suite.Options{Seed: b.Seed, Start: b.start, Stuck: gotest.DefaultStuck},
-		Binary:  built, Dir: dir, Env: append(slices.Clip(b.sandbox.Env), "PWD="+dir), Module: suite.Module{Path: b.module.path, Dir: root},
+		Binary:  built, Dir: dir, Env: append(slices.Clip(b.sandbox.Env), "PWD="+dir), Module: suite.Module{Path: b.module.Path, Dir: root},
 	}, os.MkdirAll(dir, 0o755)
 }
 
 func (b *builder) buildFlags() []string {
-	if len(b.tags) == 0 {
+	if len(b.Tags) == 0 {
 		return nil
 	}
-	return []string{"-tags=" + strings.Join(slices.Concat(b.sandbox.Tags, b.tags), ",")}
+	return []string{"-tags=" + strings.Join(slices.Concat(b.sandbox.Tags, b.Tags), ",")}
 }
 
 // placeOf returns the revision in whose folder a side is built. In the working tree's folder, the base shares the unchanged
@@ -99,7 +99,7 @@ func (c *comparison) changedFolders() (dirs []string) {
 // buildBase builds the base's code with as many of the working tree's tests as compile there. After a failure, it first adds
 // the working tree's fakes, and then goes back to the base's version of each file that the compiler rejects.
 func (b *builder) buildBase(ctx context.Context) (err error) {
-	fromHead := slices.DeleteFunc(slices.Clone(b.code.Tests), func(name string) bool { return source.IsTest(name) && path.Dir(name) != b.dir })
+	fromHead := slices.DeleteFunc(slices.Clone(b.code.Tests), func(name string) bool { return source.IsTest(name) && path.Dir(name) != b.Dir })
 	fakes := b.changedFakes()
 	for {
 		b.suites[coverage.Base], err = b.build(ctx, coverage.Base, fromHead)
@@ -127,10 +127,10 @@ func (b *builder) buildBase(ctx context.Context) (err error) {
 // changedFakes returns the changed files of the packages that only the tests import.
 func (b *builder) changedFakes() []string {
 	tested := map[string]bool{}
-	b.module.link(tested, b.tags, path.Join(b.module.path, b.dir))
+	b.module.Link(tested, b.Tags, path.Join(b.module.Path, b.Dir))
 	return slices.DeleteFunc(slices.Clone(b.files), func(name string) bool {
-		importPath := b.module.packageOf(name)
-		return !b.imports[importPath] || tested[importPath] || !b.module.servesTests(name) || slices.Contains(b.code.Tests, name)
+		importPath := b.module.PackageOf(name)
+		return !b.Imports[importPath] || tested[importPath] || !b.module.ServesTests(name) || slices.Contains(b.code.Tests, name)
 	})
 }
 
@@ -143,7 +143,7 @@ func (b *builder) compilerMessages(side coverage.Side, err error) (all []message
 			if file += ".go"; filepath.IsAbs(file) {
 				file = relative(b.code.Modules[b.placeOf(side)], file)
 			} else {
-				file = path.Join(b.dir, file)
+				file = path.Join(b.Dir, file)
 			}
 			all = append(all, message{file, file + ":" + strings.TrimSpace(rest)})
 		}
@@ -154,12 +154,12 @@ func (b *builder) compilerMessages(side coverage.Side, err error) (all []message
 // declarations returns the package's tests on the base, with the working tree's version of some files.
 func (b *builder) declarations(fromHead []string) []*declaration {
 	texts := map[string][]byte{}
-	for _, f := range b.tests {
+	for _, f := range b.Tests {
 		texts[f.Name] = f.Text
 	}
 	for _, name := range b.files {
-		if source.IsTest(name) && path.Dir(name) == b.dir && !slices.Contains(fromHead, name) {
-			if texts[name] = b.read(coverage.Base, name); !b.module.builds(&source.ModuleFile{Name: name, Text: texts[name]}, b.tags) {
+		if source.IsTest(name) && path.Dir(name) == b.Dir && !slices.Contains(fromHead, name) {
+			if texts[name] = b.read(coverage.Base, name); !b.module.Builds(&source.ModuleFile{Name: name, Text: texts[name]}, b.Tags) {
 				delete(texts, name)
 			}
 		}

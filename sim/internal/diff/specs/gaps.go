@@ -26,7 +26,7 @@ var onSide = [2]string{coverage.Base: " on the base"}
 
 // skip ends the work on a binary. predicate continues "the tests of ./controller".
 func (p *tester) skip(predicate, next string, details ...string) {
-	if p.skipped = "the tests of " + p.String() + " " + predicate; p.isSuite() || p.isChosen {
+	if p.skipped = "the tests of " + p.String() + " " + predicate; p.IsSuite() || p.isChosen {
 		p.sheet.Gaps = append(p.sheet.Gaps, effect.Gap{Text: p.skipped, Summary: "some suites " + predicate, Details: details, Next: next})
 	} else if len(details) > 0 {
 		p.skipped += ": " + details[0]
@@ -38,7 +38,7 @@ func (p *tester) choice() string { return "add --suites " + report.Quote(p.Strin
 // command returns the command that runs the binary's tests from the working directory.
 func (p *tester) command(args ...string) string {
 	words := slices.Concat([]string{p.String()}, p.builder.buildFlags(), args)
-	if dir := userfile.Relative(p.module.dir); dir != "." {
+	if dir := userfile.Relative(p.module.Dir); dir != "." {
 		words = append([]string{"-C", dir}, words...)
 	}
 	for i := range words {
@@ -106,9 +106,9 @@ func (c *comparison) failureOf(tests []*suite.TestRun) string {
 // brief puts a suite's message on one line, without what differs between two commands.
 func (c *comparison) brief(text string) string {
 	for _, dir := range c.mirrors {
-		text = strings.ReplaceAll(text, cmp.Or(dir, c.module.dir), c.module.dir)
+		text = strings.ReplaceAll(text, cmp.Or(dir, c.module.Dir), c.module.Dir)
 	}
-	return gotest.Gist(racefile.Brief(racefile.Portable(c.Base.Relative(text), c.module.dir)), maxDetail)
+	return gotest.Gist(racefile.Brief(racefile.Portable(c.Base.Relative(text), c.module.Dir)), maxDetail)
 }
 
 // conclude says what has run, and what was left out although it might have shown a difference.

@@ -18,7 +18,7 @@ func (c *comparison) mirror(side coverage.Side) (string, error) {
 		return c.mirrors[side], nil
 	}
 	to := filepath.Join(c.sandbox.Dir, strconv.Itoa(int(side)), filepath.Base(c.Root))
-	inRepository := relative(c.Root, c.module.dir)
+	inRepository := relative(c.Root, c.module.Dir)
 	m := mirror{roots: [2]string{c.Base.Dir, c.Root}, to: to, side: side, changed: map[string]coverage.Side{}}
 	for _, name := range c.files {
 		from := side

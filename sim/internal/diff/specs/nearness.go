@@ -90,13 +90,3 @@ func promiseOf(specs []*spec, code *coverage.ChangedCode) map[token.Pos]int {
 	}
 	return rates
 }
-
-func trueFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return -1
-	}
-	return 1
-}

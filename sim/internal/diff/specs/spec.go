@@ -75,7 +75,7 @@ func (p *tester) declarationAt(place string) *declaration {
 	if i := slices.IndexFunc(p.declared, func(d *declaration) bool { return d.isSpec && d.file == file && d.first <= line && line <= d.last }); i >= 0 {
 		return p.declared[i]
 	}
-	if !p.owns[file] && slices.ContainsFunc(p.tests, func(f *source.ModuleFile) bool { return f.Name == file }) {
+	if !p.Owns[file] && slices.ContainsFunc(p.Tests, func(f *source.ModuleFile) bool { return f.Name == file }) {
 		return nil
 	}
 	return &declaration{isSpec: true, file: file, first: line}

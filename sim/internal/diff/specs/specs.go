@@ -22,6 +22,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 )
 
 // None runs no test if it is the only element of Options.Suites.
@@ -62,7 +63,7 @@ type comparison struct {
 	sheet   *effect.Sheet
 	code    *coverage.ChangedCode
 	sandbox *gotest.Sandbox
-	module  *module
+	module  *inventory.SourceModule
 	// files are the changed files, relative to the module, and mirrors the module's folder in the copy that each side runs in.
 	files   []string
 	mirrors [2]string
@@ -70,6 +71,13 @@ type comparison struct {
 	spent   int
 	// added holds the new specs that pass on the working tree.
 	added []*spec
+}
+
+// A binary is a test binary of the working tree.
+type binary struct {
+	*inventory.TestBinary
+	// isChosen reports that Options.Suites names the package.
+	isChosen bool
 }
 
 // Compare adds to a sheet what the tests show about its change. A package that cannot be used becomes a gap, and is no error.
@@ -118,12 +126,15 @@ func (c *comparison) open(ctx context.Context, dir string) (all []*tester, _ err
 	if c.sandbox, err = gotest.NewSandbox(ctx, dir, root, revision.WithoutRepository(c.Env)); err != nil {
 		return nil, err
 	}
-	c.module = readModule(root, c.sandbox.Tags)
-	binaries := c.module.binaries()
+	c.module = inventory.Read(root, c.sandbox.Tags, inventory.IsOutsideWildcards)
+	var binaries []*binary
+	for _, b := range c.module.Binaries() {
+		binaries = append(binaries, &binary{TestBinary: b})
+	}
 	for _, pattern := range c.Suites {
 		found := false
 		for _, b := range binaries {
-			if gotest.MatchesAny([]string{filepath.Join(root, pattern)}, filepath.Join(root, b.dir)) {
+			if gotest.MatchesAny([]string{filepath.Join(root, pattern)}, filepath.Join(root, b.Dir)) {
 				b.isChosen, found = true, true
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 )
 
 func must[T any](value T, err error) T {
@@ -113,7 +114,7 @@ func TestSpecsAreComparedAndJudgedAsGuards(t *testing.T) {
 
 // The module lacks its dependencies, so any build would fail with another message.
 func TestTestsThatNeedAClusterAreNotBuilt(t *testing.T) {
-	const imports = "package x\nimport (\"testing\"; _ \"example.com/m/core\"; \"" + envtestPackage + "\")\nfunc TestAll(t *testing.T) {}\n"
+	const imports = "package x\nimport (\"testing\"; _ \"example.com/m/core\"; \"" + inventory.EnvtestPackage + "\")\nfunc TestAll(t *testing.T) {}\n"
 	dir := t.TempDir()
 	write(dir, map[string]string{
 		"go.mod": "module example.com/m\n", "core/core.go": "package core\nfunc Size() int { return 1 }\n",
@@ -165,7 +166,7 @@ func TestBaseRunsWithItsDataAndTheNewTestData(t *testing.T) {
 	write(base, map[string]string{"crd/a": "old", "gone/a": "old", "testdata/a": "old"})
 	write(head, map[string]string{"crd/a": "new", "added/a": "new", "testdata/a": "new", "bin/a": "ignored", ".git/index": "private"})
 	c := &comparison{
-		Options: Options{Root: head, Base: &revision.Copy{Dir: base}}, sandbox: &gotest.Sandbox{Dir: t.TempDir()}, module: &module{dir: head},
+		Options: Options{Root: head, Base: &revision.Copy{Dir: base}}, sandbox: &gotest.Sandbox{Dir: t.TempDir()}, module: &inventory.SourceModule{Dir: head},
 		files: []string{"crd/a", "gone/a", "added/a", "testdata/a"}, code: &coverage.ChangedCode{Tests: []string{"testdata/a"}},
 	}
 	for side, want := range []string{"old,old,,new,ignored,,", "new,,new,new,ignored,,"} {

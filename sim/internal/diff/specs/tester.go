@@ -28,14 +28,14 @@ type tester struct {
 // newTester returns nil if the tests of a binary do not matter to the change.
 func newTester(c *comparison, b *binary) *tester {
 	p := &tester{comparison: c, binary: b, builder: &builder{comparison: c, binary: b}}
-	if !p.mayAnswer() && !slices.ContainsFunc(c.code.Tests, func(name string) bool { return path.Dir(name) == b.dir }) {
+	if !p.mayAnswer() && !slices.ContainsFunc(c.code.Tests, func(name string) bool { return path.Dir(name) == b.Dir }) {
 		return nil
 	}
 	for _, d := range p.builder.declarations(c.files) {
 		if d.runsSpecs {
 			p.runners = append(p.runners, d.title)
 		}
-		if b.owns[d.file] {
+		if b.Owns[d.file] {
 			p.declared = append(p.declared, d)
 		}
 	}
@@ -49,11 +49,11 @@ func newTester(c *comparison, b *binary) *tester {
 // mayAnswer reports whether the binary is a suite that links a changed function for which no difference is known. A fake
 // that has changed along with the operator is not worth further runs.
 func (p *tester) mayAnswer() bool {
-	open, isFake := p.sheet.Unanswered(), func(f *coverage.ChangedFunction) bool { return p.module.servesTests(f.File) }
+	open, isFake := p.sheet.Unanswered(), func(f *coverage.ChangedFunction) bool { return p.module.ServesTests(f.File) }
 	if slices.ContainsFunc(p.code.Functions, func(f *coverage.ChangedFunction) bool { return !isFake(f) }) && !p.isChosen {
 		open = slices.DeleteFunc(open, isFake)
 	}
-	return (p.isChosen || p.isSuite() && len(p.Suites) == 0) && slices.ContainsFunc(open, func(f *coverage.ChangedFunction) bool { return p.imports[f.Package] })
+	return (p.isChosen || p.IsSuite() && len(p.Suites) == 0) && slices.ContainsFunc(open, func(f *coverage.ChangedFunction) bool { return p.Imports[f.Package] })
 }
 
 func (p *tester) hasEdits() bool {
@@ -84,7 +84,7 @@ func (p *tester) compare(t *loop.T) {
 		p.failRequests(t)
 		p.conclude(t)
 	}
-	if p.isSuite() {
+	if p.IsSuite() {
 		p.spent += buildCost
 	}
 }
@@ -94,13 +94,13 @@ func (p *tester) mayRun(t *loop.T) bool {
 	switch {
 	case len(p.Suites) > 0 && !p.isChosen:
 		p.skipped = "--suites leaves out " + p.String()
-	case p.isEndToEnd() && !(p.isChosen && p.isSuite()):
+	case p.IsEndToEnd() && !(p.isChosen && p.IsSuite()):
 		p.skip("are end-to-end tests", "if they need only envtest, "+p.choice())
-	case !p.isSuite() && !p.isChosen && !p.module.linked[path.Join(p.module.path, p.dir)] && !slices.Contains(p.changedFolders(), p.dir):
+	case !p.IsSuite() && !p.isChosen && !p.module.Linked[path.Join(p.module.Path, p.Dir)] && !slices.Contains(p.changedFolders(), p.Dir):
 		p.skipped = p.String() + " is neither an envtest suite nor a package of the operator"
-	case p.sandbox.OnRealEnvtest(filepath.Join(p.module.dir, p.dir)):
+	case p.sandbox.OnRealEnvtest(filepath.Join(p.module.Dir, p.Dir)):
 		p.skip("need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
-	case p.needsCluster():
+	case p.NeedsCluster():
 		p.skipExistingCluster()
 	case t.Stopped() || !p.hasEdits() && !p.affordsUnedited():
 		p.skipForTime(t)

@@ -12,7 +12,7 @@ import (
 // byOperator reports whether the operator's code makes a request, even if a test has called Reconcile itself.
 func (c *comparison) byOperator(o *suite.Operation) bool {
 	return !o.ByTest() || slices.ContainsFunc(o.Stack, func(f wire.StackLine) bool {
-		return !c.module.servesTests(f.File) && (c.code.Programs[coverage.Head].HasFile(f.File) || c.code.Programs[coverage.Base].HasFile(f.File))
+		return !c.module.ServesTests(f.File) && (c.code.Programs[coverage.Head].HasFile(f.File) || c.code.Programs[coverage.Base].HasFile(f.File))
 	})
 }
 

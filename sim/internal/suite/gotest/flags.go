@@ -1,7 +1,9 @@
 package gotest
 
 import (
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -19,6 +21,8 @@ var (
 type goArgs struct {
 	packages []string
 	flags    []goFlag
+	// defaults are the flags in GOFLAGS. They have values but no words, because the go command reads them itself.
+	defaults []goFlag
 	// rest goes to the test binaries.
 	rest []string
 }
@@ -55,11 +59,34 @@ func parseGoArgs(args []string) (g goArgs) {
 	return g
 }
 
+// goFlagsWord matches a word of GOFLAGS. The go command accepts quotes only around a whole word.
+var goFlagsWord = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
+
+// withDefaults adds the value of GOFLAGS.
+func (g goArgs) withDefaults(goFlags string) goArgs {
+	for _, match := range goFlagsWord.FindAllStringSubmatch(goFlags, -1) {
+		g.defaults = append(g.defaults, parseGoArgs([]string{match[1] + match[2] + match[3]}).flags...)
+	}
+	return g
+}
+
+func (g goArgs) tags() []string { return strings.Fields(strings.ReplaceAll(g.value("tags"), ",", " ")) }
+
+// inEffect returns a word for each of some flags that has a value, even if that comes from GOFLAGS.
+func (g goArgs) inEffect(names ...string) (words []string) {
+	for _, name := range names {
+		if g.hasAny(name) {
+			words = append(words, "-"+name+"="+g.value(name))
+		}
+	}
+	return words
+}
+
 // value returns the last value of a flag, or "" if the flag is absent or switched off.
 func (g goArgs) value(name string) string {
-	for _, f := range slices.Backward(g.flags) {
+	for _, f := range slices.Backward(slices.Concat(g.defaults, g.flags)) {
 		if f.name == name {
-			if f.value == "false" && slices.Contains(switchFlags, name) {
+			if isOn, err := strconv.ParseBool(f.value); err == nil && !isOn && slices.Contains(switchFlags, name) {
 				return ""
 			}
 			return f.value

@@ -32,3 +32,15 @@ func TestEqualNamesOfBinaries(t *testing.T) {
 		}
 	}
 }
+
+func TestFlagsInGOFLAGS(t *testing.T) {
+	t.Setenv("GOFLAGS", "-json '-coverprofile=my cover.out' -outputdir=out -race -run=A -skip=C -bench=.")
+	g := parseGoArgs([]string{"-race=0", "-run=B"}).withDefaults(goEnv(t.Context(), "GOFLAGS"))
+	got := fmt.Sprint(coverProfile(g), g.inEffect("race", "run", "skip"), g.except())
+	if want := "out/my cover.out[-run=B -skip=C] [-race=0 -run=B]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if checkSuiteFlags(g, "./a") == nil {
+		t.Error("-bench is accepted")
+	}
+}

@@ -1,7 +1,6 @@
 package gotest
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -12,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -122,7 +122,7 @@ func (c *chooser) usesEnvtest(ctx context.Context, t *testlog.LocatedTest) (bool
 	if is, isKnown := c.isSuite[key]; isKnown {
 		return is, nil
 	}
-	cmd := exec.CommandContext(ctx, "go", "list", "-e", "-test", "-deps")
+	cmd := exec.CommandContext(ctx, "go", "list", "-e", "-test", "-deps", "-json=false")
 	for _, name := range []string{"tags", "mod", "modfile"} {
 		if value := flags.Value(name); value != "" {
 			cmd.Args = append(cmd.Args, "-"+name+"="+value)
@@ -133,7 +133,7 @@ func (c *chooser) usesEnvtest(ctx context.Context, t *testlog.LocatedTest) (bool
 	if err != nil {
 		return false, fmt.Errorf("go list cannot load %s: %w", testlog.Pattern(t.Dir), err)
 	}
-	c.isSuite[key] = bytes.Contains(out, []byte("sigs.k8s.io/controller-runtime/pkg/envtest\n"))
+	c.isSuite[key] = hasPackage(strings.Split(string(out), "\n"), inventory.EnvtestPackage)
 	return c.isSuite[key], nil
 }
 

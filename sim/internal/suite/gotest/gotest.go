@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -22,17 +21,18 @@ const envInvocation = "VMREPLAY_TEST_INVOCATION"
 func (p *process) goTest(ctx context.Context, args []string) (code int, err error) {
 	var record invocation
 	defer func() {
-		record.Broken, record.Failed = record.Broken || err != nil, code != 0
+		record.Broken = record.Broken || err != nil
 		if unsaved := p.session.save(invocations, record); err == nil {
 			err = unsaved
 		}
 	}()
-	g := parseGoArgs(args)
-	all, err := p.list(ctx, g, append(g.only(loadFlags...), "-json=ImportPath,Dir,ForTest,Match,Deps,Error")...)
+	g := parseGoArgs(args).withDefaults(goEnv(ctx, "GOFLAGS"))
+	all, err := p.list(ctx, g, append(g.only(loadFlags...), classifiedFields)...)
 	if err != nil {
 		return 0, err
 	}
 	s := classify(all, p.session.RealEnvtest)
+	record.Omissions = p.omissions(ctx, g, all, s)
 	if p.session.OnlySuites {
 		record.LeftOut = len(s.ordinary) + len(s.onRealEnvtest)
 		s = selection{suites: s.suites, broken: s.broken}
@@ -42,7 +42,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 		}
 	}
 	record.Ordinary, record.OnRealEnvtest, record.RunsNothing = len(s.ordinary), s.onRealEnvtest, g.hasAny("c", "n", "list") || g.value("run") == "^$"
-	record.OtherSpecs, record.MayRepeat = s.otherSpecs, g.hasAny("run")
+	record.OtherSpecs = s.otherSpecs
 	plain, simulated := g, g
 	others := slices.Concat(s.ordinary, s.onRealEnvtest, s.broken)
 	if len(s.suites) > 0 && len(others) > 0 { // otherwise the patterns stay, because they decide how go test prints
@@ -61,7 +61,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	}
 	var coverage []byte
 	if len(others) > 0 || len(s.suites) == 0 {
-		if code, err = p.wait(ctx, p.command("go", slices.Concat([]string{"test"}, plain.except(), plain.packages, plain.rest)...)); err != nil {
+		if code, err = p.testOrdinary(ctx, plain, &record); err != nil {
 			return 0, err
 		}
 		record.Broken = code > 1 || code == 1 && (len(all) == 0 || !p.compiles(ctx, plain))
@@ -80,7 +80,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	}
 	if code == 0 && !record.RunsNothing && !g.hasAny("bench", "fuzz") && g.hasAny("run", "skip") &&
 		!slices.ContainsFunc(p.ownRuns(), func(r binaryRun) bool { return r.Counts.SelectedTests > 0 }) && (len(others) == 0 || !p.selectsAny(ctx, plain)) {
-		record.EmptyFilter = g.only("run", "skip")
+		record.EmptyFilter = g.inEffect("run", "skip")
 	}
 	return code, nil
 }
@@ -91,7 +91,7 @@ func checkSuiteFlags(g goArgs, example string) error {
 		{"overlay", "would replace the overlay with which vmreplay builds it"},
 	} {
 		if g.hasAny(f.name) {
-			return fmt.Errorf("%s is an envtest suite, for which -%s %s: remove the flag, or use go test", example, f.name, f.why)
+			return fmt.Errorf("%s is an envtest suite, for which -%s %s: remove the flag from the command or from GOFLAGS, or use go test", example, f.name, f.why)
 		}
 	}
 	return nil
@@ -108,18 +108,17 @@ func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record 
 		return 0, err
 	}
 	defer done()
-	effective := goArgs{flags: slices.Concat(parseGoArgs(strings.Fields(goEnv(ctx, "GOFLAGS"))).flags, g.flags)}
 	flags := g.except(append([]string{"race", "vet"}, loadFlags...)...)
 	// In the simulation one goroutine runs at a time, and the engine orders them all, which would hide most data races.
-	if record.WithoutRace = effective.hasAny("race"); record.WithoutRace {
-		if flags = append(flags, "-race=false"); effective.hasAny("cover", "coverpkg", "coverprofile") {
+	if record.WithoutRace = g.hasAny("race"); record.WithoutRace {
+		if flags = append(flags, "-race=false"); g.hasAny("cover", "coverpkg", "coverprofile") {
 			flags = append(flags, "-covermode=atomic") // as -race would, so that the profiles can be merged
 		}
 	}
-	if !effective.hasAny("count") { // go test's cache of results knows neither the seed nor the simulator
+	if !g.hasAny("count") { // go test's cache of results knows neither the seed nor the simulator
 		flags = append(flags, "-count=1")
 	}
-	if !effective.hasAny("c", "o", "cpuprofile", "memprofile", "blockprofile", "mutexprofile") {
+	if !g.hasAny("c", "o", "cpuprofile", "memprofile", "blockprofile", "mutexprofile") {
 		if dir, release := binariesFolder(g, slices.Concat(s.suites, s.untested)); dir != "" {
 			defer release()
 			flags = append(flags, "-o="+dir+"/")

@@ -84,6 +84,9 @@ func (l *ledger) noteNotRun(all invocation) {
 	if all.Ordinary > 0 {
 		l.note(noteNotRun, exitPassed, "%s of ordinary tests", render.Plural(all.Ordinary, "package"))
 	}
+	for _, text := range all.Omissions.describeTagged(userfile.Absolute(".")) {
+		l.note(noteNotRun, exitPassed, "%s", text)
+	}
 	for _, name := range slices.Compact(all.OnRealEnvtest) {
 		l.note(noteNotRun, exitPassed, "%s (realEnvtest)", name)
 	}
@@ -109,6 +112,12 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 	exitCodeOf := map[bool]int{true: exitPassed, false: exitNoVerdict}
 	for _, f := range found.Broken {
 		l.noteFailure(noteBroken, exitFailed, f, " without any fault, and was not searched")
+	}
+	for _, f := range found.Retried {
+		l.noteFailure(noteExcused, exitPassed, f, " without any fault but passes at a later attempt, and was not searched")
+	}
+	if n := len(found.Retried); n > 0 {
+		l.note(noteNotRun, exitPassed, "the search of %s whose first attempt fails in %s", render.Plural(n, "spec"), r.Path)
 	}
 	for _, f := range found.Unsettled {
 		l.noteFailure(noteUnsettled, exitCodeOf[f.NeedsError], f, afterError(f)+", but the search ended before it had analysed that")

@@ -52,6 +52,11 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 	if flags := listed(r.Remarks, wire.IgnoredFlag); flags != "" {
 		add("the simulated API server ignores %s", flags)
 	}
+	if addresses := listed(r.Remarks, wire.NoNetwork); addresses != "" && r.Counts.Skipped > 0 {
+		add("the suite has no network and could not reach %s, which may be why it skips %s", addresses, render.Plural(r.Counts.Skipped, "test"))
+	} else if addresses != "" && r.Passed() {
+		add("the suite passes, but it has no network and could not reach %s", addresses)
+	}
 	if doubts := r.doubts(workDir); len(doubts) > 0 {
 		for _, doubt := range doubts {
 			add("the failure may come from vmreplay: %s", doubt)

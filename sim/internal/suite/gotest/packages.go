@@ -12,10 +12,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
-const envtestPackage, ginkgoPackage = "sigs.k8s.io/controller-runtime/pkg/envtest", "github.com/onsi/ginkgo/v2"
+const ginkgoPackage = "github.com/onsi/ginkgo/v2"
 
 // A listedPackage is an entry of go list -test.
 type listedPackage struct {
@@ -25,12 +26,23 @@ type listedPackage struct {
 	DepsErrors               []struct{}
 }
 
+// classifiedFields is the flag of go list for the fields that classify reads.
+const classifiedFields = "-json=ImportPath,Dir,ForTest,Match,Deps,Error,DepsErrors"
+
+func (l listedPackage) hasErrors() bool { return l.Error != nil || l.DepsErrors != nil }
+
+// hasPackage reports whether some import paths from go list name a package. That command writes "path [other.test]" for a
+// package that is compiled again for a test: the package under test, and each one that imports it.
+func hasPackage(listed []string, importPath string) bool {
+	return slices.ContainsFunc(listed, func(one string) bool { return one == importPath || strings.HasPrefix(one, importPath+" [") })
+}
+
 // A selection holds the import paths that the patterns of go test match.
 type selection struct {
 	// suites link envtest, and so do the packages in onRealEnvtest, which vmreplay.yaml keeps out of the simulation.
 	suites, onRealEnvtest []string
 	ordinary, untested    []string
-	// broken packages cannot be loaded. go test says why.
+	// broken packages cannot be loaded, so any of them may be a suite. go test says why.
 	broken []string
 	// otherSpecs reports that a package outside the simulation uses Ginkgo.
 	otherSpecs bool
@@ -38,8 +50,13 @@ type selection struct {
 
 // list runs go list -test for the packages of a go test command.
 func (p *process) list(ctx context.Context, g goArgs, flags ...string) ([]listedPackage, error) {
+	return p.goList(ctx, slices.Concat([]string{"-e", "-test"}, flags, g.packages))
+}
+
+// goList runs go list with arguments that ask for JSON.
+func (p *process) goList(ctx context.Context, args []string) ([]listedPackage, error) {
 	var out bytes.Buffer
-	cmd := p.command("go", slices.Concat([]string{"list", "-e", "-test"}, flags, g.packages)...)
+	cmd := p.command("go", append([]string{"list"}, args...)...)
 	cmd.Stdout = &out
 	if code, err := p.wait(ctx, cmd); err != nil {
 		return nil, err
@@ -64,12 +81,15 @@ func classify(all []listedPackage, realEnvtest []string) (s selection) {
 			continue
 		}
 		binary := slices.IndexFunc(all, func(b listedPackage) bool { return b.ImportPath == p.ImportPath+".test" })
+		linksEnvtest := binary >= 0 && hasPackage(all[binary].Deps, inventory.EnvtestPackage)
 		switch {
-		case binary < 0 && p.Error == nil:
+		case binary < 0 && !p.hasErrors():
 			s.untested = append(s.untested, p.ImportPath)
 		case binary < 0:
 			s.broken = append(s.broken, p.ImportPath)
-		case !slices.Contains(all[binary].Deps, envtestPackage):
+		case !linksEnvtest && (p.hasErrors() || all[binary].hasErrors()):
+			s.broken = append(s.broken, p.ImportPath)
+		case !linksEnvtest:
 			s.ordinary = append(s.ordinary, p.ImportPath)
 		case MatchesAny(realEnvtest, p.Dir):
 			s.onRealEnvtest = append(s.onRealEnvtest, p.ImportPath)
@@ -77,7 +97,7 @@ func classify(all []listedPackage, realEnvtest []string) (s selection) {
 			s.suites = append(s.suites, p.ImportPath)
 			continue
 		}
-		s.otherSpecs = s.otherSpecs || binary >= 0 && slices.Contains(all[binary].Deps, ginkgoPackage)
+		s.otherSpecs = s.otherSpecs || binary >= 0 && hasPackage(all[binary].Deps, ginkgoPackage)
 	}
 	return s
 }
@@ -91,7 +111,7 @@ func matchesFolder(pattern, dir string) bool {
 // compiles reports whether ordinary packages and their tests compile. After a go test, all answers come from the build cache.
 func (p *process) compiles(ctx context.Context, g goArgs) bool {
 	all, err := p.list(ctx, g, append(g.only(append([]string{"race", "trimpath"}, loadFlags...)...), "-export", "-json=Error,DepsErrors")...)
-	return err == nil && !slices.ContainsFunc(all, func(l listedPackage) bool { return l.Error != nil || l.DepsErrors != nil })
+	return err == nil && !slices.ContainsFunc(all, listedPackage.hasErrors)
 }
 
 // selectsAny reports whether -run and -skip may select a test of ordinary packages. It judges only their parts for
@@ -102,7 +122,10 @@ func (p *process) selectsAny(ctx context.Context, g goArgs) bool {
 	if err != nil || strings.Contains(g.value("run")[len(pattern):], "|") {
 		return true
 	}
-	cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-list=" + cmp.Or(pattern, ".")}, g.only(append([]string{"race", "trimpath", "vet"}, loadFlags...)...), g.packages)...)
+	cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-json=false", "-list=" + cmp.Or(pattern, ".")}, g.only(append([]string{"race", "trimpath", "vet"}, loadFlags...)...), g.packages)...)
+	if (goArgs{defaults: g.defaults}).hasAny("coverprofile") { // the profile of the tests must stay
+		cmd.Args = append(cmd.Args, "-coverprofile=")
+	}
 	cmd.Env = p.env
 	out, err := cmd.Output()
 	// Each name has a line of its own, and the go command's lines have tabs.

@@ -2,11 +2,11 @@ package gotest
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"io"
 	"os"
 	"os/exec"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
@@ -20,6 +20,8 @@ type process struct {
 	Streams
 	session *session
 	env     []string
+	// isWrapped reports that the user's command has started this process, and may ignore its exit code.
+	isWrapped bool
 }
 
 // windDown is how long an interrupted command gets to print its output and remove its files.
@@ -67,6 +69,8 @@ func (p *process) wait(ctx context.Context, cmd *exec.Cmd) (int, error) {
 
 // goEnv returns a variable of the go command, for a caller that has seen that command work.
 func goEnv(ctx context.Context, name string) string {
-	value, _ := exec.CommandContext(ctx, "go", "env", name).Output()
-	return strings.TrimSpace(string(value))
+	out, _ := exec.CommandContext(ctx, "go", "env", "-json", name).Output() // GOFLAGS may ask for JSON anyway
+	var values map[string]string
+	_ = json.Unmarshal(out, &values)
+	return values[name]
 }

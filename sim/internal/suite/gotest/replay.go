@@ -82,8 +82,12 @@ func flagName(arg string) string {
 // hasSavedFindings reports whether a binary that runs in the working directory needs to be kept for replays.
 func hasSavedFindings(args suite.Args) bool {
 	entries, err := os.ReadDir(racefile.Folder)
-	runsNothing := func(arg string) bool { return flagName(arg) == "test.list" || flagName(arg) == "ginkgo.dry-run" }
-	return (len(entries) > 0 || errors.Is(err, fs.ErrPermission)) && !slices.ContainsFunc(args, runsNothing)
+	return (len(entries) > 0 || errors.Is(err, fs.ErrPermission)) && !onlyLists(args)
+}
+
+// onlyLists reports whether a binary names its tests in place of running them.
+func onlyLists(args suite.Args) bool {
+	return slices.ContainsFunc(args, func(arg string) bool { return flagName(arg) == "test.list" || flagName(arg) == "ginkgo.dry-run" })
 }
 
 // replayAfterTests replays the saved findings of the suites that go test has run, prints the result and returns its exit code.

@@ -37,6 +37,8 @@ type Options struct {
 	FakesFlag []string
 	// OnlySuites leaves out the packages that are not simulated.
 	OnlySuites bool
+	// Strict fails the command if no test of a suite runs, or if a saved finding cannot be replayed.
+	Strict bool
 }
 
 // begin creates the session of a command, which release removes.

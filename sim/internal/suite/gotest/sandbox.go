@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -27,8 +26,7 @@ type Sandbox struct {
 // NewSandbox returns a sandbox in dir for the tests of a module, with the user's variables.
 func NewSandbox(ctx context.Context, dir, module string, user []string) (s *Sandbox, err error) {
 	silenceLibraries()
-	tags := parseGoArgs(strings.Fields(goEnv(ctx, "GOFLAGS"))).value("tags")
-	s = &Sandbox{Dir: dir, Tags: strings.Fields(strings.ReplaceAll(tags, ",", " "))}
+	s = &Sandbox{Dir: dir, Tags: goArgs{}.withDefaults(goEnv(ctx, "GOFLAGS")).tags()}
 	if s.realEnvtest, err = realEnvtest(module); err != nil {
 		return nil, err
 	}

@@ -70,7 +70,7 @@ func searchFor(ctx context.Context, o *Options, l Limits, built []*races.BuiltSu
 }
 
 func selectsTests(r *races.SuiteReport) bool {
-	return r.NoVerdict != "" || r.Trials+r.Rounds+len(r.Broken) > 0
+	return r.NoVerdict != "" || r.Trials+r.Rounds+len(r.Broken)+len(r.Retried) > 0
 }
 
 // rounds returns how many rounds of the budget belong to the shard.

@@ -56,9 +56,9 @@ type invocation struct {
 	// OtherSpecs reports that one of those two kinds of packages uses Ginkgo.
 	OtherSpecs  bool
 	WithoutRace bool
-	Failed      bool
-	// MayRepeat reports that the command has -run, so it may be repeating the failed tests of an earlier one.
-	MayRepeat bool
+	Omissions   omissions
+	// Results are those of the ordinary tests, if the user's command has started go test.
+	Results ordinaryResults
 	// Broken reports a build error or a bad flag.
 	Broken bool
 	// RunsNothing reports that the command only builds or lists tests.

@@ -68,7 +68,7 @@ func Go(ctx context.Context, args, env []string, streams Streams) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	p := &process{Streams: streams, session: s, env: leaveShim(env)}
+	p := &process{Streams: streams, session: s, env: leaveShim(env), isWrapped: true}
 	if args, err = ChangeDirectory(args); err != nil || len(args) == 0 {
 		return exitBadInput, err
 	}

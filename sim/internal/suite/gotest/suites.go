@@ -46,7 +46,7 @@ func (s *session) keptSuites() ([]*races.BuiltSuite, error) {
 		return nil, err
 	}
 	compare := func(a, b *races.BuiltSuite) int {
-		return cmp.Or(cmp.Compare(a.Dir, b.Dir), slices.Compare(a.SearchArgs(), b.SearchArgs()))
+		return cmp.Or(cmp.Compare(a.Dir, b.Dir), slices.Compare(a.SearchArgs(), b.SearchArgs()), slices.Compare(a.BuildFlags, b.BuildFlags))
 	}
 	slices.SortStableFunc(all, compare)
 	return slices.CompactFunc(all, func(a, b *races.BuiltSuite) bool { return compare(a, b) == 0 }), nil
@@ -76,6 +76,11 @@ func (p *process) build(ctx context.Context, o *Options) ([]*races.BuiltSuite, e
 	}
 	all, err := p.session.keptSuites()
 	commands, unread := load[invocation](p.session, invocations)
+	if len(all) == 0 {
+		for _, text := range commonOmissions(commands).describeTagged(p.session.WorkDir) {
+			say(o.Stderr, text)
+		}
+	}
 	isBroken := slices.ContainsFunc(commands, func(i invocation) bool { return i.Broken })
 	switch err := cmp.Or(ctx.Err(), err, unread); {
 	case err != nil:

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/fnv"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -41,6 +40,7 @@ func (s *summary) print(w io.Writer) int {
 			}
 		}
 	}
+	lines = append(lines, all.Omissions.describeTagged(s.workDir)...)
 	if all.WithoutRace {
 		lines = append(lines, "the suites ran without -race, because the simulation orders their goroutines and would hide data races")
 	}
@@ -64,9 +64,10 @@ func (s *summary) print(w io.Writer) int {
 
 // total merges the invocations. A filter is empty only if no invocation has run a test.
 func (s *summary) total() invocation {
-	all := invocation{RunsNothing: true}
+	all := invocation{RunsNothing: true, Omissions: commonOmissions(s.invocations)}
 	for _, i := range s.invocations {
-		all.Ordinary, all.OtherSpecs, all.Failed = all.Ordinary+i.Ordinary, all.OtherSpecs || i.OtherSpecs, i.Failed || all.Failed && !i.MayRepeat
+		all.Ordinary += i.Ordinary
+		all.OtherSpecs = all.OtherSpecs || i.OtherSpecs
 		all.LeftOut += i.LeftOut
 		all.OnRealEnvtest = append(all.OnRealEnvtest, i.OnRealEnvtest...)
 		all.WithoutRace, all.Broken, all.RunsNothing = all.WithoutRace || i.WithoutRace, all.Broken || i.Broken, all.RunsNothing && i.RunsNothing
@@ -105,25 +106,15 @@ func (s *summary) verdict(all invocation) (code int, reason string) {
 		return exitFailed, ""
 	case filter != nil:
 		return exitBadInput, fmt.Sprintf("expected %s to select a test, found none: -list . names the tests, and -ginkgo.dry-run -ginkgo.v -v the specs", strings.Join(filter, " "))
-	case all.Failed || s.anySuiteEndsFailed():
+	case anyOrdinaryTestEndsFailed(s.invocations) || anySuiteEndsFailed(s.runs):
 		return exitFailed, "a test failed, although the command ended with exit code 0"
+	case s.options.Strict && !anyRun(passesATest):
+		return exitFailed, "--strict: expected a test of an envtest suite to run, found none: check the packages, their -tags, and why tests are skipped"
 	}
 	return exitPassed, ""
 }
 
-// anySuiteEndsFailed reports whether a suite has failed, other than in tests that have passed later. gotestsum repeats those.
-func (s *summary) anySuiteEndsFailed() bool {
-	failed := map[[3]string]bool{}
-	for _, r := range s.runs {
-		if !r.Passed() && (r.Ending != suite.Finished || len(r.Failures) == 0) {
-			return true
-		}
-		for name, hasFailed := range r.TopLevel {
-			failed[[3]string{r.Package, r.Args.Value("ginkgo.parallel.process"), name}] = hasFailed
-		}
-	}
-	return slices.Contains(slices.Collect(maps.Values(failed)), true)
-}
+func passesATest(r binaryRun) bool { return r.Counts.Passed > 0 && !onlyLists(r.Args) }
 
 // rejectsFlags reports whether a binary has ended as package flag ends it.
 func rejectsFlags(r binaryRun) bool {
@@ -162,6 +153,9 @@ func (s *summary) headline(all invocation) string {
 	}
 	if unfinished > 0 {
 		parts = append(parts, render.Plural(unfinished, "run")+" ended early")
+	}
+	if n := all.Omissions.taggedSuites(); n > 0 {
+		parts = append(parts, "build tags hide tests of "+render.Plural(n, "suite"))
 	}
 	if all.Ordinary > 0 {
 		parts = append(parts, render.Plural(all.Ordinary, "package")+" of ordinary tests")

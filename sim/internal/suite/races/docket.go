@@ -85,6 +85,8 @@ func (s *search) takeSuspect() *suspect {
 	return next
 }
 
+const passesLater = "a later attempt passes; -ginkgo.flake-attempts=1 allows none"
+
 // settle analyses a suspect, and adds the outcome to the report.
 func (s *search) settle(t *loop.T, found *suspect) {
 	t.Reorder(loop.NewSuspect)
@@ -126,14 +128,18 @@ func (s *search) settle(t *loop.T, found *suspect) {
 		}
 	}
 	v := a.judge()
+	isForgiven := found.passesLater() && !s.meetsGoal(found)
 	switch {
-	case a.isCutShort && (a.schedule.hasErrors() || len(s.Races) > 0 && !s.meetsGoal(found)): // it may repeat a known race
+	case a.isCutShort && (a.schedule.hasErrors() || isForgiven || len(s.Races) > 0 && !s.meetsGoal(found)): // it may repeat a known race
 		s.interrupted = append(s.interrupted, found)
 		return
 	case a.isCutShort:
 		v = verdict{class: Undecided}
 	case v.excuse != "":
 		s.Excused = withFailed(s.Excused, failedOf(a.failing, v.excuse))
+		return
+	case isForgiven && v.class != ControllerBug: // repeating a spec does not repair a controller
+		s.Excused = withFailed(s.Excused, failedOf(a.failing, passesLater))
 		return
 	}
 	if s.add(a, a.race(v)); s.meetsGoal(found) {

@@ -112,6 +112,8 @@ type SuiteReport struct {
 	// are not searched.
 	Searched []string
 	Broken   []Failed
+	// Retried holds the specs that pass without faults only at a later attempt. They are not searched either.
+	Retried []Failed
 	// Unsettled holds failures at lines that no race explains, and whose analysis the end of the search has prevented.
 	// Unrepeatable holds those that the same schedule did not give again.
 	Unsettled, Unrepeatable []Failed

@@ -120,6 +120,9 @@ func (s *search) prepare(t *loop.T) bool {
 	}
 	s.Specs, s.maxOperations, s.Advice = slices.Concat(r.Order...), maxGrowth*r.Operations+extraOperations, withAdvice(nil, r, s.Suite.Module)
 	for _, test := range r.Tests {
+		if test.FailedAttempt != nil {
+			s.Retried = append(s.Retried, failedOf(test.FailedAttempt, ""))
+		}
 		if test.Failure == nil {
 			continue
 		}
@@ -130,7 +133,8 @@ func (s *search) prepare(t *loop.T) bool {
 		s.Broken = append(s.Broken, failedOf(test, ""))
 	}
 	for _, test := range r.Tests {
-		if test.Kind != wire.SuiteNode && !test.HasSpecs && test.State != wire.Skipped && r.Test(test.Name) == test && test.Failure == nil {
+		passesAtOnce := test.State != wire.Skipped && test.Failure == nil && test.FailedAttempt == nil
+		if test.Kind != wire.SuiteNode && !test.HasSpecs && r.Test(test.Name) == test && passesAtOnce {
 			v := surveyOf(test, s.options.Goal == nil)
 			one := &subject{test.Name, test.Parents, v, v.trials()}
 			s.rounds.subjects, s.Trials = append(s.rounds.subjects, one), s.Trials+len(one.untried)
@@ -157,14 +161,27 @@ func (s *search) reference(t *loop.T) *suite.SuiteResult {
 	if g == nil {
 		return run(nil)
 	}
-	r := run(g.Tests)
+	r := withFailedAttempts(run(g.Tests)) // the log may show any attempt
 	if r == nil {
 		return nil
 	}
 	if _, earlier := g.position(r.Order); len(earlier) > 0 && cmp.Or(r.Test(g.test()), new(suite.TestRun)).Failure != nil {
-		return run(g.after(earlier))
+		return withFailedAttempts(run(g.after(earlier)))
 	}
 	return r
+}
+
+// withFailedAttempts returns a copy of a run, which may be nil, in which each spec that Ginkgo has repeated has its first failure.
+func withFailedAttempts(r *suite.SuiteResult) *suite.SuiteResult {
+	if r == nil {
+		return nil
+	}
+	first := *r
+	first.Tests = nil
+	for _, test := range r.Tests {
+		first.Tests = append(first.Tests, cmp.Or(test.FailedAttempt, test))
+	}
+	return &first
 }
 
 func (s *search) isSubject(name string) bool {
@@ -176,6 +193,7 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	if s.Advice = withAdvice(s.Advice, r, s.Suite.Module); !r.HasVerdict() {
 		s.noteStuck(of, r)
 	}
+	r = withFailedAttempts(r)
 	followsFailure, dealt := of.isRest, len(of.covers)
 	for _, test := range r.Tests {
 		if !s.isSubject(test.Name) {
@@ -218,7 +236,9 @@ func (s *search) noteStuck(of round, r *suite.SuiteResult) {
 // conclude completes the report when all tasks have ended.
 func (s *search) conclude() *SuiteReport {
 	for _, left := range slices.Concat(s.interrupted, s.waiting) {
-		if s.explained[siteOf(left.test.Test, left.test.Failure)] == nil {
+		if left.passesLater() && !s.meetsGoal(left) {
+			s.Excused = withFailed(s.Excused, failedOf(left.test, passesLater))
+		} else if s.explained[siteOf(left.test.Test, left.test.Failure)] == nil {
 			s.Unsettled = withFailed(s.Unsettled, failedOf(left.test, ""))
 		}
 	}

@@ -254,3 +254,20 @@ func TestArgumentsOfRuns(t *testing.T) {
 	expectEqual(t, "a round in another order", args(2), "-ginkgo.focus web -own=1")
 	expectEqual(t, "a schedule", args(1, "spec"), "-ginkgo.seed=5 -own=1")
 }
+
+func TestSpecsThatPassAtALaterAttempt(t *testing.T) {
+	search := func(body func(*play)) []int {
+		r := newModel(t, modelSpec{"spec", func(p *play) {
+			body(p)
+			if p.Failure != nil && p.plan.Until == "" {
+				p.State = wire.Passed
+				p.FailedAttempt = new(*p.TestRun)
+				p.Failure = nil
+			}
+		}}).search(Options{Budget: ampleBudget})
+		return []int{len(r.Broken), len(r.Retried), min(len(r.Excused), 1), len(r.Races)}
+	}
+	expectEqual(t, "a spec that always needs a retry", search(brokenSpec), []int{0, 1, 0, 0})
+	expectEqual(t, "a race of the test", search(hastySpec), []int{0, 0, 1, 0})
+	expectEqual(t, "a bug of the controller", search(swallowingController), []int{0, 0, 0, 1})
+}

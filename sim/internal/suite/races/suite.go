@@ -41,7 +41,7 @@ var (
 	filterFlags = strings.Fields("test.run test.skip ginkgo.focus ginkgo.skip ginkgo.focus-file ginkgo.skip-file ginkgo.label-filter")
 	// runFlags are about the user's own run: its files, its time limits and its processes.
 	runFlags = strings.Fields(`test.count test.parallel test.timeout test.testlogfile test.outputdir test.coverprofile test.gocoverdir
-		test.cpuprofile test.memprofile test.blockprofile test.mutexprofile ginkgo.timeout ginkgo.flake-attempts ginkgo.json-report
+		test.cpuprofile test.memprofile test.blockprofile test.mutexprofile ginkgo.timeout ginkgo.json-report
 		ginkgo.gojson-report ginkgo.junit-report ginkgo.teamcity-report ginkgo.parallel.process ginkgo.parallel.total ginkgo.parallel.host`)
 	// runSwitches take no value. They only print more, or end a run at its first failure.
 	runSwitches = strings.Fields("test.v test.paniconexit0 test.failfast ginkgo.v ginkgo.vv ginkgo.no-color ginkgo.fail-fast")

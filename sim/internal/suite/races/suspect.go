@@ -47,9 +47,15 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 	for _, o := range filter(test.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) && !s.isRejected }) {
 		s.symptom += lineOf(o) // an error that is excused says nothing about that of another line
 	}
+	if s.passesLater() { // its excuse does not hold for a spec that has only one attempt
+		s.symptom += " retried"
+	}
 	s.places, test.Operations = faultPlaces(test), nil // the analysis makes runs of its own
 	return s
 }
+
+// passesLater reports whether Ginkgo's FlakeAttempts has repeated the spec with success.
+func (s *suspect) passesLater() bool { return s.test.State == wire.Passed }
 
 // faultPlaces says where the faults of a test were, in terms that other tests share.
 func faultPlaces(t *suite.TestRun) (places []string) {

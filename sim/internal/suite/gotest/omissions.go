@@ -1,0 +1,149 @@
+package gotest
+
+import (
+	"context"
+	"fmt"
+	"go/build"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+)
+
+// omissions are what lies within the patterns of a go test command, and is left out without a word from the go command.
+// All folders are absolute, and have no symbolic links.
+type omissions struct {
+	// Simulated holds the folders of the suites that the command does build.
+	Simulated []string
+	Tagged    []taggedFile
+	// WithFindings holds the folders that have a racefile.Folder. commonOmissions removes the simulated ones.
+	WithFindings []string
+}
+
+// A taggedFile is a test file of a suite that the build leaves out.
+type taggedFile struct {
+	Dir, Name string
+	// Tags is the value of -tags that includes the file.
+	Tags string
+}
+
+// omissions looks at the source of the main modules. all and s describe the packages of the command.
+func (p *process) omissions(ctx context.Context, g goArgs, all []listedPackage, s selection) (o omissions) {
+	for _, l := range all {
+		if slices.Contains(s.suites, l.ImportPath) {
+			o.Simulated = append(o.Simulated, userfile.RealPath(l.Dir))
+		}
+	}
+	quiet := &process{session: p.session, env: p.env}
+	modules, _ := quiet.goList(ctx, append(g.only("mod", "modfile"), "-m", "-json=Dir")) // go test meets the same error
+	for _, listed := range modules {
+		if listed.Dir == "" { // the command names files outside any module
+			continue
+		}
+		m := inventory.Read(userfile.RealPath(listed.Dir), g.tags(), nil)
+		o.Tagged = append(o.Tagged, quiet.taggedFiles(ctx, m, g)...)
+		o.WithFindings = append(o.WithFindings, foldersWithFindings(m, g.packages)...)
+	}
+	return o
+}
+
+func (p *process) taggedFiles(ctx context.Context, m *inventory.SourceModule, g goArgs) (files []taggedFile) {
+	tagged := slices.DeleteFunc(m.Binaries(), func(b *inventory.TestBinary) bool { return len(b.Tags) == 0 || !matchesPatterns(g.packages, m, b.Dir) })
+	for _, b := range p.suitesAmong(ctx, m, tagged, g) {
+		for _, f := range b.Tests {
+			if b.Owns[f.Name] && !m.Builds(f, nil) {
+				files = append(files, taggedFile{Dir: filepath.Join(m.Dir, b.Dir), Name: f.Name, Tags: joinTags(g.tags(), b.Tags)})
+			}
+		}
+	}
+	return files
+}
+
+func foldersWithFindings(m *inventory.SourceModule, patterns []string) (dirs []string) {
+	files, _ := source.List(m.Dir, nil) // go cannot read the rest either
+	for _, file := range files {
+		dir, isSaved := strings.CutSuffix(filepath.Dir(file), "/"+racefile.Folder)
+		if isSaved && source.ModuleOf(dir) == m.Dir && matchesPatterns(patterns, m, relativeTo(m.Dir, dir)) {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs
+}
+
+// matchesPatterns reports whether the patterns of go test would match a folder of a module, if that folder had a Go file to build.
+func matchesPatterns(patterns []string, m *inventory.SourceModule, folder string) bool {
+	if len(patterns) == 0 {
+		patterns = []string{"."}
+	}
+	return slices.ContainsFunc(patterns, func(pattern string) bool {
+		switch {
+		case pattern == "all" || pattern == "work":
+			pattern = m.Path + "/..."
+		case filepath.IsAbs(pattern):
+			return matchesPattern(filepath.Clean(pattern), filepath.Join(m.Dir, folder))
+		case build.IsLocalImport(pattern):
+			return matchesPattern(filepath.Join(userfile.RealPath(userfile.Absolute(".")), pattern), filepath.Join(m.Dir, folder))
+		}
+		return matchesPattern(pattern, path.Join(m.Path, folder))
+	})
+}
+
+// matchesPattern follows "go help packages".
+func matchesPattern(pattern, name string) bool {
+	if name == strings.TrimSuffix(pattern, "/...") {
+		return true
+	}
+	expression, err := regexp.Compile("^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\.\.\.`, "(.*)") + "$")
+	if err != nil || !expression.MatchString(name) {
+		return false
+	}
+	inWildcards := strings.Join(expression.FindStringSubmatch(name)[1:], "/")
+	return !slices.ContainsFunc(strings.FieldsFunc(inWildcards, func(r rune) bool { return r == '/' }), inventory.IsOutsideWildcards)
+}
+
+// commonOmissions returns what one command has left out and no other has made up for, as a Makefile may with other tags.
+func commonOmissions(all []invocation) (common omissions) {
+	for _, i := range all {
+		common.Simulated = append(common.Simulated, i.Omissions.Simulated...)
+		common.Tagged = append(common.Tagged, i.Omissions.Tagged...)
+		common.WithFindings = append(common.WithFindings, i.Omissions.WithFindings...)
+	}
+	for _, i := range all {
+		common.Tagged = slices.DeleteFunc(common.Tagged, i.Omissions.builds)
+	}
+	slices.Sort(common.WithFindings)
+	common.WithFindings = slices.DeleteFunc(slices.Compact(common.WithFindings), func(dir string) bool { return slices.Contains(common.Simulated, dir) })
+	return common
+}
+
+func (o omissions) builds(f taggedFile) bool {
+	isSame := func(other taggedFile) bool { return other.Dir == f.Dir && other.Name == f.Name }
+	return slices.Contains(o.Simulated, f.Dir) && !slices.ContainsFunc(o.Tagged, isSame)
+}
+
+func (o omissions) taggedSuites() int {
+	dirs := map[string]bool{}
+	for _, f := range o.Tagged {
+		dirs[f.Dir] = true
+	}
+	return len(dirs)
+}
+
+// describeTagged returns a clause for each suite and each list of tags that it needs.
+func (o omissions) describeTagged(workDir string) (clauses []string) {
+	for _, f := range o.Tagged {
+		format := "the suite %s needs -tags %s"
+		if slices.Contains(o.Simulated, f.Dir) {
+			format = "some tests of the suite %s need -tags %s"
+		}
+		clauses = append(clauses, fmt.Sprintf(format, relativeTo(userfile.RealPath(workDir), f.Dir), f.Tags))
+	}
+	slices.Sort(clauses)
+	return slices.Compact(clauses)
+}

@@ -1,0 +1,125 @@
+package gotest
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"io"
+	"os"
+	"os/signal"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+// ordinaryResults are the results of one go test command outside the simulation.
+type ordinaryResults struct {
+	// Run and Skip are the values of those flags.
+	Run, Skip string
+	// Settings are the other arguments that may decide which tests run, such as -tags and -ginkgo.focus.
+	Settings []string
+	FailFast bool
+	Failed   bool
+	// Packages holds the results by import path.
+	Packages map[string]*packageResult
+}
+
+// A packageResult is what go test has printed about one package.
+type packageResult struct {
+	Passed, Panicked bool
+	// Failed and Skipped name tests. go test names the latter only with -v or -json.
+	Failed, Skipped []string
+}
+
+// testOrdinary runs go test unchanged. If its exit code may get lost, it records which tests have failed.
+func (p *process) testOrdinary(ctx context.Context, g goArgs, record *invocation) (int, error) {
+	cmd := p.command("go", slices.Concat([]string{"test"}, g.except(), g.packages, g.rest)...)
+	if !p.isWrapped || record.RunsNothing {
+		return p.wait(ctx, cmd)
+	}
+	closedPipe := make(chan os.Signal, 1) // "go test | head" must not end this process before it has saved its record
+	signal.Notify(closedPipe, syscall.SIGPIPE)
+	defer signal.Stop(closedPipe)
+	reader := newResultReader(g)
+	cmd.Stdout = io.MultiWriter(reader, cmd.Stdout)
+	code, err := p.wait(ctx, cmd)
+	record.Results = reader.results
+	record.Results.Failed = code != 0
+	return code, err
+}
+
+// A resultReader takes the output of go test. Adding -json would be simpler, but would change what the user's command reads.
+type resultReader struct {
+	results ordinaryResults
+	isJSON  bool
+	// line is the part of a line that has arrived.
+	line []byte
+	// open holds the packages that have not ended. Without -json there is one at a time, under the key "".
+	open map[string]*packageResult
+}
+
+func newResultReader(g goArgs) *resultReader {
+	return &resultReader{isJSON: g.hasAny("json"), open: map[string]*packageResult{}, results: ordinaryResults{
+		Run: g.value("run"), Skip: g.value("skip"), Settings: append(g.inEffect("tags", "short", "race"), g.rest...),
+		FailFast: g.hasAny("failfast"), Packages: map[string]*packageResult{},
+	}}
+}
+
+func (r *resultReader) Write(text []byte) (int, error) {
+	for part := range bytes.Lines(text) {
+		r.line = append(r.line, part...)
+		if bytes.HasSuffix(part, []byte("\n")) {
+			r.take(r.decode())
+			r.line = r.line[:0]
+		}
+	}
+	return len(text), nil
+}
+
+// A testEvent is an event of "go doc test2json".
+type testEvent struct{ Action, Package, Test, Output string }
+
+// The lines that test2json takes for the end of a test and of a package. The output of a test may lack its last newline.
+var (
+	testEnd    = regexp.MustCompile(`--- (FAIL|SKIP): (\S+) \([\d.]+s\)\n`)
+	packageEnd = regexp.MustCompile(`^(ok  |FAIL)\t(\S+)`)
+)
+
+func (r *resultReader) decode() (e testEvent) {
+	if r.isJSON {
+		_ = json.Unmarshal(r.line, &e) // any other line has no result
+		return e
+	}
+	line := string(r.line)
+	actions := map[string]string{"ok  ": "pass", "FAIL": "fail", "SKIP": "skip"}
+	if match := testEnd.FindStringSubmatch(line); match != nil {
+		return testEvent{Action: actions[match[1]], Test: match[2]}
+	}
+	if match := packageEnd.FindStringSubmatch(line); match != nil {
+		return testEvent{Action: actions[match[1]], Package: match[2]}
+	}
+	return testEvent{Output: line}
+}
+
+func (r *resultReader) take(e testEvent) {
+	key := ""
+	if r.isJSON {
+		key = e.Package
+	}
+	if r.open[key] == nil {
+		r.open[key] = new(packageResult)
+	}
+	switch p := r.open[key]; {
+	case strings.HasPrefix(e.Output, "panic: "):
+		p.Panicked = true
+	case e.Test != "" && e.Action == "fail":
+		p.Failed = append(p.Failed, e.Test)
+	case e.Test != "" && e.Action == "skip":
+		p.Skipped = append(p.Skipped, e.Test)
+	case e.Test == "" && (e.Action == "pass" || e.Action == "fail"):
+		p.Passed = e.Action == "pass"
+		r.results.Packages[e.Package] = p
+		delete(r.open, key)
+	}
+}
