@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -72,8 +73,8 @@ func refuseRaces(expected string, args ...string) error {
 	return nil
 }
 
-// withRace builds a finding's suite, replays the finding and calls use.
-func (a *app) withRace(f namedRace, use func(context.Context, *races.BuiltSuite, *racefile.View) error) error {
+// withRace builds a finding's suite, replays the finding and calls use. With strict, a replay that tests nothing fails.
+func (a *app) withRace(f namedRace, strict bool, use func(context.Context, *races.BuiltSuite, *racefile.View) error) error {
 	ctx, stop := a.untilSignal()
 	defer stop()
 	s, release, err := gotest.Open(ctx, f.RaceFile, f.build)
@@ -82,10 +83,26 @@ func (a *app) withRace(f namedRace, use func(context.Context, *races.BuiltSuite,
 	}
 	defer release()
 	v, err := racefile.Replay(ctx, races.Simulate(a.t), s, &f.Race)
+	if err == nil && v.IsAsSaved() {
+		return use(ctx, s, v)
+	}
+	r, err := gotest.Refresh(ctx, gotest.Judging{Runner: races.Simulate(a.t), Jobs: runtime.NumCPU()}, s, f.RaceFile, a.err)
 	if err != nil {
 		return err
 	}
-	return use(ctx, s, v)
+	v, err = racefile.Replay(ctx, races.Simulate(a.t), s, &f.Race)
+	if err != nil {
+		return err
+	}
+	switch err := use(ctx, s, v); {
+	case err != nil:
+		return err
+	case r.Outcome == races.Inconclusive:
+		return exit(exitInconclusive)
+	case strict && (r.Untested() || r.Outcome == races.Absent):
+		return exit(exitFailed)
+	}
+	return nil
 }
 
 // describe returns the finding with a command that works even if only its file is at hand.
@@ -109,7 +126,7 @@ func (a *app) printRace(f namedRace, s *races.BuiltSuite, v *racefile.View, r re
 }
 
 func (a *app) showRace(f namedRace, o timeline.Options) error {
-	return a.withRace(f, func(_ context.Context, s *races.BuiltSuite, v *racefile.View) error {
+	return a.withRace(f, false, func(_ context.Context, s *races.BuiltSuite, v *racefile.View) error {
 		result, err := v.Result(), v.Print(a.out, o)
 		if result.Replay = ""; err == nil && !a.quiet {
 			fmt.Fprintln(a.out)
@@ -127,7 +144,7 @@ func (a *app) runRace(f namedRace, r *replay.PlanRunner, write func(io.Writer, [
 	if err := a.prepareReports(&r.Reports); err != nil {
 		return err
 	}
-	return a.withRace(f, func(ctx context.Context, s *races.BuiltSuite, v *racefile.View) error {
+	return a.withRace(f, r.Strict, func(ctx context.Context, s *races.BuiltSuite, v *racefile.View) error {
 		err := v.Repeat(ctx, races.Simulate(a.t), r.Repeat)
 		runs := []page.Run{{Result: v.Result()}}
 		if err == nil && r.Reports.Files.NeedsRecords() {

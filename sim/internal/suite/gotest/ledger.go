@@ -20,13 +20,14 @@ const (
 	noteUnsettled    = "unsettled"
 	noteUnrepeatable = "not again"
 	noteSaved        = "saved"
+	noteUntested     = "untested"
 	noteExcused      = "excused"
 	noteAdvice       = "advice"
 	noteNotRun       = render.LabelNotRun
 )
 
 // noteKinds has the order in which notes are printed.
-var noteKinds = []string{noteBroken, noteNoVerdict, noteUnsettled, noteUnrepeatable, noteSaved, noteExcused, noteAdvice}
+var noteKinds = []string{noteBroken, noteNoVerdict, noteUnsettled, noteUnrepeatable, noteSaved, noteUntested, noteExcused, noteAdvice}
 
 // maxNoteMessage is how many characters of a suite's message a note has without --verbose.
 const maxNoteMessage = 120

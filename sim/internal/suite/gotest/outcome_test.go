@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
@@ -77,14 +78,27 @@ func TestOutcomeOfAReplay(t *testing.T) {
 		pattern  string
 	}{
 		{races.Replayed{Outcome: races.Inconclusive}, 3, "the replay of a{8} got stuck"},
-		{races.Replayed{Outcome: races.Absent}, 0, "is gone or skipped"},
+		{races.Replayed{Outcome: races.Absent}, 0, "is gone.* 1 saved finding could not be replayed"},
+		{races.Replayed{Outcome: races.Passes, Attempts: nearby.Attempts{Unapplied: moved}}, 0, "tested nothing.* 1 saved finding could not be replayed"},
+		{races.Replayed{Outcome: races.Inconclusive, Attempts: nearby.Attempts{Tried: 3, WithoutVerdict: 1}}, 3, "1 of 3 similar schedules had no verdict"},
+		{races.Replayed{Outcome: races.Fails, Renamed: []races.RenamedTest{{From: "a", To: "b", Evidence: []string{"the same place"}}}}, 1, `"a" to "b", which has the same place`},
 		{races.Replayed{Outcome: races.FailsAnyway}, 1, "even without its faults"},
-		{races.Replayed{Outcome: races.FailsNearby, Unapplied: moved}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},
-		{races.Replayed{Outcome: races.Passes, Nearby: 5, Longest: time.Second, Other: &race.Failure}, 0, "5 similar schedules .* up to 1s; one fails for another cause"},
+		{races.Replayed{Outcome: races.FailsNearby, Attempts: nearby.Attempts{Unapplied: moved, Tried: 1, Failed: 1}}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},
+		{races.Replayed{Outcome: races.Passes, Attempts: nearby.Attempts{Tried: 5, LongestDelay: time.Second}, Other: &race.Failure}, 0, "5 similar schedules .* up to 1s; one fails for another cause"},
 	} {
 		l := sampleLedger(t, Judging{})
 		c.replayed.Failure, c.replayed.Schedule = &race.Failure, race.Schedule
+		c.replayed.Race = race
 		l.addReplayed(l.built, racefile.Of(l.built, race), c.replayed)
 		expectOutcome(t, l, c.code, c.pattern)
 	}
+}
+
+func TestSavedFindingsOutsideSuitesAreCounted(t *testing.T) {
+	s := &races.BuiltSuite{Options: suite.Options{Start: time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)}, Dir: "/m/a", Module: suite.Module{Dir: "/m"}}
+	saved := racefile.Of(s, sampleRace("aaaaaaaa", races.TestRace, time.Second)).Text()
+	const file = racefile.Folder + "/aaaaaaaa.yaml"
+	enterModule(t, map[string]string{"unit/p_test.go": plainFile, "gone/" + file: saved, "tagged/" + file: saved, "tagged/p_test.go": tagged("slow", suiteFile)})
+	expectRun(t, "./...", false, exitPassed, `has no envtest suite.* needs -tags slow.* 2 saved findings could not be replayed`)
+	expectRun(t, "./unit", false, exitPassed, `1 package of other tests$`)
 }

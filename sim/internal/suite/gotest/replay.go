@@ -10,13 +10,12 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -39,15 +38,18 @@ func Replay(ctx context.Context, o Options, idOrFile string) (*SearchOutcome, er
 	s.Start = cmp.Or(o.Start, s.Start)
 	l := newLedger(&o, s)
 	l.kept = []*racefile.RaceFile{f}
-	r, err := l.replay(ctx, s, f)
+	r, err := o.replay(ctx, s, f)
 	if err != nil {
 		return nil, err
 	} else if r.Outcome == races.Absent {
-		return nil, errors.New(absence(s, f))
+		return nil, errors.New(absence(s, f, r.Missing))
 	}
+	l.addReplayed(s, f, r)
 	current := *f
+	current.Race = *r.Race
 	if r.Outcome == races.FailsNearby {
-		current.Race, current.Start = *raceNow(f, r), s.Start
+		current.Race = *raceNow(r)
+		current.Start = s.Start
 	}
 	if err := runAloud(ctx, &o, s, current.Race.Schedule); err != nil {
 		return nil, err
@@ -91,14 +93,23 @@ func onlyLists(args suite.Args) bool {
 }
 
 // replayAfterTests replays the saved findings of the suites that go test has run, prints the result and returns its exit code.
-func (s *session) replayAfterTests(ctx context.Context, o *Options) (int, error) {
+func (s *session) replayAfterTests(ctx context.Context, o *Options, left omissions) (int, error) {
 	built, err := s.keptSuites()
 	if err != nil {
 		return 0, err
 	}
 	all, err := openLedgers(o, built)
-	if err != nil || !slices.ContainsFunc(all, func(l *ledger) bool { return len(l.kept) > 0 }) {
-		return exitPassed, err
+	if err != nil {
+		return 0, err
+	}
+	if len(all) == 0 {
+		all = append(all, newLedger(o, &races.BuiltSuite{Dir: s.WorkDir, Module: moduleOf(s.WorkDir)}))
+	}
+	if err := all[0].noteOutsideSuites(left, s); err != nil {
+		return 0, err
+	}
+	if !slices.ContainsFunc(all, func(l *ledger) bool { return len(l.kept)+len(l.report.Suite.Notes) > 0 }) {
+		return exitPassed, nil
 	}
 	if err := replaySaved(ctx, all); err != nil {
 		return 0, err
@@ -108,80 +119,61 @@ func (s *session) replayAfterTests(ctx context.Context, o *Options) (int, error)
 	return out.exitCode(), err
 }
 
-// replaySaved replays each saved finding once, if the filters of some run of its package select its test.
-func replaySaved(ctx context.Context, all []*ledger) error {
-	replayed := map[string]bool{}
-	for i, l := range all {
-		waiting := slices.DeleteFunc(slices.Clone(l.kept), func(f *racefile.RaceFile) bool { return replayed[f.Path] })
-		chosen, err := l.selected(ctx, waiting)
-		if err != nil {
-			return err
-		}
-		for _, f := range chosen {
-			replayed[f.Path] = true
-			if _, err := l.replay(ctx, f.Configure(l.built), f); err != nil {
-				return err
-			}
-		}
-		if left := len(waiting) - len(chosen); left > 0 && (i == len(all)-1 || all[i+1].built.Dir != l.built.Dir) {
-			l.note(noteSaved, exitPassed, "the filters leave out %s", render.Plural(left, "saved finding"))
-		}
-	}
-	return nil
+// replay finds out what has become of a finding. s has the finding's settings.
+func (j *Judging) replay(ctx context.Context, s *races.BuiltSuite, f *racefile.RaceFile) (races.Replayed, error) {
+	return races.Replay(ctx, s, &f.Race, races.Options{Run: j.Runner, Jobs: j.Jobs})
 }
 
-// selected returns the findings whose tests the user's arguments select, and those whose specs are gone. Only the binary
-// can evaluate Ginkgo's filters, so it runs the findings' tests with them.
-func (l *ledger) selected(ctx context.Context, files []*racefile.RaceFile) (chosen []*racefile.RaceFile, _ error) {
-	args := l.built.SearchArgs()
-	if len(files) == 0 || len(args) == 0 {
-		return files, nil
+// Refresh is for the commands that show one run of a finding. It gives the finding the present names of its tests, and a
+// similar schedule that fails if the saved one does not. It prints what it has changed or tried.
+func Refresh(ctx context.Context, j Judging, s *races.BuiltSuite, f *racefile.RaceFile, w io.Writer) (races.Replayed, error) {
+	r, err := j.replay(ctx, s, f)
+	if err != nil {
+		return r, err
 	}
-	plan := new(suite.FaultPlan)
-	for _, f := range files {
-		plan.Tests = append(plan.Tests, f.Race.Schedule.Plan().Tests...)
+	for _, renamed := range r.Renamed {
+		say(w, describeRename(f, renamed))
 	}
-	c := l.built.Case(l.built.Seed, plan)
-	c.Args = args
-	r, err := l.options.Runner(ctx, c)
-	if err != nil || !r.Passed() { // a failure may have made the suite skip a test that is selected
-		return files, err
+	if r.Outcome == races.Absent {
+		say(w, absence(s, f, r.Missing))
 	}
-	for _, f := range files {
-		t := f.Race.Test
-		isGone := t.Kind == wire.Spec && r.Order != nil && !slices.Contains(slices.Concat(r.Order...), t.Name)
-		if ran := r.Test(t.Name); isGone || ran != nil && ran.State != wire.Skipped {
-			chosen = append(chosen, f)
-		}
+	if r.Tried > 0 || r.Untested() {
+		say(w, f.Race.ID+": "+attempts(r))
 	}
-	return chosen, nil
-}
-
-// replay enters what has become of a finding. s has the finding's settings.
-func (l *ledger) replay(ctx context.Context, s *races.BuiltSuite, f *racefile.RaceFile) (races.Replayed, error) {
-	r, err := races.Replay(ctx, s, &f.Race, races.Options{Run: l.options.Runner, Jobs: l.options.Jobs})
-	if err == nil {
-		l.addReplayed(s, f, r)
+	f.Race = *r.Race
+	if r.Outcome == races.FailsNearby {
+		f.Race = *raceNow(r)
 	}
-	return r, err
+	return r, nil
 }
 
 func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) {
+	for _, renamed := range r.Renamed {
+		l.note(noteSaved, exitPassed, "%s", describeRename(f, renamed))
+	}
 	switch id := f.Race.ID; r.Outcome {
 	case races.Inconclusive:
+		if r.Conclusion() == nearby.NoVerdict {
+			l.note(noteNoVerdict, exitNoVerdict, "%s may still fail: %s, so look for a loop that never waits", id, attempts(r))
+			return
+		}
 		l.note(noteNoVerdict, exitNoVerdict, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, replayCommand(id))
 	case races.Absent:
-		l.note(noteSaved, exitPassed, "%s", absence(s, f))
+		l.noteUntested(absence(s, f, r.Missing))
 	case races.FailsAnyway:
 		code := exitFailed
 		if slices.Contains(l.acceptedIDs(), id) {
 			code = exitPassed
 		}
-		l.noteFailure(noteBroken, code, races.Failed{Test: f.Race.Test, Failure: *r.Failure}, " in the replay of "+id+", even without its faults")
+		l.noteFailure(noteBroken, code, races.Failed{Test: r.Race.Test, Failure: *r.Failure}, " in the replay of "+id+", even without its faults")
 	case races.Passes:
+		if r.Untested() {
+			l.noteUntested(fmt.Sprintf("%s has tested nothing: %s; then delete %s", id, attempts(r), userfile.Relative(f.Path)))
+			return
+		}
 		l.note(noteSaved, exitPassed, "%s no longer fails: %s", id, attempts(r))
 	case races.Fails, races.FailsNearby:
-		race := raceNow(f, r)
+		race := raceNow(r)
 		found := Finding(s, race)
 		if f.IsSaved() {
 			found.File = userfile.Relative(f.Path)
@@ -190,7 +182,7 @@ func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.
 			found.Replay = replayCommand(userfile.Relative(f.Path))
 		}
 		if r.Outcome == races.FailsNearby {
-			found.Notes = append(found.Notes, savedSchedule(r)+", but this similar one fails; --replay with --save keeps it")
+			found.Notes = append(found.Notes, r.Describe("race")+"; --replay with --save keeps it")
 		}
 		if quoted := found.Account.Source; quoted != nil && f.HasCauseMoved() {
 			quoted.Lines, found.Notes = nil, append(found.Notes, render.OutdatedSource)
@@ -200,47 +192,28 @@ func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.
 }
 
 // raceNow returns a saved race with the failure that its replay has shown.
-func raceNow(f *racefile.RaceFile, r races.Replayed) *races.Race {
-	race := f.Race
+func raceNow(r races.Replayed) *races.Race {
+	race := *r.Race
 	if race.Failure, race.Schedule = *r.Failure, r.Schedule; r.Outcome == races.FailsNearby && len(r.Schedule.Faults()) > 0 {
 		race.Trigger = cause.DescribeFaults(r.Schedule.Faults())
 	}
-	if !slices.EqualFunc(f.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {
+	if !slices.EqualFunc(r.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {
 		race.Sides = nil
-		for _, side := range f.Race.Sides { // their points may name other operations now
+		for _, side := range r.Race.Sides { // their points may name other operations now
 			race.Sides = append(race.Sides, races.Contender{Text: side.Text, Stack: side.Stack})
 		}
 	}
 	return &race
 }
 
-func absence(s *races.BuiltSuite, f *racefile.RaceFile) string {
-	remedy := "correct the name in " + userfile.Relative(f.Path) + ", or delete that file"
-	if entries := f.Race.Schedule.Entries; len(entries) > 1 {
-		remedy = "correct its name or that of " + entries[0].Name + " in " + userfile.Relative(f.Path) + ", or delete that file"
-	}
-	if len(f.BuildFlags) > 0 && !slices.Equal(f.BuildFlags, s.BuildFlags) {
-		remedy = "it was found with " + strings.Join(f.BuildFlags, " ")
-	}
-	return fmt.Sprintf(`%s was not replayed, because "%s" is gone or skipped: %s`, f.Race.ID, f.Race.Test.Name, remedy)
-}
-
-func savedSchedule(r races.Replayed) string {
-	if len(r.Unapplied) == 0 {
-		return "the saved schedule passes"
-	}
-	return `the saved schedule no longer applies (the run has no "` + strings.Join(r.Unapplied, `", "`) + `")`
+func describeRename(f *racefile.RaceFile, r races.RenamedTest) string {
+	return fmt.Sprintf(`%s follows the renamed test "%s" to "%s", which has %s: %s --save updates the file`,
+		f.Race.ID, r.From, r.To, strings.Join(r.Evidence, ", "), replayCommand(f.Race.ID))
 }
 
 // attempts says what a replay that passes has tried.
 func attempts(r races.Replayed) string {
-	text := savedSchedule(r) + ", and there is no similar one to try, so only a new search can show that the race is gone"
-	if r.Nearby > 0 {
-		text = savedSchedule(r) + ", and " + render.Plural(r.Nearby, "similar schedule") + " did not show the race"
-	}
-	if r.Longest > 0 {
-		text += fmt.Sprintf(", with delays of up to %v", r.Longest.Round(time.Millisecond))
-	}
+	text := r.Describe("race")
 	if r.Other != nil {
 		text += "; one fails" + at(r.Other.Place) + " for another cause, so search again"
 	}

@@ -105,7 +105,10 @@ func Run(ctx context.Context, o Options) (code int, err error) {
 	if code = sum.print(o.Stderr); code != exitPassed && code != exitFailed {
 		return code, nil
 	}
-	replayed, err := s.replayAfterTests(ctx, &o)
+	if sum.total().RunsNothing && len(sum.runs) == 0 {
+		return code, nil
+	}
+	replayed, err := s.replayAfterTests(ctx, &o, sum.total().Omissions)
 	return cmp.Or(code, replayed), err
 }
 

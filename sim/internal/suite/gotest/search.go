@@ -38,7 +38,7 @@ func Search(ctx context.Context, o Options, l Limits) (*SearchOutcome, error) {
 	}
 	all, err := openLedgers(&o, built)
 	if err == nil && l.Shard <= 1 {
-		err = replaySaved(ctx, all)
+		err = errors.Join(replaySaved(ctx, all), all[0].noteOutsideSuites(commonOmissions(commands), p.session))
 	}
 	if err != nil {
 		return nil, err

@@ -52,7 +52,7 @@ func (out *SearchOutcome) Text() string {
 func (out *SearchOutcome) sections() (all []render.Section) {
 	for _, kind := range noteKinds {
 		texts := out.notes(kind)
-		if more := len(texts) - maxNotes; more > 1 && kind != noteSaved && !out.judging.Layout.Verbose {
+		if more := len(texts) - maxNotes; more > 1 && kind != noteSaved && kind != noteUntested && !out.judging.Layout.Verbose {
 			texts = append(texts[:maxNotes], fmt.Sprintf("%d more, which --verbose prints", more))
 		}
 		for _, text := range texts {
@@ -72,7 +72,7 @@ func (out *SearchOutcome) notes(kind string) []string {
 	texts := map[bool][]string{}
 	for _, r := range out.Reports {
 		for _, n := range r.Suite.Notes {
-			if len(out.Reports) > 1 && kind != noteNotRun {
+			if len(out.Reports) > 1 && kind != noteNotRun && kind != noteUntested {
 				n.Text = r.Path + ": " + n.Text
 			}
 			if decides := n.ExitCode != exitPassed; n.Kind == kind {
@@ -104,7 +104,7 @@ func (out *SearchOutcome) hasSearched() bool { return out.Reports[0].Suite.Comma
 // nothing is the headline if there is no finding.
 func (out *SearchOutcome) nothing() string {
 	switch {
-	case out.hasNote(exitFailed):
+	case out.hasNote(exitFailed) && out.notes(noteBroken) != nil:
 		return "no race was found, but a test fails without any fault"
 	case out.hasNote(exitNoVerdict):
 		return "no verdict"
@@ -126,6 +126,9 @@ func (out *SearchOutcome) headline() string {
 	}
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
+	}
+	if untested := out.notes(noteUntested); untested != nil {
+		text += "; " + render.Plural(len(untested), "saved finding") + " could not be replayed, which fails --strict"
 	}
 	if out.Summary.Stopped != "" {
 		text += "; the search was stopped early"

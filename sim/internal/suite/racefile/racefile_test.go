@@ -43,7 +43,7 @@ func sample(t *testing.T, name string) (*races.BuiltSuite, *races.Race) {
 	s.Fakes, _ = suite.ParseFakes([]string{"cluster"})
 	faults := fault.Schedule{{Point: "controller: create Pod #2", Delay: 1234567 * time.Nanosecond}, {Point: "test: get Pod #1", Effect: fault.LateReply(time.Second)}}
 	return s, &races.Race{
-		ID: id, Class: races.TestRace, Test: wire.Test{Kind: wire.Spec, Name: name}, Cause: line, Trigger: []string{"late", "late"}, Evidence: []string{"it heals"},
+		ID: id, Class: races.TestRace, Test: wire.Test{Kind: wire.Spec, Name: name}, Cause: line, OtherSpecs: "12345678", Trigger: []string{"late", "late"}, Evidence: []string{"it heals"},
 		Failure:  wire.FailedAssertion{Message: "Expected\n    1", Place: line, Stack: []wire.StackLine{line, line}},
 		Sides:    []races.Contender{{Text: "gets", Test: name, Point: "test: get Pod #1"}, {Text: "got", Test: "TestTill", Point: "test: get Pod #2"}, {Text: "fails"}},
 		Schedule: races.Schedule{Seed: 1<<64 - 1, Goroutines: 7, Entries: []races.FaultedTest{{Name: "TestTill"}, {Name: name, Faults: faults}}},

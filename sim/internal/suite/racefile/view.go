@@ -88,7 +88,7 @@ func whyAbsent(r *suite.SuiteResult) string {
 	if !r.Passed() {
 		return fmt.Sprintf("the suite ends before it (%s)", cmp.Or(firstLine(r.Detail), fmt.Sprint("exit code ", r.ExitCode))) + remedy
 	}
-	return "it is skipped, renamed or removed: correct its name in the finding's file, or search again with vmreplay test --for 1m"
+	return "it is skipped, renamed or removed: vmreplay test --replay ID --save follows a new name, and vmreplay test --for 1m searches again"
 }
 
 func firstLine(text string) string {
@@ -106,3 +106,9 @@ func (v *View) Unapplied() []string { return v.race.Schedule.Unapplied(v.Run) }
 
 // Unfolded is like Rows, but has every repetition.
 func (v *View) Unfolded() []*Row { return v.unfolded }
+
+// IsAsSaved reports whether the run has had all tests and all faults of the schedule.
+func (v *View) IsAsSaved() bool {
+	isMissing := func(e races.FaultedTest) bool { return v.Run.Test(e.Name) == nil }
+	return len(v.Unapplied()) == 0 && !slices.ContainsFunc(v.race.Schedule.Entries, isMissing)
+}

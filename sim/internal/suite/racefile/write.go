@@ -59,6 +59,7 @@ type observed struct {
 	Operations []operation   `yaml:"operations,omitempty"`
 	Evidence   []text        `yaml:"evidence,omitempty"`
 	Unfinished bool          `yaml:"unfinished,omitempty"`
+	OtherSpecs races.SpecSet `yaml:"otherSpecs,omitempty"`
 }
 
 type operation struct {
@@ -112,6 +113,7 @@ func observe(r *races.Race, moduleDir string) observed {
 	o := observed{
 		In: r.Test.Kind, Declared: clean(r.Test.Place), Trigger: each(r.Trigger, clean), Message: clean(Brief(r.Failure.Message)),
 		At: line(r.Failure.Place), Stack: each(r.Failure.Stack, line), Cause: line(r.Cause), Evidence: each(r.Evidence, clean), Unfinished: r.IsUnfinished,
+		OtherSpecs: r.OtherSpecs,
 	}
 	if len(o.Message) > maxMessage {
 		o.Message = text(strings.ToValidUTF8(string(o.Message[:maxMessage-len("…")]), "") + "…")

@@ -184,6 +184,7 @@ func (s *search) add(a *analysis, race *Race) {
 	a.shortenDelays()
 	a.relocate(race.Sides, judged)
 	race.Schedule, race.Failure, race.Trigger = a.schedule, *a.failing.Failure, a.trigger()
+	race.OtherSpecs = otherSpecs(a.result.Order, a.schedule)
 	if s.options.Found != nil {
 		s.options.Found(s.Suite, race)
 	}

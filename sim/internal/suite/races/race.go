@@ -26,6 +26,8 @@ type Race struct {
 	Cause wire.StackLine
 	// Also names the other tests that have failed for the same cause.
 	Also []string
+	// OtherSpecs holds the specs that the suite had besides those of Schedule. None of them is one of those under a new name.
+	OtherSpecs SpecSet
 	// First is the number of the first round that has shown the race, and Runs counts its failures.
 	First, Runs int
 	// IsUnfinished reports that the search has ended before the schedule was shrunk and the class was decided.

@@ -47,6 +47,7 @@ func TestReplayAfterAnEdit(t *testing.T) {
 		"a single retry":                   {swallowingController, retriesOnce, FailsNearby, 0},
 		"another verb":                     {hastySpec, patches, FailsNearby, 1},
 		"another kind":                     {hastySpec, awaits("Service", 5*time.Second), Passes, 1},
+		"the same race with another kind":  {hastySpec, awaits("Service", 0), FailsNearby, 1},
 		"a broken spec":                    {hastySpec, brokenSpec, FailsAnyway, 0},
 		"a skipped spec":                   {hastySpec, func(p *play) { p.State = wire.Skipped }, Absent, 0},
 	} {

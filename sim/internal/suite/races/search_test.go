@@ -260,6 +260,7 @@ func TestSpecsThatPassAtALaterAttempt(t *testing.T) {
 		r := newModel(t, modelSpec{"spec", func(p *play) {
 			body(p)
 			if p.Failure != nil && p.plan.Until == "" {
+				p.finish()
 				p.State = wire.Passed
 				p.FailedAttempt = new(*p.TestRun)
 				p.Failure = nil

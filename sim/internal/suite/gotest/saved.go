@@ -1,0 +1,134 @@
+package gotest
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+)
+
+// This file accounts for each saved finding: a command replays it, its filters leave it out, or it is untested.
+
+// replaySaved replays each saved finding once, if the filters of some run of its package select its test.
+func replaySaved(ctx context.Context, all []*ledger) error {
+	replayed := map[string]bool{}
+	for i, l := range all {
+		later := slices.DeleteFunc(slices.Clone(all[i+1:]), func(other *ledger) bool { return other.built.Dir != l.built.Dir })
+		left := 0
+		for _, f := range l.kept {
+			hasItsTags := func(l *ledger) bool { return slices.Equal(l.built.BuildFlags, f.BuildFlags) }
+			if replayed[f.Path] || !hasItsTags(l) && slices.ContainsFunc(later, hasItsTags) {
+				continue
+			}
+			r, err := l.replayIfSelected(ctx, f)
+			switch {
+			case err != nil:
+				return err
+			case r == nil:
+				left++
+			case r.Outcome != races.Absent || len(later) == 0: // a build with other tags may have the test
+				replayed[f.Path] = true
+				l.addReplayed(f.Configure(l.built), f, *r)
+			}
+		}
+		if left > 0 && len(later) == 0 {
+			l.note(noteSaved, exitPassed, "the filters leave out %s", render.Plural(left, "saved finding"))
+		}
+	}
+	return nil
+}
+
+// replayIfSelected returns nil if the user's arguments leave out the finding's test, under its saved name or a new one.
+func (l *ledger) replayIfSelected(ctx context.Context, f *racefile.RaceFile) (*races.Replayed, error) {
+	s := f.Configure(l.built)
+	isLeftOut, err := l.leavesOut(ctx, s, f.Race.Schedule)
+	if err != nil || isLeftOut {
+		return nil, err
+	}
+	r, err := l.options.replay(ctx, s, f)
+	if err == nil && len(r.Renamed) > 0 {
+		isLeftOut, err = l.leavesOut(ctx, s, r.Race.Schedule)
+	}
+	if err != nil || isLeftOut {
+		return nil, err
+	}
+	return &r, nil
+}
+
+// leavesOut reports whether the last test of a schedule runs with the finding's arguments, which s has, but not with the
+// user's. Only the binary can evaluate Ginkgo's filters.
+func (l *ledger) leavesOut(ctx context.Context, s *races.BuiltSuite, schedule races.Schedule) (bool, error) {
+	if len(l.built.SearchArgs()) == 0 {
+		return false, nil
+	}
+	skips := func(args suite.Args) (bool, error) {
+		plan := schedule.Plan()
+		plan.Faults = nil
+		c := s.Case(s.Seed, plan)
+		c.Args = args
+		r, err := l.options.Runner(ctx, c)
+		if err != nil {
+			return false, err
+		}
+		// A failure may have made the suite skip a test that is selected.
+		hasFailed := !r.Passed() || len(r.Failures) > 0
+		test := r.Test(plan.Until)
+		return !hasFailed && (test == nil || test.State == wire.Skipped), nil
+	}
+	isSkipped, err := skips(l.built.SearchArgs())
+	if err != nil || !isSkipped {
+		return false, err
+	}
+	isSkippedAnyway, err := skips(s.ReplayArgs())
+	return !isSkippedAnyway, err
+}
+
+func (l *ledger) noteUntested(text string) {
+	code := exitPassed
+	if l.options.Strict {
+		code = exitFailed
+	}
+	l.note(noteUntested, code, "%s", text)
+}
+
+// noteOutsideSuites enters the saved findings of the folders in which the session has built no suite.
+func (l *ledger) noteOutsideSuites(left omissions, s *session) error {
+	for _, dir := range left.WithFindings {
+		files, err := racefile.Saved(dir)
+		if err != nil {
+			return err
+		}
+		reason := "has no envtest suite in this build: move the file to its suite, or delete it"
+		if i := slices.IndexFunc(left.Tagged, func(f taggedFile) bool { return f.Dir == dir }); i >= 0 {
+			reason = "needs -tags " + left.Tagged[i].Tags
+		} else if MatchesAny(s.RealEnvtest, dir) {
+			reason = "is listed under realEnvtest in vmreplay.yaml: remove it there, or delete the file"
+		}
+		for _, f := range files {
+			l.noteUntested(fmt.Sprintf("%s was not replayed, because its package %s", userfile.Relative(f.Path), reason))
+		}
+	}
+	return nil
+}
+
+// absence says why a finding was not replayed, and what to do.
+func absence(s *races.BuiltSuite, f *racefile.RaceFile, missing races.MissingTest) string {
+	file := userfile.Relative(f.Path)
+	reason := "is gone, and no other test is clearly the same: correct the name in " + file + ", or delete that file"
+	switch {
+	case missing.Reason == races.Skipped:
+		reason = "is skipped: let it run, or delete " + file
+	case len(f.BuildFlags) > 0 && !slices.Equal(f.BuildFlags, s.BuildFlags):
+		reason = "is not in this build: " + file + " was found with " + strings.Join(f.BuildFlags, " ")
+	case missing.Reason == races.NoSpecs:
+		reason = "is a spec, and the suite reports none: if the build has warned about Ginkgo, use another version of it; otherwise let the specs run, or delete " + file
+	}
+	return fmt.Sprintf(`%s was not replayed, because "%s" %s`, f.Race.ID, missing.Name, reason)
+}

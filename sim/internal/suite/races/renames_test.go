@@ -1,0 +1,83 @@
+package races
+
+import (
+	"context"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// about returns a spec whose objects have another name.
+func about(name string, body func(*play)) func(*play) {
+	return func(p *play) {
+		body(p)
+		for _, o := range p.Operations {
+			o.Object.Name = name
+		}
+	}
+}
+
+func (m *model) replay(saved *Race, run CaseRunner) Replayed {
+	m.t.Helper()
+	r, err := Replay(m.t.Context(), m.BuiltSuite, saved, Options{Run: run, Jobs: 1})
+	if err != nil {
+		m.t.Fatal(err)
+	}
+	return r
+}
+
+func TestASavedRaceFollowsItsSpec(t *testing.T) {
+	neighbour := modelSpec{"a till opens", about("door", soundSpec)}
+	saved := newModel(t, modelSpec{"a till rings", hastySpec}, neighbour).onlyRace()
+	withoutDigests := *saved
+	withoutDigests.OtherSpecs = ""
+	for name, c := range map[string]struct {
+		specs             []modelSpec
+		want, wantWithout RaceStatus
+	}{
+		"renamed":                       {[]modelSpec{neighbour, {"chimes", hastySpec}}, Fails, Fails},
+		"renamed and fixed":             {[]modelSpec{neighbour, {"chimes", soundSpec}}, Passes, Passes},
+		"renamed with a false fix":      {[]modelSpec{neighbour, {"chimes", sleepingSpec}}, FailsNearby, FailsNearby},
+		"renamed with its objects":      {[]modelSpec{neighbour, {"chimes", about("bell", hastySpec)}}, Fails, Absent},
+		"only its objects are renamed":  {[]modelSpec{neighbour, {"a till rings", about("bell", hastySpec)}}, Fails, Fails},
+		"the container is renamed":      {[]modelSpec{{"a desk opens", neighbour.body}, {"a desk rings", hastySpec}}, Fails, Fails},
+		"deleted":                       {[]modelSpec{neighbour}, Absent, Absent},
+		"deleted beside a twin":         {[]modelSpec{{neighbour.name, soundSpec}}, Absent, Passes},
+		"replaced by an unrelated spec": {[]modelSpec{neighbour, {"a till counts", countingSpec}}, Absent, Absent},
+		"two equal successors":          {[]modelSpec{{"chimes", soundSpec}, {"tolls", soundSpec}}, Absent, Absent},
+	} {
+		m := newModel(t, c.specs...)
+		expectEqual(t, name, m.replay(saved, m.run).Outcome, c.want)
+		expectEqual(t, name+", without digests", m.replay(&withoutDigests, m.run).Outcome, c.wantWithout)
+	}
+}
+
+func TestASavedRaceNeedsItsEarlierSpec(t *testing.T) {
+	saved := newModel(t, modelSpec{"a till rings", failsAfter("a till opens")}, modelSpec{"a till opens", soundSpec}).onlyRace()
+	m := newModel(t, modelSpec{"a till rings", failsAfter("a till unlocks")}, modelSpec{"a till unlocks", soundSpec})
+	expectEqual(t, "renamed", m.replay(saved, m.run).Outcome, Fails)
+	m = newModel(t, modelSpec{"a till rings", failsAfter("a till opens")})
+	expectEqual(t, "deleted", m.replay(saved, m.run).Missing, MissingTest{"a till opens", Gone})
+}
+
+func TestAReplayInABinaryThatReportsNoSpecs(t *testing.T) {
+	m := newModel(t, modelSpec{"spec", hastySpec})
+	run := ends(suite.SuiteResult{Tests: []*suite.TestRun{{Test: wire.Test{Kind: wire.GoTest, Name: "TestAll"}, State: wire.Passed}}})
+	expectEqual(t, "missing test", m.replay(m.onlyRace(), run).Missing, MissingTest{"spec", NoSpecs})
+}
+
+func TestAStuckSimilarScheduleIsNoPass(t *testing.T) {
+	saved := newModel(t, modelSpec{"spec", hastySpec}).onlyRace()
+	m := newModel(t, modelSpec{"spec", soundSpec})
+	runs := 0
+	r := m.replay(saved, func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		runs++
+		if runs == 2 {
+			return &suite.SuiteResult{Ending: suite.Hung}, nil
+		}
+		return m.run(ctx, c)
+	})
+	expectEqual(t, "outcome", r.Outcome, Inconclusive)
+	expectEqual(t, "schedules without a verdict", r.WithoutVerdict, 1)
+}

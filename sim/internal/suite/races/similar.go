@@ -1,0 +1,99 @@
+package races
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+)
+
+// A saved fault is moved to that many similar operations: more if its own is gone.
+const usualMoves, movesIfUnapplied = 3, 12
+
+// similarSchedules returns the schedules that resemble a saved one, whose run is r: with longer delays, with a write that keeps failing,
+// with each fault at similar operations, and with other seeds if the schedule depends on chance.
+func similarSchedules(saved Schedule, r *suite.SuiteResult, isUnapplied bool) (all []Schedule) {
+	add := func(s Schedule) { all = append(all, s) }
+	waits := r.Test(saved.Last().Name).Waits
+	long := limitsOf(waits).long
+	longer := saved.withDelays(func(d time.Duration) time.Duration { return max(d, long) })
+	if saved.totalDelay() > 0 && !isUnapplied {
+		add(saved.withDelays(func(d time.Duration) time.Duration { return max(d, min(3*d, long)) }))
+		add(longer)
+		if _, longest, _ := Room(waits); len(saved.Faults()) == 1 && longest > long { // a sleep is no fix
+			add(saved.withDelays(func(time.Duration) time.Duration { return longest }))
+		}
+	}
+	if failed := last(r.Test(saved.Last().Name).Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }); failed != nil {
+		again, point := saved, failed.Point // neither is a single retry
+		for range maxFailedWrites - 1 {
+			point.N++
+			again = again.with(engine.Fault{Point: point.String(), Effect: failed.Fault.Effect})
+		}
+		add(again)
+	}
+	moves := usualMoves
+	if isUnapplied {
+		moves = movesIfUnapplied
+	}
+	for i, e := range longer.Entries {
+		for k, f := range e.Faults[:min(len(e.Faults), maxShortened)] {
+			others := similar(f, r.Test(e.Name))
+			for _, o := range others[:min(len(others), moves)] {
+				moved := slices.Clone(e.Faults)
+				moved[k].Point = o.Point.String()
+				add(longer.withFaults(i, moved))
+				if together := movedTogether(e.Faults, f, o); isUnapplied && len(e.Faults) > 1 && !slices.Equal(together, moved) && !slices.Equal(together, e.Faults) {
+					add(longer.withFaults(i, together))
+				}
+			}
+		}
+	}
+	if saved.Goroutines != 0 || len(saved.Faults()) == 0 {
+		for i := uint64(1); i <= movesIfUnapplied; i++ {
+			add(saved.reseeded(i))
+		}
+	}
+	return all
+}
+
+// movedTogether gives the name of an operation to all faults whose points have the name of f's. They keep their numbers.
+// A race may need several of them, as when an update that has failed twice is now a patch.
+func movedTogether(all []engine.Fault, f engine.Fault, to *suite.Operation) []engine.Fault {
+	name, _, _ := strings.Cut(f.Point, " #")
+	moved := slices.Clone(all)
+	for i, other := range all {
+		if number, hasName := strings.CutPrefix(other.Point, name+" #"); hasName {
+			moved[i].Point = to.Point.Name() + " #" + number
+		}
+	}
+	return moved
+}
+
+// similar returns the other operations of a test, which may be nil, that could take a fault. They have the fault's sender
+// and kind, and those that also have its name come first. If the fault has not applied, operations on other kinds follow.
+func similar(f engine.Fault, t *suite.TestRun) []*suite.Operation {
+	if t == nil {
+		return nil
+	}
+	hasName := func(o *suite.Operation) bool { return strings.HasPrefix(f.Point, o.Point.Name()+" #") }
+	all := slices.DeleteFunc(filter(t.Operations, resembles(f)), hasFault)
+	all = append(filter(all, hasName), filter(all, func(o *suite.Operation) bool { return !hasName(o) })...)
+	if slices.ContainsFunc(t.Faults, func(applied engine.Fault) bool { return applied.Point == f.Point }) {
+		return all
+	}
+	return append(all, onOtherKinds(f, t)...)
+}
+
+// onOtherKinds returns the operations that would resemble a fault's if they had its kind. The first of each name come first.
+func onOtherKinds(f engine.Fault, t *suite.TestRun) []*suite.Operation {
+	all := filter(t.Operations, func(o *suite.Operation) bool {
+		sameType := o.Point.Verb == f.Verb() || o.IsWrite() && engine.IsWrite(f.Verb())
+		takesFault := !hasFault(o) && (o.MayFail() || !suite.IsError(f))
+		return o.Point.Process == f.Process() && sameType && takesFault && !resembles(f)(o)
+	})
+	slices.SortStableFunc(all, func(a, b *suite.Operation) int { return a.Point.N - b.Point.N })
+	return all
+}
