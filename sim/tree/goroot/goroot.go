@@ -6,7 +6,10 @@
 // randomness comes from the run's seed: map order, select, timer order, random numbers and hash
 // keys. Virtual time advances while a goroutine waits for a lock held in its own bubble or
 // busy-waits on the clock. Decoded JSON is cached for speed. The directory added holds the new
-// code, and the tables edits, podEdits and suiteEdits insert the calls to it.
+// code, and the tables edits, podEdits, suiteEdits and rewrites insert the calls to it.
+//
+// The patches take effect only in a process that vmreplay starts for a run, or that has
+// VMREPLAY_DETERMINISTIC=1 in its environment. Any other process behaves as with stock Go.
 //
 // Real sockets and pipes remain nondeterministic, because they follow real time. See
 // docs/contributing/go-runtime.md for the details and for porting to a new Go release.
@@ -46,13 +49,14 @@ func Files(goroot string) (map[string][]byte, error) {
 		}
 		files[path] = slices.Replace(text, at, at+len(old), []byte(e.new)...) // in place, because large files get many edits
 	}
-	for _, names := range hashCallFiles {
-		path, text, err := read(files, src, names)
+	for _, r := range rewrites {
+		path, text, err := read(files, src, r.file)
 		if err != nil {
 			return nil, err
 		}
-		if files[path] = []byte(hashCallReplacer.Replace(string(text))); bytes.Equal(files[path], text) {
-			return nil, fmt.Errorf("cannot patch this Go (supported: %s): expected a call that hashes a map key in %s, found none", supportedVersions, path)
+		files[path] = []byte(r.replacer.Replace(string(text)))
+		if bytes.Equal(files[path], text) {
+			return nil, fmt.Errorf("cannot patch this Go (supported: %s): expected %s in %s, found none", supportedVersions, r.target, path)
 		}
 	}
 	err := fs.WalkDir(added, "added", func(name string, d fs.DirEntry, err error) error {

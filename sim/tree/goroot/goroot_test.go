@@ -14,12 +14,24 @@ import (
 )
 
 // The TestBubble tests pass with the patched runtime and print the same output in every process.
+// Outside the simulation, the same binary is as random as a stock one.
 func TestPatchedRuntime(t *testing.T) {
 	if seedRun != nil {
 		return // already running with the patched runtime
 	}
 	binary := filepath.Join(t.TempDir(), "test")
 	output(t, "go", "test", "-c", "-vet=off", "-ldflags=-s -w", overlayFlag(t), "-o", binary, ".")
+	stock := output(t, binary, "-test.v", "-test.run=StockBehaviour")
+	for line := range strings.Lines(output(t, binary, "-test.v", "-test.run=StockBehaviour")) {
+		if strings.Contains(line, "random: ") && strings.Contains(stock, line) {
+			t.Errorf("two processes outside the simulation both print %q", line)
+		}
+	}
+	if strings.Count(stock, "random: ") != 3 {
+		t.Errorf("want three random values, got\n%s", stock)
+	}
+
+	t.Setenv("VMREPLAY_DETERMINISTIC", "1")
 	first, second := output(t, binary, "-test.run=Bubble"), output(t, binary, "-test.run=Bubble")
 	if first != second || !strings.Contains(first, "all runs: ") {
 		t.Errorf("the output of two processes differs or is empty:\n%s\n%s", first, second)
@@ -29,6 +41,7 @@ func TestPatchedRuntime(t *testing.T) {
 // Maps keyed by pointers have the same order in every process, also in a position-independent
 // executable, which is loaded at another address each time.
 func TestPointerKeysAcrossProcesses(t *testing.T) {
+	t.Setenv("VMREPLAY_DETERMINISTIC", "1")
 	overlay := overlayFlag(t)
 	for _, mode := range []string{"exe", "pie"} {
 		t.Run(mode, func(t *testing.T) {
@@ -78,12 +91,12 @@ func overlayFlag(t *testing.T) string {
 // versions.
 func TestUnsupportedGo(t *testing.T) {
 	dir := t.TempDir()
-	for _, want := range []string{"synctest.go: no such file", "synctest.go, found it 0 times"} {
+	for _, want := range []string{"rand.go: no such file", "rand.go, found it 0 times"} {
 		_, err := Files(dir)
 		if err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), supportedVersions) {
 			t.Errorf("error %v, want %q and %q in it", err, want, supportedVersions)
 		}
-		write(t, filepath.Join(dir, "src/runtime/synctest.go"), "package runtime\n")
+		write(t, filepath.Join(dir, "src/runtime/rand.go"), "package runtime\n")
 	}
 }
 

@@ -12,7 +12,7 @@ var podEdits = []edit{
 	{"net/tcpsock.go", "\nfunc (l *TCPListener) Accept() (Conn, error) {\n", "\nfunc (l *TCPListener) Accept() (Conn, error) {\n\tif l.ok() && l.fd.listener != nil {\n\t\treturn l.fd.listener.Accept()\n\t}\n"},
 	{"net/fd_posix.go", "\ntype netFD struct {\n", "\ntype netFD struct {\n\tlistener Listener\n\tconn Conn\n"},
 	{"net/fd_posix.go", "\nfunc (fd *netFD) Close() error {\n", "\nfunc (fd *netFD) Close() error {\n\tif fd.conn != nil {\n\t\treturn fd.conn.Close()\n\t}\n\tif fd.listener != nil {\n\t\treturn fd.listener.Close()\n\t}\n"},
-	{"net/fd_posix.go", "\nfunc (fd *netFD) shutdown(how int) error {\n", "\nfunc (fd *netFD) shutdown(how int) error {\n\tif fd.conn != nil {\n\t\treturn nil\n\t}\n"},
+	{"net/fd_posix.go", "\nfunc (fd *netFD) shutdown(how int) error {\n", "\nfunc (fd *netFD) shutdown(how int) error {\n\tif fd.conn != nil {\n\t\treturn fd.podShutdown(how)\n\t}\n"},
 	{"net/fd_posix.go", "\nfunc (fd *netFD) Read(p []byte) (n int, err error) {\n", "\nfunc (fd *netFD) Read(p []byte) (n int, err error) {\n\tif fd.conn != nil {\n\t\treturn fd.conn.Read(p)\n\t}\n"},
 	{"net/fd_posix.go", "\nfunc (fd *netFD) Write(p []byte) (nn int, err error) {\n", "\nfunc (fd *netFD) Write(p []byte) (nn int, err error) {\n\tif fd.conn != nil {\n\t\treturn fd.conn.Write(p)\n\t}\n"},
 	{"net/fd_posix.go", "\nfunc (fd *netFD) SetDeadline(t time.Time) error {\n", "\nfunc (fd *netFD) SetDeadline(t time.Time) error {\n\tif fd.conn != nil {\n\t\treturn fd.conn.SetDeadline(t)\n\t}\n"},

@@ -6,11 +6,19 @@ var suiteEdits = []edit{
 	// See added/runtime/vmreplay_suite.go.txt.
 	{"runtime/proc.go", "\t\tdoInit(m.inittasks)\n", "\t\tdoEarlyInit(m.inittasks)\n"},
 	{"runtime/proc.go", "\tfn := main_main ", "\tfn := mainOrHook() "},
-	prepend("runtime/synctest.go", "synctestRun(f func())", "if inSuite() { defer returnToBubble(leaveBubble()) }"),
 	{"runtime/select.go", "\nretc:\n", "\nretc:\n\tcountSpin()\n"},
 	prepend("runtime/chan.go", "selectnbrecv(elem unsafe.Pointer, c *hchan) (selected, received bool)", "countSpin()"),
 	prepend("runtime/mfinal.go", "SetFinalizer(obj any, finalizer any)", "if inSuite() { return }"),
 	prepend("runtime/mcleanup.go", "AddCleanup[T, S any](ptr *T, cleanup func(S), arg S) Cleanup", "if inSuite() { return Cleanup{} }"),
+
+	// See added/runtime/vmreplay_nested.go.txt.
+	prepend("runtime/synctest.go", "synctestRun(f func())", "outer := getg().bubble; if inSuite() { defer moveTo(moveTo(membership{})) }"),
+	prepend("runtime/synctest.go", "(bubble *synctestBubble) incActive()", "if bubble.outer != nil { bubble.outer.incActive() }"),
+	{"runtime/synctest.go", "*synctestBubble) decActive(", "*synctestBubble) decOwnActive("},
+	{"runtime/synctest.go", "*synctestBubble) changegstatus(", "*synctestBubble) changeOwnStatus("},
+	// A timer keeps the clock of its channel, whichever bubble waits for it.
+	{"runtime/time.go", "\t\tts = &bubble.timers\n", "\t\tif t.isChan && bubble.outer != nil {\n\t\t\tbubble = t.hchan().bubble\n\t\t}\n\t\tts = &bubble.timers\n"},
+	{"runtime/time.go", "\t\tnow = getg().bubble.now\n", "\t\tnow = c.bubble.now\n"},
 
 	// See added/testing/vmreplay.go.txt.
 	{"testing/testing.go", "\tt.resetRaces()\n\tfn(t)\n", "\tt.resetRaces()\n\tt.announce(testRuns)\n\tfn(t)\n"},
