@@ -39,6 +39,7 @@ type network struct {
 	packets     map[string]*packetConn // the program's datagram sockets, by port or path
 	names       []string               // host names looked up so far; the index determines the IP address
 	probes      map[string]*string     // by goroutine: receives the address that an SQL driver dials
+	connections int                    // how many a suite has opened
 }
 
 // firstFreePort is the first port that a socket gets if the program asks for any.
@@ -82,6 +83,9 @@ func (n *network) addListener(port string, address net.Addr) (net.Listener, erro
 		return nil, &net.OpError{Op: "listen", Net: address.Network(), Err: os.NewSyscallError("bind", syscall.EADDRINUSE)}
 	}
 	s := &listener{network: n, port: port, address: address, conns: make(chan net.Conn), closed: make(chan struct{})}
+	if servesSuite {
+		s.conns = make(chan net.Conn, suiteBacklog)
+	}
 	n.listeners[port] = s
 	return s, nil
 }
@@ -203,7 +207,12 @@ type listener struct {
 
 // connect opens a connection to the listener.
 func (s *listener) connect(ctx context.Context) (net.Conn, error) {
-	here, there := pipe()
+	var here, there net.Conn
+	if servesSuite {
+		here, there = socketPair(s.network.clientAddress(s.address), s.address)
+	} else {
+		here, there = pipe()
+	}
 	select {
 	case s.conns <- there:
 		return here, nil
@@ -228,6 +237,10 @@ func (s *listener) Accept() (net.Conn, error) {
 func (s *listener) Close() error {
 	s.once.Do(func() {
 		close(s.closed)
+		for len(s.conns) > 0 {
+			unaccepted := <-s.conns
+			unaccepted.Close()
+		}
 		s.network.mu.Lock()
 		defer s.network.mu.Unlock()
 		delete(s.network.listeners, s.port)

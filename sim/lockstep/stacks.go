@@ -48,7 +48,8 @@ func allStacks() []string {
 func bubbleStacks(bubble uint64) []string {
 	var out []string
 	for _, s := range allStacks() {
-		if bubbleOf(s) == bubble {
+		isNested := servesSuite && bubbleOf(s) > bubble // a test has called synctest.Test
+		if bubbleOf(s) == bubble || isNested {
 			out = append(out, strings.TrimSpace(s))
 		}
 	}

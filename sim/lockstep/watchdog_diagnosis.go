@@ -32,6 +32,9 @@ const (
 	rootFrame         = "lockstep.(*run).root"
 )
 
+// waitsForTurn is what the patched runtime adds to the state of a runnable goroutine while another one runs.
+const waitsForTurn = "waiting for its turn"
+
 // diagnose explains which goroutines keep virtual time from advancing, and appends their stacks.
 func diagnose(stacks []string) string {
 	var blockers []blocker
@@ -53,6 +56,10 @@ func diagnose(stacks []string) string {
 	for _, b := range blockers {
 		reasons = append(reasons, b.describe(len(causes) > 0))
 	}
+	if servesSuite { // the stacks of a suite go to a file, which has room for all
+		others := slices.DeleteFunc(slices.Clone(stacks), func(stack string) bool { return slices.Contains(shown, stack) })
+		shown = append(shown, others...)
+	}
 	return strings.Join(append(reasons, causes...), "; ") + "\n\n" + strings.Join(shown, "\n\n")
 }
 
@@ -62,7 +69,7 @@ func blockerOf(stack string) (blocker, bool) {
 	header, _, _ := strings.Cut(stack, "\n")
 	_, state, _ := strings.Cut(header, "[")
 	state, _, _ = strings.Cut(state, "]")
-	if strings.Contains(state, "(durable)") || strings.HasPrefix(state, "synctest.") {
+	if strings.Contains(state, "(durable)") || strings.HasPrefix(state, "synctest.") || strings.Contains(state, waitsForTurn) {
 		return blocker{}, false
 	}
 	state, _, _ = strings.Cut(state, ",")
@@ -166,7 +173,7 @@ func ownFrame(stack string) string {
 
 // isGeneric reports whether pkg is one of genericPackages, this package or its injected copy.
 func isGeneric(pkg string) bool {
-	return strings.HasSuffix(pkg, "/sim/lockstep") || strings.HasSuffix(pkg, "/vmreplay_lockstep") ||
+	return strings.HasSuffix(pkg, "/sim/lockstep") || strings.HasPrefix(pkg, "vmreplay/") || strings.HasSuffix(pkg, "/vmreplay_lockstep") ||
 		slices.ContainsFunc(genericPackages, func(generic string) bool {
 			return pkg == generic || strings.HasSuffix(generic, "/") && strings.HasPrefix(pkg, generic)
 		})

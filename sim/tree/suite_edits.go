@@ -2,7 +2,7 @@ package tree
 
 // suiteEdits declare the hooks that package sim/internal/suite/guest sets in envtest and Ginkgo. While a hook is not set,
 // the library behaves as usual. The lines that they extend are the same from controller-runtime 0.19 to 0.25.
-var suiteEdits = []dependencyEdit{serversEdit, environmentEdit, portsEdit, certificatesEdit, crdFilesEdit, specsEdit, leaksEdit, failuresEdit, waitsEdit, reconcilesEdit}
+var suiteEdits = []dependencyEdit{serversEdit, environmentEdit, portsEdit, certificatesEdit, crdFilesEdit, assetsEdit, specsEdit, goleakEdit, gleakEdit, failuresEdit, waitsEdit, reconcilesEdit}
 
 const controllerRuntime = "sigs.k8s.io/controller-runtime"
 
@@ -13,14 +13,14 @@ var serversEdit = dependencyEdit{
 	insertions: []insertion{
 		{after: "\ntype State struct {", text: " vmreplayStop func();"},
 		{after: "\nfunc (ps *State) CheckFlag(flag string) (bool, error) {", text: " if vmreplayStart != nil { return false, nil };"},
-		{after: "\nfunc (ps *State) Start(stdout, stderr io.Writer) (err error) {", text: " if vmreplayStart != nil { ps.vmreplayStop, err = vmreplayStart(ps.HealthCheck.URL, ps.Args); return err };"},
+		{after: "\nfunc (ps *State) Start(stdout, stderr io.Writer) (err error) {", text: " if vmreplayStart != nil { ps.vmreplayStop, err = vmreplayStart(ps.Path, ps.HealthCheck.URL, ps.Args); return err };"},
 		{after: "\nfunc (ps *State) Stop() error {", text: " if stop := ps.vmreplayStop; stop != nil { ps.vmreplayStop = nil; stop() };"},
 	},
 	added: `package process
 
 import "net/url"
 
-var vmreplayStart func(address url.URL, args []string) (stop func(), err error)
+var vmreplayStart func(path string, address url.URL, args []string) (stop func(), err error)
 `,
 }
 
@@ -28,7 +28,7 @@ var vmreplayStart func(address url.URL, args []string) (stop func(), err error)
 var environmentEdit = dependencyEdit{
 	module:     controllerRuntime,
 	file:       "pkg/envtest/server.go",
-	insertions: []insertion{{after: "\nfunc (te *Environment) Start() (*rest.Config, error) {", text: " if vmreplayStarted != nil { defer vmreplayStarted() }; defer te.vmreplaySimulate()();"}},
+	insertions: []insertion{{after: "\nfunc (te *Environment) Start() (*rest.Config, error) {", text: " if vmreplayStarted != nil { defer vmreplayStarted() }; defer te.vmreplayStayOffline()(); defer te.vmreplaySimulate()();"}},
 	added: `package envtest
 
 import (
@@ -43,13 +43,30 @@ var vmreplayExistingCluster func(host string) (started func(kubeconfig []byte))
 
 var vmreplayStarted func()
 
+var vmreplaySkipsDownload func(version string) (afterStart func())
+
+// vmreplayStayOffline turns downloads off for one call of Start. Older versions lack the fields.
+func (te *Environment) vmreplayStayOffline() (afterStart func()) {
+	fields := reflect.ValueOf(te).Elem()
+	download := fields.FieldByName("DownloadBinaryAssets")
+	if vmreplayExistingCluster == nil || !download.IsValid() || !download.Bool() {
+		return func() {}
+	}
+	download.SetBool(false)
+	if vmreplaySkipsDownload == nil {
+		return func() {}
+	}
+	started := vmreplaySkipsDownload(fields.FieldByName("DownloadBinaryAssetsVersion").String())
+	return func() {
+		download.SetBool(true)
+		started()
+	}
+}
+
 func (te *Environment) vmreplaySimulate() (afterStart func()) {
 	afterStart = func() {}
 	if vmreplayExistingCluster == nil {
 		return afterStart
-	}
-	if download := reflect.ValueOf(te).Elem().FieldByName("DownloadBinaryAssets"); download.IsValid() {
-		download.SetBool(false)
 	}
 	if !te.useExistingCluster() {
 		return afterStart
@@ -73,6 +90,18 @@ func (te *Environment) vmreplaySimulate() (afterStart func()) {
 	}
 }
 `,
+}
+
+// assetsEdit lets an Environment's own folder of binaries take precedence over the KUBEBUILDER_ASSETS that vmreplay sets.
+var assetsEdit = dependencyEdit{
+	module:  controllerRuntime,
+	file:    "pkg/internal/testing/process/bin_path_finder.go",
+	without: "a suite's BinaryAssetsDirectory has no effect",
+	insertions: []insertion{{
+		after: "\nfunc BinPathFinder(symbolicName, assetDirectory string) (binPath string) {",
+		text:  " if vmreplayAsset != nil { defer func() { binPath = vmreplayAsset(binPath, assetDirectory) }() };",
+	}},
+	added: "package process\n\nvar vmreplayAsset func(found, ownFolder string) string\n",
 }
 
 // portsEdit skips the lock files with which envtest shares ports among processes. A simulated suite has ports of its own.
@@ -199,21 +228,6 @@ func (suite *Suite) vmreplayReport(state string) {
 	if r := &suite.currentSpecReport; vmreplayOnSpec != nil {
 		vmreplayOnSpec(r.LeafNodeType.String(), r.FullText(), r.LeafNodeLocation.String(), state)
 	}
-}
-`,
-}
-
-// leaksEdit keeps goleak from reporting the goroutines of the simulation.
-var leaksEdit = dependencyEdit{
-	module:     "go.uber.org/goleak",
-	file:       "options.go",
-	insertions: []insertion{{after: " *opts) filter(s stack.Stack) bool {", text: " if vmreplayOwns(s.Full()) { return true };"}},
-	added: `package goleak
-
-import "strings"
-
-func vmreplayOwns(stack string) bool {
-	return strings.Contains(stack, "created by vmreplay/") || strings.Contains(stack, "vmreplay/guest.Main(") || strings.Contains(stack, "vmreplay/lockstep.(*run).root(")
 }
 `,
 }

@@ -25,8 +25,9 @@ func (c *Invocation) command() (*exec.Cmd, error) {
 	seed := strconv.FormatInt(int64(c.Seed), 10)
 	s := wire.BinarySettings{
 		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.isFirstRun(), FirstPort: c.firstPort(),
-		Defaults: map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
-		Unset:    []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
+		MapOrderPerInstant: c.MapOrderPerInstant,
+		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
+		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
 	}
 	if c.Args.Value("test.shuffle") == "on" {
 		s.Args = Args(s.Args).with("test.shuffle", seed)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"os/exec"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,6 +16,9 @@ import (
 // Options are what the user chooses for all suites.
 type Options struct {
 	Seed uint64
+	// MapOrderPerInstant makes a map keep its order until virtual time advances, instead of drawing one for each loop. Saved
+	// races that were found with this order need it.
+	MapOrderPerInstant bool
 	// Start is the time that the clocks show when a test binary starts.
 	Start time.Time
 	Fakes Fakes
@@ -52,6 +56,8 @@ type SuiteResult struct {
 	ExitCode int
 	// Detail explains the endings Hung and Abandoned.
 	Detail string
+	// Stacks holds the stacks of a run that has hung, beginning with the goroutines that Detail names.
+	Stacks string `json:"-"`
 	// Unfinished lists the innermost tests that were running at the end, and Places the lines at which they were.
 	Unfinished []wire.Test
 	Places     []string
@@ -154,7 +160,8 @@ func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) 
 	case r.Detail != "":
 		r.Ending = Abandoned
 	case report.Hung != "":
-		r.Ending, r.Detail = Hung, report.Hung
+		r.Ending = Hung
+		r.Detail, r.Stacks, _ = strings.Cut(report.Hung, "\n")
 	default:
 		r.ExitCode = cmd.ProcessState.ExitCode()
 	}

@@ -3,7 +3,6 @@ package gotest
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -63,7 +62,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	}
 	record.SuiteResult = *r
 	if !r.HasVerdict() { // the binary itself has printed nothing about its end
-		fmt.Fprintf(streams.Stderr, "\nvmreplay: %s\n", strings.TrimSpace(describeEnding(r, s.WorkDir)+"\n"+r.Detail))
+		printEarlyEnd(streams.Stderr, r, s.WorkDir)
 	}
 	if err := s.save(runs, record); err != nil {
 		return 0, err
@@ -102,7 +101,7 @@ func (s *session) provideAssets() error {
 	if os.Getenv(envAssets) != "" {
 		return nil
 	}
-	dir, err := os.MkdirTemp(s.dir, "assets")
+	dir, err := os.MkdirTemp(s.dir, wire.StandInAssets)
 	if err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ import (
 func (r *binaryRun) notes(workDir string) (notes []string) {
 	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	if r.Ending != suite.Finished {
-		cause, _, _ := strings.Cut(r.Detail, "\n")
+		cause, _, _ := strings.Cut(briefReason(&r.SuiteResult), "\n")
 		add("%s", strings.TrimSuffix(describeEnding(&r.SuiteResult, workDir)+": "+cause, ": "))
 	}
 	unchecked := 0

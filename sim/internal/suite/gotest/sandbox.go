@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -32,8 +33,9 @@ func NewSandbox(ctx context.Context, dir, module string, user []string) (s *Sand
 	}
 	s.Env, err = withoutCluster(user, dir)
 	noSocket := "unix://" + os.DevNull
-	s.Env = append(s.Env, envAssets+"="+dir, "DOCKER_HOST="+noSocket, "CONTAINER_HOST="+noSocket, "DOCKER_CONTEXT=")
-	return s, cmp.Or(err, writeAssets(dir))
+	assets := filepath.Join(dir, wire.StandInAssets)
+	s.Env = append(s.Env, envAssets+"="+assets, "DOCKER_HOST="+noSocket, "CONTAINER_HOST="+noSocket, "DOCKER_CONTEXT=")
+	return s, cmp.Or(err, os.MkdirAll(assets, 0o700), writeAssets(assets))
 }
 
 // OnRealEnvtest reports whether vmreplay.yaml keeps the package in a folder out of the simulation.

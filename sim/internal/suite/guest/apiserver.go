@@ -65,54 +65,6 @@ func (s *apiServer) listen(address string, args []string) error {
 	return nil
 }
 
-// maxCached bounds the caches of this package that have an entry for each client or goroutine.
-const maxCached = 4096
-
-// shortcut returns a RoundTripper that saves the cost of TLS and HTTP/2, and keeps a request on its sender's goroutine.
-// It returns nil if the request goes through a proxy or would fail, so that the client sees what it normally would.
-func (s *apiServer) shortcut(t *http.Transport, r *http.Request) http.RoundTripper {
-	if t.Proxy != nil {
-		if proxy, err := t.Proxy(r); proxy != nil || err != nil {
-			return nil
-		}
-	}
-	known, ok := s.clients[t.TLSClientConfig]
-	if !ok && t.TLSClientConfig != nil {
-		if len(s.clients) > maxCached {
-			clear(s.clients)
-		}
-		known = s.handshake(t.TLSClientConfig, r.URL.Hostname())
-		s.clients[t.TLSClientConfig] = known
-	}
-	return known
-}
-
-// handshake makes the checks of both sides of a TLS handshake. It returns nil if one fails.
-func (s *apiServer) handshake(config *tls.Config, host string) http.RoundTripper {
-	if !config.InsecureSkipVerify {
-		if _, err := s.serving.Verify(x509.VerifyOptions{Roots: config.RootCAs, DNSName: cmp.Or(config.ServerName, host)}); err != nil {
-			return nil
-		}
-	}
-	own := &tls.Certificate{}
-	if config.GetClientCertificate != nil {
-		var err error
-		if own, err = config.GetClientCertificate(&tls.CertificateRequestInfo{}); err != nil {
-			return nil
-		}
-	} else if len(config.Certificates) > 0 {
-		own = &config.Certificates[0]
-	}
-	if len(own.Certificate) == 0 {
-		return &client{server: s}
-	}
-	user, err := x509.ParseCertificate(own.Certificate[0])
-	if err != nil || !s.trusts(user) {
-		return nil
-	}
-	return &client{s, user}
-}
-
 func (s *apiServer) trusts(user *x509.Certificate) bool {
 	_, err := user.Verify(x509.VerifyOptions{Roots: s.clientCAs, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}})
 	return err == nil
@@ -131,7 +83,11 @@ func (s *apiServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	answer, err := c.RoundTrip(r)
+	var next http.RoundTripper = c
+	if r.Header[wire.HeaderActor] == nil { // the sender is a proxy or a started program
+		next = &labeller{server: s, next: c}
+	}
+	answer, err := next.RoundTrip(r)
 	if err != nil {
 		panic(http.ErrAbortHandler)
 	}
@@ -153,31 +109,49 @@ type client struct {
 	user   *x509.Certificate // nil for a token, and for an anonymous client
 }
 
-func (c *client) RoundTrip(original *http.Request) (*http.Response, error) {
+// RoundTrip changes the header of the request, which is a labeller's copy or has come over a connection.
+func (c *client) RoundTrip(r *http.Request) (*http.Response, error) {
+	r.Header.Del(wire.HeaderUser)
+	r.Header.Del(wire.HeaderGroup)
+	if c.user != nil {
+		r.Header[wire.HeaderUser] = []string{c.user.Subject.CommonName}
+		r.Header[wire.HeaderGroup] = c.user.Subject.Organization
+	}
+	r.Header[wire.HeaderCluster] = []string{c.server.cluster}
+	answer, err := c.server.engine.RoundTrip(r)
+	if err != nil {
+		return nil, err
+	}
+	answer.Status = strconv.Itoa(answer.StatusCode) + " " + answer.Status
+	return answer, nil
+}
+
+// A labeller adds to a request what only the sender's goroutine knows: its actor, and in a search its origin.
+type labeller struct {
+	server *apiServer
+	next   http.RoundTripper
+}
+
+func (l *labeller) RoundTrip(original *http.Request) (*http.Response, error) {
 	if original.Context().Err() != nil {
 		return nil, context.Cause(original.Context())
 	}
 	r := *original
 	r.Header = make(http.Header, len(original.Header)+4)
 	maps.Copy(r.Header, original.Header)
-	r.Header.Del(wire.HeaderUser)
-	r.Header.Del(wire.HeaderGroup)
-	if c.user != nil {
-		r.Header[wire.HeaderUser], r.Header[wire.HeaderGroup] = []string{c.user.Subject.CommonName}, c.user.Subject.Organization
+	actor := l.server.actors.current()
+	r.Header[wire.HeaderActor] = []string{actor}
+	if l.server.origins != nil {
+		r.Header[wire.HeaderOrigin] = []string{l.server.origins.current()}
 	}
-	actor := c.server.actors.current()
-	r.Header[wire.HeaderCluster], r.Header[wire.HeaderActor] = []string{c.server.cluster}, []string{actor}
-	if c.server.origins != nil {
-		r.Header[wire.HeaderOrigin] = []string{c.server.origins.current()}
-	}
-	answer, err := c.server.engine.RoundTrip(&r)
+	answer, err := l.next.RoundTrip(&r)
 	if err != nil {
 		return nil, err
 	}
 	if answer.Header[wire.HeaderChanged] != nil {
 		delete(answer.Header, wire.HeaderChanged)
-		c.server.loops.observeWrite(original, actor)
+		l.server.loops.observeWrite(original, actor)
 	}
-	answer.Request, answer.Status = original, strconv.Itoa(answer.StatusCode)+" "+answer.Status
+	answer.Request = original
 	return answer, nil
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"strconv"
 	"syscall"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -133,3 +134,22 @@ func newSocket(setUp func(fd int) error) (int, error) {
 func socketAddress(port int) syscall.Sockaddr {
 	return &syscall.SockaddrInet4{Port: port, Addr: [4]byte(loopback.To4())}
 }
+
+var clientAddress = &net.TCPAddr{IP: loopback, Port: 65000}
+
+// A conn gives the file of a real socket its addresses.
+type conn struct {
+	stream
+	local, remote net.Addr
+}
+
+// A stream is what a net.Conn and an os.File have in common.
+type stream interface {
+	io.ReadWriteCloser
+	SetDeadline(time.Time) error
+	SetReadDeadline(time.Time) error
+	SetWriteDeadline(time.Time) error
+}
+
+func (c *conn) LocalAddr() net.Addr  { return c.local }
+func (c *conn) RemoteAddr() net.Addr { return c.remote }

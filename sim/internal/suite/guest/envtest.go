@@ -16,7 +16,7 @@ import (
 // certificates, users and kubeconfigs are real.
 //
 //go:linkname serverHook sigs.k8s.io/controller-runtime/pkg/internal/testing/process.vmreplayStart
-var serverHook func(address url.URL, args []string) (stop func(), err error)
+var serverHook func(path string, address url.URL, args []string) (stop func(), err error)
 
 //go:linkname portsAreFree sigs.k8s.io/controller-runtime/pkg/internal/testing/addr.vmreplayPortsAreFree
 var portsAreFree bool
@@ -44,11 +44,14 @@ type controlPlane struct {
 	host    *host
 	loops   *loops
 	servers map[string]*apiServer // by port
+	assets  *assets
+	// etcdArgs holds the flags of each etcd that has started, by its URL.
+	etcdArgs map[string][]string
 }
 
 // installEnvtest also lets requests for the address runner out of the simulation.
 func installEnvtest(h *host, l *loops, runner string) {
-	c := &controlPlane{host: h, loops: l, servers: map[string]*apiServer{}}
+	c := &controlPlane{host: h, loops: l, servers: map[string]*apiServer{}, assets: installAssets(), etcdArgs: map[string][]string{}}
 	serverHook, existingClusterHook, portsAreFree = c.start, c.replaceExisting, true
 	validityMargin = 4 * 365 * 24 * time.Hour // started programs check certificates against the real clock
 	decoded := crdCache{}
@@ -66,7 +69,7 @@ func installEnvtest(h *host, l *loops, runner string) {
 			return h.Systems()
 		}
 		if s := c.serverAt(r.URL); s != nil {
-			return s.shortcut(t, r)
+			return s.route(t, r)
 		}
 		return nil
 	}
@@ -79,16 +82,21 @@ func (c *controlPlane) serverAt(u *url.URL) *apiServer {
 	return c.servers[u.Port()]
 }
 
-func (c *controlPlane) start(address url.URL, args []string) (stop func(), err error) {
+func (c *controlPlane) start(path string, address url.URL, args []string) (stop func(), err error) {
 	cluster := flagValue(args, "etcd-servers")
 	if cluster == "" {
 		address.Path = ""
+		c.etcdArgs[address.String()] = args
 		return func() {
 			c.host.note(wire.GuestEvent{Server: &wire.Server{Cluster: address.String(), Change: wire.EtcdStops}})
 		}, nil
 	}
 	time.Sleep(startTime)
-	if err := c.host.tell(wire.GuestEvent{Server: &wire.Server{Cluster: cluster, Change: wire.APIServerStarts, Args: args}}); err != nil {
+	starting := &wire.Server{
+		Cluster: cluster, Change: wire.APIServerStarts, Args: args, EtcdArgs: c.etcdArgs[cluster],
+		Binary: path, DownloadVersion: c.assets.downloadVersion(),
+	}
+	if err := c.host.tell(wire.GuestEvent{Server: starting}); err != nil {
 		return nil, err
 	}
 	s := &apiServer{cluster: cluster, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins}

@@ -33,6 +33,14 @@ var enterSuite func(ahead, tick, resolution time.Duration, extraReads int64)
 //go:linkname goroutine runtime.vmreplaySuiteGoroutine
 var goroutine func() uint64
 
+//go:linkname orderPerLoop runtime.vmreplayOrderPerLoop
+var orderPerLoop bool
+
+// unnested calls a function in the suite's bubble, if the caller is in a bubble of synctest.Test.
+//
+//go:linkname unnested runtime.vmreplayUnnested
+var unnested func(func())
+
 //go:linkname distinctKeys crypto/rsa.vmreplayDistinctKeys
 var distinctKeys bool
 
@@ -105,6 +113,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 	return l.Serve(map[string]lockstep.Program{wire.Process: func(ctx context.Context, env *lockstep.Env) error {
 		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
 		distinctKeys = true
+		orderPerLoop = !s.MapOrderPerInstant
 		l.Enter(env, s.Isolated, s.PrivateFiles)
 		h := &host{Env: env, takeBlocks: l.TakeBlocks}
 		n := installNetwork(h, s.FirstPort)
@@ -117,7 +126,13 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 			refusePrograms()
 		}
 		installEnvtest(h, queues, s.Runner)
-		installTests(h, func() { out.do(stopProfile) })
+		checksLeaks := installLeakChecks()
+		installTests(h, func() {
+			if checksLeaks() {
+				h.remark(wire.LeakCheck, "")
+			}
+			out.do(stopProfile)
+		})
 		go func() { // not on this goroutine, whose panics lockstep recovers
 			initialize()
 			l.ReportPanics()

@@ -2,12 +2,10 @@ package guest
 
 import (
 	"context"
-	"io"
 	"net"
 	"os"
 	"strconv"
 	"syscall"
-	"time"
 	_ "unsafe" // for go:linkname
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -41,7 +39,19 @@ type network struct {
 
 func installNetwork(h *host, firstPort int) *network {
 	n := &network{host: h, listenInMemory: listenHook, dialInMemory: dialHook, open: map[int]bool{}, used: map[int]bool{}, nextPort: firstPort}
-	listenHook, dialHook, lookupHook = n.listen, n.dial, n.lookup
+	lookupHook = n.lookup
+	// A real socket belongs to no bubble, so a test may open one inside synctest.Test whose other end is outside.
+	listenHook = func(kind, address string) (l net.Listener, err error) {
+		unnested(func() { l, err = n.listen(kind, address) })
+		return l, err
+	}
+	dialHook = func(ctx context.Context, kind, address string) (c net.Conn, err error) {
+		if goroutine() == 0 { // the context's channel may belong to the nested bubble
+			ctx = context.WithoutCancel(ctx)
+		}
+		unnested(func() { c, err = n.dial(ctx, kind, address) })
+		return c, err
+	}
 	return n
 }
 
@@ -86,6 +96,9 @@ func (n *network) listen(kind, address string) (net.Listener, error) {
 }
 
 func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, &net.OpError{Op: "dial", Net: kind, Err: err}
+	}
 	if !isTCP(kind) {
 		return n.dialInMemory(ctx, kind, address)
 	}
@@ -102,11 +115,7 @@ func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, err
 		}
 		to.IP, cause = ips[0].IP, syscall.ENETUNREACH
 	case n.open[port]:
-		c, err := n.dialInMemory(ctx, "tcp", to.String())
-		if err != nil {
-			return nil, err
-		}
-		return &conn{c, clientAddress, to}, nil
+		return n.dialInMemory(ctx, "tcp", to.String())
 	default:
 		if c := n.dialProgram(port); c != nil {
 			return c, nil
@@ -129,7 +138,7 @@ func (n *network) lookup(host string) ([]net.IPAddr, error) {
 	return nil, &net.DNSError{Err: "no such host", Name: host, IsNotFound: true}
 }
 
-// A listener is an in-memory listener whose connections have TCP addresses, which servers parse.
+// A listener is an in-memory listener that frees its port when it is closed.
 type listener struct {
 	net.Listener
 	network *network
@@ -137,14 +146,12 @@ type listener struct {
 	closed  bool
 }
 
-var clientAddress = &net.TCPAddr{IP: loopback, Port: 65000}
-
 func (l *listener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
 	if err != nil {
 		return nil, &net.OpError{Op: "accept", Net: "tcp", Addr: l.Addr(), Err: err}
 	}
-	return &conn{c, l.Addr(), clientAddress}, nil
+	return c, nil
 }
 
 func (l *listener) Close() error {
@@ -154,20 +161,3 @@ func (l *listener) Close() error {
 	}
 	return l.Listener.Close()
 }
-
-// A conn gives a stream its addresses.
-type conn struct {
-	stream
-	local, remote net.Addr
-}
-
-// A stream is what an in-memory connection and the file of a real socket have in common.
-type stream interface {
-	io.ReadWriteCloser
-	SetDeadline(time.Time) error
-	SetReadDeadline(time.Time) error
-	SetWriteDeadline(time.Time) error
-}
-
-func (c *conn) LocalAddr() net.Addr  { return c.local }
-func (c *conn) RemoteAddr() net.Addr { return c.remote }

@@ -68,7 +68,9 @@ func (v *View) Result() report.Result {
 			c.File, c.Line, c.Column = v.fileOf(f.Place), f.Place.Line, 1
 		}
 	case !v.Run.HasVerdict() || v.Test.State != wire.Passed:
-		r.Verdict, r.Status, r.Detail = report.Fail, report.Hung, v.Run.Detail
+		r.Verdict = report.Fail
+		r.Status = report.Hung
+		r.Detail = strings.TrimSpace(v.Run.Detail + "\n" + v.Run.Stacks)
 	default:
 		r.Checks = []report.Check{{Name: checkName, OK: true, Message: "the test passes", At: v.Test.End}}
 	}

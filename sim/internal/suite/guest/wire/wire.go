@@ -11,6 +11,8 @@ const (
 	HostCommand = "test-binary"
 	// EnvSettings holds the BinarySettings of a simulated test binary, as JSON.
 	EnvSettings = "VMREPLAY_TEST_SETTINGS"
+	// StandInAssets begins the name of the folder that vmreplay provides if KUBEBUILDER_ASSETS is not set.
+	StandInAssets = "vmreplay-assets"
 	// Process is the name of the test binary in a lockstep run.
 	Process = "suite"
 )
@@ -34,6 +36,8 @@ type BinarySettings struct {
 	CPUProfile string
 	// Unset lists the variables that only this process is meant to have, and not the programs that it starts.
 	Unset []string
+	// MapOrderPerInstant is as in suite.Options.
+	MapOrderPerInstant bool
 	// Search is nil for a plain run.
 	Search *SearchSettings
 }
@@ -119,6 +123,8 @@ type Server struct {
 	// Cluster is the URL of etcd, so a kube-apiserver that restarts finds its objects again.
 	Cluster string
 	Change  ServerChange
+	// EtcdArgs are the flags with which that etcd has started.
+	EtcdArgs []string `json:",omitempty"`
 	// Args are the flags of a kube-apiserver that starts.
 	Args []string `json:",omitempty"`
 	// Binary is the path of the kube-apiserver that envtest would start.
@@ -153,6 +159,7 @@ const (
 	PortTaken       RemarkKind = "port"             // why started programs cannot reach one of the suite's listeners
 	ExistingCluster RemarkKind = "existing-cluster" // no subject
 	SharedSetUp     RemarkKind = "shared-set-up"    // no subject: the first process of ginkgo -p must run all specs
+	LeakCheck       RemarkKind = "leak-check"       // no subject: the suite has looked for leaked goroutines
 	IgnoredFlag     RemarkKind = "flag"             // a flag of kube-apiserver
 	Unsupported     RemarkKind = "unsupported"      // a request that the simulated server does not implement
 	Rejected        RemarkKind = "rejected"         // the kind of an object that the server rejected as invalid
