@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -68,6 +69,7 @@ interrupted, or needs a longer search.`,
 	f.Uint64Var(&o.Seed, "seed", 1, "the seed of all randomness in the suites, including Ginkgo's order of specs")
 	f.StringVar(&date, "date", "today", "the time at which the clock of each suite starts: today, now, 2026-05-01 or 2026-05-01T12:00:00Z")
 	f.StringSliceVar(&o.FakesFlag, "fakes", nil, "the components that run beside each API server, as in a scenario: cluster, or names such as garbage-collector")
+	f.StringVar(&o.KubernetesFlag, "kubernetes", "", "the version that the API server emulates, from "+kubeversion.Range()+" (default: that of vmreplay.yaml, or what the suite asks envtest for)")
 	f.DurationVar(&o.Stuck, "stuck", gotest.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
 	f.BoolVar(&o.OnlySuites, "suites", false, "run only the simulated envtest suites, and count the other packages, such as end-to-end tests")
 	f.BoolVar(&o.Strict, "strict", false, "fail if no test of an envtest suite runs, or if a saved finding cannot be replayed")

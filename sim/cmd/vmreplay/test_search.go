@@ -67,7 +67,7 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.limits.For <= 0, fmt.Sprintf("expected a duration above 0, found %v", s.limits.For), "for")
 	reject(s.limits.Budget <= 0, fmt.Sprintf("expected at least 1, found %d", s.limits.Budget), "budget")
 	reject(s.replay == "", "expected the ID or the file of a finding, found nothing", "replay")
-	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "update-baseline")
+	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline")
 	reject(s.limits.Budget == 0, "shards divide a fixed search, so give them a --budget", "shard")
 	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "report", "update-baseline")
 	if err == nil && f.Changed("shard") {

@@ -2,6 +2,8 @@ package finding
 
 import (
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 )
 
 // SuiteDetails are what only the report of an envtest suite has. The schedules of such a report are rounds, each of which runs
@@ -9,6 +11,8 @@ import (
 type SuiteDetails struct {
 	// Command repeats the search, or is empty if there was none.
 	Command string `json:"command,omitempty"`
+	// Kubernetes holds the versions on which the search and the replays have run.
+	Kubernetes []kubeversion.VersionChoice `json:"kubernetes,omitempty"`
 	// Tests counts the tests that have run under faults, and Stuck the rounds that had no verdict.
 	Tests int `json:"tests"`
 	Stuck int `json:"stuck"`
@@ -28,12 +32,22 @@ type Note struct {
 	ExitCode int `json:"exitCode,omitempty"`
 }
 
+// AddKubernetes records each version once.
+func (s *SuiteDetails) AddKubernetes(choices ...kubeversion.VersionChoice) {
+	for _, choice := range choices {
+		if !slices.ContainsFunc(s.Kubernetes, func(known kubeversion.VersionChoice) bool { return known.Version == choice.Version }) {
+			s.Kubernetes = append(s.Kubernetes, choice)
+		}
+	}
+}
+
 // with returns the sum of two shards. Both may be nil.
 func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 	if s == nil || o == nil {
 		return s
 	}
 	sum := &SuiteDetails{Command: s.Command, Tests: max(s.Tests, o.Tests), Stuck: s.Stuck + o.Stuck, Trials: max(s.Trials, o.Trials), Tried: s.Tried + o.Tried}
+	sum.AddKubernetes(slices.Concat(s.Kubernetes, o.Kubernetes)...)
 	for _, n := range slices.Concat(s.Notes, o.Notes) {
 		if !slices.Contains(sum.Notes, n) {
 			sum.Notes = append(sum.Notes, n)

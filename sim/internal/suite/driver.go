@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -206,6 +207,11 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 }
 
 func (d *driver) changeServer(s *wire.Server) error {
+	if s.Change == wire.APIServerStarts {
+		if err := envtest.CheckStart(s.Args, s.Files); err != nil {
+			return err
+		}
+	}
 	i := slices.IndexFunc(d.environments, func(e *environment) bool { return e.name == s.Cluster })
 	switch {
 	case s.Change == wire.APIServerStarts && i < 0:

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -73,7 +74,7 @@ func newEnvironment(s *wire.Server, in setting, now time.Duration) (*environment
 	}
 	e.engine = newEngine(config)
 	e.engine.Advance(now)
-	e.server.start(args, e.engine, seed, len(in.Fakes.Names) > 0)
+	e.server.start(envtest.WithEtcdFlags(args, s.EtcdArgs), e.engine, seed, len(in.Fakes.Names) > 0)
 	if in.Plan != nil {
 		e.server.api.Observe(t.committed)
 	}

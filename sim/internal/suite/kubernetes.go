@@ -37,6 +37,11 @@ func (d *driver) recordKubernetes(choice kubeversion.VersionChoice) {
 	}
 }
 
+// AllKubernetes returns the versions of a run's API servers in the order of their first starts. There is at least one.
+func (r *SuiteResult) AllKubernetes() []kubeversion.VersionChoice {
+	return append([]kubeversion.VersionChoice{r.Kubernetes}, r.OtherKubernetes...)
+}
+
 // programOf returns the program of a fake, which runs with the feature gates of its cluster. With newer gates, a controller
 // would keep writing a field that the API server drops, such as a Deployment's terminatingReplicas.
 func (d *driver) programOf(fake standin.Definition) lockstep.Program {

@@ -89,7 +89,7 @@ func (p stdPackage) buildPatched(tb testing.TB) stdBinary {
 func (b stdBinary) simulate(tb testing.TB, args ...string) (*SuiteResult, string) {
 	var out bytes.Buffer
 	result, err := Run(tb.Context(), nil, Invocation{
-		Options: Options{Seed: 1, Start: time.Now(), Stuck: 20 * time.Second},
+		Options: Options{Seed: 1, Start: time.Now(), Stuck: 10 * time.Second},
 		Binary:  b.path, Dir: b.dir, Args: args, Stdout: &out, Stderr: &out,
 	})
 	if err != nil {

@@ -58,6 +58,8 @@ func TestGoConformance(t *testing.T) {
 	if !night.Enabled() {
 		t.Skip("nightly: compiles the standard library for the tests of each patched package")
 	}
+	// This variable makes Go skip the tests that build programs, which would not have the patches.
+	t.Setenv("GO_GCFLAGS", "-dwarf=false")
 	differences := readGoDifferences(t)
 	for _, p := range patchedPackages(t) {
 		var differOutside, differInside []string

@@ -6,15 +6,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/go-logr/logr"
-	"golang.org/x/mod/semver"
 	"k8s.io/klog/v2"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -56,13 +53,10 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args}
 	if r.HasVerdict() && len(r.Failures) > 0 {
 		suite.CheckTiming(limited, t, c, r)
-		if suite.Subjects(r.Remarks, wire.Rejected) != nil {
-			record.Kubernetes = otherKubernetes(ctx)
-		}
 	}
 	record.SuiteResult = *r
 	if !r.HasVerdict() { // the binary itself has printed nothing about its end
-		printEarlyEnd(streams.Stderr, r, s.WorkDir)
+		s.printEarlyEnd(streams.Stderr, r)
 	}
 	if err := s.save(runs, record); err != nil {
 		return 0, err
@@ -124,19 +118,6 @@ func writeAssets(dir string) error {
 	}
 	return nil
 }
-
-// otherKubernetes returns the version of the Kubernetes libraries in the working directory, or "" if it is the simulated
-// one. Most Makefiles derive the version of envtest's servers from it.
-func otherKubernetes(ctx context.Context) string {
-	out, _ := exec.CommandContext(ctx, "go", "list", "-m", "-f={{(or .Replace .).Version}}", "k8s.io/api").Output() // then the version is unknown
-	if theirs := strings.Replace(semver.MajorMinor(strings.TrimSpace(string(out))), "v0.", "1.", 1); theirs != simulatedKubernetes {
-		return cmp.Or(theirs, "your envtest")
-	}
-	return ""
-}
-
-// simulatedKubernetes is the version of the simulated API server, such as 1.37.
-var simulatedKubernetes = strings.TrimPrefix(semver.MajorMinor(apiserver.Version), "v")
 
 // relativeTo writes a path below dir as the go command would take it, and returns any other path unchanged.
 func relativeTo(dir, path string) string {

@@ -120,6 +120,9 @@ func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrup
 	r.Reports[0].Budget, r.Reports[0].Interrupted = s.options.Search.Budget, interrupted
 	r.Summary = finding.Summarize(r.Reports)
 	r.Summary.Nothing, r.Summary.Sections, r.Summary.Next = result.Text, []render.Section{result}, []string{next}
+	for _, version := range found.Kubernetes {
+		r.Summary.Sections = append(r.Summary.Sections, render.Section{Label: "server", Text: version.String()})
+	}
 	if found.Rounds > 0 && r.Outcome.Finding == "" {
 		text := fmt.Sprintf("%s, with %d of the %d that cover each request and event once", render.Plural(found.Rounds, "schedule"), found.Tried, found.Trials)
 		if found.Stuck > 0 {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -48,6 +49,15 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 	}
 	if suite.Subjects(r.Remarks, wire.SharedSetUp) != nil {
 		add("one process ran all specs, because separate simulations cannot share what SynchronizedBeforeSuite starts")
+	}
+	if suite.Subjects(r.Remarks, wire.LeakCheck) != nil {
+		add("goleak and gleak cannot see a leaked connection to the API server, because a simulated request opens none")
+	}
+	if suite.Subjects(r.Remarks, wire.DirectEtcd) != nil {
+		add("the suite connects to envtest's etcd, which the simulation lacks")
+	}
+	if names := listed(r.Remarks, wire.AggregatedServer); names != "" {
+		add("the aggregated server of %s works only inside the test binary, and gets no etcd, client certificate or watch: if it needs those, list the package under realEnvtest in vmreplay.yaml", names)
 	}
 	if flags := listed(r.Remarks, wire.IgnoredFlag); flags != "" {
 		add("the simulated API server ignores %s", flags)
@@ -94,9 +104,11 @@ func (r *binaryRun) doubts(workDir string) (doubts []string) {
 		}
 	}
 	rejected := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.FailedTest) bool { return listed(f.Remarks, wire.Rejected) == "" })
-	if len(rejected) > 0 && r.Kubernetes != "" {
-		doubts = append(doubts, fmt.Sprintf("the API server has the validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
-			simulatedKubernetes, r.Kubernetes, render.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
+	newest := kubeversion.Version{}.String()
+	wanted := cmp.Or(r.Kubernetes.Wanted, r.Kubernetes.Version.String())
+	if len(rejected) > 0 && wanted != newest {
+		doubts = append(doubts, fmt.Sprintf("the API server keeps the ungated validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
+			newest, wanted, render.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
 	}
 	if len(r.Loops) > 0 {
 		doubts = append(doubts, "a controller that loops gets pauses between its passes")

@@ -12,8 +12,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 // The exit codes of vmreplay test.
@@ -35,6 +33,8 @@ type Options struct {
 	Env []string
 	// FakesFlag is the value of --fakes, for the line that says how to repeat the run.
 	FakesFlag []string
+	// KubernetesFlag is the value of --kubernetes.
+	KubernetesFlag string
 	// OnlySuites leaves out the packages that are not simulated.
 	OnlySuites bool
 	// Strict fails the command if no test of a suite runs, or if a saved finding cannot be replayed.
@@ -47,13 +47,16 @@ func begin(ctx context.Context, o *Options, m mode) (_ *process, release func(),
 	if o.Args, err = ChangeDirectory(o.Args); err != nil {
 		return nil, nil, err
 	}
-	s := &session{Options: o.Options, Mode: m, OnlySuites: o.OnlySuites}
+	s := &session{Options: o.Options, Mode: m, OnlySuites: o.OnlySuites, UserTempDir: tempDirOf(o.Env)}
 	if s.WorkDir, err = os.Getwd(); err != nil {
 		return nil, nil, err
 	}
-	if s.RealEnvtest, err = realEnvtest(s.WorkDir); err != nil {
+	settings, err := readSettings(s.WorkDir, o.KubernetesFlag)
+	if err != nil {
 		return nil, nil, err
 	}
+	s.RealEnvtest = settings.realEnvtest
+	s.Kubernetes = settings.kubernetes
 	end, err := s.create()
 	if err != nil {
 		return nil, nil, err
@@ -127,22 +130,6 @@ func ChangeDirectory(args []string) ([]string, error) {
 		return nil, fmt.Errorf("-C: expected a folder: %w", err)
 	}
 	return args, nil
-}
-
-// realEnvtest returns the packages that vmreplay.yaml keeps out of the simulation.
-func realEnvtest(workDir string) (folders []string, _ error) {
-	file, err := project.Find(workDir, packs.Simulator().Catalog())
-	if err != nil {
-		return nil, err
-	}
-	for _, pattern := range file.RealEnvtest {
-		folder, err := filepath.Abs(pattern)
-		if err != nil {
-			return nil, err
-		}
-		folders = append(folders, folder)
-	}
-	return folders, nil
 }
 
 // nowhere is a kubeconfig for port 0, on which no server can listen. Clients that find an empty file try localhost:8080.

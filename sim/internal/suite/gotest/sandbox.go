@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -14,6 +15,8 @@ import (
 
 // A Sandbox lets another command build and run test binaries without go test.
 type Sandbox struct {
+	// Kubernetes is as in suite.Options.
+	Kubernetes kubeversion.VersionChoice
 	// Dir is a temporary folder, which the caller removes.
 	Dir string
 	// Env leads to no cluster and to no container runtime.
@@ -28,8 +31,17 @@ type Sandbox struct {
 func NewSandbox(ctx context.Context, dir, module string, user []string) (s *Sandbox, err error) {
 	silenceLibraries()
 	s = &Sandbox{Dir: dir, Tags: goArgs{}.withDefaults(goEnv(ctx, "GOFLAGS")).tags()}
-	if s.realEnvtest, err = realEnvtest(module); err != nil {
+	settings, err := readSettings(module, "")
+	if err != nil {
 		return nil, err
+	}
+	s.realEnvtest = settings.realEnvtest
+	s.Kubernetes = settings.kubernetes
+	if !s.Kubernetes.HasSource() { // the tests do not get the user's KUBEBUILDER_ASSETS, whose name may have the version
+		inferred := kubeversion.Infer(kubeversion.EnvtestHints{Env: user, Dir: module})
+		if inferred.Source == kubeversion.FromAssets {
+			s.Kubernetes = inferred
+		}
 	}
 	s.Env, err = withoutCluster(user, dir)
 	noSocket := "unix://" + os.DevNull

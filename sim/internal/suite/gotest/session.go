@@ -36,6 +36,8 @@ const (
 // A session is what the processes of one vmreplay test share.
 type session struct {
 	suite.Options
+	// UserTempDir is for files that outlive the command, which removes its own temporary folder.
+	UserTempDir string
 	// RealEnvtest is the list of vmreplay.yaml, with absolute paths.
 	RealEnvtest []string
 	// WorkDir is where the user has started the command.
@@ -74,9 +76,6 @@ type binaryRun struct {
 	Package    string
 	Invocation string // the value of envInvocation
 	Args       suite.Args
-	// Kubernetes is the version of the suite's libraries, such as "1.34", if the suite has failed and the simulated API
-	// server has another.
-	Kubernetes string
 }
 
 // create writes the session's folder. The other processes stop when end is called, or when this process dies.

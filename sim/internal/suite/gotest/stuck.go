@@ -17,8 +17,8 @@ const (
 )
 
 // printEarlyEnd says why a run has no verdict. Of a stuck run it prints the top of one stack, and saves all stacks in a file.
-func printEarlyEnd(w io.Writer, r *suite.SuiteResult, workDir string) {
-	fmt.Fprintf(w, "\nvmreplay: %s\n", describeEnding(r, workDir))
+func (s *session) printEarlyEnd(w io.Writer, r *suite.SuiteResult) {
+	fmt.Fprintf(w, "\nvmreplay: %s\n", describeEnding(r, s.WorkDir))
 	if r.Detail != "" {
 		fmt.Fprintln(w, briefReason(r))
 	}
@@ -26,7 +26,7 @@ func printEarlyEnd(w io.Writer, r *suite.SuiteResult, workDir string) {
 	if stacks == "" {
 		return
 	}
-	path, err := saveStacks(r.Detail + "\n\n" + stacks + "\n")
+	path, err := s.saveStacks(r.Detail + "\n\n" + stacks + "\n")
 	if err != nil {
 		fmt.Fprintf(w, "\n%s\n\nvmreplay: the stacks are above, because they cannot be saved: %v\n", stacks, err)
 		return
@@ -45,11 +45,22 @@ func briefReason(r *suite.SuiteResult) string {
 	return fmt.Sprintf("%.*s ...", maxReasonLength, r.Detail)
 }
 
-func saveStacks(text string) (path string, _ error) {
-	file, err := os.CreateTemp("", "vmreplay-stacks-*.txt")
+func (s *session) saveStacks(text string) (path string, _ error) {
+	file, err := os.CreateTemp(s.UserTempDir, "vmreplay-stacks-*.txt")
 	if err != nil {
 		return "", err
 	}
 	_, err = file.WriteString(text)
 	return file.Name(), cmp.Or(err, file.Close())
+}
+
+// tempDirOf returns what os.TempDir would in an environment.
+func tempDirOf(env []string) string {
+	dir := ""
+	for _, variable := range env {
+		if value, found := strings.CutPrefix(variable, "TMPDIR="); found {
+			dir = value
+		}
+	}
+	return cmp.Or(dir, "/tmp")
 }

@@ -47,6 +47,7 @@ func (s *summary) print(w io.Writer) int {
 	if filter := s.emptySpecFilter(); filter != nil && all.OtherSpecs {
 		lines = append(lines, strings.Join(filter, " ")+" selects no spec of any suite")
 	}
+	lines = append(lines, s.describeKubernetes()...)
 	if !all.RunsNothing || len(s.runs) > 0 {
 		lines = append(lines, s.headline(all))
 	}
@@ -172,6 +173,9 @@ func (s *summary) headline(all invocation) string {
 // repeatFlags returns the flags of vmreplay on which a run depends.
 func (o *Options) repeatFlags() string {
 	flags := fmt.Sprintf("--seed %d --date %s", o.Seed, strings.TrimSuffix(o.Start.Format(time.RFC3339), "T00:00:00Z"))
+	if o.KubernetesFlag != "" {
+		flags += " --kubernetes " + o.KubernetesFlag
+	}
 	if len(o.FakesFlag) > 0 {
 		flags += " --fakes " + strings.Join(o.FakesFlag, ",")
 	}

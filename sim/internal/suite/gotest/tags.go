@@ -50,8 +50,8 @@ func joinTags(lists ...[]string) string {
 // SelectSuites returns the arguments of the go test commands that together run all suites of the module in a folder. Their
 // tags add no end-to-end suite. There is no command if there is no suite, and one unless tags conflict.
 func SelectSuites(ctx context.Context, dir string) [][]string {
-	onRealEnvtest, _ := realEnvtest(dir) // vmreplay test reports the error
-	p := &process{session: &session{RealEnvtest: onRealEnvtest}, env: os.Environ()}
+	settings, _ := readSettings(dir, "") // vmreplay test reports the error
+	p := &process{session: &session{RealEnvtest: settings.realEnvtest}, env: os.Environ()}
 	m := inventory.Read(dir, nil, inventory.IsOutsideWildcards)
 	all := m.Binaries()
 	found := p.suitesAmong(ctx, m, all, goArgs{})

@@ -59,6 +59,9 @@ func (out *SearchOutcome) sections() (all []render.Section) {
 			all = append(all, render.Section{Label: kind, Text: text})
 		}
 	}
+	for _, text := range out.describeKubernetes() {
+		all = append(all, render.Section{Label: "server", Text: text})
+	}
 	for _, r := range out.Reports {
 		if r.Suite.Command != "" {
 			all = append(all, render.Section{Label: "searched", Text: r.Path + ": " + extent(r)})

@@ -1,6 +1,8 @@
 package guest
 
 import (
+	"context"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -53,6 +55,13 @@ type controlPlane struct {
 func installEnvtest(h *host, l *loops, runner string) {
 	c := &controlPlane{host: h, loops: l, servers: map[string]*apiServer{}, assets: installAssets(), etcdArgs: map[string][]string{}}
 	serverHook, existingClusterHook, portsAreFree = c.start, c.replaceExisting, true
+	dial := dialHook
+	dialHook = func(ctx context.Context, kind, address string) (net.Conn, error) {
+		if c.etcdArgs["http://"+address] != nil {
+			h.remark(wire.DirectEtcd, "")
+		}
+		return dial(ctx, kind, address)
+	}
 	validityMargin = 4 * 365 * 24 * time.Hour // started programs check certificates against the real clock
 	decoded := crdCache{}
 	decodeHook = func(document []byte, crd any, decode func() error) error {
@@ -93,7 +102,7 @@ func (c *controlPlane) start(path string, address url.URL, args []string) (stop 
 	}
 	time.Sleep(startTime)
 	starting := &wire.Server{
-		Cluster: cluster, Change: wire.APIServerStarts, Args: args, EtcdArgs: c.etcdArgs[cluster],
+		Cluster: cluster, Change: wire.APIServerStarts, Args: args, Files: wire.ReadFlagFiles(args), EtcdArgs: c.etcdArgs[cluster],
 		Binary: path, DownloadVersion: c.assets.downloadVersion(),
 	}
 	if err := c.host.tell(wire.GuestEvent{Server: starting}); err != nil {

@@ -9,12 +9,19 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // kind is the value of the field "kind".
 const kind = "SuiteFinding"
+
+// The values of the field "mapOrder": see suite.Options.MapOrderPerInstant.
+const (
+	perLoop    = "perLoop"
+	perInstant = "perInstant"
+)
 
 // A RaceFile is a race with the settings that its replay needs.
 type RaceFile struct {
@@ -31,6 +38,8 @@ type RaceFile struct {
 	Args       suite.Args
 	Start      time.Time
 	Fakes      suite.Fakes
+	// mapOrder is perInstant for a file that names none.
+	mapOrder string
 
 	// causeText is the line of Race.Cause as the search has seen it, or "".
 	causeText string
@@ -40,6 +49,10 @@ type RaceFile struct {
 func Of(s *races.BuiltSuite, r *races.Race) *RaceFile {
 	f := &RaceFile{Race: *r, Dir: s.Dir, Package: s.Package(), BuildFlags: s.BuildFlags, Start: s.Start, Fakes: s.Fakes}
 	f.causeText = f.readCause()
+	f.mapOrder = perLoop
+	if s.MapOrderPerInstant {
+		f.mapOrder = perInstant
+	}
 	up, err := filepath.Rel(s.Dir, s.Module.Dir)
 	module := regexp.MustCompile(`(^|[=,: ])` + regexp.QuoteMeta(s.Module.Dir) + `(/|$)`)
 	for _, arg := range s.ReplayArgs() {
@@ -54,7 +67,12 @@ func Of(s *races.BuiltSuite, r *races.Race) *RaceFile {
 // Configure returns a copy of a built suite that has the finding's settings.
 func (f *RaceFile) Configure(built *races.BuiltSuite) *races.BuiltSuite {
 	s := *built
-	s.Seed, s.Start, s.Fakes, s.Args = f.Race.Schedule.Seed, f.Start, f.Fakes, f.Args
+	s.Seed = f.Race.Schedule.Seed
+	s.Start = f.Start
+	s.Fakes = f.Fakes
+	s.Args = f.Args
+	s.Kubernetes = kubeversion.VersionChoice{Version: f.Race.Kubernetes, Source: kubeversion.FromSavedRace}
+	s.MapOrderPerInstant = f.mapOrder == perInstant
 	return &s
 }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -69,6 +70,25 @@ func TestAFindingSurvivesItsFile(t *testing.T) {
 			if !reflect.DeepEqual(&f.Race, race) || f.Text() != content || f.Dir != s.Dir || !reflect.DeepEqual(f.Fakes, s.Fakes) || strings.Join(f.Args, " ") != "-crds=../config -root=.. -x 1 -y 1" {
 				t.Errorf("read %+v from\n%s", f, content)
 			}
+		}
+	}
+}
+
+func TestARaceReplaysAsItWasFound(t *testing.T) {
+	s, race := sample(t, "rings")
+	race.Kubernetes = kubeversion.Nearest(35)
+	s.Kubernetes = kubeversion.VersionChoice{Version: kubeversion.Nearest(34), Source: kubeversion.FromFlag}
+	current := Of(s, race).Text()
+	released := strings.Replace(current, "kubernetes: \"1.35\"\nmapOrder: perLoop\n", "", 1)
+	for _, c := range []struct {
+		content, version string
+		perInstant       bool
+	}{{current, "1.35", false}, {released, "1.37", true}} {
+		write(t, "copy.yaml", c.content)
+		write(t, "copy.yaml", find(t, "copy.yaml").Text()) // as --replay --save does
+		got := find(t, "copy.yaml").Configure(s)
+		if got.Kubernetes.Version.String() != c.version || !got.Kubernetes.HasSource() || got.MapOrderPerInstant != c.perInstant {
+			t.Errorf("the replay has %+v for\n%s", got.Options, c.content)
 		}
 	}
 }

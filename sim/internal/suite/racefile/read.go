@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -25,9 +26,13 @@ var (
 	framePattern = regexp.MustCompile(`^(.+?):(\d{1,9})(?: (.+))?$`)
 )
 
+// minorOfUnversionedFiles is the Kubernetes 1.x on which the races were found whose files name no version.
+const minorOfUnversionedFiles = 37
+
 // read reads a file, and leaves RaceFile.Dir empty.
 func read(fsys fs.FS, name string) (*RaceFile, error) {
-	f, scope := new(RaceFile), syntax.NewScope(syntax.Catalog{})
+	f, scope := &RaceFile{mapOrder: perInstant}, syntax.NewScope(syntax.Catalog{})
+	f.Race.Kubernetes = kubeversion.Nearest(minorOfUnversionedFiles)
 	if r := scope.Open(fsys, name); r != nil && r.IsA(story.APIVersion, kind) {
 		r.Read(r.Root, reader{r}.file(f))
 		if s := f.Race.Schedule; len(s.Entries) > 0 && len(s.Faults()) == 0 && f.Race.Test.Kind == "" { // such a file would test nothing
@@ -75,6 +80,11 @@ func (r reader) file(f *RaceFile) syntax.Mapping {
 		r.scalar("date", "a time of this century, such as 2026-05-01T12:00:00Z", func(date string) bool {
 			return f.Start.UnmarshalText([]byte(date)) == nil && f.Start.Year()/100 == 20
 		}).Needed(),
+		r.scalar("kubernetes", "a version from "+kubeversion.Range(), func(version string) bool {
+			err := f.Race.Kubernetes.UnmarshalText([]byte(version))
+			return err == nil
+		}),
+		r.in.OneOf("mapOrder", "how often a map draws its order", &f.mapOrder, perLoop, perInstant),
 		r.seed("seed", &s.Seed).Needed(),
 		r.seed("goroutines", &s.Goroutines),
 		syntax.List(r.in, "tests", "the tests that run; the last one fails", &s.Entries, r.entry).Then(func(n *yaml.Node) {

@@ -36,6 +36,8 @@ type document struct {
 	Fakes      []string        `yaml:"fakes,flow,omitempty"`
 	Nodes      bool            `yaml:"nodes,omitempty"`
 	Date       time.Time       `yaml:"date"`
+	Kubernetes string          `yaml:"kubernetes"`
+	MapOrder   string          `yaml:"mapOrder"`
 	Seed       uint64          `yaml:"seed"`
 	Goroutines uint64          `yaml:"goroutines,omitempty"`
 	Tests      []scheduled     `yaml:"tests"`
@@ -87,6 +89,7 @@ func (f *RaceFile) Text() string {
 	d := document{
 		APIVersion: story.APIVersion, Kind: kind, ID: r.ID, Accepted: text(f.Accepted), Class: r.Class, Package: f.Package,
 		BuildFlags: f.BuildFlags, Args: f.Args, Fakes: f.Fakes.Names, Nodes: f.Fakes.HasObjects, Date: f.Start.UTC(),
+		Kubernetes: r.Kubernetes.String(), MapOrder: f.mapOrder,
 		Seed: r.Schedule.Seed, Goroutines: r.Schedule.Goroutines, Observed: observe(r, f.moduleDir()),
 	}
 	d.Observed.Source = text(f.causeText)

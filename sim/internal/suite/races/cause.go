@@ -14,6 +14,8 @@ import (
 func (a *analysis) race(v verdict) *Race {
 	f := a.failing.Failure
 	r := &Race{Class: v.class, Test: a.failing.Test, Failure: *f, Evidence: v.evidence, First: a.suspect.round, Runs: 1, IsUnfinished: a.isCutShort}
+	versions := a.result.AllKubernetes()
+	r.Kubernetes = versions[len(versions)-1].Version // the failing test is the last of its run
 	all := a.operations()
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -18,6 +19,8 @@ type Race struct {
 	Test     wire.Test
 	Failure  wire.FailedAssertion
 	Schedule Schedule
+	// Kubernetes is the version on which the test has failed.
+	Kubernetes kubeversion.Version
 	// Trigger describes the schedule, and Evidence what the control runs have shown, with one clause in each entry.
 	Trigger, Evidence []string
 	// Sides are the operations that race, in the order in which the failing run has them.
@@ -106,6 +109,8 @@ func Compare(a, b *Race) int {
 // A SuiteReport is the result of searching one suite.
 type SuiteReport struct {
 	Suite *BuiltSuite
+	// Kubernetes holds the versions of the run without faults.
+	Kubernetes []kubeversion.VersionChoice
 	// Races are sorted by Compare.
 	Races []*Race
 	// NoVerdict, if set, says why the suite could not be searched.

@@ -118,6 +118,7 @@ func (s *search) prepare(t *loop.T) bool {
 		s.NoVerdict = "the run without faults got stuck: " + r.Detail
 		return false
 	}
+	s.Kubernetes = r.AllKubernetes()
 	s.Specs, s.maxOperations, s.Advice = slices.Concat(r.Order...), maxGrowth*r.Operations+extraOperations, withAdvice(nil, r, s.Suite.Module)
 	for _, test := range r.Tests {
 		if test.FailedAttempt != nil {

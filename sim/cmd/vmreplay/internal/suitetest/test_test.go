@@ -237,8 +237,11 @@ func TestTestWithFakes(t *testing.T) {
 
 func TestTestNamesWhereASuiteEnds(t *testing.T) {
 	for spec, code := range map[string]int{"deadlocks": exitFailed, "spins": exitInconclusive, "exits": exitFailed, "panics": exitFailed} {
-		vmreplayTest(t, suiteFixture, "--stuck=4s", "-timeout=1m", troubles, "-run=Endings", "-ginkgo.focus="+spec).
+		out, _ := vmreplayTest(t, suiteFixture, "--stuck=4s", "-timeout=1m", troubles, "-run=Endings", "-ginkgo.focus="+spec).
 			expect(code, `the output so far`, `^FAIL`, `^vmreplay: .* during the spec "A spec `+spec+`"`, troubleLine(t, "endings_test.go", spec+" here"), `1 run ended early`)
+		if code == exitInconclusive {
+			checkStuckReport(t, out)
+		}
 	}
 	// Only go test makes a binary refuse os.Exit(0).
 	vmreplayTest(t, suiteFixture, troubles, "-run=Endings", "-ginkgo.focus=exits", "-test.paniconexit0=false").expect(exitFailed, `os.Exit was called`)

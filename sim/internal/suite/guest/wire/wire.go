@@ -127,6 +127,8 @@ type Server struct {
 	EtcdArgs []string `json:",omitempty"`
 	// Args are the flags of a kube-apiserver that starts.
 	Args []string `json:",omitempty"`
+	// Files is the result of ReadFlagFiles for Args.
+	Files map[string][]byte `json:",omitempty"`
 	// Binary is the path of the kube-apiserver that envtest would start.
 	Binary string `json:",omitempty"`
 	// DownloadVersion is set if envtest would download that binary: Environment.DownloadBinaryAssetsVersion, or else "latest".
@@ -160,6 +162,7 @@ const (
 	ExistingCluster RemarkKind = "existing-cluster" // no subject
 	SharedSetUp     RemarkKind = "shared-set-up"    // no subject: the first process of ginkgo -p must run all specs
 	LeakCheck       RemarkKind = "leak-check"       // no subject: the suite has looked for leaked goroutines
+	DirectEtcd      RemarkKind = "etcd"             // no subject: the suite has tried to connect to etcd
 	IgnoredFlag     RemarkKind = "flag"             // a flag of kube-apiserver
 	Unsupported     RemarkKind = "unsupported"      // a request that the simulated server does not implement
 	Rejected        RemarkKind = "rejected"         // the kind of an object that the server rejected as invalid
