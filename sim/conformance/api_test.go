@@ -23,11 +23,13 @@ func TestCases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	reference, ours := realServer(t), simulated(t)
+	reference := realServer(t)
+	release := releaseOf(t, reference)
+	ours := simulatedAs(t, release)
 	used := map[int]bool{}
 	for i, c := range cases {
 		differs := slices.ContainsFunc(knownDifferences, func(k knownDifference) bool { return strings.Contains(c.name, k.where) })
-		if !wanted.MatchString(c.name) || sample && c.variation && !differs && i%5 != 0 {
+		if !wanted.MatchString(c.name) || !c.appliesTo(release) || sample && c.variation && !differs && i%5 != 0 {
 			continue
 		}
 		ok := t.Run(c.name, func(t *testing.T) {
@@ -38,13 +40,15 @@ func TestCases(t *testing.T) {
 					used[k] = true
 					continue
 				}
-				t.Errorf("%s", d)
+				if !isLimitOfEmulation(release, c.name, d) {
+					t.Errorf("%s", d)
+				}
 			}
 		})
 		finalSummary.count("cases", ok)
 	}
 	for i, k := range knownDifferences {
-		if !used[i] && *only == "" {
+		if !used[i] && *only == "" && release.Version.IsNewest() {
 			t.Errorf("known difference %q, %q never appeared: remove it from knownDifferences", k.where, k.path)
 		}
 	}

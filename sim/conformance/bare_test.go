@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	simenvtest "github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 )
 
@@ -42,11 +43,12 @@ func TestBareServer(t *testing.T) {
 			Append("feature-gates", "ListFromCacheSnapshot=false") // as in realServer
 	})
 	reference := &server{name: "real", config: config, compact: func(string) { compactEtcd(t, env.ControlPlane.Etcd.URL.String()) }}
-	ours := simulatedBare(t, env.ControlPlane.APIServer.Configure().AsStrings(map[string][]string{ // envtest does not expose its defaults
+	release := releaseOf(t, reference)
+	ours := simulatedBare(t, release, env.ControlPlane.APIServer.Configure().AsStrings(map[string][]string{ // envtest does not expose its defaults
 		"authorization-mode": {"RBAC"}, "service-cluster-ip-range": {"10.0.0.0/24"}, "service-account-issuer": {config.Host},
 	}))
 	for i, c := range slices.Concat(bareCases, cases) {
-		if !wanted.MatchString(c.name) || sample && i >= len(bareCases) && (c.variation || i%5 != 0) {
+		if !wanted.MatchString(c.name) || !c.appliesTo(release) || sample && i >= len(bareCases) && (c.variation || i%5 != 0) {
 			continue
 		}
 		c.managed = true
@@ -55,7 +57,7 @@ func TestBareServer(t *testing.T) {
 				covers := func(k knownDifference) bool {
 					return strings.Contains(c.name, k.where) && strings.Contains(d.path, k.path)
 				}
-				if known(c.name, d) < 0 && !slices.ContainsFunc(bareDifferences, covers) {
+				if known(c.name, d) < 0 && !slices.ContainsFunc(bareDifferences, covers) && !isLimitOfEmulation(release, c.name, d) {
 					t.Errorf("%s", d)
 				}
 			}
@@ -64,9 +66,11 @@ func TestBareServer(t *testing.T) {
 }
 
 // simulatedBare starts a bare server. A token stands in for the administrator's certificate.
-func simulatedBare(t *testing.T, args []string) *server {
+func simulatedBare(t *testing.T, release emulation.Release, args []string) *server {
 	t.Helper()
-	s, ignored := simenvtest.NewServer(args, apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Resources: caseResources(t)})
+	resources := caseResources(t)
+	defer release.Enter(t.Context())()
+	s, ignored := simenvtest.NewServer(args, apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Resources: resources})
 	if want := []string{"--feature-gates=ListFromCacheSnapshot=false"}; !slices.Equal(ignored, want) {
 		t.Errorf("of the flags %q, the server ignores %q: want %q", args, ignored, want)
 	}

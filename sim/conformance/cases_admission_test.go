@@ -76,7 +76,7 @@ var invalidPolicies = []policy{
 
 var admissionCases = func() (all []testCase) {
 	for _, p := range policies {
-		all = append(all, testCase{name: "admission: " + p.name, run: p.run})
+		all = append(all, testCase{name: "admission: " + p.name + " (" + p.kind() + ")", run: p.run})
 	}
 	return append(all, testCase{name: "admission: mistakes", run: func(t *caseRun) {
 		for i, m := range invalidPolicies {

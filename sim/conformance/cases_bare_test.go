@@ -26,7 +26,13 @@ var bareCases = []testCase{
 		c.await("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes")
 		for _, r := range apiserver.Builtin() {
 			names := map[string]bool{}
-			for _, o := range need(c.metadata.Resource(r.GVK().GroupVersion().WithResource(r.Plural)).List(c.ctx, metav1.ListOptions{}))(c.caseRun).Items {
+			list, err := c.metadata.Resource(r.GVK().GroupVersion().WithResource(r.Plural)).List(c.ctx, metav1.ListOptions{})
+			if apierrors.IsNotFound(err) {
+				c.note(r.Kind, "not served in this version")
+				continue
+			}
+			c.ok(err)
+			for _, o := range list.Items {
 				if r.Kind == "Lease" {
 					o.Name = "" // a hash of the host name
 				}

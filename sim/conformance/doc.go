@@ -22,6 +22,12 @@
 // TestBareServer runs the cases, and some of its own, against the server of `vmreplay test` and a real
 // one with envtest's admission plugins. BenchmarkEnvtestLatency measures such a real server.
 //
+// In TestCases and TestBareServer, the simulated server emulates the version of the real one, and
+// emulationDifferences lists what the emulation cannot undo. The cases of watches need etcd 3.5.13
+// or later. To compare an earlier version:
+//
+//	KUBEBUILDER_ASSETS=DIR go test -tags conformance ./sim/conformance -run '^(TestCases|TestBareServer)$' -case .
+//
 // # Scenarios
 //
 // A real run uses the same programs as the simulated one. The built-in controllers and the fakes

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -35,7 +36,15 @@ func caseResources(tb testing.TB) []apiserver.Resource {
 // simulated starts the simulated server for the API cases.
 func simulated(tb testing.TB) *server {
 	tb.Helper()
-	s := apiserver.New(apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Resources: caseResources(tb), Protobuf: true})
+	return simulatedAs(tb, emulation.Release{})
+}
+
+// simulatedAs is like simulated, with a server that emulates a release.
+func simulatedAs(tb testing.TB, release emulation.Release) *server {
+	tb.Helper()
+	resources := caseResources(tb)
+	defer release.Enter(tb.Context())()
+	s := apiserver.New(apiserver.Options{Clock: wallClock{time.Now()}, Seed: 1, Resources: resources, Protobuf: true})
 	for _, usual := range []map[string]any{ // the initial objects of a real server that cases need
 		{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "default"}},
 		{"apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": map[string]any{"name": "system-node-critical"}, "value": int64(2000001000)},
@@ -47,10 +56,14 @@ func simulated(tb testing.TB) *server {
 	return listen(tb, s, s.Handler())
 }
 
-// listen serves the handler of a simulated server until the test ends.
+// listen serves the handler of a simulated server until the test ends, in the caller's release.
 func listen(tb testing.TB, s *apiserver.Server, handler http.Handler) *server {
 	tb.Helper()
-	listening, err := loopback.Listen(handler, 0)
+	release := emulation.Current()
+	listening, err := loopback.Listen(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		defer release.Enter(r.Context())()
+		handler.ServeHTTP(w, r)
+	}), 0)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -63,6 +76,7 @@ func listen(tb testing.TB, s *apiserver.Server, handler http.Handler) *server {
 		name:   "simulated",
 		config: listening.Config(),
 		touch: func(ref engine.Ref) (err error) {
+			defer release.Enter(tb.Context())()
 			s.Locked(func() { _, err = s.Touch(ref) })
 			return err
 		},
