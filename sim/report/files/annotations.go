@@ -20,6 +20,10 @@ func writeAnnotations(w io.Writer, results []report.Result) error {
 		for j := range r.Checks {
 			r.Checks[j].File = userfile.InRepository(r.Checks[j].File, "")
 		}
+		r.Warnings = slices.Clone(r.Warnings)
+		for j := range r.Warnings {
+			r.Warnings[j].File = userfile.InRepository(r.Warnings[j].File, "")
+		}
 		if !r.AsExpected() {
 			failures++
 		} else if len(r.Baseline) > 0 {

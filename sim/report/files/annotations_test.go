@@ -44,7 +44,9 @@ func TestAnnotationsNamePathsFromTheRepositoryRoot(t *testing.T) {
 	} {
 		t.Chdir(filepath.Join(dir, from))
 		checks := []report.Check{{File: filepath.Join(operator, "check.yaml")}}
+		warnings := []report.Warning{{File: filepath.Join(operator, "stub.yaml")}}
 		got := annotations(t,
+			report.Result{Warnings: warnings},
 			report.Result{Verdict: report.Fail, CodeFile: filepath.Join(operator, "main.go")},
 			report.Result{Verdict: report.Fail, Checks: checks},
 			report.Result{Verdict: report.Fail, Path: filepath.Join(operator, "scenario.yaml")})
@@ -52,6 +54,12 @@ func TestAnnotationsNamePathsFromTheRepositoryRoot(t *testing.T) {
 			if !strings.Contains(got, "::error file=operators/x/"+file+",") {
 				t.Errorf("from %s: want operators/x/%s in:\n%s", from, file, got)
 			}
+		}
+		if !strings.Contains(got, "::warning file=operators/x/stub.yaml,") {
+			t.Errorf("from %s: want a warning for operators/x/stub.yaml in:\n%s", from, got)
+		}
+		if warnings[0].File != filepath.Join(operator, "stub.yaml") {
+			t.Errorf("from %s: the other reports now get the path %s", from, warnings[0].File)
 		}
 		if checks[0].File != filepath.Join(operator, "check.yaml") {
 			t.Errorf("from %s: the other reports now get the path %s", from, checks[0].File)
