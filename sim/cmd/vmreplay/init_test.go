@@ -92,7 +92,7 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 				t.Fatalf("want one finding that uses the repository's CRDs, got %q", saved)
 			}
 			r.replace("cmd/widgets.go", `o.mistake == "stale" || `, "")
-			expect(t, []string{"run"}, exitOK, "no fault was injected at")
+			expect(t, []string{"run"}, exitOK, "the saved schedule no longer applies")
 
 			// A saved finding that no longer loads costs no other result.
 			r.replace(saved[0], "size: 1", "sise: 1")

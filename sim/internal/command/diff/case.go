@@ -50,21 +50,23 @@ func (c *comparison) addToSheet(t *loop.T, i int, before, after *run.Result) {
 	if base, head := behaviour.ObservationOf(before), behaviour.ObservationOf(after); base != nil && head != nil {
 		c.sheet.Compare(t, scenarioCase{c.pair, i}, base, head)
 	}
+}
+
+// addChangedTest records whether a scenario guards the change, if the change adds or edits its file.
+func (c *comparison) addChangedTest(i int, both replays) {
 	code, sc := c.sheet.Code, c.head.cases[i].Scenario
 	file, _ := filepath.Rel(code.Modules[coverage.Head], userfile.RealPath(userfile.Absolute(sc.Pos.File))) // both are absolute
 	if file = filepath.ToSlash(file); !slices.Contains(code.Others, file) && !slices.Contains(code.Tests, file) {
 		return
 	}
 	code.Others = slices.DeleteFunc(code.Others, func(other string) bool { return other == file }) // the operator does not read it
-	test, found := effect.ChangedTest{Name: sc.Metadata.Name, File: file}, unfit
-	if before != nil {
-		found = judge(before, after)
-	}
+	test := effect.ChangedTest{Name: sc.Metadata.Name, File: file}
+	found := both.outcome()
 	switch {
-	case after.Red():
-		test.Guard, test.Detail = effect.FailsHere, strings.Join(after.Failed(), ", ")
+	case both.head.Run.Red():
+		test.Guard, test.Detail = effect.FailsHere, strings.Join(both.head.Run.Failed(), ", ")
 	case found == proven:
-		test.Guard, test.Detail = effect.FailsOnBase, strings.Join(before.Failed(), ", ")
+		test.Guard, test.Detail = effect.FailsOnBase, strings.Join(both.base.Run.Failed(), ", ")
 	case found == greenOnBoth:
 		test.Guard = effect.PassesOnBase
 	default:

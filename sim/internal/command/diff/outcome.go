@@ -22,6 +22,10 @@ const (
 	unfit        outcome = "base-rejects-scenario"
 	notRun       outcome = "not-run"
 	noVerdict    outcome = "no-verdict"
+
+	// With these outcomes, the working tree passes the scenario without one of its faults.
+	redNearby        outcome = "red-nearby"
+	notExercisedHere outcome = "not-exercised-here"
 )
 
 var explanations = map[outcome]string{
@@ -35,6 +39,9 @@ var explanations = map[outcome]string{
 	unfit:     "the base rejects the scenario. Use only objects that are valid on both revisions",
 	notRun:    "not run. Give the scenario a controller of type tree that runs this operator; if init has recorded it, pass no arguments after --",
 	noVerdict: "a run hung or was nondeterministic. Correct the cause below",
+	redNearby: "red on the base, and red here with a similar schedule. The change only avoids the saved fault, so complete the fix",
+	notExercisedHere: "red on the base, but a fault had no effect here, and there is no similar schedule. " +
+		"If the fix removes that request or event, add optional: true to the fault",
 }
 
 // judge returns the outcome of a scenario's runs on the base and on the working tree. It ignores the scenario's verdicts.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -15,6 +16,21 @@ func runWith(failed ...check.Result) *run.Result {
 	sc := &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}, Timeline: make([]story.Event, 1)}
 	steps := []engine.Step{{Point: engine.Point{Process: "operator", Verb: "watch"}}, {Point: engine.Point{Process: engine.User}, At: 30 * time.Second}}
 	return &run.Result{Story: run.NewStory(sc, nil, nil), Trace: &engine.Trace{Steps: steps}, Events: []run.DoneEvent{{Step: 1}}, Checks: failed}
+}
+
+func TestAFaultThatNothingReplacesProvesNoFix(t *testing.T) {
+	const point = "operator: get Pod default/web #1"
+	for optional, want := range map[bool]outcome{false: notExercisedHere, true: proven} {
+		head := runWith()
+		head.Story.Schedule = []story.Fault{{Fault: engine.Fault{Point: point}, Optional: optional}}
+		both := replays{
+			base: nearby.ScenarioReplay{Run: runWith(check.Result{Name: "ready"})},
+			head: nearby.ScenarioReplay{Run: head, Attempts: &nearby.Attempts{Unapplied: []string{point}}},
+		}
+		if got := both.outcome(); got != want {
+			t.Errorf("optional: %v: want %s, got %s", optional, want, got)
+		}
+	}
 }
 
 func TestOnlyAViolationOnTheBaseProvesAFix(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -40,6 +41,8 @@ type ScenarioPair struct {
 	Here    []FailedScenario `json:"here"`
 	Remarks []string         `json:"remarks,omitempty"`
 	Replay  string           `json:"replay,omitempty"`
+	// Nearby counts the similar schedules that ran on the working tree because a fault had no effect there.
+	Nearby *nearby.Attempts `json:"nearby,omitempty"`
 }
 
 // A FailedScenario is a failed check, or the reason why a run has no verdict.
@@ -48,7 +51,7 @@ type FailedScenario struct {
 	Message string `json:"message"`
 }
 
-// Prove runs the scenarios that args name on both revisions, without a search.
+// Prove runs the scenarios that args name on both revisions. It searches only near a fault that no longer applies.
 func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error) {
 	if len(args) == 0 || slices.Contains(args, "") {
 		return nil, errors.New("--prove: expected the file, folder or name of a scenario, found an empty argument: check the variable that should hold it")
@@ -72,20 +75,23 @@ func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error
 		}
 		before, err := p.base.run(i, c.Search.Seed)
 		allowEitherSchema(before, after)
+		both := p.searchNearby(i, before, after)
 		of := &p.head.cases[i]
-		t := ScenarioPair{Scenario: of.Scenario.Metadata.Name, Path: p.path(of), Here: p.failures(after), Replay: p.showCommand(of)}
-		warnings := replay.WarningsOf(after)
+		t := ScenarioPair{Scenario: of.Scenario.Metadata.Name, Path: p.path(of), Here: p.failures(both.head.Run), Replay: p.showCommand(of)}
+		warnings := replay.WarningsOf(both.head)
 		proof.warnings += len(warnings)
-		t.Remarks = slices.Concat(replay.UnappliedRemark(after), warnings)
+		t.Remarks = slices.Concat(both.remarks(), warnings)
+		t.Outcome = both.outcome()
+		t.Nearby = both.head.Attempts
 		if err != nil {
-			t.Outcome, t.OnBase = unfit, []FailedScenario{{"scenario", err.Error()}}
+			t.OnBase = []FailedScenario{{"scenario", err.Error()}}
 		} else {
-			t.Outcome, t.OnBase = judge(before, after), p.failures(before)
+			t.OnBase = p.failures(both.base.Run)
 		}
 		if ctx.Err() != nil {
 			return nil, ctx.Err()
 		}
-		proof.add(t, c.Search.Reports.Run(after))
+		proof.add(t, c.Search.Reports.Replayed(both.head))
 	}
 	for _, path := range p.leftOut {
 		t := ScenarioPair{Scenario: nameOf(path), Path: path, Outcome: notRun, OnBase: []FailedScenario{}, Here: []FailedScenario{}}

@@ -20,6 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -35,6 +36,8 @@ type comparison struct {
 	// fixed, failing and passing name the scenarios that fail only on the base, on both, and on neither. unjudged names
 	// those that pass on the working tree, and say nothing about the base.
 	fixed, failing, passing, unjudged []string
+	// searched says, for each scenario with a fault that no longer applies, which similar schedules were tried.
+	searched []string
 	// warnings are about the checks and stubs that tested nothing on the working tree.
 	warnings []string
 	// unaccepted counts the scenarios that fail the command.
@@ -79,7 +82,7 @@ func (c *comparison) run(ctx context.Context, paths []string) error {
 }
 
 func (c *comparison) compare(t *loop.T, i int) error {
-	seed, of := c.change.Search.Seed, &c.head.cases[i]
+	seed := c.change.Search.Seed
 	after, err := c.head.run(i, seed)
 	if err != nil || after.Status == run.Aborted {
 		return err
@@ -87,10 +90,25 @@ func (c *comparison) compare(t *loop.T, i int) error {
 	before, _ := c.base.run(i, seed) // the scenario of a new feature need not fit the base
 	allowEitherSchema(before, after)
 	c.addToSheet(t, i, before, after)
-	c.warnings = append(c.warnings, replay.WarningsOf(after)...)
+	both := c.searchNearby(i, before, after)
+	if both.head.Run.Status != run.Aborted {
+		c.addChangedTest(i, both)
+		c.addVerdict(&c.head.cases[i], both)
+	}
+	return nil
+}
+
+// addVerdict records whether the change breaks or fixes a scenario.
+func (c *comparison) addVerdict(of *scenario.PlannedRun, both replays) {
+	before := both.base.Run
+	after := both.head.Run
+	c.warnings = append(c.warnings, replay.WarningsOf(both.head)...)
 	baseIsJudged := before != nil && before.Status == run.Judged
 	name := of.Scenario.Metadata.Name
-	about := explore.SingleRun(name, c.path(of), of.Variant, seed)
+	if remarks := both.remarks(); len(remarks) > 0 {
+		c.searched = append(c.searched, name+": "+strings.Join(remarks, "; "))
+	}
+	about := explore.SingleRun(name, c.path(of), of.Variant, c.change.Search.Seed)
 	about.Findings = []finding.Finding{}
 	c.Reports = append(c.Reports, about)
 
@@ -103,12 +121,13 @@ func (c *comparison) compare(t *loop.T, i int) error {
 	case c.change.Tree != nil && before != nil && !baseIsJudged && before.Status != run.Aborted: // nothing else compares the revisions
 		about.NoVerdict = append(about.NoVerdict, finding.NoVerdict{Status: string(before.Status), Detail: before.Detail, Schedule: fault.Schedule{}})
 	case broken >= 0:
-		c.report(about, of, after, &failed[broken], "The change breaks "+name)
+		c.report(about, of, both.head, &failed[broken], "The change breaks "+name)
 	case after.Red():
 		c.failing = append(c.failing, name+": "+strings.Join(after.Failed(), ", "))
 		if unexpected >= 0 {
-			c.report(about, of, after, &failed[unexpected], name+" passes on neither revision")
+			c.report(about, of, both.head, &failed[unexpected], name+" passes on neither revision")
 		}
+	case both.head.UntestedFault() != nil: // neither fixed nor passing; its warning says why
 	case baseIsJudged && !before.Red():
 		c.passing = append(c.passing, name)
 	case baseIsJudged:
@@ -117,14 +136,17 @@ func (c *comparison) compare(t *loop.T, i int) error {
 	default:
 		c.unjudged = append(c.unjudged, name)
 	}
-	return nil
 }
 
 // report records a check that fails on the working tree. Its rank does not matter, because the project has chosen the check.
-func (c *comparison) report(about *finding.Report, of *scenario.PlannedRun, r *run.Result, failed *check.Result, title string) {
+func (c *comparison) report(about *finding.Report, of *scenario.PlannedRun, head nearby.ScenarioReplay, failed *check.Result, title string) {
+	trigger := []string{"the scenario runs as it is written"}
+	if head.FailsNearby() {
+		trigger = head.Remarks()
+	}
 	cause := cause.Cause{Check: failed.Name, Why: about.Scenario}
 	f := finding.New(&finding.Evidence{
-		Run: r, Check: failed, Trigger: []string{"the scenario runs as it is written"}, Replay: c.showCommand(of),
+		Run: head.Run, Check: failed, Trigger: trigger, Replay: c.showCommand(of),
 		Stated: &finding.Statement{ID: cause.ID(), Cause: cause, Account: render.Account{Title: title + ": " + failed.Name + " fails"}},
 	})
 	session := *c.change.Search
@@ -139,7 +161,7 @@ func (c *comparison) report(about *finding.Report, of *scenario.PlannedRun, r *r
 		c.unaccepted++
 	}
 	about.Schedules.Red, about.Findings = 1, append(about.Findings, *f)
-	run := session.Reports.Run(r)
+	run := session.Reports.Replayed(head)
 	session.Describe(&run.Result, about, f)
 	c.Runs = append(c.Runs, run)
 }
@@ -191,6 +213,7 @@ func (c *comparison) sections() (all []render.Section) {
 	add("fixed", ", with the checks that failed on the base", c.fixed)
 	add("failing", " on both revisions", c.failing)
 	add("passing", " here, without a verdict on the base", c.unjudged)
+	add("nearby", " with a fault that no longer applies", c.searched)
 	add(render.LabelNotRun, " of another program, or recorded with other arguments", c.leftOut)
 	if len(c.warnings) > 0 {
 		all = append(all, render.Section{Label: "untested", Text: "vmreplay run --strict fails on these warnings", Details: c.warnings, Listing: "text"})

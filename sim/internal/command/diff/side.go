@@ -47,15 +47,20 @@ type side struct {
 
 // run runs the scenario with the index i on this revision. An error means that the scenario does not fit the revision.
 func (s *side) run(i int, seed uint64) (*run.Result, error) {
-	c := &s.cases[i]
-	sc, err := s.adapt(c.Scenario)
+	sc, err := s.adapt(s.cases[i].Scenario)
 	if err != nil && s.files != nil {
 		err = errors.New(s.files.Relative(err.Error()))
 	}
 	if err != nil {
 		return nil, err
 	}
-	return sim.Judge(s.session.T, sc, c.Variant, s.session.Reports.Options(c.Options(seed))), nil
+	return s.judge(i, sc, seed), nil
+}
+
+// judge runs an adapted form of the scenario with the index i.
+func (s *side) judge(i int, sc *run.Story, seed uint64) *run.Result {
+	c := &s.cases[i]
+	return sim.Judge(s.session.T, sc, c.Variant, s.session.Reports.Options(c.Options(seed)))
 }
 
 // install records how the installation of this revision differs from that of the other.

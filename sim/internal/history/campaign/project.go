@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -98,7 +98,18 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection scenario.Selection, path str
 	if isSaved || recorded {
 		pf.Subject.UseCurrentRoles(l.Story)
 	}
-	r := t.One(loop.Case{World: l, Seed: 1, Confirm: true, Stacks: true}).Result
+	judge := func(sc *run.Story) *run.Result {
+		world := *l
+		world.Story = sc
+		return t.One(loop.Case{World: &world, Seed: 1, Confirm: true, Stacks: true}).Result
+	}
+	replayed := nearby.Search(judge(l.Story), nil, judge)
+	r := replayed.Run
+	if r.Status != run.Aborted {
+		for _, remark := range replayed.Remarks() {
+			pf.Log.Notify(render.Ran, path+": "+remark)
+		}
+	}
 	about := pf.FaultFreeReport(name, path)
 	switch {
 	case r.Status != run.Judged:
@@ -108,7 +119,7 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection scenario.Selection, path str
 		pf.Triage.Findings.Unsaved = errors.Join(pf.Triage.Findings.Unsaved, verdict.Unsaved)
 	case isSaved || r.Red(): // the run fails only if the scenario expects that
 		pf.Triage.Passed(about, r)
-		pf.Log.Notify(render.Ran, path+": as expected", replay.UnappliedRemark(r)...)
+		pf.Log.Notify(render.Ran, path+": as expected")
 	case !recorded:
 		pf.Triage.Passed(about, nil)
 		pf.written = append(pf.written, func(t *loop.T) {

@@ -21,6 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -85,6 +86,11 @@ func (t *ScenarioTest) Run(path string) (replay.Verdict, error) {
 	}
 	r := sim.Judge(t.T, s, tree.None, o)
 	printed.printTo(t.Log)
+	replayed := nearby.Search(r, nil, func(similar *run.Story) *run.Result { return sim.Judge(t.T, similar, tree.None, o) })
+	for _, remark := range replayed.Remarks() {
+		fmt.Fprintln(t.Log, remark)
+	}
+	r = replayed.Run
 	if r.Status != run.Judged || r.Red() {
 		return t.explain(r)
 	}

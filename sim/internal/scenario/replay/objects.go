@@ -28,11 +28,12 @@ import (
 // ShowObjects runs one case, and writes objects to w as YAML. A selector is "KIND" or "KIND [NAMESPACE/]NAME", with "*" for any
 // text. at is a time, the name of a timeline event, or "" for the end of the run.
 func (r *PlanRunner) ShowObjects(w io.Writer, c *scenario.PlannedRun, selectors []string, at string) error {
-	result := r.evaluate(context.Background(), c, c.Options(r.Seed))
-	switch {
-	case result == nil:
+	replayed := r.evaluate(context.Background(), c, c.Options(r.Seed))
+	if replayed == nil {
 		return context.Canceled
-	case result.Status != run.Judged:
+	}
+	result := replayed.Run
+	if result.Status != run.Judged {
 		return fmt.Errorf("expected a run with a verdict, found one that is %s: %s", result.Status, result.Detail)
 	}
 	steps, instant, err := stepsUntil(result, at)

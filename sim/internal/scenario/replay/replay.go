@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -58,8 +59,9 @@ func (r *PlanRunner) RunUntil(ctx context.Context, cases []scenario.PlannedRun) 
 			for i := next.Add(1) - 1; i < int64(len(cases)) && ctx.Err() == nil; i = next.Add(1) - 1 {
 				c := &cases[i]
 				if result := r.evaluate(ctx, c, r.Reports.Options(c.Options(r.Seed))); result != nil {
-					runs[i], reviews[i] = new(r.report(c, result)), Review(result)
-					reviews[i].AddInputs(r.Inputs, result)
+					runs[i] = new(r.report(c, *result))
+					reviews[i] = Review(*result)
+					reviews[i].AddInputs(r.Inputs, result.Run)
 				}
 				step()
 			}
@@ -76,8 +78,9 @@ func (r *PlanRunner) RunUntil(ctx context.Context, cases []scenario.PlannedRun) 
 	return finished
 }
 
-// evaluate runs a case as often as Repeat says. It returns nil if ctx ends first.
-func (r *PlanRunner) evaluate(ctx context.Context, c *scenario.PlannedRun, o sim.Options) *run.Result {
+// evaluate runs a case as often as Repeat says, and then similar schedules if a fault no longer applies.
+// It returns nil if ctx ends first.
+func (r *PlanRunner) evaluate(ctx context.Context, c *scenario.PlannedRun, o sim.Options) *nearby.ScenarioReplay {
 	result := sim.Judge(r.T, c.Scenario, c.Variant, o)
 	for i := 1; i < r.Repeat && result.Status == run.Judged; i++ {
 		if ctx.Err() != nil {
@@ -85,14 +88,20 @@ func (r *PlanRunner) evaluate(ctx context.Context, c *scenario.PlannedRun, o sim
 		}
 		result = run.Confirm(result, sim.Run(r.T, c.Scenario, c.Variant, o))
 	}
-	if result.Status == run.Aborted {
+	replayed := nearby.Search(result, nil, func(similar *run.Story) *run.Result {
+		if ctx.Err() != nil {
+			return &run.Result{Status: run.Aborted}
+		}
+		return sim.Judge(r.T, similar, c.Variant, o)
+	})
+	if replayed.Run.Status == run.Aborted {
 		return nil
 	}
-	return result
+	return &replayed
 }
 
-func (r *PlanRunner) report(c *scenario.PlannedRun, result *run.Result) page.Run {
-	run := r.Reports.Run(result)
+func (r *PlanRunner) report(c *scenario.PlannedRun, result nearby.ScenarioReplay) page.Run {
+	run := r.Reports.Replayed(result)
 	run.Replay += c.Flags
 	run.Cast = c.Cast
 	return run

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/files"
@@ -45,6 +46,15 @@ func (o *Reports) Run(r *run.Result, schedule ...engine.Fault) page.Run {
 	}
 	if o.Files.NeedsRecords() && len(r.Trace.Steps) > 0 {
 		out.Record, out.Evidence = recordOf(r, schedule), evidenceOf(r, len(schedule) > 0)
+	}
+	return out
+}
+
+// Replayed is like Run, and adds which similar schedules were tried.
+func (o *Reports) Replayed(r nearby.ScenarioReplay) page.Run {
+	out := o.Run(r.Run)
+	for _, remark := range r.Remarks() {
+		out.Remark = strings.TrimSpace(out.Remark + "\n" + out.Scenario + ": " + remark)
 	}
 	return out
 }
@@ -85,7 +95,7 @@ func toReport(r *run.Result) report.Result {
 		Controller: cmp.Or(r.Story.Tree(), r.Story.Type()), Variant: r.Variant,
 		Description: r.Story.Description, About: describeVariant(r.Story.Type(), r.Variant),
 		Verdict: passOrFail(r.Red() || r.Status != run.Judged), Expected: passOrFail(len(r.Story.Expected(r.Variant)) > 0),
-		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(slices.Concat(r.Remarks, UnappliedRemark(r), failingRemark(r)), "\n"),
+		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(slices.Concat(r.Remarks, failingRemark(r)), "\n"),
 		Hash: r.Trace.Hash, VirtualSeconds: r.Trace.End.Seconds(), Steps: len(r.Trace.Steps),
 		Status: string(r.Status), Detail: r.Detail,
 		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", report.Quote(r.Story.Pos.File), r.Variant, r.Seed),
@@ -97,15 +107,6 @@ func toReport(r *run.Result) report.Result {
 		})
 	}
 	return out
-}
-
-// UnappliedRemark warns if a saved finding of a source tree passes although one of its faults was
-// never injected. That is normal after a fix, but it also happens if an object is merely renamed.
-func UnappliedRemark(r *run.Result) []string {
-	if r.Status != run.Judged || r.Red() || len(r.Unapplied) == 0 || r.Story.Type() != run.TypeTree || len(r.Story.Verdicts.Red) > 0 {
-		return nil
-	}
-	return []string{"no fault was injected at " + strings.Join(r.Unapplied, ", ") + ", because the run never gets there; search again to confirm that the bug is fixed"}
 }
 
 func passOrFail(red bool) string {

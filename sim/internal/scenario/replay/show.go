@@ -15,8 +15,8 @@ import (
 func (r *PlanRunner) Show(w io.Writer, c *scenario.PlannedRun, o timeline.Options) (report.Result, error) {
 	run := c.Options(r.Seed)
 	run.Exchanges = o.Code
-	result := r.evaluate(context.Background(), c, run)
+	result := *r.evaluate(context.Background(), c, run)
 	shown := r.report(c, result)
 	r.addWarnings([]*page.Run{&shown}, []vacuity.Review{Review(result)})
-	return shown.Result, timeline.Print(w, result.Trace, o)
+	return shown.Result, timeline.Print(w, result.Run.Trace, o)
 }

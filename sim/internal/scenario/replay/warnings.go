@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
@@ -14,16 +14,21 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// Review says which checks and stubs a run has exercised.
-func Review(r *run.Result) vacuity.Review {
+// Review says which checks, stubs and faults a replay has exercised.
+func Review(replayed nearby.ScenarioReplay) vacuity.Review {
+	r := replayed.Run
 	origin, _ := generated.AuthorOf(r.Story.Pos.File) // a built-in scenario has no file
-	return simulator.Review(r, origin == generated.Generated || origin == generated.Edited || ids.IsSaved(r.Story.Metadata.Name))
+	review := simulator.Review(r, origin == generated.Generated || origin == generated.Edited || ids.IsSaved(r.Story.Metadata.Name))
+	if f := replayed.UntestedFault(); f != nil {
+		review.Add(f.Pos, "the fault had no effect, and the run has no similar request or event; if that is meant, add optional: true to the fault")
+	}
+	return review
 }
 
 // WarningsOf returns the warnings about the scenario of a single run, as lines of text.
-func WarningsOf(r *run.Result) (lines []string) {
+func WarningsOf(r nearby.ScenarioReplay) (lines []string) {
 	for _, w := range Review(r).Warnings {
-		if w.Pos.File == r.Story.Pos.File {
+		if w.Pos.File == r.Run.Story.Pos.File {
 			lines = append(lines, fmt.Sprintf("%s: warning: %s", w.Pos, w.Message))
 		}
 	}

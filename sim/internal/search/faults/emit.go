@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
@@ -182,7 +183,7 @@ func (p *Player) unsearched() []int {
 }
 
 // verdicts runs the finding's schedule with every variant. If a variant never reaches the decision
-// point of a fault, that does not count as a failure.
+// point of a fault, similar schedules decide, as they will when the saved file runs.
 func (s *Search) verdicts(f *finding.Finding) (*savedVerdicts, error) {
 	v := &savedVerdicts{Red: map[string][]string{}}
 	for _, variant := range s.player.variants() {
@@ -194,9 +195,10 @@ func (s *Search) verdicts(f *finding.Finding) (*savedVerdicts, error) {
 		if err != nil {
 			return nil, err
 		}
-		r := s.player.simulate(originOf(f).reduced.story, variant, s.player.Subjects, runner, loop.Case{
-			Seed: s.player.Seed, Schedule: f.Schedule, Extra: s.player.Bound, Confirm: true,
-		})
+		judge := func(sc *run.Story) *run.Result {
+			return s.player.simulate(sc, variant, s.player.Subjects, runner, loop.Case{Seed: s.player.Seed, Confirm: true})
+		}
+		r := nearby.Search(judge(s.savedStory(f)), nil, judge).Run
 		failed := slices.DeleteFunc(r.Failed(), cause.IsAboutScenario)
 		switch {
 		case r.Status != run.Judged:
@@ -208,6 +210,18 @@ func (s *Search) verdicts(f *finding.Finding) (*savedVerdicts, error) {
 		}
 	}
 	return v, nil
+}
+
+// savedStory returns the scenario of a finding with the name, the faults and the grace period that its file will have.
+func (s *Search) savedStory(f *finding.Finding) *run.Story {
+	reduced := originOf(f).reduced.story
+	schedule := slices.Clone(reduced.Schedule)
+	for _, injected := range f.Schedule {
+		schedule = append(schedule, story.Fault{Fault: injected})
+	}
+	saved := nearby.WithSchedule(reduced, schedule, s.player.Bound)
+	saved.Metadata.Name = s.report.SavedName(f)
+	return saved
 }
 
 func (p *Player) variants() []string {

@@ -1,8 +1,8 @@
 // Package nearby holds the rule that scenarios and suites share for a saved schedule that passes.
 //
 // A change to the code can rename or remove the request that a saved fault names. The run then passes without the fault,
-// which says nothing about the bug. So the replay runs similar schedules, and its result says what was tried. Scenarios
-// and suites choose these schedules themselves, because they name their decision points differently.
+// which says nothing about the bug. So the replay runs similar schedules, and its result says what was tried. Search
+// chooses these schedules for a scenario. Suites choose their own, because their decision points count from the start of a test.
 package nearby
 
 import (
