@@ -62,6 +62,14 @@ report() {
   line "extends stdout $1"
 }
 
+# outcomes makes the test script expect each value of a field "outcome" in the JSON of the last step.
+outcomes() {
+  local value
+  for value in $(jq '[.. | .outcome? | strings] | unique[]' "$work/stdout"); do
+    line "stdout '\"outcome\": *$value'"
+  done
+}
+
 # finish PATH... appends files and directories to the test script. In their text, $root or else "."
 # stands for the working directory.
 finish() {
@@ -534,6 +542,125 @@ record_fixed() {
   finish ./*.yaml diff.json
 }
 
+# The script holds the suite's sources, because the IDs depend on them. It has one command, because each links the suite.
+record_races() {
+  local order
+  begin races
+  cp -r "$checkout"/fixtures/suite/{go.mod,go.sum,testdata/races} .
+  line "checkout fixtures/suite"
+  cat >races/order_test.go <<'END'
+package races
+
+import (
+	"os"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/rest"
+)
+
+var server *rest.Config
+
+// The spec fails only with the orders of a map and the version of Kubernetes that FAILING_ORDER matches.
+var _ = It("renders a map", func() {
+	text := "order-"
+	keys := map[string]bool{}
+	for _, key := range "abcdefghijkl" {
+		keys[string(key)] = true
+	}
+	for range 3 {
+		for key := range keys {
+			text += key
+		}
+		text += "-"
+	}
+	if version, err := discovery.NewDiscoveryClientForConfigOrDie(server).ServerVersion(); err == nil {
+		text += version.GitVersion[:len("v1.00")]
+		if version.EmulationMinor != "" && version.EmulationMinor != version.Minor {
+			text = "an emulated version"
+		}
+	}
+	Expect(text).NotTo(MatchRegexp(os.Getenv("FAILING_ORDER")))
+})
+END
+  sed -i 's/^\tDeferCleanup(env.Stop)$/&\n\tserver = config/' races/suite_test.go
+  # The search needs a failure that many seeds have. The replay then gets one that no other order has.
+  FAILING_ORDER='order-[a-d]' exits 1 vmreplay test ./races --budget 30 --jobs 1 --save >&2
+  order=$(grep -ohE 'order-([a-l]{12}-){3}v1\.[0-9]+' races/testdata/vmreplay/* | sort -u)
+  export FAILING_ORDER=$order
+  line "env FAILING_ORDER=$order"
+  line "# Saved races fail under the same IDs, with the release's order of maps and its version of Kubernetes."
+  line "# The JSON of test keeps its fields."
+  step 1 test ./races --budget 1 --jobs 1 --format json
+  report races.json
+  finish races races.json
+}
+
+# An empty package stands for envtest, so that nothing of Kubernetes is compiled.
+record_real_envtest() {
+  begin real_envtest
+  mkdir -p library/pkg/envtest tests/real
+  echo 'module sigs.k8s.io/controller-runtime' >library/go.mod
+  echo 'package envtest' >library/pkg/envtest/envtest.go
+  printf '%s\n' 'module example.com/real' 'go 1.25' 'require sigs.k8s.io/controller-runtime v0.22.5' \
+    'replace sigs.k8s.io/controller-runtime => ./library' >go.mod
+  cat >tests/real/real_test.go <<'END'
+package real
+
+import (
+	"testing"
+
+	_ "sigs.k8s.io/controller-runtime/pkg/envtest"
+)
+
+func TestReal(t *testing.T) {}
+END
+  printf '%s\n' 'apiVersion: vmreplay/v1alpha1' 'kind: Project' 'realEnvtest: [./tests/...]' >vmreplay.yaml
+  line "# A package under realEnvtest runs as an ordinary test. The simulation would refuse this envtest."
+  step 0 test ./tests/real -vet=off -v
+  line "stdout 'PASS: TestReal'"
+  finish .
+}
+
+# One scenario shows the effect of the change, so that diff needs no search.
+record_change() {
+  begin change
+  enter widgets
+  operator
+  echo 's/for i := range size {/for i := range size - 1 {/' >../bug.sed
+  cat >../has-part.yaml <<'END'
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: has-part}
+given:
+  crds: [config/crd]
+  objects: [{apiVersion: v1, kind: Namespace, metadata: {name: widgets}}]
+controllers: [{name: operator, type: tree}]
+timeline:
+  - at: 5s
+    apply: {apiVersion: operator.example/v1, kind: Widget, metadata: {name: example, namespace: default}, spec: {size: 1}}
+until: 20s
+expect: [{name: has-part, notAtEnd: 'configmap("default/example-0") == null'}]
+END
+  echo 's/value: stale/value: ""/; s/args: \[/&-hooks=false, /' >../plain.sed
+  both rm config/manager/webhook.yaml config/manager/kustomization.yaml
+  both sed -i.bak -f ../plain.sed config/manager/manager.yaml
+  both sed -i.bak -f ../bug.sed cmd/widgets.go
+  repository
+  both cp cmd/widgets.go.bak cmd/widgets.go
+  both cp ../has-part.yaml .
+  line "# The JSON of diff keeps the fields of change, and that of a proof keeps its fields."
+  step 0 diff HEAD --scenarios has-part.yaml --jobs 1 --format json
+  report ../change.json
+  outcomes
+  step 0 diff HEAD --prove has-part.yaml --format json
+  report ../proof.json
+  outcomes
+  cd ..
+  finish ./*.sed has-part.yaml ./*.json
+}
+
 # One line for each built-in scenario, with the hash of each variant.
 record_hashes() {
   cd "$work"
@@ -555,7 +682,7 @@ record_commands() {
 }
 
 parts=("${@:4}")
-((${#parts[@]} > 0)) || parts=(scenarios keywords search init try cache diff reproduce bundle guesses functions places answers fixed hashes api commands)
+((${#parts[@]} > 0)) || parts=(scenarios keywords search init try cache diff reproduce bundle guesses functions places answers fixed races real_envtest change hashes api commands)
 for part in "${parts[@]}"; do
   ("record_$part")
 done

@@ -20,6 +20,7 @@ import (
 // files and a script that uses them; hack/record-release.sh writes both.
 func TestReleasedFiles(t *testing.T) {
 	run := scriptRunner(t)
+	downloadSuiteModules(t)
 	eachRelease(t, "hashes.txt", func(t *testing.T, listing string) {
 		scripts, _ := filepath.Glob(filepath.Join(filepath.Dir(listing), "*.txtar"))
 		if len(scripts) == 0 {
@@ -44,6 +45,15 @@ func TestReleasedFiles(t *testing.T) {
 			})
 		}
 	})
+}
+
+// downloadSuiteModules fetches the modules that the recorded suites import, because scripts have no module proxy.
+func downloadSuiteModules(t *testing.T) {
+	t.Helper()
+	download := exec.CommandContext(t.Context(), "go", "-C", filepath.Join(checkout, "fixtures/suite"), "mod", "download")
+	if out, err := download.CombinedOutput(); err != nil {
+		t.Fatalf("download the modules of fixtures/suite: %v\n%s", err, out)
+	}
 }
 
 // scriptRunner returns a function that runs scripts of a release, each as a subtest.
