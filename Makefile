@@ -109,6 +109,7 @@ test-go: build $(GOTESTSUM) $(DELVE) ## go test, with the tests that need Delve 
 .PHONY: night-go
 night-go: build $(GOTESTSUM) $(DELVE) ## the Go tests that run only if VMREPLAY_NIGHT is set
 	$(call go-test,night-go,-tags $(TEST_TAGS) $$(hack/nightly-tests.sh),$(TEST_ENV) $(NIGHT_ENV))
+	$(MAKE) bench-runtime
 
 .PHONY: test-race
 test-race: $(GOTESTSUM) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)
@@ -171,6 +172,10 @@ fmt: $(LINT) ## format the Go files
 .PHONY: bench
 bench: ## Go benchmarks (BENCH=regexp, BENCH_TIME=1s)
 	$(GO) test -run '^$$' -bench '$(BENCH)' -benchtime $(BENCH_TIME) -benchmem -timeout 60m $(PACKAGES)
+
+.PHONY: bench-runtime
+bench-runtime: ## compare Go's own benchmarks with the patched runtime and with stock Go; Linux only
+	$(GO) test -tags $(TAGS) ./sim/internal/suite -run '^$$' -bench GoRuntime -benchtime 1x -timeout 60m
 
 .PHONY: bench-try
 bench-try: build ## measure the CPU time and memory of try beside an earlier commit (BEFORE=binary); Linux only

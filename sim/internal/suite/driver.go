@@ -61,7 +61,7 @@ type driver struct {
 }
 
 func newDriver(c *Invocation, roles map[string]lockstep.Role) *driver {
-	d := &driver{Invocation: c, roles: roles, hash: fnv.New64a(), progress: progress{SuiteResult: SuiteResult{TopLevel: map[string]bool{}}, awaited: slices.Clone(c.Control)}}
+	d := &driver{Invocation: c, roles: roles, hash: fnv.New64a(), progress: progress{awaited: slices.Clone(c.Control)}}
 	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
 	d.hasTimeout = timeout > 0
 	if c.Plan != nil {

@@ -63,8 +63,6 @@ type SuiteResult struct {
 	Places     []string
 	Counts     Totals
 	Failures   []FailedTest
-	// TopLevel is always empty.
-	TopLevel map[string]bool
 	// Successes holds the tests that have passed.
 	Successes []wire.Test
 	// Remarks are in the order of their first occurrences.

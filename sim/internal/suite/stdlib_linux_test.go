@@ -143,11 +143,10 @@ func lastActions(t *testing.T, b stdBinary, tests []string) map[string]string {
 func checkInside(t *testing.T, patched stdBinary, tests []string) (passed int) {
 	for _, test := range tests {
 		result, output := patched.simulate(t, selectTests(test)...)
-		failed, ran := result.TopLevel[test]
 		switch {
-		case failed || !result.Passed():
+		case !result.Passed():
 			t.Errorf("%s %s fails inside the simulation:\n%.2000s%.2000s", t.Name(), test, output, result.Detail+result.Stacks)
-		case ran:
+		case result.Counts.Passed > 0:
 			passed++
 		}
 	}

@@ -5,3 +5,8 @@
     sync: [TestIssue40999, TestOnceXGC, TestPoolGC, TestPoolRelease]
     internal/sync: [TestConcurrentCache]
     net/http: [TestTransportGCRequest]
+- reason: x
+  inside:
+    runtime: [TestDebugCall*, TestSignalM, TestUserArenaLiveness, TestUserArenaClearsPointerBits, TestPreemption, TestPreemptionGC, TestGoroutineParallelism*, TestStopTheWorldDeadlock]
+  outside:
+    runtime: [TestSizeof]
