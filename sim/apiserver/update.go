@@ -102,6 +102,11 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if w.dryRun {
 		return unsaved, nil
 	}
+	return s.storeUpdate(old, unsaved, state.State, w)
+}
+
+// storeUpdate stores a validated revision, or removes the object if the revision completes its deletion.
+func (s *Server) storeUpdate(old, unsaved *Object, state *kind.State, w write) (*Object, error) {
 	if completesDeletion(old, unsaved) {
 		s.remove(old)
 		return unsaved, nil
@@ -110,9 +115,9 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 		return nil, err
 	}
 	o := s.write(unsaved.res, old, unsaved.content)
-	o.cacheState(state.State)
+	o.cacheState(state)
 	o.writer = w.managerID()
-	if res.gk == crdKind && w.subresource == "" {
+	if old.res.gk == crdKind && w.subresource == "" {
 		return o, s.serveCRD(o)
 	}
 	return o, nil

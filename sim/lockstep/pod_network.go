@@ -40,6 +40,7 @@ type network struct {
 	names       []string               // host names looked up so far; the index determines the IP address
 	probes      map[string]*string     // by goroutine: receives the address that an SQL driver dials
 	connections int                    // how many a suite has opened
+	traffic     traffic
 }
 
 // firstFreePort is the first port that a socket gets if the program asks for any.
@@ -209,7 +210,7 @@ type listener struct {
 func (s *listener) connect(ctx context.Context) (net.Conn, error) {
 	var here, there net.Conn
 	if servesSuite {
-		here, there = socketPair(s.network.clientAddress(s.address), s.address)
+		here, there = socketPair(s.network.clientAddress(s.address), s.address, &s.network.traffic)
 	} else {
 		here, there = pipe()
 	}

@@ -34,7 +34,8 @@ func bubbleOf(stack string) uint64 {
 
 // allStacks returns the stacks of all goroutines.
 func allStacks() []string {
-	buf := make([]byte, 1<<20)
+	const usualStack = 2 << 10 // each attempt with too small a buffer stops the world again
+	buf := make([]byte, 1<<20+usualStack*runtime.NumGoroutine())
 	for {
 		n := runtime.Stack(buf, true)
 		if n < len(buf) {

@@ -15,12 +15,16 @@ import (
 const socketBuffer = 4 << 20
 
 // A socket is one end of an in-memory connection in a suite. Tests observe more of TCP than an operator's stubs need, so
-// unlike a bufferedConn it has half-close, resets, back-pressure and deadlines for writes.
+// unlike a bufferedConn it has half-close, broken pipes, back-pressure and deadlines for writes.
 type socket struct {
 	*socketLock
+	traffic       *traffic
 	peer          *socket
 	local, remote net.Addr
 	received      bytes.Buffer
+
+	// writing keeps the data of two writes apart if one has to wait.
+	writing sync.Mutex
 
 	readDeadline, writeDeadline socketDeadline
 
@@ -57,10 +61,10 @@ type socketDeadline struct {
 }
 
 // socketPair returns both ends of a connection between two addresses.
-func socketPair(from, to net.Addr) (client, server *socket) {
+func socketPair(from, to net.Addr, t *traffic) (client, server *socket) {
 	lock := &socketLock{wakeups: make(chan struct{}, math.MaxInt32)}
-	client = &socket{socketLock: lock, local: from, remote: to}
-	server = &socket{socketLock: lock, local: to, remote: from, peer: client}
+	client = &socket{socketLock: lock, traffic: t, local: from, remote: to}
+	server = &socket{socketLock: lock, traffic: t, local: to, remote: from, peer: client}
 	client.peer = server
 	return client, server
 }
@@ -93,6 +97,9 @@ func (s *socket) Read(b []byte) (int, error) {
 
 // Write implements net.Conn.
 func (s *socket) Write(b []byte) (written int, _ error) {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	time.Sleep(s.traffic.delayOfWrite(time.Now()))
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for {

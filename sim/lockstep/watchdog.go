@@ -175,6 +175,9 @@ func (r *run) stuck(limit time.Duration, program string) {
 	}
 	r.abandoned = true
 	r.deciding.Unlock()
+	if parent, ok := r.engine.(heartbeater); ok { // the stacks of many goroutines take longer than the parent's watchdogGrace
+		parent.heartbeat()
+	}
 	text := diagnose(bubbleStacks(r.bubble.Load()))
 	if program != "" {
 		text = fmt.Sprintf("the program %s, which the controller started, has used more than %v of CPU time; %s", program, maxProgramCPU, text)

@@ -2,8 +2,6 @@ package finding
 
 import (
 	"slices"
-
-	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 )
 
 // SuiteDetails are what only the report of an envtest suite has. The schedules of such a report are rounds, each of which runs
@@ -12,7 +10,7 @@ type SuiteDetails struct {
 	// Command repeats the search, or is empty if there was none.
 	Command string `json:"command,omitempty"`
 	// Kubernetes holds the versions on which the search and the replays have run.
-	Kubernetes []kubeversion.VersionChoice `json:"kubernetes,omitempty"`
+	Kubernetes []ServerVersion `json:"kubernetes,omitempty"`
 	// Tests counts the tests that have run under faults, and Stuck the rounds that had no verdict.
 	Tests int `json:"tests"`
 	Stuck int `json:"stuck"`
@@ -32,13 +30,21 @@ type Note struct {
 	ExitCode int `json:"exitCode,omitempty"`
 }
 
-// AddKubernetes records each version once.
-func (s *SuiteDetails) AddKubernetes(choices ...kubeversion.VersionChoice) {
-	for _, choice := range choices {
-		if !slices.ContainsFunc(s.Kubernetes, func(known kubeversion.VersionChoice) bool { return known.Version == choice.Version }) {
-			s.Kubernetes = append(s.Kubernetes, choice)
+// A ServerVersion is a version of Kubernetes on which a suite has run.
+type ServerVersion struct {
+	// Version is a minor version such as "1.34". Text also says where that version comes from.
+	Version string `json:"version"`
+	Text    string `json:"text"`
+}
+
+// WithVersions appends the versions that a list lacks.
+func WithVersions(all []ServerVersion, more ...ServerVersion) []ServerVersion {
+	for _, v := range more {
+		if !slices.ContainsFunc(all, func(known ServerVersion) bool { return known.Version == v.Version }) {
+			all = append(all, v)
 		}
 	}
+	return all
 }
 
 // with returns the sum of two shards. Both may be nil.
@@ -47,7 +53,7 @@ func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 		return s
 	}
 	sum := &SuiteDetails{Command: s.Command, Tests: max(s.Tests, o.Tests), Stuck: s.Stuck + o.Stuck, Trials: max(s.Trials, o.Trials), Tried: s.Tried + o.Tried}
-	sum.AddKubernetes(slices.Concat(s.Kubernetes, o.Kubernetes)...)
+	sum.Kubernetes = WithVersions(nil, slices.Concat(s.Kubernetes, o.Kubernetes)...)
 	for _, n := range slices.Concat(s.Notes, o.Notes) {
 		if !slices.Contains(sum.Notes, n) {
 			sum.Notes = append(sum.Notes, n)

@@ -207,7 +207,8 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 }
 
 func (d *driver) changeServer(s *wire.Server) error {
-	if s.Change == wire.APIServerStarts {
+	// The flags of other releases are unknown, and a suite that wants one must still run on the nearest.
+	if s.Change == wire.APIServerStarts && envtest.KnowsRelease(d.kubernetesFor(s).Asked()) {
 		if err := envtest.CheckStart(s.Args, s.Files); err != nil {
 			return err
 		}

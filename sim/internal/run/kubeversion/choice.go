@@ -1,6 +1,9 @@
 package kubeversion
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // A VersionSource says where a version comes from.
 type VersionSource string
@@ -58,6 +61,9 @@ func parseChoice(text string, source VersionSource) (VersionChoice, error) {
 
 // HasSource reports whether anything has named a version.
 func (c VersionChoice) HasSource() bool { return c.Source != "" }
+
+// Asked returns the version that the source names, whether or not it can be emulated.
+func (c VersionChoice) Asked() string { return cmp.Or(c.Wanted, c.Version.String()) }
 
 // String describes the choice for a summary: "Kubernetes 1.34 (from ENVTEST_K8S_VERSION)".
 func (c VersionChoice) String() string {

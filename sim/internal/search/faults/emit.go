@@ -198,7 +198,7 @@ func (s *Search) verdicts(f *finding.Finding) (*savedVerdicts, error) {
 		judge := func(sc *run.Story) *run.Result {
 			return s.player.simulate(sc, variant, s.player.Subjects, runner, loop.Case{Seed: s.player.Seed, Confirm: true})
 		}
-		r := nearby.Search(judge(s.savedStory(f)), nil, judge).Run
+		r := nearby.Search(judge(savedStory(s, f)), nil, judge).Run
 		failed := slices.DeleteFunc(r.Failed(), cause.IsAboutScenario)
 		switch {
 		case r.Status != run.Judged:
@@ -213,7 +213,7 @@ func (s *Search) verdicts(f *finding.Finding) (*savedVerdicts, error) {
 }
 
 // savedStory returns the scenario of a finding with the name, the faults and the grace period that its file will have.
-func (s *Search) savedStory(f *finding.Finding) *run.Story {
+func savedStory(s *Search, f *finding.Finding) *run.Story {
 	reduced := originOf(f).reduced.story
 	schedule := slices.Clone(reduced.Schedule)
 	for _, injected := range f.Schedule {

@@ -68,6 +68,8 @@ func Search(asWritten *run.Result, bug []string, judge func(*run.Story) *run.Res
 			replay.Attempts.AddFailure()
 			replay.Run = r
 			return replay
+		case slices.Contains(r.Failed(), check.TimelineHappens): // the steps that lead to the bug have not all happened
+			continue
 		}
 		replay.Attempts.AddPass(nearest.longestDelay())
 		replay.otherChecks = append(replay.otherChecks, failed...)

@@ -88,6 +88,7 @@ func TestFaultsMoveToSimilarPoints(t *testing.T) {
 		"a fix":             {savedWith(oldUpdate), fixed, Passed, "24 similar schedules did not show the bug"},
 		"the limit of runs": {twice, fixed, Passed, "32 similar schedules"},
 		"another bug":       {savedWith(oldUpdate), failsAfter("ready", 1, 0), Passed, "another check (ready)"},
+		"an unmet step":     {savedWith(oldUpdate), failsAfter(check.TimelineHappens, 1, 0), Passed, "22 similar schedules"},
 		"a removed request": {savedWith("op: get Pod web-new #1"), fails, NothingToTry, "no similar one"},
 	} {
 		asWritten := c.judge(c.saved)

@@ -5,7 +5,14 @@ import "strings"
 // This file lists the names that any kube-apiserver of knownReleases accepts. A suite may be written for any of them, and
 // Kubernetes' own options know only one release, and would link about 200 more packages.
 
-const knownReleases = "1.30 to 1.37"
+const (
+	oldestKnown   = "1.30"
+	newestKnown   = "1.37"
+	knownReleases = oldestKnown + " to " + newestKnown
+)
+
+// KnowsRelease reports whether CheckStart has the names of a release such as "1.34". Its minor version has two digits.
+func KnowsRelease(release string) bool { return oldestKnown <= release && release <= newestKnown }
 
 // The flags of kube-apiserver by the type of their values, including the deprecated flags that --help hides.
 var (

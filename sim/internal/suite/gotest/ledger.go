@@ -96,7 +96,7 @@ func (l *ledger) noteNotRun(all invocation) {
 // addSearch enters the result of the suite's search.
 func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted bool) {
 	r := l.report
-	r.Suite.AddKubernetes(found.Kubernetes...)
+	l.addKubernetes(found.Kubernetes...)
 	r.Budget, r.Shards, r.Of = cmp.Or(limits.Budget, found.Rounds, 1), []int{max(limits.Shard, 1)}, max(limits.Shards, 1)
 	r.Interrupted = interrupted || found.Trials > 0 && found.Rounds < limits.rounds()
 	countSearch(r, found, l.options.searchCommand(r.Budget))

@@ -105,7 +105,7 @@ func (r *binaryRun) doubts(workDir string) (doubts []string) {
 	}
 	rejected := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.FailedTest) bool { return listed(f.Remarks, wire.Rejected) == "" })
 	newest := kubeversion.Version{}.String()
-	wanted := cmp.Or(r.Kubernetes.Wanted, r.Kubernetes.Version.String())
+	wanted := r.Kubernetes.Asked()
 	if len(rejected) > 0 && wanted != newest {
 		doubts = append(doubts, fmt.Sprintf("the API server keeps the ungated validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
 			newest, wanted, render.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))

@@ -35,6 +35,9 @@ type taggedFile struct {
 
 // omissions looks at the source of the main modules. all and s describe the packages of the command.
 func (p *process) omissions(ctx context.Context, g goArgs, all []listedPackage, s selection) (o omissions) {
+	if g.hasAny("list", "n") || g.value("run") == "^$" { // such a command runs no test, so it makes up for no other
+		return o
+	}
 	for _, l := range all {
 		if slices.Contains(s.suites, l.ImportPath) {
 			o.Simulated = append(o.Simulated, userfile.RealPath(l.Dir))

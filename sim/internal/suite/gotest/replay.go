@@ -148,7 +148,7 @@ func Refresh(ctx context.Context, j Judging, s *races.BuiltSuite, f *racefile.Ra
 }
 
 func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) {
-	l.report.Suite.AddKubernetes(s.Kubernetes)
+	l.addKubernetes(s.Kubernetes)
 	for _, renamed := range r.Renamed {
 		l.note(noteSaved, exitPassed, "%s", describeRename(f, renamed))
 	}

@@ -23,7 +23,8 @@ func anySuiteEndsFailed(all []binaryRun) bool {
 			passesIn := func(later binaryRun) bool {
 				// Each process of ginkgo -p runs the set-up and the Go tests, but only one runs a spec.
 				isRerun := f.Kind == wire.Spec || later.Args.Value(process) == r.Args.Value(process)
-				return later.Package == r.Package && isRerun && !onlyLists(later.Args) && slices.Contains(later.Successes, f.Test)
+				isSameSuite := later.Package == r.Package && later.Tags == r.Tags && later.Kubernetes == r.Kubernetes
+				return isSameSuite && isRerun && !onlyLists(later.Args) && slices.Contains(later.Successes, f.Test)
 			}
 			if !slices.ContainsFunc(all[i+1:], passesIn) {
 				return true

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -54,6 +55,13 @@ func TestOnlyARerunForgivesASpec(t *testing.T) {
 		later := binaryRun{SuiteResult: suite.SuiteResult{Successes: []wire.Test{passed}}}
 		if got := anySuiteEndsFailed([]binaryRun{failed, later}); got != want {
 			t.Errorf("after %q has passed: got %v", passed.Name, got)
+		}
+	}
+	older := kubeversion.VersionChoice{Version: kubeversion.Nearest(34)}
+	for _, later := range []binaryRun{{Tags: "slow"}, {SuiteResult: suite.SuiteResult{Kubernetes: older}}} {
+		later.Successes = []wire.Test{spec}
+		if !anySuiteEndsFailed([]binaryRun{failed, later}) {
+			t.Errorf("a pass with the tags %q on %v forgives the failure", later.Tags, later.Kubernetes)
 		}
 	}
 }

@@ -76,6 +76,8 @@ type binaryRun struct {
 	Package    string
 	Invocation string // the value of envInvocation
 	Args       suite.Args
+	// Tags are the build tags of the binary.
+	Tags string
 }
 
 // create writes the session's folder. The other processes stop when end is called, or when this process dies.

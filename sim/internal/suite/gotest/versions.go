@@ -4,13 +4,25 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 )
 
-// packagesByVersion holds the packages that have run on each version of Kubernetes.
-type packagesByVersion map[kubeversion.VersionChoice][]string
+func serverVersions(choices []kubeversion.VersionChoice) (all []finding.ServerVersion) {
+	for _, choice := range choices {
+		all = append(all, finding.ServerVersion{Version: choice.Version.String(), Text: choice.String()})
+	}
+	return all
+}
 
-func (all packagesByVersion) add(pkg string, versions []kubeversion.VersionChoice) {
+func (l *ledger) addKubernetes(choices ...kubeversion.VersionChoice) {
+	l.report.Suite.Kubernetes = finding.WithVersions(l.report.Suite.Kubernetes, serverVersions(choices)...)
+}
+
+// packagesByVersion holds the packages that have run on each version of Kubernetes.
+type packagesByVersion map[finding.ServerVersion][]string
+
+func (all packagesByVersion) add(pkg string, versions []finding.ServerVersion) {
 	for _, version := range versions {
 		if !slices.Contains(all[version], pkg) {
 			all[version] = append(all[version], pkg)
@@ -21,7 +33,7 @@ func (all packagesByVersion) add(pkg string, versions []kubeversion.VersionChoic
 // describe returns one line for each version. It names the packages only if there are several versions.
 func (all packagesByVersion) describe() (lines []string) {
 	for version := range all {
-		line := version.String()
+		line := version.Text
 		if len(all) > 1 {
 			line += " for " + strings.Join(all[version], ", ")
 		}
@@ -34,7 +46,7 @@ func (all packagesByVersion) describe() (lines []string) {
 func (s *summary) describeKubernetes() []string {
 	all := packagesByVersion{}
 	for _, r := range s.runs {
-		all.add(r.Package, r.AllKubernetes())
+		all.add(r.Package, serverVersions(r.AllKubernetes()))
 	}
 	return all.describe()
 }

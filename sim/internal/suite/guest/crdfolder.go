@@ -3,6 +3,7 @@ package guest
 import (
 	"crypto/sha256"
 	"fmt"
+	"iter"
 	"reflect"
 	"syscall"
 )
@@ -31,16 +32,28 @@ func (dir crdFolder) decode(document []byte, crd any, decode func() error) error
 	return <-done
 }
 
+// onOwnGoroutine calls f on a coroutine. Unlike a wait for a channel, that lets no other goroutine run meanwhile.
+func onOwnGoroutine(f func() error) error {
+	next, stop := iter.Pull(func(yield func(error) bool) { yield(f()) })
+	defer stop()
+	err, _ := next()
+	return err
+}
+
 func loadCRD(path string, crd message, decode func() error) error {
 	fields := reflect.ValueOf(crd).Elem()
 	kind, version := fields.FieldByName("Kind"), fields.FieldByName("APIVersion") // protobuf has neither
 	encoded := readWhole(path)
 	if encoded == nil {
-		err := decode()
-		if err != nil || kind.String() != crdKind || version.String() != crdVersion {
+		// The loops of these steps would otherwise change the seeds of the maps that Unmarshal makes.
+		err := onOwnGoroutine(func() error {
+			err := decode()
+			if err == nil && kind.String() == crdKind && version.String() == crdVersion {
+				encoded, err = crd.Marshal()
+			}
 			return err
-		}
-		if encoded, err = crd.Marshal(); err != nil {
+		})
+		if err != nil || encoded == nil {
 			return err
 		}
 		writeWhole(path, encoded)

@@ -46,7 +46,7 @@ func installNetwork(h *host, firstPort int) *network {
 		return l, err
 	}
 	dialHook = func(ctx context.Context, kind, address string) (c net.Conn, err error) {
-		if goroutine() == 0 { // the context's channel may belong to the nested bubble
+		if goroutine() == 0 && ctx.Err() == nil { // the context's channel may belong to the nested bubble
 			ctx = context.WithoutCancel(ctx)
 		}
 		unnested(func() { c, err = n.dial(ctx, kind, address) })

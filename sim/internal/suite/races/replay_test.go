@@ -1,9 +1,11 @@
 package races
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -62,6 +64,24 @@ func TestReplayAfterAnEdit(t *testing.T) {
 			expectEqual(t, "faults that no longer apply", len(r.Unapplied), c.unapplied)
 			expectEqual(t, "has a failure", r.Failure != nil, c.want != Passes && c.want != Absent)
 		})
+	}
+}
+
+func TestFaultsWithDifferentNamesMoveTogether(t *testing.T) {
+	test := &suite.TestRun{Test: wire.Test{Kind: wire.Spec, Name: "spec"}}
+	saved := FaultedTest{Name: "spec"}
+	for _, kind := range []string{"Pod", "Secret"} {
+		saved.Faults = append(saved.Faults, engine.Fault{Point: "controller: update " + kind + " #1", Delay: time.Second})
+		patch := &suite.Operation{}
+		patch.Point = engine.Point{Process: wire.ActorController, Verb: "patch", Kind: kind, N: 1}
+		test.Operations = append(test.Operations, patch)
+	}
+	all := similarSchedules(Schedule{Entries: []FaultedTest{saved}}, &suite.SuiteResult{Tests: []*suite.TestRun{test}}, true)
+	movesBoth := func(s Schedule) bool {
+		return hasPoint(s.Faults(), "controller: patch Pod #1") && hasPoint(s.Faults(), "controller: patch Secret #1")
+	}
+	if !slices.ContainsFunc(all, movesBoth) {
+		t.Errorf("no schedule delays both patches: %+v", all)
 	}
 }
 

@@ -1,10 +1,10 @@
 package races
 
 import (
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -36,10 +36,7 @@ func at(p engine.Point) matcher { return func(o *suite.Operation) bool { return 
 
 // resembles matches the operations with the sender and the kind of a fault's point, and with its verb or any other write.
 func resembles(f engine.Fault) matcher {
-	return func(o *suite.Operation) bool {
-		sameType := o.Point.Verb == f.Verb() || o.IsWrite() && engine.IsWrite(f.Verb())
-		return sameType && strings.HasPrefix(f.Point, engine.Point{Process: o.Point.Process, Verb: f.Verb(), Kind: o.Point.Kind}.Name()+" ")
-	}
+	return func(o *suite.Operation) bool { return nearby.Resembles(f, o.Point) }
 }
 
 func (m matcher) gets(f engine.Fault) suite.Rule {

@@ -51,12 +51,37 @@ func similarSchedules(saved Schedule, r *suite.SuiteResult, isUnapplied bool) (a
 			}
 		}
 	}
+	if len(saved.Unapplied(r)) > 1 {
+		add(withAllMoved(longer, r))
+	}
 	if saved.Goroutines != 0 || len(saved.Faults()) == 0 {
 		for i := uint64(1); i <= movesIfUnapplied; i++ {
 			add(saved.reseeded(i))
 		}
 	}
 	return all
+}
+
+// withAllMoved moves each fault that the run has not come to, to its most similar free operation. A race may need several
+// faults with different names, as when the updates of two kinds are now patches.
+func withAllMoved(s Schedule, r *suite.SuiteResult) Schedule {
+	for i, e := range s.Entries {
+		test := r.Test(e.Name)
+		moved := slices.Clone(e.Faults)
+		isFree := func(o *suite.Operation) bool { return !hasPoint(moved, o.Point.String()) }
+		for k, f := range e.Faults {
+			nearest := first(similar(f, test), isFree)
+			if nearest != nil && !hasPoint(test.Faults, f.Point) {
+				moved[k].Point = nearest.Point.String()
+			}
+		}
+		s = s.withFaults(i, moved)
+	}
+	return s
+}
+
+func hasPoint(faults []engine.Fault, point string) bool {
+	return slices.ContainsFunc(faults, func(f engine.Fault) bool { return f.Point == point })
 }
 
 // movedTogether gives the name of an operation to all faults whose points have the name of f's. They keep their numbers.
@@ -81,7 +106,7 @@ func similar(f engine.Fault, t *suite.TestRun) []*suite.Operation {
 	hasName := func(o *suite.Operation) bool { return strings.HasPrefix(f.Point, o.Point.Name()+" #") }
 	all := slices.DeleteFunc(filter(t.Operations, resembles(f)), hasFault)
 	all = append(filter(all, hasName), filter(all, func(o *suite.Operation) bool { return !hasName(o) })...)
-	if slices.ContainsFunc(t.Faults, func(applied engine.Fault) bool { return applied.Point == f.Point }) {
+	if hasPoint(t.Faults, f.Point) {
 		return all
 	}
 	return append(all, onOtherKinds(f, t)...)

@@ -58,7 +58,7 @@ func suiteFiles(t *testing.T) (all string) {
 func TestTestStandsInForGoTest(t *testing.T) {
 	before, profile := suiteFiles(t), filepath.Join(t.TempDir(), "cover.out")
 	out, _ := vmreplayTest(t, suiteFixture, "-json", "./...", "-coverprofile", profile).expect(exitOK,
-		`2 suites in .*: 21 passed, 0 failed, 0 skipped; 1 package of ordinary tests$`, `./features: this run may not repeat, .*: cat, features.test$`)
+		`2 suites in .*: 21 passed, 0 failed, 0 skipped; build tags hide tests of 1 suite; 1 package of ordinary tests$`, `./features: this run may not repeat, .*: cat, features.test$`)
 	var passed []string
 	for line := range strings.Lines(out) {
 		var event struct{ Action, Test string }
