@@ -39,7 +39,7 @@ const waitsForTurn = "waiting for its turn"
 func diagnose(stacks []string) string {
 	var blockers []blocker
 	var reasons, shown []string
-	for _, stack := range stacks {
+	for _, stack := range suspects(stacks) {
 		if b, ok := blockerOf(stack); ok {
 			blockers, shown = append(blockers, b), append(shown, stack)
 		}
@@ -63,13 +63,25 @@ func diagnose(stacks []string) string {
 	return strings.Join(append(reasons, causes...), "; ") + "\n\n" + strings.Join(shown, "\n\n")
 }
 
+// suspects leaves out the goroutines that only wait for their turn. It keeps them if no other one stops virtual time,
+// because a loop that calls runtime.Gosched has just given up the turn whenever the watchdog runs.
+func suspects(stacks []string) []string {
+	others := slices.DeleteFunc(slices.Clone(stacks), func(stack string) bool { return strings.Contains(stack, waitsForTurn) })
+	for _, stack := range others {
+		if _, blocks := blockerOf(stack); blocks {
+			return others
+		}
+	}
+	return stacks
+}
+
 // blockerOf classifies a goroutine by its stack. It returns false if the goroutine lets virtual
 // time advance.
 func blockerOf(stack string) (blocker, bool) {
 	header, _, _ := strings.Cut(stack, "\n")
 	_, state, _ := strings.Cut(header, "[")
 	state, _, _ = strings.Cut(state, "]")
-	if strings.Contains(state, "(durable)") || strings.HasPrefix(state, "synctest.") || strings.Contains(state, waitsForTurn) {
+	if strings.Contains(state, "(durable)") || strings.HasPrefix(state, "synctest.") {
 		return blocker{}, false
 	}
 	state, _, _ = strings.Cut(state, ",")

@@ -16,3 +16,15 @@ func TestMetricsServerHangs(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHolderOfTheTurnIsBlamed(t *testing.T) {
+	const (
+		queued = "goroutine 7 [runnable, synctest bubble 3, waiting for its turn]:\nshop.yields()\n\t/shop.go:1"
+		holder = "goroutine 8 [runnable, synctest bubble 3]:\nshop.spins()\n\t/shop.go:2"
+	)
+	for want, stacks := range map[string][]string{"shop.spins": {queued, holder}, "shop.yields": {queued}} {
+		if got := diagnose(stacks); !strings.HasPrefix(got, want+" runs and never blocks\n") {
+			t.Errorf("want only %s to be blamed, got\n%s", want, got)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path"
 	"slices"
 	"strings"
@@ -60,6 +61,9 @@ func TestGoConformance(t *testing.T) {
 	}
 	// This variable makes Go skip the tests that build programs, which would not have the patches.
 	t.Setenv("GO_GCFLAGS", "-dwarf=false")
+	if signal.Ignored(os.Interrupt) { // as in a background job; the tests that interrupt their children would inherit that
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	}
 	differences := readGoDifferences(t)
 	for _, p := range patchedPackages(t) {
 		var differOutside, differInside []string

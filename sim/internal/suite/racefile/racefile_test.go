@@ -93,6 +93,15 @@ func TestARaceReplaysAsItWasFound(t *testing.T) {
 	}
 }
 
+func TestASavedRaceGuardsWithEitherExtension(t *testing.T) {
+	s, race := sample(t, "rings")
+	write(t, filepath.Join(s.Dir, Folder, id+".yml"), Of(s, race).Text())
+	all, err := Saved(s.Dir)
+	if len(all) != 1 || err != nil {
+		t.Errorf("Saved = %v, %v", all, err)
+	}
+}
+
 func TestAFileHasNothingOfTheMachine(t *testing.T) {
 	s, race := sample(t, "rings")
 	race.Failure.Message = "<*Error | 0xc000123456> (0xc000654321) " + s.Dir + "/a.go /opt/go/pkg/mod/k8s.io/b.go " + filepath.Join(os.TempDir(), "c") + strings.Repeat(" é", 1e5)

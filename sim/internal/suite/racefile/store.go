@@ -82,7 +82,9 @@ func Saved(dir string) (all []*RaceFile, _ error) {
 	}
 	var damaged story.Errors
 	for _, e := range entries {
-		if path := filepath.Join(dir, Folder, e.Name()); filepath.Ext(path) == ".yaml" && e.Name()[0] != '.' && isFinding(path) {
+		path := filepath.Join(dir, Folder, e.Name())
+		isYAML := filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml"
+		if isYAML && e.Name()[0] != '.' && isFinding(path) {
 			f, err := open(path)
 			if problems, is := errors.AsType[story.Errors](err); is {
 				damaged = append(damaged, problems...)

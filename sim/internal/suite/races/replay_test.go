@@ -72,7 +72,7 @@ func TestFaultsWithDifferentNamesMoveTogether(t *testing.T) {
 	saved := FaultedTest{Name: "spec"}
 	for _, kind := range []string{"Pod", "Secret"} {
 		saved.Faults = append(saved.Faults, engine.Fault{Point: "controller: update " + kind + " #1", Delay: time.Second})
-		patch := &suite.Operation{}
+		patch := &suite.Operation{Origin: &wire.Origin{Actor: wire.ActorController}}
 		patch.Point = engine.Point{Process: wire.ActorController, Verb: "patch", Kind: kind, N: 1}
 		test.Operations = append(test.Operations, patch)
 	}
