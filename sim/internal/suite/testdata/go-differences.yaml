@@ -32,6 +32,7 @@
     runtime: [TestDebugCall*, TestGoroutineParallelism*, TestParallelRWMutexReaders, TestPreemption, TestPreemptionAfterSyscall,
       TestPreemptionGC, TestStopTheWorldDeadlock, TestTimerFairness*]
     runtime/pprof: [TestAtomicLoadStore64, TestGoroutineProfileCoro, TestGoroutineProfileLabelRace]
+    time: [TestAfterFuncStarvation]
 
 - reason: The test computes for a real duration, or compares the virtual clock with the runtime's own, which is real.
   inside:
@@ -39,6 +40,7 @@
       TestReadMetricsConsistency]
     runtime/pprof: [TestCPUProfile, TestCPUProfileInlining, TestCPUProfileLabel, TestCPUProfileMultithread*,
       TestCPUProfileRecursion, TestLabelRace, TestLabelSystemstack, TestMathBigDivide, TestMorestack, TestTimeVDSO]
+    testing: [TestBRun, TestBenchmarkBLoop, TestBenchmarkBLoopAllocs, TestTempDirInBenchmark]
 
 - reason: The test can compute for longer than the limit after which a run counts as stuck.
   inside:
@@ -132,3 +134,15 @@
 - reason: Unlike trace.Start, the flight recorder is not moved out of the bubble.
   inside:
     runtime/trace: [TestFlightRecorder*, TestSubscribers]
+
+- reason: The test builds its own testing.T values, whose states the simulation takes for those of real tests.
+  inside:
+    testing: [TestTRun]
+
+- reason: The test ends without waiting for its subtests, so in this order of goroutines no test has reported that it ran.
+  inside:
+    testing: [TestConcurrentRun]
+
+- reason: As in any bubble, a time has no monotonic reading.
+  inside:
+    time: [TestHasMonotonicClock]
