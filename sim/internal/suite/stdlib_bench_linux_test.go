@@ -16,7 +16,7 @@ var goBenchmarks = []struct {
 	{"runtime", []string{
 		"MapIter/Key=int32/Elem=int32/len=6", "MapIter/Key=string/Elem=string/len=65536",
 		"MapAccessHit/Key=string/Elem=string/len=64", `MapAccessHit/Key=\*int32/Elem=int32/len=64`, `MapAccessHit/Key=\*int32/Elem=int32/len=65536`,
-		`MapAssignGrow/Key=\*int32/Elem=int32/len=64`, `MapAssignGrow/Key=\*int32/Elem=int32/len=65536`, "NewSmallMap",
+		`MapAssignFillNoHint/Key=\*int32/Elem=int32/len=64`, `MapAssignFillNoHint/Key=\*int32/Elem=int32/len=65536`, "NewSmallMap",
 		"ChanUncontended", "ChanSync", "SelectUncontended", "CreateGoroutines",
 	}},
 	{"sync", []string{"MutexUncontended", "RWMutexUncontended", "Cond4"}},
