@@ -1,0 +1,46 @@
+// Package capability names what a binary can do only because an optional patch of Go or of a library has applied.
+//
+// The builder leaves out a patch that does not fit, and writes the missing capabilities into the binary. Each run reports
+// them, so that no verdict relies on a hook that was never called.
+package capability
+
+// A Capability is one thing that a patch lets the simulation observe or control.
+type Capability string
+
+// The capabilities of every binary.
+const (
+	QueueTracing Capability = "queue-tracing"
+	CacheReads   Capability = "cache-reads"
+	FileWatchers Capability = "file-watchers"
+	Profilers    Capability = "profilers"
+)
+
+// The capabilities that only suites use.
+const (
+	Specs        Capability = "specs"
+	SpecFailures Capability = "spec-failures"
+	WaitLimits   Capability = "wait-limits"
+	Resync       Capability = "resync"
+	LeakChecks   Capability = "leak-checks"
+	OwnPorts     Capability = "own-ports"
+	OwnAssets    Capability = "own-assets"
+	Certificates Capability = "certificates"
+)
+
+var losses = map[Capability]string{
+	QueueTracing: "work queues are not traced",
+	CacheReads:   "reads from controller-runtime's cache are not recorded",
+	FileWatchers: "a file watcher may stop virtual time",
+	Profilers:    "a CPU profile or an execution trace may stop virtual time",
+	Specs:        "vmreplay cannot name, count or select Ginkgo's specs",
+	SpecFailures: "a search cannot tell at which line a spec fails",
+	WaitLimits:   "a search does not know the time limits of Gomega's assertions",
+	Resync:       "a control run cannot enqueue a controller's keys again",
+	LeakChecks:   "a check for leaked goroutines reports those of the simulation",
+	OwnPorts:     "the ports of a suite depend on other processes",
+	OwnAssets:    "a suite's BinaryAssetsDirectory has no effect",
+	Certificates: "started programs may reject the certificate of the API server",
+}
+
+// Loss says what happens without the capability, as a clause that can follow "so".
+func (c Capability) Loss() string { return losses[c] }
