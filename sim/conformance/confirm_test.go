@@ -13,6 +13,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 )
 
+// withOrdinaryModFile returns a plan whose simulated runs are those of p, and whose ordinary program is built with
+// another go.mod. Each of the two builds can then use the client-go that other tests have compiled for its runtime.
+func withOrdinaryModFile(t *testing.T, p *scenario.Plan, trees scenario.Trees, modFile string) *scenario.Plan {
+	t.Helper()
+	trees.ModFile = modFile
+	subject, err := trees.OpenAlone(trees.Dir, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { subject.Close() })
+	return &scenario.Plan{Cases: p.Cases, Subject: subject}
+}
+
 // TestConfirm is a quick sample of hack/bats/confirm.bats: each scenario is confirmed with its mistake, and not without.
 func TestConfirm(t *testing.T) {
 	t.Parallel()
@@ -20,6 +33,7 @@ func TestConfirm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	modFile := ownRequirements(t, "example.com/webapp")
 	for _, c := range []struct {
 		scenario, tree string
 		want           confirm.RealVerdict
@@ -38,7 +52,7 @@ func TestConfirm(t *testing.T) {
 			}
 			defer p.Close()
 			o := &confirm.Options{T: t, Assets: assets, Quiet: 8 * time.Second, Limit: 10 * time.Minute, Notify: func(n render.Notice) { t.Log(n.Text) }}
-			got, err := confirm.Finding(t.Context(), o, p)
+			got, err := confirm.Finding(t.Context(), o, withOrdinaryModFile(t, p, s.Trees, modFile))
 			if err != nil {
 				t.Fatal(err)
 			}

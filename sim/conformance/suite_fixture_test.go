@@ -14,6 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 )
 
+const suiteModule = "example.com/suite"
+
 // inSuiteFixture runs a command in fixtures/suite, and returns its output and how long it took.
 func inSuiteFixture(tb testing.TB, folder string, command ...string) (string, time.Duration) {
 	tb.Helper()
@@ -30,23 +32,23 @@ func inSuiteFixture(tb testing.TB, folder string, command ...string) (string, ti
 	return string(out), time.Since(began)
 }
 
-// ownRequirements returns the flag that gives the fixture the libraries of vmreplay, which are compiled already.
-func ownRequirements(tb testing.TB) string {
+// ownRequirements returns a go.mod that gives a fixture's module the libraries of vmreplay, which are compiled already.
+func ownRequirements(tb testing.TB, module string) string {
 	dir := tb.TempDir()
 	for _, name := range []string{"go.mod", "go.sum"} {
 		text, err := os.ReadFile(filepath.Join("../..", name))
 		if err != nil {
 			tb.Fatal(err)
 		}
-		os.WriteFile(filepath.Join(dir, name), bytes.Replace(text, []byte("module github.com/vmreplay/vmreplay"), []byte("module example.com/suite"), 1), 0o600)
+		os.WriteFile(filepath.Join(dir, name), bytes.Replace(text, []byte("module github.com/vmreplay/vmreplay"), []byte("module "+module), 1), 0o600)
 	}
-	return "-modfile=" + filepath.Join(dir, "go.mod")
+	return filepath.Join(dir, "go.mod")
 }
 
 // The suites with which sim/cmd/vmreplay tests `vmreplay test` also pass under plain go test on real envtest.
 func TestSuiteFixtureOnRealEnvtest(t *testing.T) {
 	t.Parallel()
-	out, _ := inSuiteFixture(t, ".", "go", "test", ownRequirements(t), "-vet=off", "-ldflags=-s -w", "-count=1", "./controller", "./features")
+	out, _ := inSuiteFixture(t, ".", "go", "test", "-modfile="+ownRequirements(t, suiteModule), "-vet=off", "-ldflags=-s -w", "-count=1", "./controller", "./features")
 	if strings.Count(out, "ok  \t") != 2 {
 		t.Errorf("want two packages to pass, got\n%s", out)
 	}
@@ -57,7 +59,7 @@ func BenchmarkSuiteSpeedRatio(b *testing.B) {
 	dir := b.TempDir()
 	vmreplay, plain, patched := filepath.Join(dir, "vmreplay"), filepath.Join(dir, "plain.test"), filepath.Join(dir, "patched.test")
 	inSuiteFixture(b, "../..", "go", "build", "-ldflags=-s -w", "-o", vmreplay, "./sim/cmd/vmreplay")
-	inSuiteFixture(b, "controller", "go", "test", ownRequirements(b), "-vet=off", "-c", "-o", plain)
+	inSuiteFixture(b, "controller", "go", "test", "-modfile="+ownRequirements(b, suiteModule), "-vet=off", "-c", "-o", plain)
 	inSuiteFixture(b, "controller", vmreplay, "test", "-c", "-o", patched)
 	for b.Loop() {
 		_, onEnvtest := inSuiteFixture(b, "controller", plain)
