@@ -17,7 +17,8 @@ export GOTOOLCHAIN ?= local
 # The nightly tests are left out unless PACKAGES or BATS_FILES is given.
 GO_NIGHT = $(if $(filter file,$(origin PACKAGES)),,$(NIGHT_ENV))
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
-PACKAGES ?= ./...
+# go test starts packages in this order, and runs each once. The slowest come first, so that none of them ends alone.
+PACKAGES ?= ./sim/cmd/... ./sim/internal/util/compat ./sim/tree/... ./sim/packs ./...
 BATS_FILES ?= $(shell grep -L '^. bats file_tags=night' hack/bats/*.bats)
 # The number of bats files that run at a time.
 JOBS ?= 3
@@ -48,6 +49,14 @@ TAGS := kustomize_disable_go_plugin_support
 TEST_TAGS := $(TAGS),tools
 BUILD_FLAGS := -buildvcs=$(STAMP) -tags=$(TAGS)
 
+# With the default GOGC, the compiler, the linker and the linter spend much of their time collecting garbage. The limit keeps
+# several of them within a small machine. Neither variable is part of the build cache's keys, and the user's values win.
+GC_ENV := GOGC=$(or $(GOGC),400) GOMEMLIMIT=$(or $(GOMEMLIMIT),2GiB)
+# This flag gives the variables to the tools of go test, but not to the tests.
+GC_FLAG := -toolexec='env $(GC_ENV)'
+# Tools need no debug information. The standard library keeps its flags, because it is compiled already.
+BUILD_TOOL := $(GC_ENV) $(GO) build -gcflags=all=-dwarf=false -gcflags=std= -ldflags='-s -w'
+
 # The linter is built once for each go.sum and Go version. Its cache stays in the user's cache
 # directory, so that a new checkout does not analyze Kubernetes again.
 LINT_KEY := $(shell { $(GO) version; cat hack/lint/go.sum; } | git hash-object --stdin | cut -c1-16)
@@ -58,7 +67,7 @@ LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 define go-test
 @mkdir -p $(RESULTS)
 status=0; $(3) $(GOTESTSUM) --format pkgname-and-test-fails --hide-summary=skipped --jsonfile $(RESULTS)/$(1).json \
-  --raw-command -- $(GO) test -json -vet=off -timeout 60m $(2) | tee $(RESULTS)/$(1).log || status=$$?; \
+  --raw-command -- $(GO) test -json $(GC_FLAG) -vet=off -timeout 60m $(2) | tee $(RESULTS)/$(1).log || status=$$?; \
   grep ^DONE $(RESULTS)/$(1).log >$(RESULTS)/$(1).txt; exit $$status
 @hack/unexpected-skips.sh $(RESULTS)/$(1).json
 @! grep -q '^DONE 0 tests' $(RESULTS)/$(1).txt || { echo "$(1): expected tests to run, found none"; false; }
@@ -76,11 +85,11 @@ help: ## list the targets
 # Stack traces do not need the symbol table, and linking takes half as long without it.
 .PHONY: build
 build: ## build bin/vmreplay
-	$(GO) build $(BUILD_FLAGS) -ldflags='-s -w' -o bin/vmreplay ./sim/cmd/vmreplay
+	$(GC_ENV) $(GO) build $(BUILD_FLAGS) -ldflags='-s -w' -o bin/vmreplay ./sim/cmd/vmreplay
 
 .PHONY: build-cover
 build-cover: ## build bin/vmreplay-cover, which measures the controllers' coverage for explore --coverage
-	$(GO) build $(BUILD_FLAGS) -cover -covermode=atomic -coverpkg=./sim/packs/...,./sim/cmd/vmreplay -o bin/vmreplay-cover ./sim/cmd/vmreplay
+	$(GC_ENV) $(GO) build $(BUILD_FLAGS) -cover -covermode=atomic -coverpkg=./sim/packs/...,./sim/cmd/vmreplay -o bin/vmreplay-cover ./sim/cmd/vmreplay
 
 # The tour comes first because it takes a second and fits on one screen.
 .PHONY: run
@@ -96,11 +105,19 @@ matrix: build ## print which variant of a controller passes which scenario
 	bin/vmreplay matrix
 
 .PHONY: check
-check: build $(LINT) ## two-minute check before a push: format, vet, lint of changed packages, unit tests, one scenario per pack
-	@hack/check.sh $(LINT) $(TAGS)
+check: build $(LINT) ## before a push: format, lint and short tests of the packages changed since main (or BASE=COMMIT), and one scenario per pack
+	@$(TEST_ENV) hack/check.sh $(LINT) $(GC_FLAG) -tags $(TAGS)
 
+# The recipe does not use the variable MAKE, with which a dry run would execute it and overwrite the log.
 .PHONY: test
-test: programs test-go test-bats ## the Go tests and the bats tests, except the nightly ones
+test: programs fixture-libraries $(GOTESTSUM) $(DELVE) $(BATS) $(BROWSER) ## the Go tests and the bats tests side by side, except the nightly ones
+	hack/beside.sh test-bats make --no-print-directory --assume-old=build test-go
+
+# Go commands that run at the same time do not wait for each other, so with an empty cache several tests would each compile
+# the fixtures' client-go for the patched runtime. This target compiles it once. A failure is left for the tests to report.
+.PHONY: fixture-libraries
+fixture-libraries: build
+	-bin/vmreplay test -C fixtures/suite -c -o "$(CURDIR)/$(CACHE)/bin/suite.test" ./controller
 
 .PHONY: test-go
 test-go: build $(GOTESTSUM) $(DELVE) ## go test, with the tests that need Delve or make (PACKAGES=./sim/engine for all tests of a package)
@@ -129,11 +146,11 @@ CONFORMANCE := -tags $(TAGS),conformance ./sim/conformance
 .PHONY: servers
 servers:
 	hack/envtest/ovn.sh >/dev/null
-	hack/envtest/build.sh >/dev/null
+	$(GC_ENV) hack/envtest/build.sh >/dev/null
 
 .PHONY: conformance
-conformance: $(GOTESTSUM) servers ## compare the simulation with real Kubernetes and OVN servers (SCENARIO_TIME=10m for more scenarios than the sample, 0 for all)
-	$(call go-test,conformance,$(CONFORMANCE) $(CONFORMANCE_FILTER) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME)),$(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
+conformance: build $(GOTESTSUM) servers ## compare the simulation with real Kubernetes and OVN servers (SCENARIO_TIME=10m for more scenarios than the sample, 0 for all)
+	$(call go-test,conformance,$(CONFORMANCE) $(CONFORMANCE_FILTER) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME)),$(TEST_ENV) $(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
 	@cat $(RESULTS)/agreement.txt
 
 .PHONY: test-bats
@@ -149,21 +166,22 @@ programs:
 	@hack/programs.sh tests
 
 # prepare does what `make test` and `make conformance` cannot do at the same time: build the
-# programs that both use, and call apt-get.
+# programs and libraries that both use, and call apt-get.
 .PHONY: prepare
 prepare:
 	@hack/programs.sh tests $(C_COMPILER) ovsdb-tool:openvswitch-common
 	hack/envtest/ovn.sh >/dev/null
-	$(MAKE) build $(GOTESTSUM) $(DELVE)
+	$(MAKE) build fixture-libraries $(GOTESTSUM) $(DELVE)
 
 .PHONY: picture
 picture: programs build $(BROWSER) ## regenerate the screenshot of a timeline
 	bin/vmreplay run scenarios/ovn/target-pod-not-created.yaml --variant none --quiet --report html=$(CACHE)/picture.html
 	node hack/picture/picture.mjs $(CACHE)/picture.html docs/timeline.png
 
+# With an empty cache, the linter analyzes the source of every dependency, and needs more memory than a compiler.
 .PHONY: lint
 lint: $(LINT) ## golangci-lint, including all checks of go vet
-	$(LINT) run ./...
+	GOGC=$(or $(GOGC),400) GOMEMLIMIT=$(or $(GOMEMLIMIT),4GiB) $(LINT) run ./...
 
 .PHONY: fmt
 fmt: $(LINT) ## format the Go files
@@ -200,15 +218,15 @@ clean: ## remove everything that the targets above created
 	rm -rf bin out $(CACHE) hack/bats/node_modules hack/browser/node_modules
 
 $(GOTESTSUM): hack/gotestsum/go.mod hack/gotestsum/go.sum
-	cd hack/gotestsum && $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ gotest.tools/gotestsum
+	cd hack/gotestsum && $(BUILD_TOOL) -o $(CURDIR)/$@ gotest.tools/gotestsum
 	@touch $@
 
 $(DELVE): hack/delve/go.mod hack/delve/go.sum
-	cd hack/delve && $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
+	cd hack/delve && $(BUILD_TOOL) -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
 	@touch $@
 
 $(LINT): hack/lint/go.mod hack/lint/go.sum
-	cd hack/lint && $(GO) build -ldflags='-s -w' -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+	cd hack/lint && $(BUILD_TOOL) -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 	@touch $@
 
 $(BATS): hack/bats/package.json hack/bats/package-lock.json | programs

@@ -73,6 +73,25 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   assert_line --index 0 'hack/programs.sh tests'
 }
 
+@test "a target runs at the same time as a command, prints after it, and fails if either does" {
+  mkfifo meeting
+  printf 'passes:\n\t@echo target; timeout 60 cat meeting\nfails:\n\t@false\nslow:\n\t@sleep 0.3; echo ended\n' >Makefile
+  run -0 "$checkout/hack/beside.sh" passes timeout 60 sh -c ': >meeting; echo command'
+  assert_output $'command\ntarget'
+  run -1 "$checkout/hack/beside.sh" fails true
+  assert_line 'failed: make fails'
+  run -1 "$checkout/hack/beside.sh" slow false
+  assert_output $'ended\nfailed: false'
+}
+
+@test "make check assigns a changed file to the nearest package above it" {
+  mkdir -p a/testdata a/inner b unchanged
+  printf 'module check.example\n\ngo 1.25\n' >go.mod
+  echo 'package p' | tee {a,a/testdata,a/inner,b,unchanged}/p.go
+  run -0 "$checkout/hack/changed-packages.sh" < <(printf '%s\n' README.md a/testdata/p.go b/p.go b/deleted.go deleted/p.go)
+  assert_output $'./a\n./b'
+}
+
 @test "parallel runs of bats print one stream, and fail if any test does" {
   local name parallel=(env -i PATH="${PATH#"$BATS_LIBEXEC:"}" HOME="$HOME" VMREPLAY="$VMREPLAY" "$checkout/hack/bats/parallel.sh" 2)
   for name in a b c; do printf '@%s "%s" { [[ %s != c ]]; }\n' test $name $name >$name.bats; done
