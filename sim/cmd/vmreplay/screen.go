@@ -65,8 +65,9 @@ func (a *app) hideRuns(o *pipeline.Options) {
 	}
 }
 
-// concludeOnScreen is concludeSearch for a command with a screen. The summary follows all other messages, so that the
-// next step is the last line.
+// concludeOnScreen ends a command that prints through a.screen, such as try. It stops the progress line, and writes the
+// results with concludeSearch. It prints the summary after all warnings, because the summary ends with what the user should
+// do next.
 func (a *app) concludeOnScreen(s *explore.Session, result *explore.SessionResult, interrupted bool, write func(io.Writer, *explore.SessionResult) error) error {
 	a.pulse.stop()
 	err := a.concludeSearch(s, result, interrupted, write)

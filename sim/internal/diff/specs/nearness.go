@@ -76,17 +76,19 @@ func nearerFirst(a, b *declaration) int {
 	return cmp.Or(cmp.Compare(b.edit, a.edit), cmp.Compare(b.nearness, a.nearness))
 }
 
-// promiseOf rates each top-level container by its specs that have run: 1 if any has reached the change, and otherwise -1.
-func promiseOf(specs []*spec, code *coverage.ChangedCode) map[token.Pos]int {
-	rates := map[token.Pos]int{}
+// containerPriorities says which top-level containers, such as a Describe, should run their remaining specs first. The specs
+// of a container tend to run the same code. The priority is 1 if a spec of the container has reached the changed code, -1 if
+// specs have run and none has reached it, and 0 if no spec has run yet.
+func containerPriorities(specs []*spec, code *coverage.ChangedCode) map[token.Pos]int {
+	priorities := map[token.Pos]int{}
 	for _, s := range specs {
 		for _, part := range s.runs[coverage.Head] {
 			if code.MayReach(part.Blocks) {
-				rates[s.container] = 1
-			} else if rates[s.container] == 0 {
-				rates[s.container] = -1
+				priorities[s.container] = 1
+			} else if priorities[s.container] == 0 {
+				priorities[s.container] = -1
 			}
 		}
 	}
-	return rates
+	return priorities
 }

@@ -115,9 +115,9 @@ const firstBatch = 6
 func (p *tester) next(size int) []*spec {
 	wantsAll, wantsEdited := p.mayAnswer() && p.affordsUnedited(), p.affords(2*budget) || size == firstBatch
 	open := slices.DeleteFunc(slices.Clone(p.specs), func(s *spec) bool { return s.isDone || !wantsAll && (s.edit == unedited || !wantsEdited) })
-	promise := promiseOf(p.specs, p.code)
+	priority := containerPriorities(p.specs, p.code)
 	slices.SortStableFunc(open, func(a, b *spec) int {
-		return cmp.Or(cmp.Compare(b.edit, a.edit), promise[b.container]-promise[a.container], cmp.Compare(b.nearness, a.nearness))
+		return cmp.Or(cmp.Compare(b.edit, a.edit), priority[b.container]-priority[a.container], cmp.Compare(b.nearness, a.nearness))
 	})
 	for size < len(open) && open[size].edit != unedited {
 		size++

@@ -146,8 +146,9 @@ func (r *routine) turnBefore(path []visit, line int) *turn {
 	if skipped != nil {
 		line = skipped.Line
 	}
-	// A routine may be called several times. One call that gets past the line is enough.
 	last := lastIndex(path, func(v visit) bool { return r.has(v.Waypoint) })
+	// The path may hold several calls of the routine. An early return in the last call explains nothing if another call has
+	// reached the line or gone beyond it.
 	getsPast := slices.ContainsFunc(path, func(v visit) bool { return r.has(v.Waypoint) && v.Kind != engine.EntersFunction && v.End >= line })
 	switch {
 	case last >= 0 && isReturn(path[last].Waypoint) && !getsPast:
