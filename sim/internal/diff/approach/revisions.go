@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -65,11 +66,11 @@ type scheduled struct {
 func (s scheduled) RecordBodies() { s.revisions.recordsBodies = true }
 
 func (s scheduled) input(source effect.CaseSource, text string, actions int) effect.CaseInput {
-	var faults []string
+	var texts []string
 	for _, f := range s.schedule {
-		faults = append(faults, f.Point+" "+fault.Text(f))
+		texts = append(texts, f.Point+" "+fault.Text(f))
 	}
-	return effect.CaseInput{Source: source, Text: text, Faults: strings.Join(faults, "; "), Size: actions + len(s.schedule)}
+	return effect.CaseInput{Source: source, Text: text, Faults: strings.Join(texts, "; "), Size: actions + len(s.schedule)}
 }
 
 func (s scheduled) run(t *loop.T, w loop.World, attempt uint64) *behaviour.Observation {
@@ -106,14 +107,27 @@ func forAnySeed(schedule fault.Schedule) fault.Schedule {
 
 // fewerFaults returns the schedule without the faults that a difference does not need. It tries no faults first.
 func (s scheduled) fewerFaults(keeps func(scheduled) bool) scheduled {
-	if none := (scheduled{revisions: s.revisions}); len(s.schedule) == 0 || keeps(none) {
+	if len(s.schedule) == 0 {
+		return s
+	}
+	none := scheduled{revisions: s.revisions}
+	needsNone := keeps(none)
+	if needsNone {
 		return none
 	}
-	for i := len(s.schedule) - 1; i >= 0 && len(s.schedule) > 1; i-- {
-		if fewer := (scheduled{s.revisions, slices.Delete(slices.Clone(s.schedule), i, i+1)}); keeps(fewer) {
-			s = fewer
+	// The reversal removes later faults first. Of two faults that each suffice, the example then shows the earlier one.
+	fewest := faults.FewestFaults(reversed(s.schedule), func(some fault.Schedule) bool {
+		if len(some) == 0 {
+			return false // tried above
 		}
-	}
+		return keeps(scheduled{s.revisions, reversed(some)})
+	})
+	return scheduled{s.revisions, reversed(fewest)}
+}
+
+func reversed(s fault.Schedule) fault.Schedule {
+	s = slices.Clone(s)
+	slices.Reverse(s)
 	return s
 }
 

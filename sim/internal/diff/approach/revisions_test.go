@@ -44,3 +44,22 @@ func TestAScheduleShrinksAndFitsOtherSeeds(t *testing.T) {
 		t.Errorf("got %s", text)
 	}
 }
+
+// Each try costs two runs of a small budget.
+func TestShrinkingTriesNoScheduleTwice(t *testing.T) {
+	for needed, want := range [][]string{{""}, {"", "a"}, {"", "a", "b"}} {
+		var tried []string
+		both := scheduled{schedule: fault.Schedule{{Point: "a"}, {Point: "b"}}}
+		got := both.fewerFaults(func(s scheduled) bool {
+			points := ""
+			for _, f := range s.schedule {
+				points += f.Point
+			}
+			tried = append(tried, points)
+			return len(s.schedule) >= needed
+		})
+		if !slices.Equal(tried, want) || !slices.Equal(got.schedule, both.schedule[:needed]) {
+			t.Errorf("%d faults needed: want the tries %q, got %q and the schedule %v", needed, want, tried, got.schedule)
+		}
+	}
+}

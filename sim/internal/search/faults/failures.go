@@ -87,7 +87,7 @@ func (s *Search) narrow(schedule fault.Schedule, o *ScheduleOutcome) (fault.Sche
 	if len(schedule) <= s.o.Depth {
 		return schedule, o
 	}
-	few := Fewest(schedule, memoize(func(t fault.Schedule) bool {
+	few := FewestFaults(schedule, func(t fault.Schedule) bool {
 		if !s.mayFail(t) {
 			return false
 		}
@@ -96,7 +96,7 @@ func (s *Search) narrow(schedule fault.Schedule, o *ScheduleOutcome) (fault.Sche
 			o = less
 		}
 		return less.Red
-	}))
+	})
 	return few, o
 }
 

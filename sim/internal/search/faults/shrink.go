@@ -41,23 +41,35 @@ func memoize(ask func(fault.Schedule) bool) func(fault.Schedule) bool {
 	}
 }
 
-// Fewest removes the elements of a list that are not needed: large chunks first, then one at a time.
-func Fewest[S ~[]E, E any](s S, ask func(S) bool) S {
-	for size := (len(s) + 1) / 2; size >= 1; {
-		left := false
-		for from := 0; from < len(s); {
-			without := slices.Concat(s[:from], s[min(from+size, len(s)):])
-			if ask(without) {
-				s, left = without, true
-			} else {
-				from += size
-			}
+// FewestFaults is Fewest for a schedule. It calls same at most once for each schedule.
+func FewestFaults(s fault.Schedule, same func(fault.Schedule) bool) fault.Schedule {
+	return Fewest(s, memoize(same))
+}
+
+// Fewest removes the elements of a list that are not needed: large chunks first, then one at a time, until no element
+// can go. The result is the last list that suffices has accepted, or else s. Earlier elements are removed first.
+func Fewest[S ~[]E, E any](s S, suffices func(S) bool) S {
+	for size := (len(s) + 1) / 2; size > 1; size /= 2 {
+		s = removeChunks(s, size, suffices)
+	}
+	for {
+		shorter := removeChunks(s, 1, suffices)
+		if len(shorter) == len(s) {
+			return s
 		}
-		if size == 1 && !left {
-			break
-		}
-		if size > 1 {
-			size /= 2
+		s = shorter
+	}
+}
+
+// removeChunks tries once to remove each chunk of a size.
+func removeChunks[S ~[]E, E any](s S, size int, suffices func(S) bool) S {
+	for from := 0; from < len(s); {
+		without := slices.Concat(s[:from], s[min(from+size, len(s)):])
+		isEnough := suffices(without)
+		if isEnough {
+			s = without
+		} else {
+			from += size
 		}
 	}
 	return s
