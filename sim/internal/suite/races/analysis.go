@@ -84,14 +84,23 @@ func (a *analysis) failsAgain(t *suite.TestRun) bool {
 	return sameFailure(t.Failure, a.suspect.test.Failure)
 }
 
-// keeps makes a schedule the smallest one if it gives the suspect's failure.
-func (a *analysis) keeps(s Schedule) bool {
-	r := a.run(s)
-	if !a.failsAgain(a.testIn(r)) {
-		return false
+// fails reports whether a schedule gives the suspect's failure. The first question about a schedule costs a run.
+func (a *analysis) fails(s Schedule) bool { return a.failsAgain(a.testIn(a.run(s))) }
+
+// adopt makes a schedule that fails the smallest one.
+func (a *analysis) adopt(s Schedule) {
+	a.schedule = s
+	a.result = a.run(s)
+	a.failing = a.testIn(a.result)
+}
+
+// adoptIfFails adopts a schedule if it gives the suspect's failure, and reports whether it does.
+func (a *analysis) adoptIfFails(s Schedule) bool {
+	fails := a.fails(s)
+	if fails {
+		a.adopt(s)
 	}
-	a.schedule, a.result, a.failing = s, r, a.testIn(r)
-	return true
+	return fails
 }
 
 // plain returns the schedule of the same tests without any bad luck.
