@@ -3,6 +3,8 @@ package engine
 import (
 	"strings"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
 )
 
 // A Fault delays one decision of a run, applies an effect to it, or both. Point names the decision
@@ -73,7 +75,7 @@ func (e *Engine) faultAt(p Point) *faultState {
 	if len(e.schedule) == 0 {
 		return nil
 	}
-	return e.schedule[string(p.append(make([]byte, 0, pointBufferSize)))]
+	return e.schedule[string(apifault.Point(p).Append(make([]byte, 0, pointBufferSize)))]
 }
 
 // carryOut executes a decision, through its fault's effect if it has one. A request that an earlier

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -27,7 +28,8 @@ func (d *Decision) fail(status int, message string) Outcome {
 		return d.Run()
 	}
 	d.Applied(0)
-	return r.reject(status, map[string]string{"Content-Type": "application/json"}, encodeStatus(status, message, map[string]any{}))
+	header, body := apifault.RefusalWithMessage(status, message)
+	return r.reject(status, header, body)
 }
 
 // Throttle answers a request to the API server with 429, and for the given duration all requests with
@@ -58,5 +60,5 @@ func (r *request) throttle() Outcome {
 func (r *request) reject(status int, header map[string]string, body []byte) Outcome {
 	r.recordExchange(r.req.Body, body)
 	r.reply(lockstep.Action{Kind: lockstep.Respond, Status: status, Header: header, Body: body})
-	return Outcome{Text: strconv.Itoa(status) + " " + reasons[status]}
+	return Outcome{Text: strconv.Itoa(status) + " " + apifault.Reason(status)}
 }

@@ -1,8 +1,9 @@
 package engine
 
 import (
-	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
 )
 
 // A Ref names one object of the cluster. Namespace is empty for cluster-scoped kinds.
@@ -63,42 +64,24 @@ type Point struct {
 	N       int    // the occurrence of this name, counting from 1
 }
 
-func (p Point) String() string { return string(p.append(make([]byte, 0, pointBufferSize))) }
+func (p Point) String() string {
+	return string(apifault.Point(p).Append(make([]byte, 0, pointBufferSize)))
+}
 
 // Name returns the point without its occurrence number. Every iteration of a loop has the same
 // name.
-func (p Point) Name() string { return string(p.appendName(make([]byte, 0, pointBufferSize))) }
+func (p Point) Name() string {
+	return string(apifault.Point(p).AppendName(make([]byte, 0, pointBufferSize)))
+}
 
 // Action returns Name without the process: "get Pod default/web".
-func (p Point) Action() string { return string(p.appendAction(make([]byte, 0, pointBufferSize))) }
+func (p Point) Action() string {
+	return string(apifault.Point(p).AppendAction(make([]byte, 0, pointBufferSize)))
+}
 
 // pointBufferSize fits almost every Point formatted as text. A run looks up each Point by that
 // text, and a buffer of constant size avoids an allocation.
 const pointBufferSize = 160
 
-func (p Point) append(to []byte) []byte {
-	return strconv.AppendInt(append(p.appendName(to), " #"...), int64(p.N), 10)
-}
-
-func (p Point) appendName(to []byte) []byte {
-	return p.appendAction(append(append(to, p.Process...), ": "...))
-}
-
-func (p Point) appendAction(to []byte) []byte {
-	to = append(to, p.Verb...)
-	for _, s := range [...]string{p.Kind, p.Object, p.Detail} {
-		if s != "" {
-			to = append(append(to, ' '), s...)
-		}
-	}
-	return to
-}
-
 // IsWrite reports whether an API verb modifies objects.
-func IsWrite(verb string) bool {
-	switch verb {
-	case "create", "update", "patch", "delete", "deletecollection":
-		return true
-	}
-	return false
-}
+func IsWrite(verb string) bool { return apifault.IsWrite(verb) }

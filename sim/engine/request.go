@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -161,11 +162,8 @@ func (r *request) recordExchange(asked, answered []byte) {
 
 // refuse replies with a generic failure. A 429 or 503 asks the client to retry.
 func (r *request) refuse(status int) Outcome {
-	header := map[string]string{"Content-Type": "application/json"}
-	if status == http.StatusTooManyRequests || status == http.StatusServiceUnavailable {
-		header["Retry-After"] = "1"
-	}
-	return r.reject(status, header, injectedStatus(status, r.info))
+	header, body := apifault.Refusal(status, r.info.Kind, r.info.Name)
+	return r.reject(status, header, body)
 }
 
 // A call is a pending call to an external system.

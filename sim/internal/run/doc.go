@@ -10,6 +10,7 @@
 // The subfolders hold the other data of a run:
 //
 //   - action is the model of histories: what happens to an object, and when.
+//   - apifault defines what a fault does to the Kubernetes API, on simulated and on real servers.
 //   - callstack reads the call stacks that a run records.
 //   - delta describes changes of the fields of an object.
 //   - emulation makes Kubernetes' libraries behave as in an earlier release.

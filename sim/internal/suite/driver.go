@@ -65,7 +65,7 @@ func newDriver(c *Invocation, roles map[string]lockstep.Role) *driver {
 	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
 	d.hasTimeout = timeout > 0
 	if c.Plan != nil {
-		d.recorder = &recorder{FaultPlan: c.Plan, module: c.Module, origins: map[string]*wire.Origin{}, storms: storms{streaks: map[attempt]streak{}}}
+		d.recorder = newRecorder(c.Plan, c.Module)
 	}
 	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}
 	if d.runner = runnerOf(c.Args); d.runner != nil {
@@ -183,10 +183,7 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	case e.Failure != nil:
 		d.recorder.fail(e.Failure, d.outer.Elapsed())
 	case e.Order != nil:
-		if s := d.recorder.current(); s != nil { // the filters may let no spec begin
-			s.HasSpecs = true
-		}
-		d.recorder.order = e.Order
+		d.recorder.beginSpecs(e.Order)
 	case e.Server != nil:
 		return nil, d.changeServer(e.Server)
 	case e.Await != "":

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -69,7 +69,7 @@ type TestRun struct {
 const VerbRead = "read"
 
 // Leftover is the Object of a Point about something that an earlier test has created.
-const Leftover = "(left over)"
+const Leftover = naming.Leftover
 
 // An Operation is a request, a watch event or a read from a cache.
 type Operation struct {
@@ -105,7 +105,7 @@ func (o *Operation) ByTest() bool { return o.Actor == wire.ActorTest }
 
 // MayFail reports whether a fault may fail the operation: only a controller's write, which its queue can retry.
 func (o *Operation) MayFail() bool {
-	return o.IsWrite() && o.Reconciles && !o.ByTest() && !state.IsHeartbeat(o.Object, nil)
+	return naming.MayFail(o.Point.Verb, o.Object.Kind, o.Origin)
 }
 
 // IsError reports whether a fault fails a request, as opposed to making something late.

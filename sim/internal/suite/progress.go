@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -47,12 +48,7 @@ type activeTest struct {
 
 // contains reports whether another test is a part of this one.
 func (a *activeTest) contains(t wire.Test) bool {
-	return !a.paused && contains(a.Test, t)
-}
-
-// contains reports whether a test that begins is a part of one that runs.
-func contains(outer, inner wire.Test) bool {
-	return outer.Kind == wire.GoTest && (inner.Kind != wire.GoTest || strings.HasPrefix(inner.Name, outer.Name+"/"))
+	return !a.paused && naming.Contains(a.Test, t)
 }
 
 func (p *progress) observe(change wire.TestProgress) {

@@ -8,16 +8,18 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A recorder carries out a FaultPlan. It assigns each operation to the running test, names it, and chooses its fault.
+// A recorder carries out a FaultPlan. It records the operations of each test, and chooses their faults.
 type recorder struct {
 	*FaultPlan
 	module Module
 	tests  []*TestRun
-	// running holds the tests that have begun and not ended, innermost last. paused holds those that wait for their turn.
-	running, paused []*scope
+	// tracker assigns each operation to a test, and names it.
+	tracker *naming.TestTracker[*testRecord]
 	// origins caches decodeOrigin.
 	origins    map[string]*wire.Origin
 	operations int
@@ -31,26 +33,32 @@ type recorder struct {
 	setUp  []uint64
 }
 
-// A scope is a test that has not ended.
-type scope struct {
+func newRecorder(plan *FaultPlan, module Module) *recorder {
+	return &recorder{
+		FaultPlan: plan,
+		module:    module,
+		tracker:   naming.NewTracker[*testRecord](),
+		origins:   map[string]*wire.Origin{},
+		storms:    storms{streaks: map[attempt]streak{}},
+	}
+}
+
+// A testRecord is what the recorder keeps about a test until the test ends.
+type testRecord struct {
 	*TestRun
-	counts     map[engine.Point]int
 	schedule   map[string]engine.Fault
 	partFailed bool
 	// afterFailure collects what follows the failure of a spec, for FaultPlan.AwaitsRetries. It has no faults.
-	afterFailure *scope
+	afterFailure *testRecord
 }
 
 // current returns the test that operations belong to. It returns nil during set-up, and usually after the test's failure.
-func (r *recorder) current() *scope {
-	if len(r.running) == 0 {
+func (r *recorder) current() *testRecord {
+	test := r.tracker.Current()
+	if test == nil {
 		return nil
 	}
-	s := r.running[len(r.running)-1]
-	if s.Kind != wire.SuiteNode && !s.HasSpecs && s.Failure == nil {
-		return s
-	}
-	return s.afterFailure
+	return cmp.Or(test.Data.afterFailure, test.Data)
 }
 
 func (r *recorder) observe(p wire.TestProgress, now time.Duration) {
@@ -60,41 +68,28 @@ func (r *recorder) observe(p wire.TestProgress, now time.Duration) {
 	if p.Kind == wire.Spec && p.State == wire.Passed {
 		r.listed = append(r.listed, p.Test)
 	}
-	s := r.take(p.Test)
-	if s == nil && p.State != wire.Running {
-		return // a filter has left out a spec
-	}
-	if s == nil {
-		s = r.begin(p.Test, now)
-	}
-	switch p.State {
-	case wire.Running:
-		r.running = append(r.running, s)
-	case wire.Paused:
-		r.paused = append(r.paused, s)
-	default:
-		r.end(s, p.State, now)
+	test := r.tracker.Observe(p, func() *testRecord { return r.begin(p.Test, now) })
+	if test != nil && p.State != wire.Running && p.State != wire.Paused {
+		r.end(test.Data, p.State, now)
 	}
 }
 
-// take removes a test from its list, and returns it or nil.
-func (r *recorder) take(t wire.Test) *scope {
-	for _, list := range []*[]*scope{&r.running, &r.paused} {
-		if i := slices.IndexFunc(*list, func(s *scope) bool { return s.Test == t }); i >= 0 {
-			s := (*list)[i]
-			*list = slices.Delete(*list, i, i+1)
-			return s
-		}
+// beginSpecs takes Ginkgo's order of the specs. It marks the running Go test now, because the filters may let no spec begin.
+func (r *recorder) beginSpecs(order [][]string) {
+	r.order = order
+	if test := r.tracker.Current(); test != nil {
+		test.Data.HasSpecs = true
+		test.Close()
 	}
-	return nil
 }
 
-func (r *recorder) begin(t wire.Test, now time.Duration) *scope {
-	s := &scope{TestRun: &TestRun{Test: t, State: wire.Running, Start: now, Blocks: r.setUp}, counts: map[engine.Point]int{}, schedule: map[string]engine.Fault{}}
-	for _, outer := range r.running {
-		if contains(outer.Test, t) {
-			s.Parents, outer.HasSpecs = append(s.Parents, outer.Name), outer.HasSpecs || t.Kind != wire.GoTest
-			s.Blocks = union(s.Blocks, outer.Blocks)
+func (r *recorder) begin(t wire.Test, now time.Duration) *testRecord {
+	s := &testRecord{TestRun: &TestRun{Test: t, State: wire.Running, Start: now, Blocks: r.setUp}, schedule: map[string]engine.Fault{}}
+	for _, outer := range r.tracker.Parents(t) {
+		s.Parents = append(s.Parents, outer.Name)
+		s.Blocks = union(s.Blocks, outer.Data.Blocks)
+		if t.Kind != wire.GoTest {
+			outer.Data.HasSpecs = true
 		}
 	}
 	for _, f := range r.Faults[t.Name] {
@@ -104,11 +99,8 @@ func (r *recorder) begin(t wire.Test, now time.Duration) *scope {
 	return s
 }
 
-func (r *recorder) end(s *scope, state wire.TestState, now time.Duration) {
+func (r *recorder) end(s *testRecord, state wire.TestState, now time.Duration) {
 	s.State = state
-	if s.afterFailure != nil {
-		s.afterFailure.State = state // its objects are left over from now on
-	}
 	if s.Kind == wire.Spec && s.Failure != nil && state != wire.Failed && !r.isDone {
 		s.acceptRetry()
 	}
@@ -116,8 +108,8 @@ func (r *recorder) end(s *scope, state wire.TestState, now time.Duration) {
 		s.End = now
 	}
 	if state == wire.Failed {
-		for _, outer := range r.running {
-			outer.partFailed = outer.partFailed || contains(outer.Test, s.Test)
+		for _, outer := range r.tracker.Parents(s.Test) {
+			outer.Data.partFailed = true
 		}
 		if s.Failure == nil && !s.partFailed && !s.HasSpecs {
 			s.Failure = &wire.FailedAssertion{Message: "the test has failed without a failed assertion, as when it exceeds its own timeout"}
@@ -135,7 +127,7 @@ func (r *recorder) end(s *scope, state wire.TestState, now time.Duration) {
 }
 
 // acceptRetry withdraws the failure of a spec whose last attempt has not failed.
-func (s *scope) acceptRetry() {
+func (s *testRecord) acceptRetry() {
 	attempt := *s.TestRun
 	s.FailedAttempt = &attempt
 	s.Failure = nil
@@ -148,18 +140,21 @@ func (s *scope) acceptRetry() {
 
 // fail records the first failure of the running test.
 func (r *recorder) fail(f *wire.FailedAssertion, now time.Duration) {
-	if len(r.running) == 0 {
+	test := r.tracker.Innermost()
+	if test == nil || test.Data.Failure != nil {
 		return
 	}
-	if s := r.running[len(r.running)-1]; s.Failure == nil {
-		r.module.Locate(f)
-		s.Failure = f
-		s.End = now
-		if r.AwaitsRetries && s.Kind == wire.Spec {
-			s.afterFailure = &scope{TestRun: &TestRun{State: wire.Running}, counts: s.counts}
-		} else if s.Name == r.Until {
-			r.isDone = true
-		}
+	r.module.Locate(f)
+	s := test.Data
+	s.Failure = f
+	s.End = now
+	if r.AwaitsRetries && s.Kind == wire.Spec {
+		s.afterFailure = &testRecord{TestRun: &TestRun{}}
+		return
+	}
+	test.Close()
+	if s.Name == r.Until {
+		r.isDone = true
 	}
 }
 
@@ -173,14 +168,8 @@ func (r *recorder) decodeOrigin(text string) *wire.Origin {
 	return r.origins[text]
 }
 
-// raise adds an operation to a test, gives its point a number, and chooses its fault.
-func (r *recorder) raise(s *scope, o *Operation) {
-	s.counts[o.Point]++
-	o.Point.N = s.counts[o.Point]
-	s.Operations = append(s.Operations, o)
-	if o.Point.Verb == VerbRead {
-		return
-	}
+// chooseFault gives an operation the fault from its test's schedule, or else from the test's rule.
+func (r *recorder) chooseFault(s *testRecord, o *Operation) {
 	point := o.Point.String()
 	f, isListed := s.schedule[point]
 	if rule := r.Rules[s.Name]; rule != nil && !isListed {
@@ -188,7 +177,8 @@ func (r *recorder) raise(s *scope, o *Operation) {
 	}
 	if f != (engine.Fault{}) && (r.FailsAny || o.MayFail() || !IsError(f)) {
 		f.Point = point
-		o.Fault, s.Faults = f, append(s.Faults, f)
+		o.Fault = f
+		s.Faults = append(s.Faults, f)
 	}
 }
 
@@ -197,8 +187,9 @@ func (r *recorder) read(object, origin string, now time.Duration) {
 	if s := r.current(); s != nil {
 		kind, key, _ := strings.Cut(object, " ")
 		o := &Operation{Object: engine.ParseKey(kind, key), Origin: r.decodeOrigin(origin), Raised: now, At: now}
-		o.Point = engine.Point{Process: o.Actor, Verb: VerbRead, Kind: kind}
-		r.raise(s, o)
+		point := r.tracker.Current().Number(apifault.Point{Process: o.Actor, Verb: VerbRead, Kind: kind})
+		o.Point = engine.Point(point)
+		s.Operations = append(s.Operations, o)
 	}
 }
 
@@ -206,7 +197,7 @@ func (r *recorder) read(object, origin string, now time.Duration) {
 func (r *recorder) count(blocks []uint64) {
 	if s := r.current(); s != nil {
 		s.Blocks = union(s.Blocks, blocks)
-	} else if len(r.running) == 0 || r.running[len(r.running)-1].Failure == nil {
+	} else if test := r.tracker.Innermost(); test == nil || test.Data.Failure == nil {
 		r.setUp = union(r.setUp, blocks)
 	}
 }

@@ -33,7 +33,7 @@ func newRecording(p FaultPlan) *recording {
 	return &recording{tap: &tap{
 		recorder:    newDriver(&Invocation{Plan: &p, Module: Module{Path: "example.com/web", Dir: "/src"}}, nil).recorder,
 		environment: &environment{engine: newEngine(engine.Config{}), server: &server{}},
-		pending:     map[engine.Point]*Operation{}, creators: map[engine.Ref]*TestRun{},
+		pending:     map[engine.Point]*Operation{},
 	}}
 }
 
@@ -87,8 +87,12 @@ func TestPointsIgnoreNamesAndEarlierTests(t *testing.T) {
 	r.send(fromReconciler, "update", "Pod", "old", 200)
 	r.send(fromReconciler, "update", "Pod", "web-x7k2p", 200)
 	r.send(fromTest, "get", "Pod", "old", 200)
+	r.inject(engine.Point{Process: wire.ActorTest, Verb: engine.VerbDeliver, Kind: "Pod", Object: "old", Detail: engine.Added}, nil)
+	r.environment.number++ // another cluster has no leftovers
+	r.send(fromReconciler, "update", "Pod", "old", 200)
 	expectEqual(t, "points", r.points("later"), []string{
 		"test: create Pod #1", "test: create Pod #2", "controller: update Pod (left over) #1", "controller: update Pod #1", "test: get Pod #1",
+		"test: deliver Pod (left over) ADDED #1", "controller: update Pod #2",
 	})
 	expectEqual(t, "points of a test that has passed", r.points("earlier"), nil)
 }

@@ -2,7 +2,8 @@
 //
 // The world is the same as in a simulated run: its timeline, fakes, faults and checks. The engine becomes a proxy
 // between the processes and the server. It names every request and watch event as usual, so the faults of a schedule
-// apply, and the oracles read the trace that they are used to.
+// apply, and the oracles read the trace that they are used to. This package therefore injects no fault itself. It
+// shares the concurrent write and the reader of watches with suites on real envtest: see package apifault.
 //
 // A Cluster makes the runs. A Plane is a kube-apiserver with its etcd. A ServerAPI implements simulator.API on a Plane: it
 // sends the writes of the fakes and of the timeline, and forwards the requests that the engine grants. It learns the state

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
 )
 
 // history holds the writes that etcd has reported.
@@ -23,8 +24,7 @@ type history struct {
 	newest  int64 // the revision of the last write that has arrived
 	arrived chan struct{}
 
-	// keys holds the etcd key of each object, and times when each revision was published.
-	keys  map[engine.Ref]string
+	// times holds when each revision was published.
 	times []instant
 }
 
@@ -36,7 +36,6 @@ type instant struct {
 // Follow reads etcd's history from a revision on, until the run ends.
 func (a *ServerAPI) Follow(from int64) {
 	h := &a.history
-	h.keys = map[engine.Ref]string{}
 	go func() {
 		for answer := range a.Plane.Etcd.Watch(a.ctx, "", clientv3.WithPrefix(), clientv3.WithPrevKV(), clientv3.WithRev(from)) {
 			if err := answer.Err(); err != nil {
@@ -106,7 +105,6 @@ func (a *ServerAPI) readUpTo(revision int64) {
 		switch {
 		case ev != nil:
 			if o := a.Adopt(contentOf(ev), ev.Kv.ModRevision); o != nil {
-				a.history.keys[o.Ref()] = string(ev.Kv.Key)
 				a.Publish(o, ev.Type == clientv3.EventTypeDelete)
 			}
 		case reached:
@@ -208,15 +206,13 @@ func (a *ServerAPI) Touch(ref engine.Ref) (uint64, error) {
 	if _, err := (EtcdState{a}).Get(ref); err != nil {
 		return 0, err
 	}
-	key := a.history.keys[ref]
-	stored, err := a.Plane.Etcd.Get(a.ctx, key)
-	if err != nil || len(stored.Kvs) == 0 {
-		return 0, fmt.Errorf("reading %s from etcd: %w", ref, err)
+	get := func() (*http.Response, error) {
+		return a.Plane.Do(a.ctx, http.MethodGet, a.Kinds.Path(ref, ""), map[string]string{"Accept": jsonType}, nil)
 	}
-	put, err := a.Plane.Etcd.Put(a.ctx, key, string(stored.Kvs[0].Value))
+	revision, err := apifault.Touch(a.ctx, a.Plane.Etcd.Endpoints()[0], get)
 	if err != nil {
-		return 0, err
+		return 0, fmt.Errorf("storing %s again: %w", ref, err)
 	}
-	a.readUpTo(put.Header.Revision)
-	return uint64(put.Header.Revision), nil
+	a.readUpTo(revision)
+	return uint64(revision), nil
 }

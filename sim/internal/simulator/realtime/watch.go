@@ -2,7 +2,6 @@ package realtime
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/url"
@@ -14,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
 )
 
 // A watch passes the events of a real watch to the engine.
@@ -90,10 +89,15 @@ func (w *watch) read(sink func(engine.Event)) error {
 		return err
 	}
 	defer body.Close()
-	for next := w.frames(body); ; {
-		frame, text, err := next()
+	next := apifault.Frames(body, w.isProtobuf)
+	for {
+		frame, err := next()
 		if err != nil {
 			return err
+		}
+		text := frame
+		if w.isProtobuf {
+			text = transcoder.FrameToJSON(frame)
 		}
 		decoded := map[string]any{}
 		if err := utiljson.Unmarshal(text, &decoded); err != nil {
@@ -109,22 +113,6 @@ func (w *watch) read(sink func(engine.Event)) error {
 			return fmt.Errorf("expected an event, found %s", text)
 		}
 		w.api.Host.Post(func() { w.emit(sink, event, content) })
-	}
-}
-
-// frames returns a function that reads the next event of a stream, both as it was sent and in JSON.
-func (w *watch) frames(body io.Reader) func() (frame, text []byte, _ error) {
-	if w.isProtobuf {
-		return func() ([]byte, []byte, error) {
-			frame, err := protobuf.ReadFrame(body)
-			return frame, transcoder.FrameToJSON(frame), err
-		}
-	}
-	decoder := json.NewDecoder(body)
-	return func() ([]byte, []byte, error) {
-		var text json.RawMessage
-		err := decoder.Decode(&text)
-		return append(text, '\n'), text, err
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
-	"io"
 
 	metainternal "k8s.io/apimachinery/pkg/apis/meta/internalversion/scheme"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -42,17 +41,6 @@ func Frame(eventType string, object []byte) []byte {
 	frame := binary.BigEndian.AppendUint32(make([]byte, 0, 4+size), uint32(size))[:4+size]
 	_, _ = event.MarshalTo(frame[4:]) // strings and bytes can always be encoded
 	return frame
-}
-
-// ReadFrame reads the next event of a watch, with its length prefix.
-func ReadFrame(r io.Reader) ([]byte, error) {
-	var prefix [4]byte
-	if _, err := io.ReadFull(r, prefix[:]); err != nil {
-		return nil, err
-	}
-	frame := bytes.NewBuffer(prefix[:])
-	_, err := io.CopyN(frame, r, int64(binary.BigEndian.Uint32(prefix[:])))
-	return frame.Bytes(), err
 }
 
 // A Transcoder converts the objects, lists and Status of a scheme, and those of meta.k8s.io. Its methods return nil for

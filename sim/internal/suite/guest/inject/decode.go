@@ -4,7 +4,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/json"
-	"io"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
 )
 
 // metadata is a part of metav1.ObjectMeta.
@@ -63,40 +64,23 @@ func field(message []byte, number uint64) []byte {
 	}
 }
 
-// An event is a watch event. frame holds its bytes as they were sent.
+// An event is a watch event.
 type event struct {
-	frame, object []byte
-	eventType     string
+	object    []byte
+	eventType string
 }
 
-// jsonEvents returns a function that reads the next event of a watch.
-func jsonEvents(body io.Reader) func() (event, error) {
-	decoder := json.NewDecoder(body)
-	return func() (event, error) {
-		var frame json.RawMessage
-		if err := decoder.Decode(&frame); err != nil {
-			return event{}, err
-		}
-		var e struct {
-			Type   string
-			Object json.RawMessage
-		}
-		err := json.Unmarshal(frame, &e)
-		return event{append(frame, '\n'), e.Object, e.Type}, err
+// decodeEvent reads a result of apifault.Frames, which holds a metav1.WatchEvent.
+func decodeEvent(frame []byte, isProtobuf bool) event {
+	if isProtobuf {
+		const eventType, object, raw = 1, 2, 1
+		message := frame[apifault.FramePrefix:]
+		return event{object: field(field(message, object), raw), eventType: string(field(message, eventType))}
 	}
-}
-
-// protobufEvents is like jsonEvents. Each metav1.WatchEvent follows its length.
-func protobufEvents(body io.Reader) func() (event, error) {
-	return func() (event, error) {
-		const prefix, eventType, object, raw = 4, 1, 2, 1
-		frame := make([]byte, prefix)
-		if _, err := io.ReadFull(body, frame); err != nil {
-			return event{}, err
-		}
-		frame = append(frame, make([]byte, binary.BigEndian.Uint32(frame))...)
-		message := frame[prefix:]
-		_, err := io.ReadFull(body, message)
-		return event{frame, field(field(message, object), raw), string(field(message, eventType))}, err
+	var e struct {
+		Type   string
+		Object json.RawMessage
 	}
+	_ = json.Unmarshal(frame, &e) // the client reports a malformed event
+	return event{object: e.Object, eventType: e.Type}
 }

@@ -173,6 +173,34 @@ func TestALateEventHoldsBackTheLaterOnes(t *testing.T) {
 	}
 }
 
+func TestTheWatchOfATestCountsLeftoversApart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench()
+		b.send(byTest, "POST "+pods)
+		b.spec("first", wire.Passed)
+		b.spec("second", wire.Running)
+		b.format = "application/json"
+		b.body = []byte(`{"type":"ADDED","object":{"metadata":{"namespace":"default","name":"web"}}}`)
+		b.steps = nil
+		response, _ := b.send(byTest, "GET /api/v1/pods?watch=true")
+		defer response.Body.Close()
+		io.ReadAll(response.Body)
+		want := []string{"0s test: watch Pod #1", "0s test: deliver Pod (left over) ADDED #1"}
+		if diff := cmp.Diff(want, b.steps); diff != "" {
+			t.Error(diff)
+		}
+	})
+}
+
+func TestTheWriteOfAnEventNeverFails(t *testing.T) {
+	b := newBench(wire.Fault{Test: "first", Point: "controller: create Event #1", Status: 500})
+	b.settings.Kinds["events"] = "Event"
+	response, _ := b.send(byWorker, "POST /api/v1/namespaces/default/events")
+	if response.StatusCode != http.StatusCreated {
+		t.Errorf("want 201, got %d", response.StatusCode)
+	}
+}
+
 func TestMetadataInProtobuf(t *testing.T) {
 	object := inProtobuf(metav1.ObjectMeta{Namespace: "a", Name: "b", UID: "c", Generation: 300, DeletionTimestamp: new(metav1.Unix(1, 0)), Finalizers: []string{"d"}})
 	if got, want := metadataOf(object), (metadata{"a", "b", "c", true, true}); got != want {

@@ -3,16 +3,17 @@ package inject
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"io"
 	"net"
 	"net/http"
 	"os"
+	"path"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -36,29 +37,32 @@ func IsForwarded(r *http.Request) bool { return r.Context().Value(forwardedKey{}
 
 func (t *transport) RoundTrip(original *http.Request) (*http.Response, error) {
 	r := original.WithContext(context.WithValue(original.Context(), forwardedKey{}, true))
-	to, query := targetOf(r.URL.Path), r.URL.Query()
+	to := targetOf(r.URL.Path)
+	query := r.URL.Query()
 	kind := t.settings.Kinds[to.resource]
-	if kind == "" || kind == "Lease" {
+	if !naming.HasOperations(kind) {
 		return t.next.RoundTrip(r)
 	}
 	body, err := buffer(&r.Body)
 	if err != nil {
 		return nil, err
 	}
-	o := &operation{origin: t.origin, verb: to.verb(r.Method, query), detail: to.subresource, object: ref{t.etcd, kind, to.namespace, to.name}}
-	if o.verb == "create" && to.name == "" {
-		o.object.name = metadataOf(body).name
-	} else if o.verb == "list" || o.verb == "watch" {
-		o.object.name = selectedName(query)
+	verb := to.verb(r.Method, query)
+	object := naming.ClusterObject{Cluster: t.etcd, Kind: kind, Namespace: to.namespace, Name: to.name}
+	if verb == "create" && to.name == "" {
+		object.Name = metadataOf(body).name
+	} else if verb == "list" || verb == "watch" {
+		object.Name = selectedName(query)
 	}
-	t.raise(o)
+	o := t.raise(naming.APIMessage{Actor: t.origin.Actor, Verb: verb, Detail: to.subresource, Object: object, Origin: t.origin})
 	response, err := t.impose(o, r)
 	if err != nil {
 		t.finish(o, err.Error())
 		return nil, err
 	}
 	t.finish(o, response.Status)
-	if response.Request = original; o.verb == "watch" && response.StatusCode == http.StatusOK {
+	response.Request = original
+	if verb == "watch" && response.StatusCode == http.StatusOK {
 		response.Body = t.watch(r.Context(), kind, response)
 	}
 	return response, nil
@@ -66,18 +70,19 @@ func (t *transport) RoundTrip(original *http.Request) (*http.Response, error) {
 
 // impose carries out a request with its fault.
 func (t *transport) impose(o *operation, r *http.Request) (*http.Response, error) {
-	f, applied := o.fault, wire.RealEvent{Applied: o.point}
+	f := o.fault
+	applied := wire.RealEvent{Applied: o.point}
 	if err := sleep(r.Context(), f.Delay); err != nil {
 		return nil, err
 	}
 	switch {
-	case !o.isWrite():
+	case !apifault.IsWrite(o.Verb):
 		return t.next.RoundTrip(r)
 	case f.Status != 0:
 		t.tell(o, applied)
-		return refusal(f.Status, o.object), nil
+		return refusal(f.Status, o.Object), nil
 	case f.ConcurrentWrite:
-		if err := t.touch(r, o.detail); err != nil {
+		if err := t.touch(r, o.Detail); err != nil {
 			applied = wire.RealEvent{Obstacle: "the concurrent write at " + o.point + " has failed: " + err.Error()}
 		}
 		t.tell(o, applied)
@@ -94,6 +99,22 @@ func (t *transport) impose(o *operation, r *http.Request) (*http.Response, error
 	return response, sleep(r.Context(), f.LateReply)
 }
 
+// touch makes the concurrent write to the object of a request. It reads the object with the request's credentials.
+func (t *transport) touch(r *http.Request, subresource string) error {
+	get := r.Clone(r.Context())
+	get.Method = http.MethodGet
+	get.Body = nil
+	get.GetBody = nil
+	get.ContentLength = 0
+	get.URL.RawQuery = ""
+	get.Header.Set("Accept", "application/json")
+	if subresource != "" {
+		get.URL.Path = path.Dir(get.URL.Path)
+	}
+	_, err := apifault.Touch(r.Context(), t.etcd, func() (*http.Response, error) { return t.next.RoundTrip(get) })
+	return err
+}
+
 // write forwards a write, and notes whether it has created or removed its object. The response need not be closed.
 func (t *transport) write(o *operation, r *http.Request) (*http.Response, error) {
 	response, err := t.next.RoundTrip(r)
@@ -101,15 +122,15 @@ func (t *transport) write(o *operation, r *http.Request) (*http.Response, error)
 		return response, err
 	}
 	body, err := buffer(&response.Body)
-	if err != nil || response.StatusCode >= http.StatusMultipleChoices || o.detail != "" || r.URL.Query().Has("dryRun") {
+	if err != nil || response.StatusCode >= http.StatusMultipleChoices || o.Detail != "" || r.URL.Query().Has("dryRun") {
 		return response, err
 	}
 	switch m := metadataOf(body); {
 	case response.StatusCode == http.StatusCreated:
-		o.object.name = m.name
+		o.Object.Name = m.name
 		t.added(o, m.uid)
-	case (o.verb == "delete" || m.isBeingDeleted) && !m.isHeld && o.object.kind != "Namespace": // whose finalizers are in its spec
-		t.deleted(o.object, m.uid)
+	case (o.Verb == "delete" || m.isBeingDeleted) && !m.isHeld && o.Object.Kind != "Namespace": // whose finalizers are in its spec
+		t.deleted(o.Object, m.uid)
 	}
 	return response, nil
 }
@@ -137,28 +158,21 @@ func sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// refusal returns the response with which the simulation rejects a request.
-func refusal(status int, object ref) *http.Response {
-	text, header := http.StatusText(status), http.Header{"Content-Type": {"application/json"}}
-	reason := strings.ReplaceAll(text, " ", "")
-	details := map[string]any{"kind": object.kind, "name": object.name}
-	switch status {
-	case http.StatusGone:
-		reason = "Expired"
-	case http.StatusUnprocessableEntity:
-		reason = "Invalid"
-	case http.StatusInternalServerError:
-		reason = "InternalError"
-	case http.StatusGatewayTimeout:
-		reason = "Timeout"
-	case http.StatusTooManyRequests, http.StatusServiceUnavailable:
-		header["Retry-After"], details["retryAfterSeconds"] = []string{"1"}, 1
+// refusal returns apifault.Refusal as a response.
+func refusal(status int, object naming.ClusterObject) *http.Response {
+	header, body := apifault.Refusal(status, object.Kind, object.Name)
+	response := &http.Response{
+		StatusCode:    status,
+		Status:        strconv.Itoa(status) + " " + http.StatusText(status),
+		Proto:         "HTTP/1.1",
+		ProtoMajor:    1,
+		ProtoMinor:    1,
+		Header:        http.Header{},
+		Body:          io.NopCloser(bytes.NewReader(body)),
+		ContentLength: int64(len(body)),
 	}
-	body, _ := json.Marshal(map[string]any{ // plain values always encode
-		"kind": "Status", "apiVersion": "v1", "status": "Failure", "message": "injected: " + text, "reason": reason, "code": status, "details": details,
-	})
-	return &http.Response{
-		StatusCode: status, Status: strconv.Itoa(status) + " " + text, Proto: "HTTP/1.1", ProtoMajor: 1, ProtoMinor: 1,
-		Header: header, Body: io.NopCloser(bytes.NewReader(body)), ContentLength: int64(len(body)),
+	for name, value := range header {
+		response.Header.Set(name, value)
 	}
+	return response
 }

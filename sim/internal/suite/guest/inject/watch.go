@@ -7,16 +7,17 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
 )
 
-// A feed is the body of a watch. It raises each event on its arrival, even while an earlier one is held back, so delays
+// A delayedWatch is the body of a watch. It raises each event on its arrival, even while an earlier one is held back, so delays
 // overlap as in the simulation. It never reorders events.
-type feed struct {
+type delayedWatch struct {
 	injector *Injector
 	ctx      context.Context
 	cancel   func()
-	body     io.Closer
+	body     io.ReadCloser
 	queue    chan pending
 	// err says why the stream has ended, once queue is closed.
 	err error
@@ -30,69 +31,69 @@ type pending struct {
 	due   time.Time
 }
 
-// maxPending bounds the queue of a feed. Further events wait in the connection.
+// maxPending bounds the queue of a delayedWatch. Further events wait in the connection.
 const maxPending = 4096
 
 // watch returns the body that the client of a watch reads. Only events in JSON or protobuf are operations.
 func (t *transport) watch(ctx context.Context, kind string, response *http.Response) io.ReadCloser {
-	var next func() (event, error)
-	switch format, _, _ := strings.Cut(response.Header.Get("Content-Type"), ";"); format {
-	case "application/json":
-		next = jsonEvents(response.Body)
-	case "application/vnd.kubernetes.protobuf":
-		next = protobufEvents(response.Body)
-	default:
+	format, _, _ := strings.Cut(response.Header.Get("Content-Type"), ";")
+	isProtobuf := format == "application/vnd.kubernetes.protobuf"
+	if !isProtobuf && format != "application/json" {
 		return response.Body
 	}
-	f := &feed{injector: t.Injector, body: response.Body, queue: make(chan pending, maxPending)}
-	f.ctx, f.cancel = context.WithCancel(ctx)
+	w := &delayedWatch{injector: t.Injector, body: response.Body, queue: make(chan pending, maxPending)}
+	w.ctx, w.cancel = context.WithCancel(ctx)
 	go func() {
-		defer close(f.queue)
-		for f.err == nil {
-			var e event
-			if e, f.err = next(); f.err != nil {
-				return
-			}
-			select {
-			case f.queue <- t.receive(kind, e):
-			case <-f.ctx.Done():
-				f.err = context.Cause(f.ctx)
-			}
-		}
+		defer close(w.queue)
+		w.err = t.queueEvents(w, kind, isProtobuf)
 	}()
-	return f
+	return w
 }
 
-func (t *transport) receive(kind string, e event) pending {
-	m := metadataOf(e.object)
-	o := &operation{origin: wire.Origin{Actor: t.origin.Actor}, verb: "deliver", detail: e.eventType, object: ref{t.etcd, kind, m.namespace, m.name}}
-	if e.eventType == "DELETED" {
-		t.deleted(o.object, m.uid)
-	}
-	if e.eventType != "BOOKMARK" {
-		t.raise(o)
-	}
-	return pending{o, e.frame, time.Now().Add(o.fault.Delay)}
-}
-
-func (f *feed) Read(p []byte) (int, error) {
-	if len(f.unread) == 0 {
-		next, ok := <-f.queue
-		if !ok {
-			return 0, f.err
+// queueEvents raises and queues the events of a watch. It returns why the watch has ended.
+func (t *transport) queueEvents(w *delayedWatch, kind string, isProtobuf bool) error {
+	next := apifault.Frames(w.body, isProtobuf)
+	for {
+		frame, err := next()
+		if err != nil {
+			return err
 		}
-		if err := sleep(f.ctx, time.Until(next.due)); err != nil {
+		o := t.raiseEvent(kind, decodeEvent(frame, isProtobuf))
+		select {
+		case w.queue <- pending{operation: o, frame: frame, due: time.Now().Add(o.fault.Delay)}:
+		case <-w.ctx.Done():
+			return context.Cause(w.ctx)
+		}
+	}
+}
+
+func (t *transport) raiseEvent(kind string, e event) *operation {
+	m := metadataOf(e.object)
+	object := naming.ClusterObject{Cluster: t.etcd, Kind: kind, Namespace: m.namespace, Name: m.name}
+	if e.eventType == "DELETED" {
+		t.deleted(object, m.uid)
+	}
+	return t.raise(naming.APIMessage{Actor: t.origin.Actor, Verb: apifault.VerbDeliver, Detail: e.eventType, Object: object})
+}
+
+func (w *delayedWatch) Read(p []byte) (int, error) {
+	if len(w.unread) == 0 {
+		next, ok := <-w.queue
+		if !ok {
+			return 0, w.err
+		}
+		if err := sleep(w.ctx, time.Until(next.due)); err != nil {
 			return 0, err
 		}
-		f.injector.finish(next.operation, "delivered")
-		f.unread = next.frame
+		w.injector.finish(next.operation, "delivered")
+		w.unread = next.frame
 	}
-	n := copy(p, f.unread)
-	f.unread = f.unread[n:]
+	n := copy(p, w.unread)
+	w.unread = w.unread[n:]
 	return n, nil
 }
 
-func (f *feed) Close() error {
-	f.cancel()
-	return f.body.Close()
+func (w *delayedWatch) Close() error {
+	w.cancel()
+	return w.body.Close()
 }

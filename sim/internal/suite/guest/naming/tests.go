@@ -1,0 +1,108 @@
+package naming
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A TestTracker follows the tests of one binary and the objects that they create. T is what the caller keeps about each
+// test. A TestTracker is not safe for concurrent use.
+type TestTracker[T any] struct {
+	// unfinished holds the tests that have begun and not ended.
+	unfinished map[wire.Test]*TestScope[T]
+	// running holds the unfinished tests that are not paused, innermost last.
+	running []*TestScope[T]
+	created map[ClusterObject]creation[T]
+}
+
+// A TestScope is a test that has begun.
+type TestScope[T any] struct {
+	wire.Test
+	// Data belongs to the caller.
+	Data T
+
+	counts   map[apifault.Point]int
+	isClosed bool
+	hasEnded bool
+}
+
+// NewTracker returns a TestTracker in which no test has begun.
+func NewTracker[T any]() *TestTracker[T] {
+	return &TestTracker[T]{unfinished: map[wire.Test]*TestScope[T]{}, created: map[ClusterObject]creation[T]{}}
+}
+
+// Observe takes the new state of a test, and returns the test's scope. If the test is new, begin provides its Data.
+// The result is nil for a test that ends without having begun, as a spec does that a filter leaves out.
+func (t *TestTracker[T]) Observe(p wire.TestProgress, begin func() T) *TestScope[T] {
+	s := t.unfinished[p.Test]
+	if s == nil && p.State != wire.Running {
+		return nil
+	}
+	if s == nil {
+		s = t.add(p.Test, begin())
+	}
+	t.running = slices.DeleteFunc(t.running, func(other *TestScope[T]) bool { return other == s })
+	switch p.State {
+	case wire.Running:
+		t.running = append(t.running, s)
+	case wire.Paused:
+	default:
+		s.hasEnded = true
+		s.counts = nil // the scope lives as long as the test's objects
+		delete(t.unfinished, p.Test)
+	}
+	return s
+}
+
+func (t *TestTracker[T]) add(test wire.Test, data T) *TestScope[T] {
+	s := &TestScope[T]{Test: test, Data: data, counts: map[apifault.Point]int{}}
+	t.unfinished[test] = s
+	if test.Kind == wire.SuiteNode {
+		s.Close()
+	}
+	if test.Kind != wire.GoTest {
+		for _, parent := range t.Parents(test) {
+			parent.Close() // what happens between two specs belongs to no test
+		}
+	}
+	return s
+}
+
+// Close makes a test get no further operations, for example after its failure.
+func (s *TestScope[T]) Close() { s.isClosed = true }
+
+// Innermost returns the running test that has begun or resumed last, or nil.
+func (t *TestTracker[T]) Innermost() *TestScope[T] {
+	if len(t.running) == 0 {
+		return nil
+	}
+	return t.running[len(t.running)-1]
+}
+
+// Current returns the test that operations belong to. It returns nil during set-up, between specs, and in a closed test.
+func (t *TestTracker[T]) Current() *TestScope[T] {
+	s := t.Innermost()
+	if s == nil || s.isClosed {
+		return nil
+	}
+	return s
+}
+
+// Parents returns the running Go tests around a test, outermost first.
+func (t *TestTracker[T]) Parents(test wire.Test) []*TestScope[T] {
+	var parents []*TestScope[T]
+	for _, outer := range t.running {
+		if Contains(outer.Test, test) {
+			parents = append(parents, outer)
+		}
+	}
+	return parents
+}
+
+// Contains reports whether a test that begins is a part of one that runs.
+func Contains(outer, inner wire.Test) bool {
+	return outer.Kind == wire.GoTest && (inner.Kind != wire.GoTest || strings.HasPrefix(inner.Name, outer.Name+"/"))
+}
