@@ -5,6 +5,7 @@
 //
 // The package depends only on client-go: the server is given as a rest.Config.
 // docs/reference/cluster.md#fake-clientsets compares a plain fake with a routed one.
+// Package apiserver has an example.
 package fake
 
 import (

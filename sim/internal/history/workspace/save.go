@@ -9,6 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -98,7 +99,7 @@ func (w *Folders) save(about *finding.Report, f *finding.Finding, draft finding.
 	}
 	keepCheck(doc.Root, f.Cause.Check)
 	if len(f.Schedule) == 0 { // a finding with faults tolerates every event that fails
-		allowRejection(doc.Root, w.Subject.Operator.CRDs, f.Cause.Check)
+		history.AllowRejection(doc.Root, w.Subject.Operator.CRDs, f.Cause.Check)
 	}
 	if f.Cause.Check != check.NoForbidden && !w.Permissions.Observable && !w.Subject.Project.RBAC.Enforced() { // the file's copy of the roles would become outdated
 		yamledit.Delete(yamledit.Field(doc.Root, "given"), "rbac")

@@ -3,24 +3,21 @@ package layout
 import (
 	"bytes"
 	"encoding/json"
-	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
-
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // simPath is the import path of package sim, and simDir is its folder.
 const simPath, simDir = "github.com/vmreplay/vmreplay/sim", "../../.."
 
-// productAware lists the components that may name a product or import a product's packages.
+// productAware lists the components that may import a product's packages. TestGeneralPackagesNameNoProduct in
+// sim/packs checks that no other component names a product.
 var productAware = []string{"packs", "cmd", "conformance", "scenario"}
 
 // layers lists the components from the bottom up. A component must not depend on one in a higher
@@ -71,53 +68,6 @@ func layerOf(component string) int {
 		}
 	}
 	return -1
-}
-
-// productWords returns the names of the packs and of their kinds, processes and controllers, in lower case, and a
-// pattern that matches them at the start of a word.
-func productWords() (words []string, _ *regexp.Regexp) {
-	for _, p := range packs.All() {
-		words = append(words, p.Name)
-		for _, r := range p.Kinds {
-			words = append(words, r.Kind)
-		}
-		for _, d := range p.StandIns {
-			words = append(words, d.Process)
-		}
-		for _, c := range p.Controllers {
-			words = append(words, c.Type)
-		}
-	}
-	var quoted []string
-	for i, word := range words {
-		words[i], quoted = strings.ToLower(word), append(quoted, regexp.QuoteMeta(word))
-	}
-	return words, regexp.MustCompile(`(?i)\b(` + strings.Join(quoted, "|") + `)`)
-}
-
-// TestGeneralPackagesNameNoProduct checks the code, comments and tests of every component that is
-// not in productAware.
-func TestGeneralPackagesNameNoProduct(t *testing.T) {
-	words, products := productWords()
-	err := fs.WalkDir(os.DirFS(simDir), ".", func(name string, _ fs.DirEntry, err error) error {
-		if err != nil || slices.Contains(productAware, componentOf(path.Dir(name))) || path.Ext(name) != ".go" {
-			return err
-		}
-		text, err := os.ReadFile(simDir + "/" + name)
-		lower := strings.ToLower(string(text))
-		if !slices.ContainsFunc(words, func(word string) bool { return strings.Contains(lower, word) }) {
-			return err // the pattern is much slower
-		}
-		for i, line := range strings.Split(string(text), "\n") {
-			if found := products.FindString(line); found != "" {
-				t.Errorf("sim/%s:%d names the product term %q: move the code to its pack, or use a built-in kind", name, i+1, found)
-			}
-		}
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
 }
 
 // dirOf returns the directory of a package relative to sim, and whether the package is within sim.
