@@ -198,11 +198,17 @@ var lightPackages = []string{
 	"internal/history/behaviour", "internal/history/generate", "internal/history/upgrade", "internal/history/setup/guess",
 }
 
-// lightTests lists the directories of sim whose tests script their runs. Their test binaries are light too.
-var lightTests = []string{"internal/search/loop", "internal/history/tasktest", "internal/history/setup/guess"}
+// lightTests lists the directories of sim whose tests script their runs, or need none. Their test binaries are light too.
+var lightTests = []string{"internal/util/layout", "internal/search/loop", "internal/history/tasktest", "internal/history/setup/guess"}
+
+// kubernetesModule begins the import paths of the API server's rules and of Kubernetes' controllers.
+const kubernetesModule = "k8s.io/kubernetes/"
+
+// maxKubernetesTests limits the test binaries that link kubernetesModule, because each link takes several CPU seconds.
+const maxKubernetesTests = 51
 
 // heavyModules are the beginnings of the import paths that take longest to compile and link.
-var heavyModules = []string{"k8s.io/kubernetes/", "helm.sh/", "sigs.k8s.io/kustomize/"}
+var heavyModules = []string{kubernetesModule, "helm.sh/", "sigs.k8s.io/kustomize/"}
 
 func TestLightPackagesStayLight(t *testing.T) {
 	heavy := map[string]string{} // the first heavy dependency of each directory, or ""
@@ -225,27 +231,53 @@ func TestLightPackagesStayLight(t *testing.T) {
 	}
 }
 
-func TestScriptedTestsStayLight(t *testing.T) {
-	args := []string{"list", "-test", "-f", `{{.ImportPath}} {{join .Deps " "}}`}
-	for _, dir := range lightTests {
-		args = append(args, simDir+"/"+dir)
-	}
-	out, err := exec.Command("go", args...).Output()
+var goListTests = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("go", "list", "-test", "-f", `{{.ImportPath}} {{join .Deps " "}}`, simDir+"/../...").Output()
+})
+
+// listTestBinaries maps the import path of each package of the module that has tests to the dependencies of its test binary.
+func listTestBinaries(t *testing.T) map[string][]string {
+	t.Helper()
+	out, err := goListTests()
 	if err != nil {
 		t.Fatal(err)
 	}
 	deps := map[string][]string{}
 	for line := range strings.Lines(string(out)) {
-		if fields := strings.Fields(line); strings.HasSuffix(fields[0], ".test") {
-			deps[fields[0]] = fields[1:]
+		fields := strings.Fields(line)
+		if tested, isBinary := strings.CutSuffix(fields[0], ".test"); isBinary {
+			deps[tested] = fields[1:]
 		}
 	}
+	return deps
+}
+
+func TestScriptedTestsStayLight(t *testing.T) {
+	deps := listTestBinaries(t)
 	for _, dir := range lightTests {
-		if all, exists := deps[simPath+"/"+dir+".test"]; !exists {
+		if all, exists := deps[simPath+"/"+dir]; !exists {
 			t.Errorf("sim/%s has no tests: correct lightTests", dir)
 		} else if found := firstHeavy(all); found != "" {
 			t.Errorf("the tests of sim/%s depend on %s: script their runs with package looptest", dir, found)
 		}
+	}
+}
+
+func TestFewTestBinariesLinkKubernetes(t *testing.T) {
+	isKubernetes := func(imported string) bool { return strings.HasPrefix(imported, kubernetesModule) }
+	var heavy []string
+	for tested, deps := range listTestBinaries(t) {
+		if slices.ContainsFunc(deps, isKubernetes) {
+			heavy = append(heavy, tested)
+		}
+	}
+	slices.Sort(heavy)
+	if !slices.Contains(heavy, simPath+"/apiserver") {
+		t.Fatalf("expected the tests of apiserver to depend on %s: have the module paths changed?", kubernetesModule)
+	}
+	if len(heavy) > maxKubernetesTests {
+		t.Errorf("expected at most %d test binaries to link %s, found %d: cut the new import, or move the new tests to another of these packages:\n%s",
+			maxKubernetesTests, kubernetesModule, len(heavy), strings.Join(heavy, "\n"))
 	}
 }
 
