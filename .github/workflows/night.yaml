@@ -22,8 +22,8 @@ jobs:
     name: ${{ matrix.target }}
     needs: parts
     runs-on: ubuntu-24.04
-    # With empty caches, night-builds compiles Kubernetes for four sets of module versions and for a release.
-    timeout-minutes: 120
+    # With empty caches, night-builds compiles Kubernetes for six sets of module versions, two other platforms and a release.
+    timeout-minutes: 150
     strategy:
       fail-fast: false
       matrix:

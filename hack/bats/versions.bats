@@ -1,5 +1,5 @@
 # The supported versions of client-go and controller-runtime. Each set of module versions takes minutes to compile.
-# The other files use client-go 0.34.
+# suite-versions.bats does the same for envtest suites. The other files use client-go 0.34.
 #
 # client-go 0.37 runs with --plain-go because vmreplay uses that version, so it is already compiled for the unpatched runtime.
 

@@ -44,7 +44,7 @@ night-repeat: programs build $(BATS) $(GOTESTSUM) ## runs, findings and causes r
 	$(night-bats)
 	$(call go-test,searches,./sim/internal/search/faults -run 'TestTwoRaces|TestOneRace' -searches 10)
 
-night-builds: programs build $(BATS) ## other versions of client-go and controller-runtime, go install, and a release
+night-builds: programs build $(BATS) ## other versions of Go and of the libraries, suites for arm64, go install, and a release
 	$(night-bats)
 
 # These packages link Kubernetes, which takes a quarter of an hour to compile for the race detector. So test-race leaves them out.
