@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -40,6 +41,10 @@ func (e *Engine) admit(a *lockstep.Arrival) {
 	case lockstep.Note:
 		if a.Source == lockstep.SourceCode {
 			e.admitCode(a.Process, a.Callers)
+			return
+		}
+		if a.Source == capability.NoteSource {
+			e.trace.MissingCapabilities = append(e.trace.MissingCapabilities, Note{Process: a.Process, Text: a.Text})
 			return
 		}
 		if a.Source == lockstep.SourceRecovered {

@@ -98,6 +98,10 @@ type Trace struct {
 	Ran   []Ran // the functions that ran between steps; nil unless Config.Exchanges is set
 	// Recovered holds the panics that a library recovered: Text is the value, and Callers the stack.
 	Recovered []Note
+	// MissingCapabilities holds what the binary of each started Process was built without: Text is the capability's name.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	MissingCapabilities []Note
 	// Hash covers time, point, outcome and resourceVersion of every step.
 	Hash uint64
 	// End is the virtual time at which the run ended.

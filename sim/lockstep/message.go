@@ -116,8 +116,8 @@ type Turn struct {
 	// do nothing before then. Engines leave it 0. Only the coordinator, which knows the programs'
 	// timers, sets it.
 	At time.Duration
-	// Resume says that the programs have been paused until At. Their timers that were due by then
-	// fire just after At. Only the coordinator sets it.
+	// Resume ends a pause of the programs at the time At, as SIGCONT does after SIGSTOP. The timers
+	// that would have fired during the pause fire just after At. Only the coordinator sets Resume.
 	//
 	// Deprecated: Only vmreplay itself is meant to use this name.
 	Resume bool

@@ -34,10 +34,10 @@ var getenvHook func(name string)
 // podFiles is the file system that the program sees, from before its packages are initialized.
 var podFiles *mounts
 
-// The only call of enterPod is in the code that sim/tree adds to a build.
+// The only call of enterPod is in the code that vmreplay adds to a build.
 var _ = enterPod
 
-// enterPod isolates the initialization of the program's packages. sim/tree makes the patched
+// enterPod isolates the initialization of the program's packages. vmreplay makes the patched
 // package os call it, so it runs before this package and most others are initialized. The function
 // and the hooks that it installs must therefore not use a package variable that has an initializer.
 func enterPod() {

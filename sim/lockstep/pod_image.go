@@ -111,8 +111,9 @@ func absent(name string) string { return filepath.Join("/nonexistent", name) }
 // copies returns the directory of the files that the program has written outside its mounts.
 func (m *mounts) copies() string { return filepath.Join(m.private, "image") }
 
-// ownPath returns the private host path of a file. isCopy is true if the file is in no mount, so that
-// the path exists only after a write.
+// ownPath returns the host path to which the program's writes of a file go. A file in a mount or in
+// the run's private directory is written in place. For any other file, such as /etc/hosts, isCopy is
+// true: the path is that of a copy, which does not exist until the program first writes the file.
 func (m *mounts) ownPath(name string) (own string, isCopy bool) {
 	if there := resolveUnder(m.hostPaths, name); there != "" {
 		return there, false

@@ -49,7 +49,7 @@ func (p *Pod) namespace() string { return cmp.Or(p.Namespace, "default") }
 // leader election and servers. Requests to the cluster's API server go to the simulated one. HTTP
 // requests to other hosts get the scenario's answers, and anything that the scenario does not
 // define is unreachable. What the program prints becomes its log. Main needs the patched runtime
-// (sim/tree/goroot) and can run only once per process.
+// (sim/internal/build/goruntime) and can run only once per process.
 func Main(main func(), pod Pod) Program {
 	pod = pod.inMode(os.Getenv(envMode))
 	pod = pod.asReplica(os.Getenv(envReplica))

@@ -44,6 +44,7 @@ func (r *run) startProcess(name, program string, args []string) error {
 	env := NewEnv(name, args, slices.ContainsFunc(r.started, func(before *process) bool { return before.name == name }), p)
 	r.processes[name] = p
 	r.started = append(r.started, p)
+	p.reportMissingCapabilities()
 	go func() {
 		pprof.SetGoroutineLabels(ctx)
 		r.procs.Lock()

@@ -6,7 +6,7 @@ import (
 )
 
 // Chances are extra seeds, one for each kind of randomness. Changing one changes only that kind,
-// such as map order. They take effect only with the patched runtime (sim/tree/goroot), and are
+// such as map order. They take effect only with the patched runtime (sim/internal/build/goruntime), and are
 // indexed like its random number streams.
 type Chances [5]uint64
 

@@ -76,7 +76,7 @@ var ownModules = sync.OnceValue(func() []string {
 	return modulesOf(info)
 })
 
-// aliasRoot is where package tree puts the dependencies that it edits.
+// aliasRoot is where package build puts the dependencies that it edits.
 const aliasRoot = "/vmreplay-modules/"
 
 func modulesOf(info *debug.BuildInfo) []string {

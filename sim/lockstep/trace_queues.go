@@ -15,7 +15,7 @@ import (
 // A queueHook is called for each new work queue, and returns the function to which the queue reports its operations.
 type queueHook = func(name string) func(op string, item any, delay time.Duration)
 
-// These are the hooks that package tree adds to client-go and controller-runtime. In any other program they are ordinary
+// These are the hooks that package build adds to client-go and controller-runtime. In any other program they are ordinary
 // unused variables.
 
 //go:linkname onWorkQueue k8s.io/client-go/util/workqueue.vmreplayOnQueue
@@ -36,6 +36,9 @@ const GetByPriority = "main, by priority"
 //
 // The hooks must not affect the run, so they draw no random number, as creating or ranging over a map would.
 func traceQueues(env *Env) {
+	if slices.Contains(missingCapabilities, queueTracing) {
+		return // if only one of the two hooks worked, an analysis would take its queues for all that the program has
+	}
 	var mu sync.Mutex
 	var names []string
 	trace := func(given, textOfGet string) func(string, any, time.Duration) {

@@ -31,7 +31,7 @@ var cacheReads = struct {
 	all map[CacheRead]bool
 }{all: map[CacheRead]bool{}}
 
-// onCacheRead is the hook that package tree adds to controller-runtime's cache reader. In any other
+// onCacheRead is the hook that package build adds to controller-runtime's cache reader. In any other
 // program it is an ordinary unused variable.
 //
 //go:linkname onCacheRead sigs.k8s.io/controller-runtime/pkg/cache/internal.vmreplayOnRead

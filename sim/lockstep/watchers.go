@@ -5,7 +5,7 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-// Package tree replaces fsnotify with sim/tree/internal/fsnotify, which shares the next two variables.
+// Package build replaces fsnotify with sim/internal/build/libraries/fsnotify, which shares the next two variables.
 
 //go:linkname watcherScans vmreplay/watchers.scans
 var watcherScans []func() bool
