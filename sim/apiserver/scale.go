@@ -72,17 +72,16 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 	if err != nil {
 		return nil, err
 	}
-	var wanted map[string]any
-	if r.Method == http.MethodPut {
-		wanted, err = decodeBody(scaleKind, r.Header["Content-Type"], r.Body)
-	} else {
-		apply := to.res.patcher(types.PatchType(mediaType(r.Header["Content-Type"])))
-		if apply == nil {
-			return nil, unsupportedPatchType(to.res)
-		}
-		wanted, err = apply(&Object{res: scaleKind, ref: old.ref, content: scaleOf(old)}, r.Body)
-	}
 	w := q.newWrite(to, r)
+	var wanted map[string]any
+	var entries []any
+	if r.Method == http.MethodPatch && types.PatchType(mediaType(r.Header["Content-Type"])) == types.ApplyPatchType {
+		w.apply = true
+		w.managed = true
+		wanted, entries, err = s.applyScale(old, r.Body, w)
+	} else {
+		wanted, err = requestedScale(old, r)
+	}
 	if err == nil {
 		wanted, err = s.reviewSubresource(to, w, runtime.DeepCopyJSON(wanted), scaleOf(old))
 	}
@@ -101,7 +100,12 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 	if seen := text(child(wanted, "metadata"), "resourceVersion"); seen != "" {
 		child(content, "metadata")["resourceVersion"] = seen
 	}
-	w.subresource, w.reviewed, w.scale = "", true, true
+	if w.apply {
+		setEntries(child(content, "metadata"), entries)
+	}
+	w.subresource = ""
+	w.reviewed = true
+	w.scale = true
 	o, err := s.update(old, content, w)
 	if err == nil {
 		o, err = s.inVersion(to.res, o)
@@ -110,4 +114,16 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 		return nil, err
 	}
 	return scaleResponse(o), nil
+}
+
+// requestedScale returns the Scale of a PUT, or the result of a patch other than an apply.
+func requestedScale(old *Object, r *engine.Request) (map[string]any, error) {
+	if r.Method == http.MethodPut {
+		return decodeBody(scaleKind, r.Header["Content-Type"], r.Body)
+	}
+	patch := old.res.patcher(types.PatchType(mediaType(r.Header["Content-Type"])))
+	if patch == nil {
+		return nil, unsupportedPatchType(old.res)
+	}
+	return patch(&Object{res: scaleKind, ref: old.ref, content: scaleOf(old)}, r.Body)
 }

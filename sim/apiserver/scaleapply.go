@@ -1,0 +1,131 @@
+package apiserver
+
+import (
+	"encoding/json"
+	"math"
+	"sync"
+
+	autoscalingv1 "k8s.io/api/autoscaling/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/managedfields"
+	"k8s.io/kube-openapi/pkg/spec3"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/openapi"
+)
+
+// A Scale is not stored, so it has no managedFields of its own. For a server-side apply, Kubernetes' ScaleHandler
+// copies the owners of the parent's replicas to the Scale, and copies the new owners back.
+
+// unsetReplicas is what apiextensions-apiserver puts into the Scale of a custom resource that has no replicas.
+const unsetReplicas = math.MinInt32
+
+// scaleFieldManager derives its schema from the Go type, because client-go has no schema for Scale.
+var scaleFieldManager = sync.OnceValues(func() (*managedfields.FieldManager, error) {
+	encoded, err := openapi.Document(listPath(scaleKind.apiVersion), []Resource{scaleKind.Resource})
+	if err != nil {
+		return nil, err
+	}
+	var document spec3.OpenAPI
+	if err := json.Unmarshal(encoded, &document); err != nil {
+		return nil, err
+	}
+	types, err := managedfields.NewTypeConverter(document.Components.Schemas, false)
+	if err != nil {
+		return nil, err
+	}
+	return scaleKind.newFieldManager(managerID{subresource: "scale"}, types, noopConverter{})
+})
+
+// applyScale returns the Scale of parent after a server-side apply, and the new managedFields of parent.
+func (s *Server) applyScale(parent *Object, body []byte, w write) (scale map[string]any, entries []any, err error) {
+	owners := unstructuredCopy(s.managedState(parent)).GetManagedFields()
+	handler := managedfields.NewScaleHandler(owners, parent.res.GVK().GroupVersion(), s.replicasPaths(parent.res, owners))
+	live, err := liveScale(parent, handler)
+	if err != nil {
+		return nil, nil, err
+	}
+	applied, err := mergeScale(live, body, w)
+	if err != nil {
+		return nil, nil, err
+	}
+	if parent.res.custom && applied.Spec.Replicas == unsetReplicas {
+		return nil, nil, badRequest("the spec replicas field %q cannot be empty", parent.res.Scale.SpecReplicasPath)
+	}
+	owners, err = handler.ToParent(applied.ManagedFields)
+	if err != nil {
+		return nil, nil, err
+	}
+	var encoded unstructured.Unstructured
+	encoded.SetManagedFields(owners)
+	applied.ManagedFields = nil // they have a time from the wall clock, which a webhook must not see
+	scale = ToContent(applied)
+	if err := completeIdentity(scale, parent.ref); err != nil {
+		return nil, nil, err
+	}
+	return scale, managedEntriesOf(encoded.Object), nil
+}
+
+// liveScale returns the Scale into which an apply is merged.
+func liveScale(parent *Object, handler *managedfields.ScaleHandler) (*autoscalingv1.Scale, error) {
+	scale, err := typedScale(scaleOf(parent))
+	if err != nil {
+		return nil, err
+	}
+	_, hasReplicas, _ := unstructured.NestedFieldNoCopy(parent.content, splitPath(parent.res.Scale.SpecReplicasPath)...)
+	if parent.res.custom && !hasReplicas {
+		scale.Spec.Replicas = unsetReplicas
+	}
+	scale.ManagedFields, err = handler.ToSubresource()
+	return scale, err
+}
+
+// mergeScale returns live with the applied configuration in body merged in.
+func mergeScale(live *autoscalingv1.Scale, body []byte, w write) (*autoscalingv1.Scale, error) {
+	intent, err := decodeBody(scaleKind, runtime.ContentTypeYAML, body)
+	if err != nil {
+		return nil, err
+	}
+	fields, err := scaleFieldManager()
+	if err != nil {
+		return nil, err
+	}
+	apply := managedWrite{by: w.managerID(), intent: true, force: w.force}
+	merged, err := apply.run(fields, ToContent(live), intent)
+	if err != nil {
+		return nil, err
+	}
+	return typedScale(merged)
+}
+
+func typedScale(content map[string]any) (*autoscalingv1.Scale, error) {
+	scale := &autoscalingv1.Scale{}
+	err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, scale)
+	return scale, err
+}
+
+// replicasPaths returns the path of the replicas in the version res and in the version of each owner.
+func (s *Server) replicasPaths(res *resource, owners []metav1.ManagedFieldsEntry) managedfields.ResourcePathMappings {
+	paths := managedfields.ResourcePathMappings{}
+	for _, owner := range owners {
+		version := s.servedAs(schema.FromAPIVersionAndKind(owner.APIVersion, res.Kind))
+		paths[owner.APIVersion] = replicasPath(version.res)
+	}
+	paths[res.apiVersion] = replicasPath(res)
+	return paths
+}
+
+// replicasPath returns nil for a version that is not served or has no scale subresource. The ScaleHandler then leaves
+// the owners in that version unchanged.
+func replicasPath(res *resource) (path fieldpath.Path) {
+	if res == nil || res.Scale == nil {
+		return nil
+	}
+	for _, name := range splitPath(res.Scale.SpecReplicasPath) {
+		path = append(path, fieldpath.PathElement{FieldName: &name})
+	}
+	return path
+}
