@@ -68,7 +68,7 @@ func sameResource(a, b Resource) bool {
 	return a.GVK() == b.GVK() && a.Plural == b.Plural && a.Singular == b.Singular && a.Key == b.Key &&
 		a.Namespaced == b.Namespaced && a.Status == b.Status && a.Internal == b.Internal && a.Rules == b.Rules &&
 		slices.Equal(a.ShortNames, b.ShortNames) && (a.Verbs == nil) == (b.Verbs == nil) && slices.Equal(a.Categories, b.Categories) &&
-		len(a.Views) == len(b.Views) && sameFunc(a.New, b.New)
+		a.Unserved == b.Unserved && len(a.Views) == len(b.Views) && sameFunc(a.New, b.New)
 }
 
 func sameFunc(a, b any) bool {
@@ -110,7 +110,7 @@ func newCatalog(release emulation.Release, given []Resource) *catalog {
 }
 
 func (c *catalog) serve(res *resource) {
-	if res.Internal {
+	if res.Internal || res.Unserved {
 		return
 	}
 	endpoints := []endpoint{{res: res, as: res}}

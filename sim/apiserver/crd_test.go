@@ -65,6 +65,48 @@ const (
 	heldWidget  = `{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"w","finalizers":["example.com/hold"]},"spec":{}}`
 )
 
+func TestCRDThatServesNoVersion(t *testing.T) {
+	s := New(Options{Resources: Builtin()})
+	const name = "widgets.example.com"
+	unserved := strings.ReplaceAll(widgetCRD, "served: true", "served: false")
+	redefine := func(definition string) {
+		mustServe(t, s, 200, "PATCH", crdsPath+name, string(kind.Marshal(object(t, definition))))
+	}
+	expect := func(path string, status int, want string) {
+		t.Helper()
+		if got := do(s, "GET", path, ""); got.Status != status || !strings.Contains(string(got.Body), want) {
+			t.Errorf("%s: want %d and %q, got %d %s", path, status, want, got.Status, got.Body)
+		}
+	}
+	const widget = `{apiVersion: example.com/v1, kind: Widget, metadata: {name: w, namespace: default}}`
+	mustCreate(t, s, unserved)
+	expect(crdsPath+name, 200, "InitialNamesAccepted")
+	expect(widgetsPath, 404, "")
+	expect("/apis/example.com", 404, "")
+	if _, err := s.Create(object(t, widget)); !apierrors.IsBadRequest(err) {
+		t.Errorf("a direct create: want a bad request, got %v", err)
+	}
+
+	// The objects outlast a time without a served version.
+	redefine(widgetCRD)
+	mustCreate(t, s, widget)
+	redefine(unserved)
+	expect(widgetsPath+"/w", 404, "")
+	redefine(widgetCRD)
+	expect(widgetsPath+"/w", 200, "")
+
+	// They are deleted with their CRD.
+	redefine(unserved)
+	mustServe(t, s, 200, "DELETE", crdsPath+name, "")
+	mustCreate(t, s, widgetCRD)
+	expect(widgetsPath, 200, `"items":[]`)
+
+	// The CRD keeps its names.
+	redefine(unserved)
+	mustCreate(t, s, strings.ReplaceAll(widgetCRD, "widgets", "others"))
+	expect(crdsPath+"others.example.com", 200, "KindConflict")
+}
+
 func TestCRDDeletionWaitsForObjects(t *testing.T) {
 	kinds, err := crd.Read([]byte(widgetCRD))
 	if err != nil {

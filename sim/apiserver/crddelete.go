@@ -63,9 +63,12 @@ func (s *Server) terminatingCRD(res *resource) *Object {
 	return nil
 }
 
-// checkCreatable rejects a create if the CRD is terminating, or the namespace is missing or
-// terminating.
+// checkCreatable rejects a create if the CRD serves no version or is terminating, or the namespace is
+// missing or terminating.
 func (s *Server) checkCreatable(res *resource, name, namespace string) error {
+	if res.Unserved { // only a direct Go call gets here
+		return badRequest("%s serves no version: set served in one of spec.versions", res.gr)
+	}
 	if s.terminatingCRD(res) != nil {
 		return apierrors.NewForbidden(res.gr, name, errors.New("create not allowed while custom resource definition is terminating"))
 	}

@@ -54,8 +54,8 @@ func (s *Server) withCRDCondition(status map[string]any, c crdCondition) map[str
 // NamesAccepted condition. Like a real server, it reports the last of several conflicts.
 func (s *Server) acceptNames(o *Object, r *Resource) (map[string]any, crdCondition) {
 	var taken []string
-	for _, e := range s.catalog.served {
-		if other := e.res; other.Group == r.Group && other.Plural != r.Plural {
+	for _, other := range s.catalog.resources {
+		if !other.Undefined() && other.Group == r.Group && other.Plural != r.Plural {
 			taken = append(taken, other.Plural, other.Singular, other.Kind, other.Kind+"List")
 		}
 	}
@@ -71,12 +71,12 @@ func (s *Server) acceptNames(o *Object, r *Resource) (map[string]any, crdConditi
 	return names, accepted
 }
 
-// resourceOfCRD returns the resource that a CRD defines, or nil if it is not served.
+// resourceOfCRD returns the resource that a CRD defines, or nil if the CRD is not established.
 func (s *Server) resourceOfCRD(o *Object) *resource {
 	name := schema.ParseGroupResource(o.ref.Name)
-	for _, e := range s.catalog.served {
-		if e.res.gr == name && e.res.index >= 0 {
-			return e.res
+	for _, res := range s.catalog.resources {
+		if res.gr == name && !res.Undefined() {
+			return res
 		}
 	}
 	return nil

@@ -58,6 +58,29 @@ var crdCases = []testCase{
 	}),
 }
 
+// unservedCases cover a CRD that serves no version.
+var unservedCases = []testCase{
+	throughClients("CRDs: no served version", func(c *clients) {
+		name, toys := c.createToyCRD("toys", false)
+		c.noteCRD(name, "InitialNamesAccepted")
+		c.noteResult(toys.List(c.ctx, metav1.ListOptions{}))
+		c.noteResult(c.discovery.ServerResourcesForGroupVersion(c.ns + ".example.com/v1"))
+		c.defineToys("games", "NotAccepted")
+	}),
+	throughClients("CRDs: objects outlast a time with no served version", func(c *clients) {
+		name, toys := c.defineToys("toys", "InitialNamesAccepted")
+		c.noteResult(toys.Create(c.ctx, c.toy("name: a"), metav1.CreateOptions{}))
+		setServed := func(served bool) {
+			patch := fmt.Appendf(nil, `[{"op":"replace","path":"/spec/versions/0/served","value":%t}]`, served)
+			need(c.definitions().Patch(c.ctx, name, types.JSONPatchType, patch, patchOptions))(c.caseRun)
+		}
+		setServed(false)
+		c.waitForWord(toys, "a", "NotFound")
+		setServed(true)
+		c.noteResult(c.waitForWord(toys, "a", "Toy"), nil)
+	}),
+}
+
 func (c *clients) definitions() dynamic.ResourceInterface {
 	return c.dynamic.Resource(schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"})
 }
@@ -66,14 +89,20 @@ func (c *clients) toy(metadata string) *unstructured.Unstructured {
 	return c.object("{apiVersion: %s.example.com/v1, kind: Toy, metadata: {%s}}", c.ns, metadata)
 }
 
-// defineToys creates a CRD of kind Toy in a group unique to the case.
+// defineToys creates a served CRD of kind Toy, and records it once one of its conditions has the given reason.
 func (c *clients) defineToys(plural, reason string) (name string, objects dynamic.ResourceInterface) {
+	name, objects = c.createToyCRD(plural, true)
+	c.noteCRD(name, reason)
+	return name, objects
+}
+
+// createToyCRD creates a CRD of kind Toy in a group unique to the case.
+func (c *clients) createToyCRD(plural string, served bool) (name string, objects dynamic.ResourceInterface) {
 	at := schema.GroupVersionResource{Group: c.ns + ".example.com", Version: "v1", Resource: plural}
 	name = at.GroupResource().String()
 	need(c.definitions().Create(c.ctx, c.object(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %s},
   spec: {group: %s, scope: Namespaced, names: {kind: Toy, plural: %s},
-    versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`, name, at.Group, plural), metav1.CreateOptions{}))(c.caseRun)
-	c.noteCRD(name, reason)
+    versions: [{name: v1, served: %t, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`, name, at.Group, plural, served), metav1.CreateOptions{}))(c.caseRun)
 	return name, c.dynamic.Resource(at).Namespace(c.ns)
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 // cases are all API cases.
-var cases = slices.Concat(kindCases, appliedKindCases, namedCases, controllerRuntimeCases, clientCases, customCases, admissionCases, generatedCases(), crdCases, pluginCases, concurrentCases, streamedCases, versionCases, verbCases(), suiteCases, releaseCases, scaleCases)
+var cases = slices.Concat(kindCases, appliedKindCases, namedCases, controllerRuntimeCases, clientCases, customCases, admissionCases, generatedCases(), crdCases, pluginCases, concurrentCases, streamedCases, versionCases, verbCases(), suiteCases, releaseCases, scaleCases, unservedCases)
 
 // namespaceOf returns the namespace of the n-th case.
 func namespaceOf(n int) string { return fmt.Sprintf("case-%03d", n) }

@@ -112,10 +112,14 @@ const internalSuffix = ".vmreplay"
 // it is called when the kind is first written or its OpenAPI document is needed.
 func resourceOf(d *definition, whole func() (*definition, error)) (kind.Resource, error) {
 	served := slices.DeleteFunc(slices.Clone(d.Spec.Versions), func(v version) bool { return !v.Served })
+	storable := served
 	if len(served) == 0 {
-		return kind.Resource{}, fmt.Errorf("%s serves no version: set served in one of spec.versions", d.Name)
+		storable = d.Spec.Versions
 	}
-	stored := &served[max(0, slices.IndexFunc(served, func(v version) bool { return v.Storage }))]
+	if len(storable) == 0 {
+		return kind.Resource{}, fmt.Errorf("%s has no version: add one to spec.versions", d.Name)
+	}
+	stored := &storable[max(0, slices.IndexFunc(storable, func(v version) bool { return v.Storage }))]
 	var r kind.Resource
 	release := emulation.Current()
 	accepted := sync.OnceValue(func() map[string]any {
@@ -190,6 +194,7 @@ func describe(d *definition, v *version) (*kind.Resource, error) {
 		ShortNames: names.ShortNames, Categories: names.Categories,
 		Namespaced: d.Spec.Scope == apiextensionsv1.NamespaceScoped,
 		Status:     v.Subresources != nil && v.Subresources.Status != nil,
+		Unserved:   !v.Served,
 		Field:      selectable(v.SelectableFields),
 		Converter:  converterOf(d),
 	}

@@ -27,6 +27,9 @@ type Resource struct {
 	// Internal marks a table of an external system that is kept in the same store. It is not served
 	// over HTTP and does not appear in discovery.
 	Internal bool
+	// Unserved is set if the kind's CRD serves no version. The kind keeps its names and its stored
+	// objects, but has no endpoint and does not appear in discovery.
+	Unserved bool
 	// New returns an empty typed object. It is nil for kinds without a Go type.
 	New func() runtime.Object
 

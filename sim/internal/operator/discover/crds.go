@@ -32,7 +32,7 @@ func (repo *repository) findCRDs(installed []RepositoryObject) (crds []Repositor
 
 // crds returns the CRDs of the installation, and those elsewhere in the repository that the
 // installation lacks. It skips kustomize patches, which look like CRDs but have no spec.names.
-// rejected has a message for each CRD that the API server does not accept.
+// rejected has a message for each CRD that the API server does not accept or does not serve.
 func (repo *repository) crds(installed []RepositoryObject) (all []RepositoryObject, rejected []string) {
 	problems := map[string]string{}
 	for _, o := range append(slices.Clone(installed), repo.objects...) {
@@ -42,8 +42,13 @@ func (repo *repository) crds(installed []RepositoryObject) (all []RepositoryObje
 			continue
 		}
 		frozen.Freeze(o.Object) // crd.Define hashes the CRD for every object that is validated
-		if _, err := crd.Define(o.Object); err != nil {
+		defined, err := crd.Define(o.Object)
+		if err != nil {
 			problems[o.GetName()] = cmp.Or(problems[o.GetName()], fmt.Sprintf("the CRD %s, which the API server rejects: %v", o.GetName(), err))
+			continue
+		}
+		if defined.Unserved {
+			problems[o.GetName()] = cmp.Or(problems[o.GetName()], fmt.Sprintf("the CRD %s, which serves no version", o.GetName()))
 			continue
 		}
 		delete(problems, o.GetName())
