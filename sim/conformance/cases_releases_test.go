@@ -1,10 +1,13 @@
 package conformance
 
 import (
+	"context"
 	"net/http"
+	"strconv"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 // releaseCases have results that depend on the version of Kubernetes.
@@ -52,14 +55,29 @@ var releaseCases = []testCase{
 	{name: "release: topology labels of a bound pod", run: func(t *caseRun) {
 		t.rec.pause()
 		node := t.create(`{apiVersion: v1, kind: Node, metadata: {name: NS, labels: {topology.kubernetes.io/zone: z}}}`)
-		t.create(podYAML, "p")
-		time.Sleep(250 * time.Millisecond) // the real plugin reads nodes from an informer, whose progress no request shows
-		t.bind("p", node.GetName())
-		pod := need(t.pods().Get(t.ctx, "p", metav1.GetOptions{}))(t)
+		labels := t.labelsOfBoundPod(node.GetName())
 		t.raw(http.MethodDelete, t.pathOf(node), "")
 		t.rec.resume()
-		t.note("labels", pod.GetLabels())
+		t.note("labels", labels)
 	}},
+}
+
+// labelsOfBoundPod returns the labels of a pod after its binding to a new node in a zone. The real admission plugin
+// reads nodes from an informer, so pods are bound until one gets the zone, if the version has the plugin.
+func (t *caseRun) labelsOfBoundPod(node string) (labels map[string]string) {
+	const firstMinorWithPlugin = 35
+	info := need(t.kube.Discovery().ServerVersion())(t)
+	minor := need(strconv.Atoi(info.Minor))(t)
+	attempts := 0
+	t.ok(wait.PollUntilContextTimeout(t.ctx, 50*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
+		attempts++
+		name := "p" + strconv.Itoa(attempts)
+		t.create(podYAML, name)
+		t.bind(name, node)
+		labels = need(t.pods().Get(ctx, name, metav1.GetOptions{}))(t).GetLabels()
+		return minor < firstMinorWithPlugin || labels["topology.kubernetes.io/zone"] != "", nil
+	}))
+	return labels
 }
 
 const statefulSetYAML = `{apiVersion: apps/v1, kind: StatefulSet, metadata: {name: s}, spec: {selector: {matchLabels: {app: x}},
