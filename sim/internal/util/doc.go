@@ -9,6 +9,7 @@
 //   - frozen remembers what has been computed from an OpenAPI schema.
 //   - generated keeps a file up to date until the user edits it.
 //   - jsonobj reads, copies, patches and compares objects that are decoded JSON.
+//   - keyvalue reads lists of key=value, such as an environment.
 //   - layout holds the tests of the repository's structure.
 //   - night tells a test whether the nightly tests are to run.
 //   - proctree ends or stops a process together with its descendants.

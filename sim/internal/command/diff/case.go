@@ -64,13 +64,16 @@ func (c *comparison) addChangedTest(i int, both replays) {
 	found := both.outcome()
 	switch {
 	case both.head.Run.Red():
-		test.Guard, test.Detail = effect.FailsHere, strings.Join(both.head.Run.Failed(), ", ")
+		test.Guard = effect.FailsHere
+		test.Detail = strings.Join(both.head.Run.Failed(), ", ")
 	case found == proven:
-		test.Guard, test.Detail = effect.FailsOnBase, strings.Join(both.base.Run.Failed(), ", ")
+		test.Guard = effect.FailsOnBase
+		test.Detail = strings.Join(both.base.Run.Failed(), ", ")
 	case found == greenOnBoth:
 		test.Guard = effect.PassesOnBase
 	default:
-		test.Guard, test.Detail = effect.TestNotRun, explanations[found]
+		test.Guard = effect.TestNotRun
+		test.Detail = explanations[found]
 	}
 	c.sheet.Tests = append(c.sheet.Tests, test)
 }

@@ -9,17 +9,16 @@ import (
 	"strings"
 
 	"golang.org/x/mod/modfile"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/keyvalue"
 )
 
 // envVersion is the variable from which Makefiles take the version of the binaries that they download for envtest.
 const envVersion = "ENVTEST_K8S_VERSION"
 
-// EmulatedVersionFlag begins the argument with which a real kube-apiserver emulates a version.
-const EmulatedVersionFlag = "--emulated-version="
-
 // EnvtestHints are what a suite asks envtest for. Each field may be empty.
 type EnvtestHints struct {
-	// Args are the flags of kube-apiserver.
+	// Args are the flags of kube-apiserver, each as --name=value.
 	Args []string
 	// DownloadVersion is the version that envtest would download, or "latest".
 	DownloadVersion string
@@ -41,10 +40,10 @@ func Infer(h EnvtestHints) VersionChoice {
 		source VersionSource
 		text   string
 	}{
-		{FromEmulatedVersion, lastValue(h.Args, EmulatedVersionFlag)},
+		{FromEmulatedVersion, keyvalue.Last(h.Args, "--emulated-version")},
 		{FromDownload, h.DownloadVersion},
 		{FromAssets, filepath.Base(h.assets())},
-		{FromVariable, lastValue(h.Env, envVersion+"=")},
+		{FromVariable, keyvalue.Last(h.Env, envVersion)},
 		{FromModule, moduleVersion(h.Dir)},
 	} {
 		if hint.text == "latest" {
@@ -65,20 +64,11 @@ func Infer(h EnvtestHints) VersionChoice {
 
 // assets returns the folder of kube-apiserver, without a final "bin".
 func (h EnvtestHints) assets() string {
-	folder := lastValue(h.Env, "KUBEBUILDER_ASSETS=")
-	if binary := cmp.Or(h.Binary, lastValue(h.Env, "TEST_ASSET_KUBE_APISERVER=")); binary != "" {
+	folder := keyvalue.Last(h.Env, "KUBEBUILDER_ASSETS")
+	if binary := cmp.Or(h.Binary, keyvalue.Last(h.Env, "TEST_ASSET_KUBE_APISERVER")); binary != "" {
 		folder = filepath.Dir(binary)
 	}
 	return strings.TrimSuffix(filepath.Clean(folder), "/bin")
-}
-
-func lastValue(list []string, prefix string) (value string) {
-	for _, entry := range list {
-		if rest, ok := strings.CutPrefix(entry, prefix); ok {
-			value = rest
-		}
-	}
-	return value
 }
 
 // moduleVersion returns the Kubernetes version of k8s.io/api in the module of a folder, or "". It reads go.mod, because

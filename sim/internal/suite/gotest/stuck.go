@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/util/keyvalue"
 )
 
 // These limits keep the report of a stuck run within one screen.
@@ -56,11 +57,5 @@ func (s *session) saveStacks(text string) (path string, _ error) {
 
 // tempDirOf returns what os.TempDir would in an environment.
 func tempDirOf(env []string) string {
-	dir := ""
-	for _, variable := range env {
-		if value, found := strings.CutPrefix(variable, "TMPDIR="); found {
-			dir = value
-		}
-	}
-	return cmp.Or(dir, "/tmp")
+	return cmp.Or(keyvalue.Last(env, "TMPDIR"), "/tmp")
 }
