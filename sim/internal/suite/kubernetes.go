@@ -19,7 +19,7 @@ func (c *Invocation) kubernetesFor(s *wire.Server) kubeversion.VersionChoice {
 	if c.Kubernetes.HasSource() {
 		return c.Kubernetes
 	}
-	hints := kubeversion.EnvtestHints{Args: s.Args, DownloadVersion: s.DownloadVersion, Binary: s.Binary, Env: c.Env, Dir: cmp.Or(c.Module.Dir, c.Dir, ".")}
+	hints := kubeversion.EnvtestHints{Args: s.Flags, DownloadVersion: s.DownloadVersion, Binary: s.Binary, Env: c.Env, Dir: cmp.Or(c.Module.Dir, c.Dir, ".")}
 	if c.Env == nil {
 		hints.Env = os.Environ()
 	}

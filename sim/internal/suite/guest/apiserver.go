@@ -34,11 +34,11 @@ type apiServer struct {
 }
 
 // listen serves HTTPS in the in-memory network, with the certificates that the flags name.
-func (s *apiServer) listen(address string, args []string) error {
-	dir := flagValue(args, "cert-dir")
+func (s *apiServer) listen(address string, flags wire.ServerFlags) error {
+	dir := flags.Value("cert-dir")
 	pair, err := tls.LoadX509KeyPair(
-		cmp.Or(flagValue(args, "tls-cert-file"), filepath.Join(dir, "apiserver.crt")),
-		cmp.Or(flagValue(args, "tls-private-key-file"), filepath.Join(dir, "apiserver.key")))
+		cmp.Or(flags.Value("tls-cert-file"), filepath.Join(dir, "apiserver.crt")),
+		cmp.Or(flags.Value("tls-private-key-file"), filepath.Join(dir, "apiserver.key")))
 	if err == nil {
 		s.serving, err = x509.ParseCertificate(pair.Certificate[0])
 	}
@@ -46,7 +46,7 @@ func (s *apiServer) listen(address string, args []string) error {
 		return fmt.Errorf("the serving certificate of kube-apiserver: %w", err)
 	}
 	s.clientCAs, s.clients = x509.NewCertPool(), map[*tls.Config]http.RoundTripper{}
-	if file := flagValue(args, "client-ca-file"); file != "" {
+	if file := flags.Value("client-ca-file"); file != "" {
 		bundle, err := os.ReadFile(file)
 		if err != nil {
 			return fmt.Errorf("--client-ca-file: %w", err)

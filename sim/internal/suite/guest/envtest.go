@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 	_ "unsafe" // for go:linkname
 
@@ -92,7 +91,8 @@ func (c *controlPlane) serverAt(u *url.URL) *apiServer {
 }
 
 func (c *controlPlane) start(path string, address url.URL, args []string) (stop func(), err error) {
-	cluster := flagValue(args, "etcd-servers")
+	flags := wire.NormalizeFlags(args)
+	cluster := flags.Value("etcd-servers")
 	if cluster == "" {
 		address.Path = ""
 		c.etcdArgs[address.String()] = args
@@ -102,14 +102,14 @@ func (c *controlPlane) start(path string, address url.URL, args []string) (stop 
 	}
 	time.Sleep(startTime)
 	starting := &wire.Server{
-		Cluster: cluster, Change: wire.APIServerStarts, Args: args, Files: wire.ReadFlagFiles(args), EtcdArgs: c.etcdArgs[cluster],
+		Cluster: cluster, Change: wire.APIServerStarts, Args: args, Flags: flags, Files: flags.ReadFiles(), EtcdArgs: c.etcdArgs[cluster],
 		Binary: path, DownloadVersion: c.assets.downloadVersion(),
 	}
 	if err := c.host.tell(wire.GuestEvent{Server: starting}); err != nil {
 		return nil, err
 	}
 	s := &apiServer{cluster: cluster, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins}
-	if err := s.listen(address.Host, args); err != nil {
+	if err := s.listen(address.Host, flags); err != nil {
 		return nil, err
 	}
 	c.servers[address.Port()] = s
@@ -135,14 +135,4 @@ func exportKubeconfig(kubeconfig []byte) {
 	if path := filepath.Join(os.TempDir(), "kubeconfig"); os.WriteFile(path, kubeconfig, 0o600) == nil {
 		os.Setenv("KUBECONFIG", path)
 	}
-}
-
-// flagValue returns the last value of a flag, which envtest always passes as --name=value.
-func flagValue(args []string, name string) (value string) {
-	for _, arg := range args {
-		if v, ok := strings.CutPrefix(arg, "--"+name+"="); ok {
-			value = v
-		}
-	}
-	return value
 }

@@ -64,9 +64,10 @@ func runOnRealEnvtest(initialize, main func()) error {
 
 // start implements startHook, to learn the addresses of the servers.
 func (r *realRun) start(path string, args []string, attr *syscall.ProcAttr, start starter) (int, error) {
-	if etcd := flagValue(args, "etcd-servers"); etcd != "" {
-		r.etcds.Store(flagValue(args, "secure-port"), etcd)
-		if flagValue(args, "advertise-address") == "" {
+	flags := wire.NormalizeFlags(args)
+	if etcd := flags.Value("etcd-servers"); etcd != "" {
+		r.etcds.Store(flags.Value("secure-port"), etcd)
+		if flags.Value("advertise-address") == "" {
 			// Without a default route the server needs an address, and refuses a loopback one. This one is reserved for examples.
 			args = append(slices.Clone(args), "--advertise-address=192.0.2.1")
 		}

@@ -12,17 +12,44 @@ const AggregatedServer RemarkKind = "aggregated-server"
 // fileFlag matches the flags of kube-apiserver whose values may be files.
 var fileFlag = regexp.MustCompile(`^--.*(file|config|key|certificate|authority)$`)
 
-// ReadFlagFiles returns the readable files that the flags of kube-apiserver name, by path. The test binary has to read them,
+// ServerFlags are the flags of kube-apiserver in one spelling: a name has dashes, and a value follows "=".
+type ServerFlags []string
+
+// NormalizeFlags accepts the other spellings that kube-apiserver does, such as "--emulated_version 1.35".
+func NormalizeFlags(args []string) (flags ServerFlags) {
+	lacksValue := false
+	for _, arg := range args {
+		switch {
+		case strings.HasPrefix(arg, "-") && arg != "-":
+			name, _, hasValue := strings.Cut(arg, "=")
+			flags = append(flags, strings.ReplaceAll(name, "_", "-")+arg[len(name):])
+			lacksValue = !hasValue
+		case lacksValue:
+			flags[len(flags)-1] += "=" + arg
+			lacksValue = false
+		}
+	}
+	return flags
+}
+
+// Value returns the last value of a flag, or "".
+func (f ServerFlags) Value(name string) (value string) {
+	for _, flag := range f {
+		if rest, ok := strings.CutPrefix(flag, "--"+name+"="); ok {
+			value = rest
+		}
+	}
+	return value
+}
+
+// ReadFiles returns the readable files that the flags name, by path. The test binary has to read them,
 // because only it knows its working directory and its private copies of files.
-func ReadFlagFiles(args []string) map[string][]byte {
+func (f ServerFlags) ReadFiles() map[string][]byte {
 	files := map[string][]byte{}
-	for i, arg := range args {
-		name, path, hasValue := strings.Cut(arg, "=")
+	for _, flag := range f {
+		name, path, _ := strings.Cut(flag, "=")
 		if !fileFlag.MatchString(name) {
 			continue
-		}
-		if !hasValue && i+1 < len(args) {
-			path = args[i+1]
 		}
 		if content, err := os.ReadFile(path); err == nil {
 			files[path] = content

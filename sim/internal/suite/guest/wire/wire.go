@@ -125,9 +125,11 @@ type Server struct {
 	Change  ServerChange
 	// EtcdArgs are the flags with which that etcd has started.
 	EtcdArgs []string `json:",omitempty"`
-	// Args are the flags of a kube-apiserver that starts.
+	// Args are the arguments of a kube-apiserver that starts, as the suite spells them. They decide whether it would start.
 	Args []string `json:",omitempty"`
-	// Files is the result of ReadFlagFiles for Args.
+	// Flags is the result of NormalizeFlags for Args. They configure the server.
+	Flags ServerFlags `json:",omitempty"`
+	// Files is the result of Flags.ReadFiles.
 	Files map[string][]byte `json:",omitempty"`
 	// Binary is the path of the kube-apiserver that envtest would start.
 	Binary string `json:",omitempty"`
