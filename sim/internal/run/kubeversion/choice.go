@@ -37,6 +37,8 @@ type VersionChoice struct {
 	Source  VersionSource `json:"source,omitempty"`
 	// Wanted is the version that the source names, such as "1.31", if that version cannot be emulated.
 	Wanted string `json:"wanted,omitempty"`
+	// IgnoredVariable is the value of ENVTEST_K8S_VERSION, if that variable would have decided but names no version.
+	IgnoredVariable string `json:"ignoredVariable,omitempty"`
 }
 
 // Explicit returns the user's choice, given the values of --kubernetes and of the key in vmreplay.yaml. If both are empty,
@@ -67,6 +69,13 @@ func (c VersionChoice) Asked() string { return cmp.Or(c.Wanted, c.Version.String
 
 // String describes the choice for a summary: "Kubernetes 1.34 (from ENVTEST_K8S_VERSION)".
 func (c VersionChoice) String() string {
+	if c.IgnoredVariable == "" {
+		return c.describeSource()
+	}
+	return fmt.Sprintf("%s; %s is ignored: expected a version such as %s, found %q", c.describeSource(), envVersion, Version{}, c.IgnoredVariable)
+}
+
+func (c VersionChoice) describeSource() string {
 	switch {
 	case !c.HasSource():
 		return fmt.Sprintf("Kubernetes %s (the default)", c.Version)

@@ -36,6 +36,7 @@ var embeddedVersion = regexp.MustCompile(`(?:^|[^[:alnum:].])v?1\.([1-9]\d)(?:\D
 // Infer returns the version that real envtest would run, or the nearest that can be emulated. envtest itself reads
 // neither ENVTEST_K8S_VERSION nor go.mod, so those count only if the binary's folder has no version in its name.
 func Infer(h EnvtestHints) VersionChoice {
+	ignored := ""
 	for _, hint := range []struct {
 		source VersionSource
 		text   string
@@ -51,15 +52,18 @@ func Infer(h EnvtestHints) VersionChoice {
 		}
 		minor, found := minorIn(embeddedVersion, hint.text)
 		if !found {
+			if hint.source == FromVariable {
+				ignored = hint.text
+			}
 			continue
 		}
-		choice := VersionChoice{Version: Nearest(minor), Source: hint.source}
+		choice := VersionChoice{Version: Nearest(minor), Source: hint.source, IgnoredVariable: ignored}
 		if choice.Version.Minor() != minor {
 			choice.Wanted = "1." + strconv.Itoa(minor)
 		}
 		return choice
 	}
-	return VersionChoice{}
+	return VersionChoice{IgnoredVariable: ignored}
 }
 
 // assets returns the folder of kube-apiserver, without a final "bin".

@@ -76,7 +76,7 @@ func TestInfer(t *testing.T) {
 		{EnvtestHints{Env: env("KUBEBUILDER_ASSETS=/1.34/go1.26/bin ENVTEST_K8S_VERSION=1.35.x!")}, 35, FromVariable, ""},
 		{EnvtestHints{Env: env("ENVTEST_K8S_VERSION=1.31.0"), Dir: packageOf(requirement)}, 34, FromVariable, "1.31"},
 		{EnvtestHints{Env: env("ENVTEST_K8S_VERSION=1.35 ENVTEST_K8S_VERSION=1.40")}, 37, FromVariable, "1.40"},
-		{EnvtestHints{Env: env("ENVTEST_K8S_VERSION=none"), Dir: packageOf(requirement)}, 36, FromModule, ""},
+		{EnvtestHints{Env: env("ENVTEST_K8S_VERSION="), Dir: packageOf(requirement)}, 36, FromModule, ""},
 		{EnvtestHints{Dir: packageOf(requirement + "replace k8s.io/api => k8s.io/api v0.33.2")}, 34, FromModule, "1.33"},
 		{EnvtestHints{Dir: packageOf(requirement + "replace k8s.io/api v0.35.0 => k8s.io/api v0.35.2")}, 36, FromModule, ""},
 		{EnvtestHints{Dir: packageOf("require k8s.io/api v0.0.0\nreplace k8s.io/api => ./staging")}, 37, "", ""},
@@ -84,6 +84,17 @@ func TestInfer(t *testing.T) {
 		want := VersionChoice{Version: Nearest(test.minor), Source: test.source, Wanted: test.wanted}
 		if got := Infer(test.hints); got != want {
 			t.Errorf("%+v: want %s, got %s", test.hints, want, got)
+		}
+	}
+	const warning = `; ENVTEST_K8S_VERSION is ignored: expected a version such as 1.37, found "none"`
+	unreadable := env("ENVTEST_K8S_VERSION=none")
+	for want, hints := range map[string]EnvtestHints{
+		"Kubernetes 1.37 (the default)" + warning:               {Env: unreadable},
+		"Kubernetes 1.36 (from k8s.io/api in go.mod)" + warning: {Env: unreadable, Dir: packageOf(requirement)},
+		"Kubernetes 1.35 (from DownloadBinaryAssetsVersion)":    {Env: unreadable, DownloadVersion: "1.35"},
+	} {
+		if got := Infer(hints).String(); got != want {
+			t.Errorf("want %s, got %s", want, got)
 		}
 	}
 }
