@@ -12,10 +12,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
+const removeFocus = "remove FIt, FDescribe or Focus from the source, or run ginkgo unfocus"
+
 // notes returns what the user should know about a run besides its output, one sentence or two in each entry.
 func (r *binaryRun) notes(workDir string) (notes []string) {
 	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
-	if r.Ending != suite.Finished {
+	if r.FailsForFocus() {
+		add("Ginkgo fails a suite in which some specs have the focus: %s", removeFocus)
+	} else if r.Ending != suite.Finished {
 		cause, _, _ := strings.Cut(briefReason(&r.SuiteResult), "\n")
 		add("%s", strings.TrimSuffix(describeEnding(&r.SuiteResult, workDir)+": "+cause, ": "))
 	}
@@ -78,7 +82,7 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 
 // doubts returns the ways in which the simulation may have caused a failure.
 func (r *binaryRun) doubts(workDir string) (doubts []string) {
-	if r.Passed() || r.Ending == suite.Interrupted {
+	if r.Passed() || r.FailsForFocus() || r.Ending == suite.Interrupted {
 		return nil
 	}
 	remarks := r.Remarks

@@ -82,6 +82,7 @@ func TestOutcomeOfAReplay(t *testing.T) {
 		{races.Replayed{Outcome: races.Passes, Attempts: nearby.Attempts{Unapplied: moved}}, 0, "tested nothing.* 1 saved finding could not be replayed"},
 		{races.Replayed{Outcome: races.Inconclusive, Attempts: nearby.Attempts{Tried: 3, WithoutVerdict: 1}}, 3, "1 of 3 similar schedules had no verdict"},
 		{races.Replayed{Outcome: races.Fails, Renamed: []races.RenamedTest{{From: "a", To: "b", Evidence: []string{"the same place"}}}}, 1, `"a" to "b", which has the same place`},
+		{races.Replayed{Outcome: races.Absent, Missing: races.MissingTest{Reason: races.Unfocused}}, 0, "remove FIt.* 1 saved finding could not be replayed"},
 		{races.Replayed{Outcome: races.FailsAnyway}, 1, "even without its faults"},
 		{races.Replayed{Outcome: races.FailsNearby, Attempts: nearby.Attempts{Unapplied: moved, Tried: 1, Failed: 1}}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},
 		{races.Replayed{Outcome: races.Passes, Attempts: nearby.Attempts{Tried: 5, LongestDelay: time.Second}, Other: &race.Failure}, 0, "5 similar schedules .* up to 1s; one fails for another cause"},
@@ -91,6 +92,13 @@ func TestOutcomeOfAReplay(t *testing.T) {
 		c.replayed.Race = race
 		l.addReplayed(l.built, racefile.Of(l.built, race), c.replayed)
 		expectOutcome(t, l, c.code, c.pattern)
+	}
+}
+
+func TestAFocusIsTheOnlyNoteOnItsFailure(t *testing.T) {
+	run := binaryRun{SuiteResult: suite.SuiteResult{Ending: suite.Exited, ExitCode: 197}}
+	if notes := run.notes(""); len(notes) != 1 || !strings.Contains(notes[0], "remove FIt") {
+		t.Errorf("got %q", notes)
 	}
 }
 

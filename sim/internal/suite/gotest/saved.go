@@ -125,6 +125,8 @@ func absence(s *races.BuiltSuite, f *racefile.RaceFile, missing races.MissingTes
 	switch {
 	case missing.Reason == races.Skipped:
 		reason = "is skipped: let it run, or delete " + file
+	case missing.Reason == races.Unfocused:
+		reason = "is left out while other specs have the focus: " + removeFocus
 	case len(f.BuildFlags) > 0 && !slices.Equal(f.BuildFlags, s.BuildFlags):
 		reason = "is not in this build: " + file + " was found with " + strings.Join(f.BuildFlags, " ")
 	case missing.Reason == races.NoSpecs:

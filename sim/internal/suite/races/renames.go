@@ -34,6 +34,8 @@ const (
 	Skipped
 	// NoSpecs means that the binary reports no spec at all, as when vmreplay cannot edit its version of Ginkgo.
 	NoSpecs
+	// Unfocused means that the source of the suite focuses on other specs, as with FIt.
+	Unfocused
 )
 
 // maxCandidates is how many tests run under the saved schedule in place of one that is gone.

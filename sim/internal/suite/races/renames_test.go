@@ -67,6 +67,13 @@ func TestAReplayInABinaryThatReportsNoSpecs(t *testing.T) {
 	expectEqual(t, "missing test", m.replay(m.onlyRace(), run).Missing, MissingTest{"spec", NoSpecs})
 }
 
+func TestAReplayInASuiteThatFocusesOnOtherSpecs(t *testing.T) {
+	m := newModel(t, modelSpec{"spec", hastySpec})
+	r := m.replay(m.onlyRace(), ends(suite.SuiteResult{Ending: suite.Exited, ExitCode: 197}))
+	expectEqual(t, "outcome", r.Outcome, Absent)
+	expectEqual(t, "missing test", r.Missing, MissingTest{"spec", Unfocused})
+}
+
 func TestAStuckSimilarScheduleIsNoPass(t *testing.T) {
 	saved := newModel(t, modelSpec{"spec", hastySpec}).onlyRace()
 	m := newModel(t, modelSpec{"spec", soundSpec})

@@ -54,6 +54,13 @@ func Replay(ctx context.Context, s *BuiltSuite, saved *Race, o Options) (r Repla
 func (s *search) replay(t *loop.T, race *Race) Replayed {
 	r := Replayed{Race: race}
 	result := s.run(t, s.Suite.Case(race.Schedule.Seed, race.Schedule.Plan()))
+	if result != nil && result.FailsForFocus() {
+		if name, isIncomplete := race.Schedule.notRun(result); isIncomplete {
+			r.Outcome = Absent
+			r.Missing = MissingTest{name, Unfocused}
+			return r
+		}
+	}
 	if !isConclusive(result, race.Schedule) {
 		return r
 	}
