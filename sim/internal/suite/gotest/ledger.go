@@ -39,6 +39,8 @@ type ledger struct {
 	built  *races.BuiltSuite
 	kept   []*racefile.RaceFile
 	report *finding.Report
+	// savesReplayed is set if the command writes the finding that it replays, so no note needs to suggest --save.
+	savesReplayed bool
 	// unsaved is the error that kept findings from being written.
 	unsaved error
 }

@@ -102,6 +102,20 @@ func TestAFocusIsTheOnlyNoteOnItsFailure(t *testing.T) {
 	}
 }
 
+func TestAReplayThatSavesDoesNotSuggestSaving(t *testing.T) {
+	race := sampleRace("aaaaaaaa", races.TestRace, time.Second)
+	replayed := races.Replayed{Outcome: races.FailsNearby, Race: race, Failure: &race.Failure, Schedule: race.Schedule, Renamed: []races.RenamedTest{{From: "a", To: "b"}}}
+	for _, saves := range []bool{false, true} {
+		l := sampleLedger(t, Judging{Save: saves})
+		l.savesReplayed = saves
+		l.addReplayed(l.built, racefile.Of(l.built, race), replayed)
+		text := conclude(t.Context(), l.options, []*ledger{l}).Text()
+		if strings.Contains(text, "--save") == saves {
+			t.Errorf("with --save=%v: got %s", saves, text)
+		}
+	}
+}
+
 func TestSavedFindingsOutsideSuitesAreCounted(t *testing.T) {
 	s := &races.BuiltSuite{Options: suite.Options{Start: time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)}, Dir: "/m/a", Module: suite.Module{Dir: "/m"}}
 	saved := racefile.Of(s, sampleRace("aaaaaaaa", races.TestRace, time.Second)).Text()

@@ -38,6 +38,7 @@ func Replay(ctx context.Context, o Options, idOrFile string) (*SearchOutcome, er
 	s.Start = cmp.Or(o.Start, s.Start)
 	l := newLedger(&o, s)
 	l.kept = []*racefile.RaceFile{f}
+	l.savesReplayed = o.Save
 	r, err := o.replay(ctx, s, f)
 	if err != nil {
 		return nil, err
@@ -132,7 +133,7 @@ func Refresh(ctx context.Context, j Judging, s *races.BuiltSuite, f *racefile.Ra
 		return r, err
 	}
 	for _, renamed := range r.Renamed {
-		say(w, describeRename(f, renamed))
+		say(w, describeRename(f, renamed)+updateHint(f))
 	}
 	if r.Outcome == races.Absent {
 		say(w, absence(s, f, r.Missing))
@@ -150,7 +151,7 @@ func Refresh(ctx context.Context, j Judging, s *races.BuiltSuite, f *racefile.Ra
 func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) {
 	l.addKubernetes(s.Kubernetes)
 	for _, renamed := range r.Renamed {
-		l.note(noteSaved, exitPassed, "%s", describeRename(f, renamed))
+		l.note(noteSaved, exitPassed, "%s", describeRename(f, renamed)+l.unlessSaving(updateHint(f)))
 	}
 	switch id := f.Race.ID; r.Outcome {
 	case races.Inconclusive:
@@ -183,7 +184,7 @@ func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.
 			found.Replay = replayCommand(userfile.Relative(f.Path))
 		}
 		if r.Outcome == races.FailsNearby {
-			found.Notes = append(found.Notes, r.Describe("race")+"; --replay with --save keeps it")
+			found.Notes = append(found.Notes, r.Describe("race")+l.unlessSaving("; --replay with --save keeps it"))
 		}
 		if quoted := found.Account.Source; quoted != nil && f.HasCauseMoved() {
 			quoted.Lines, found.Notes = nil, append(found.Notes, render.OutdatedSource)
@@ -208,8 +209,19 @@ func raceNow(r races.Replayed) *races.Race {
 }
 
 func describeRename(f *racefile.RaceFile, r races.RenamedTest) string {
-	return fmt.Sprintf(`%s follows the renamed test "%s" to "%s", which has %s: %s --save updates the file`,
-		f.Race.ID, r.From, r.To, strings.Join(r.Evidence, ", "), replayCommand(f.Race.ID))
+	return fmt.Sprintf(`%s follows the renamed test "%s" to "%s", which has %s`, f.Race.ID, r.From, r.To, strings.Join(r.Evidence, ", "))
+}
+
+func updateHint(f *racefile.RaceFile) string {
+	return ": " + replayCommand(f.Race.ID) + " --save updates the file"
+}
+
+// unlessSaving returns a hint at --replay with --save, or "" if that is the running command.
+func (l *ledger) unlessSaving(hint string) string {
+	if l.savesReplayed {
+		return ""
+	}
+	return hint
 }
 
 // attempts says what a replay that passes has tried.
