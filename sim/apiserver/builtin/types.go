@@ -10,14 +10,21 @@ import (
 	coreschemas "k8s.io/client-go/applyconfigurations"
 	apiregistrationv1 "k8s.io/kube-aggregator/pkg/apis/apiregistration/v1"
 	aggregatorschemas "k8s.io/kube-aggregator/pkg/client/applyconfiguration"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/schemacache"
 )
 
 // kube-apiserver consists of three servers, and the client library of each has the schemas of its kinds.
 var (
-	coreTypes       = lazyTypes(coreschemas.NewTypeConverter)
+	coreTypes       = lazyTypes(newCoreTypes)
 	extensionTypes  = lazyTypes(extensionschemas.NewTypeConverter)
 	aggregatorTypes = lazyTypes(aggregatorschemas.NewTypeConverter)
 )
+
+// newCoreTypes caches the schema of client-go, whose parsing takes longer than most runs.
+func newCoreTypes(scheme *runtime.Scheme) managedfields.TypeConverter {
+	return schemacache.TypeConverter(scheme, coreschemas.NewTypeConverter)
+}
 
 func lazyTypes(parse func(*runtime.Scheme) managedfields.TypeConverter) func() managedfields.TypeConverter {
 	return sync.OnceValue(func() managedfields.TypeConverter { return parse(Scheme) })

@@ -12,9 +12,11 @@ package main
 
 import (
 	"os"
+	"path/filepath"
 	"runtime"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/schemacache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -23,6 +25,7 @@ func main() {
 	limitMemory()
 	setMaxProcs(1)
 	resolveWorkingDirectory()
+	cacheSchema()
 	args := os.Args[1:]
 	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags
 	program := func(t *testing.T) {
@@ -43,6 +46,13 @@ func main() {
 // ignore that variable, so behind a link they would disagree with vmreplay on what "../x" is.
 func resolveWorkingDirectory() {
 	_ = os.Setenv("PWD", userfile.RealPath(".")) // it fails only for a bad name
+}
+
+// cacheSchema keeps the parsed schema of client-go among the build files, with which it is trimmed.
+func cacheSchema() {
+	if root, err := diskcache.Root(); err == nil { // a command that needs the cache reports the error
+		schemacache.Dir = filepath.Join(root, diskcache.Builds, diskcache.BuildFiles)
+	}
 }
 
 // setMaxProcs sets GOMAXPROCS to the number of concurrent runs, unless the user set it. Only one

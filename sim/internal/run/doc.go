@@ -15,6 +15,7 @@
 //   - delta describes changes of the fields of an object.
 //   - emulation makes Kubernetes' libraries behave as in an earlier release.
 //   - kubeversion chooses that release for a suite.
+//   - schemacache keeps client-go's parsed schema between processes.
 //   - setting holds the types that this package shares with the fakes and the API server.
 //   - state says what the cluster holds at a moment, and how two moments differ.
 //   - statetest writes runs down as text, for tests.
