@@ -100,7 +100,7 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 		return nil, err
 	}
 	o.Dir, o.Keep = dir, folder
-	if err := export(ctx, o, known, withVerdicts); err != nil {
+	if err := export(ctx, o, known, args, withVerdicts); err != nil {
 		c.Close()
 		return nil, err
 	}
@@ -180,13 +180,19 @@ func prefixOf(dir string) string {
 }
 
 // export discovers the program, and saves the pack's scenarios with their CRDs and trees in the folder o.Keep.
-func export(ctx context.Context, o *pipeline.Options, known *operator.Profile, withVerdicts bool) error {
+// If there are args, it leaves out the scenarios that they do not name, because saving all takes longer than a run.
+func export(ctx context.Context, o *pipeline.Options, known *operator.Profile, args []string, withVerdicts bool) error {
 	p, err := pipeline.Open(ctx, o, pipeline.Role{})
 	if err != nil {
 		return err
 	}
 	defer p.Close()
-	for _, sc := range known.Scenarios() {
+	wantsAll := len(args) == 0
+	for i, sc := range known.Scenarios() {
+		// The first scenario brings the CRDs and trees, which the user's own files need too.
+		if i > 0 && !wantsAll && !slices.ContainsFunc(args, func(arg string) bool { return mayName(arg, sc.Name) }) {
+			continue
+		}
 		if withVerdicts && sc.WithVerdicts != nil {
 			sc.Text = sc.WithVerdicts
 		}
@@ -194,5 +200,11 @@ func export(ctx context.Context, o *pipeline.Options, known *operator.Profile, w
 			return err
 		}
 	}
+	if !wantsAll {
+		return nil
+	}
 	return p.Folders.RemoveOutdated()
 }
+
+// mayName reports whether an argument is the name of a pack's scenario, or may be the path of its saved file.
+func mayName(arg, name string) bool { return strings.TrimSuffix(filepath.Base(arg), ".yaml") == name }
