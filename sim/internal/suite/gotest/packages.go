@@ -58,6 +58,7 @@ func (p *process) goList(ctx context.Context, args []string) ([]listedPackage, e
 	var out bytes.Buffer
 	cmd := p.command("go", append([]string{"list"}, args...)...)
 	cmd.Stdout = &out
+	cmd.Env = append([]string{"GOGC=400"}, cmd.Environ()...) // as for builds; the user's value comes later, and wins
 	if code, err := p.wait(ctx, cmd); err != nil {
 		return nil, err
 	} else if code != 0 {
