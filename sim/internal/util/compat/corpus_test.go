@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
@@ -20,7 +22,9 @@ import (
 // files and a script that uses them; hack/record-release.sh writes both.
 func TestReleasedFiles(t *testing.T) {
 	run := scriptRunner(t)
-	downloadSuiteModules(t)
+	if !testing.Short() {
+		downloadSuiteModules(t)
+	}
 	eachRelease(t, "hashes.txt", func(t *testing.T, listing string) {
 		scripts, _ := filepath.Glob(filepath.Join(filepath.Dir(listing), "*.txtar"))
 		if len(scripts) == 0 {
@@ -56,6 +60,31 @@ func downloadSuiteModules(t *testing.T) {
 	}
 }
 
+// homeWithSharedBuilds returns an empty home directory, whose cache has the operators that other tests have built.
+func homeWithSharedBuilds(t *testing.T) string {
+	t.Helper()
+	userCache, err := os.UserCacheDir()
+	if err != nil {
+		t.Fatal(err)
+	}
+	home := t.TempDir()
+	root := filepath.Join(cacheDirIn(home), "vmreplay")
+	builds := filepath.Join(userCache, "vmreplay-tests", "builds")
+	for _, dir := range []string{root, builds} {
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := os.Symlink(builds, filepath.Join(root, diskcache.Builds)); err != nil {
+		t.Fatal(err)
+	}
+	return home
+}
+
+// scriptsWithoutBuilds names the working directories of the scripts that run with -short. With an empty build cache,
+// the others can exceed the default timeout of go test.
+var scriptsWithoutBuilds = []string{"script-keywords", "script-scenarios", "script-search"}
+
 // scriptRunner returns a function that runs scripts of a release, each as a subtest.
 func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []string) {
 	t.Helper()
@@ -64,7 +93,7 @@ func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []str
 	if err != nil {
 		t.Fatal(err)
 	}
-	vars := map[string]string{"PATH": path, "VMREPLAY_DIR": filepath.Dir(binary(t)), "HOME": t.TempDir(), "GOPROXY": "off"}
+	vars := map[string]string{"PATH": path, "VMREPLAY_DIR": filepath.Dir(binary(t)), "HOME": homeWithSharedBuilds(t), "GOPROXY": "off"}
 	if err := json.Unmarshal(goEnv, &vars); err != nil {
 		t.Fatal(err)
 	}
@@ -73,6 +102,9 @@ func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []str
 		testscript.Run(t, testscript.Params{
 			Files: scripts,
 			Setup: func(env *testscript.Env) error {
+				if testing.Short() && !slices.Contains(scriptsWithoutBuilds, filepath.Base(env.WorkDir)) {
+					env.T().Skip("builds an operator or a suite")
+				}
 				for name, value := range vars {
 					env.Setenv(name, value)
 				}
