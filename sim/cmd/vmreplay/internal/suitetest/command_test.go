@@ -30,18 +30,22 @@ var checkout, _ = filepath.Abs("../../../../..")
 // binary is the path of the command. TestMain builds the command unless make has.
 var binary = os.Getenv("VMREPLAY_UNDER_TEST")
 
+// binariesDir holds the programs that several tests use.
+var binariesDir string
+
 func TestMain(m *testing.M) {
 	if flag.Parse(); testing.Short() {
 		fmt.Println("-short skips this package, which compiles controller-runtime with the patched runtime")
 		return
 	}
+	var err error
+	binariesDir, err = os.MkdirTemp("", "vmreplay-suitetest")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(binariesDir)
 	if binary == "" {
-		dir, err := os.MkdirTemp("", "vmreplay-suitetest")
-		if err != nil {
-			panic(err)
-		}
-		defer os.RemoveAll(dir)
-		binary = filepath.Join(dir, "vmreplay")
+		binary = filepath.Join(binariesDir, "vmreplay")
 		if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "../..").CombinedOutput(); err != nil {
 			panic(fmt.Sprintf("build vmreplay: %v\n%s", err, out))
 		}

@@ -14,26 +14,26 @@ func TestTestHasTheVerdictsOfGoTest(t *testing.T) {
 	assets := t.TempDir()
 	write(t, assets, map[string]string{"kubectl": ""})
 	run := func() string {
-		_, summary := vmreplayTest(t, suiteFixture, parity, "-skip=Gleak|Goleak|AuditLog").with("PARITY_ASSETS="+assets).
+		_, summary := prebuilt(t, suiteFixture, parity, "-test.skip=Gleak|Goleak|AuditLog").with("PARITY_ASSETS="+assets).
 			expect(exitOK, `25 passed, 0 failed, 0 skipped`, `^vmreplay: Kubernetes 1.34 \(from k8s.io/api in go.mod\)$`)
 		return summary
 	}
 	if first, second := run(), run(); first != second {
 		t.Errorf("two runs differ:\n%s%s", first, second)
 	}
-	vmreplayTest(t, suiteFixture, parity, "-run=FlakeAttempts|DialerCuts", "--budget=1").expect(exitOK, `^server +Kubernetes 1.34`)
+	prebuilt(t, suiteFixture, parity, "-test.run=FlakeAttempts|DialerCuts", "--budget=1").expect(exitOK, `^server +Kubernetes 1.34`)
 }
 
 func TestTestNamesWhatTheSimulationLacks(t *testing.T) {
-	vmreplayTest(t, suiteFixture, parity, "-v", "-run=Gleak|Goleak|AuditLog").expect(exitFailed,
+	prebuilt(t, suiteFixture, parity, "-test.v", "-test.run=Gleak|Goleak|AuditLog").expect(exitFailed,
 		`^--- PASS: TestGleak`, `1 passed, 2 failed`, `cannot see a leaked connection to the API server`, `ignores --audit-log-path`)
 }
 
 func TestTestChoosesTheVersionOfKubernetes(t *testing.T) {
-	const validSince136 = "-run=ServiceNameWithLeadingDigit"
-	vmreplayTest(t, suiteFixture, parity, validSince136, "--kubernetes=1.36").with("ENVTEST_K8S_VERSION=1.34").
+	const validSince136 = "-test.run=ServiceNameWithLeadingDigit"
+	prebuilt(t, suiteFixture, parity, validSince136, "--kubernetes=1.36").with("ENVTEST_K8S_VERSION=1.34").
 		expect(exitFailed, `Kubernetes 1.36 \(from --kubernetes\)`, `to repeat it, .* --kubernetes 1.36$`)
-	vmreplayTest(t, suiteFixture, parity, validSince136).with("ENVTEST_K8S_VERSION=1.31.0").
+	prebuilt(t, suiteFixture, parity, validSince136).with("ENVTEST_K8S_VERSION=1.31.0").
 		expect(exitOK, `Kubernetes 1.34 \(the nearest to 1.31 from ENVTEST_K8S_VERSION`)
 	vmreplayTest(t, suiteFixture, parity, "--kubernetes=1.31").expect(exitBadInput, `--kubernetes: expected a Kubernetes version from 1.34 to 1.37`)
 }

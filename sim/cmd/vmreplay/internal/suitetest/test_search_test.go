@@ -19,6 +19,7 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 	t.Chdir(dir)
 	run := func(args ...string) testRun { return vmreplayTest(t, dir, args...) }
 	search := func(args ...string) testRun { return run(append(args, pkg, "./lifetime", focus, "--budget", "4")...) }
+	rerun := func(flags ...string) testRun { return prebuilt(t, dir, pkg, flags...) }
 	write := func(path, text string) { os.WriteFile(path, []byte(text), 0o666) }
 	expectCall := func(args string, code int, want string) {
 		t.Helper()
@@ -38,7 +39,7 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 
 	schema, _ := vmreplay(t, dir, "schema", "explore").expect(exitOK)
 	for _, shard := range []string{"1", "2"} {
-		out, _ := search("--shard", shard+"/2", "--format", "json", "--fail-on", "controller").expect(exitOK)
+		out, _ := rerun(focus, "--budget=4", "--shard="+shard+"/2", "--format=json", "--fail-on=controller").expect(exitOK)
 		write(shard+".json", out)
 		if err := clitest.FitsSchema([]byte(schema), []byte(out)); err != nil {
 			t.Error(err)
@@ -52,23 +53,23 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 	run("--save", "--replay", id).expect(exitFailed, `\[FAILED\]`, `wrote `+file)
 	expectCall("validate "+pkg, 2, "there is no scenario in this folder")
 	run(pkg).expect(exitFailed, `^ok `, `saved in `+file, `1 finding failed again, 0 known`)
-	run("--baseline", "known.yaml", pkg, focus).expect(exitOK, `^known +`+id)
-	run(pkg, "-ginkgo.focus=region").expect(exitOK, `the filters leave out 1 saved finding`)
-	run(pkg).with("FIXED=read").expect(exitOK, id+` no longer fails: the saved schedule passes, and \d+ similar`)
-	run(pkg, "-ginkgo.focus=nothing", "--budget=1").expect(2, `expected a test to search`)
+	rerun("--baseline=known.yaml", focus).expect(exitOK, `^known +`+id)
+	rerun("-ginkgo.focus=region").expect(exitOK, `the filters leave out 1 saved finding`)
+	rerun().with("FIXED=read").expect(exitOK, id+` no longer fails: the saved schedule passes, and \d+ similar`)
+	rerun("-ginkgo.focus=nothing", "--budget=1").expect(2, `expected a test to search`)
 
 	saved := contentOf(t, file)
 	write(file, saved+"accepted: next week\n")
 	run("--budget=1", "--", "sh", "-c", "go test "+pkg+" -ginkgo.focus=may.read").expect(exitOK, `0 new findings, 1 known`)
 	renamed := strings.NewReplacer("may read", "might read", "TestAccounts", "TestFormerName").Replace(saved)
 	write(file, renamed)
-	run(pkg, focus).expect(exitFailed, id+` follows the renamed test "An account might read`, `1 finding failed again`)
-	run(pkg, "-ginkgo.focus=region").expect(exitOK, `the filters leave out 1 saved finding`)
+	rerun(focus).expect(exitFailed, id+` follows the renamed test "An account might read`, `1 finding failed again`)
+	rerun("-ginkgo.focus=region").expect(exitOK, `the filters leave out 1 saved finding`)
 	expectCall("run "+file, exitFailed, "follows the renamed test")
 	write(file, strings.ReplaceAll(renamed, "RoleBinding", "Job"))
-	run("--strict", pkg, focus).expect(exitFailed, id+` was not replayed, because "An account might read \w+" is gone`, `1 saved finding could not be replayed`)
+	rerun("--strict", focus).expect(exitFailed, id+` was not replayed, because "An account might read \w+" is gone`, `1 saved finding could not be replayed`)
 	write(file, saved+"acepted: x\n")
-	run(pkg, focus).expect(2, `^`+file+`:\d+:1: .*acepted`)
+	rerun(focus).expect(2, `^`+file+`:\d+:1: .*acepted`)
 }
 
 func TestSearchFailsIfAWrappedBuildDoes(t *testing.T) {

@@ -204,7 +204,7 @@ func TestTestLeavesTheUsersClusterAlone(t *testing.T) {
 
 func TestTestExplainsFailures(t *testing.T) {
 	report := filepath.Join(t.TempDir(), "report")
-	_, notes := vmreplayTest(t, suiteFixture, troubles, "-skip", "Endings|Cluster|Certificate|Leftover").with("REPORT_FILE="+report).expect(exitFailed,
+	_, notes := prebuilt(t, suiteFixture, troubles, "-test.skip=Endings|Cluster|Certificate|Leftover").with("REPORT_FILE="+report).expect(exitFailed,
 		`1 passed, 3 failed`, `sensitive to timing: TestDoesNotWait passes if the requests of the test take longer$`, `TestFailsOnlyAtFirst passes when the run is repeated`,
 		`may come from vmreplay: .*--enable-admission-plugins=AlwaysPullImages`, `wording of Kubernetes 1.37, not of 1.34, .* TestNeedsAnotherServer$`, `under realEnvtest`,
 		`"configmap" reconciles default/one in a loop.*`+troubleLine(t, "cluster_test.go", "loops here"))
@@ -217,16 +217,16 @@ func TestTestExplainsFailures(t *testing.T) {
 }
 
 func TestTestWithLeftovers(t *testing.T) {
-	vmreplayTest(t, suiteFixture, troubles, "-run=Leftover").expect(exitOK, `2 passed`)
+	prebuilt(t, suiteFixture, troubles, "-test.run=Leftover").expect(exitOK, `2 passed`)
 }
 
 func TestTestStartsAtTheDate(t *testing.T) {
-	vmreplayTest(t, suiteFixture, troubles, "-run=Certificate", "--date", "2021-06-01").expect(exitOK, `1 passed`, `to repeat it, pass --seed 1 --date 2021-06-01$`)
+	prebuilt(t, suiteFixture, troubles, "-test.run=Certificate", "--date=2021-06-01").expect(exitOK, `1 passed`, `to repeat it, pass --seed 1 --date 2021-06-01$`)
 }
 
 func TestTestWithFakes(t *testing.T) {
 	run := func(fakes string, code int, counts string) string {
-		_, summary := vmreplayTest(t, suiteFixture, "--fakes", fakes, troubles, "-run=WholeCluster").expect(code, counts)
+		_, summary := prebuilt(t, suiteFixture, troubles, "--fakes="+fakes, "-test.run=WholeCluster").expect(code, counts)
 		return summary
 	}
 	if first, second := run("cluster", exitOK, `2 passed`), run("cluster", exitOK, `2 passed`); first != second {
@@ -244,7 +244,7 @@ func TestTestNamesWhereASuiteEnds(t *testing.T) {
 		}
 	}
 	// Only go test makes a binary refuse os.Exit(0).
-	vmreplayTest(t, suiteFixture, troubles, "-run=Endings", "-ginkgo.focus=exits", "-test.paniconexit0=false").expect(exitFailed, `os.Exit was called`)
+	prebuilt(t, suiteFixture, troubles, "-test.run=Endings", "-ginkgo.focus=exits", "-test.paniconexit0=false").expect(exitFailed, `os.Exit was called`)
 }
 
 func TestTestLeavesNoProcess(t *testing.T) {
@@ -276,9 +276,10 @@ func TestTestLeavesNoProcess(t *testing.T) {
 func TestTestRejectsBadInput(t *testing.T) {
 	for args, want := range map[string]string{
 		troubles + " -run=Nothing": `expected -run=Nothing to select a test`, troubles + " -run=WholeCluster/north": `to select a test`, "./lifetime -run=Nothing": `to select a test`,
-		troubles + " -run=Endings -ginkgo.focus=nothing": `expected -ginkgo.focus=nothing to select`, troubles + " --sede=2": `flag provided but not defined: -sede`,
+		troubles + " --sede=2": `flag provided but not defined: -sede`,
 		troubles + " -bench=.": `would measure virtual time`, "./lifetime -skip=.": `to select a test`, "./nowhere": `nowhere`,
 	} {
 		vmreplayTest(t, suiteFixture, strings.Fields(args)...).expect(exitBadInput, want)
 	}
+	prebuilt(t, suiteFixture, troubles, "-test.run=Endings", "-ginkgo.focus=nothing").expect(exitBadInput, `expected -ginkgo.focus=nothing to select`)
 }
