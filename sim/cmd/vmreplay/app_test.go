@@ -31,7 +31,12 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	os.Setenv("GOCACHE", strings.TrimSpace(string(goCache)))
-	os.Exit(m.Run())
+	copiesDir, err = os.MkdirTemp("", "fixture-copies")
+	if err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(copiesDir)
+	m.Run()
 }
 
 // call runs a command line. If the command has a calm screen, call returns the log that the screen names in place of
@@ -48,6 +53,7 @@ func call(t *testing.T, args ...string) (code int, out, err string) {
 // callCalmly runs a command line, and returns what it prints.
 func callCalmly(t *testing.T, args ...string) (code int, out, err string) {
 	t.Helper()
+	setMaxProcs(1) // as main does; an earlier command may have added threads
 	var o, e bytes.Buffer
 	code = (&app{t: t, out: &o, err: &e}).main(args)
 	return code, o.String(), e.String()

@@ -12,11 +12,7 @@ import (
 func inTrees(t *testing.T, files map[string]string) {
 	t.Helper()
 	shareBuildCache(t)
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("testdata/trees")); err != nil {
-		t.Fatal(err)
-	}
-	t.Chdir(dir)
+	t.Chdir(copyFixture(t, "testdata/trees", "trees"))
 	for name, text := range files {
 		if err := errors.Join(os.MkdirAll(filepath.Dir(name), 0o700), os.WriteFile(name, []byte(text), 0o600)); err != nil {
 			t.Fatal(err)

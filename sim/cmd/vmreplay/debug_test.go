@@ -145,15 +145,11 @@ func TestDebugMainFunction(t *testing.T) {
 		t.Fatalf("want a numbered %q in\n%s", failedCreate, timeline)
 	}
 
-	// The retry finds the status and no parts. The pause is longer than the watchdogs of child and parent wait.
-	t.Run("waits in the retry", func(t *testing.T) {
-		const commands = "print key\nnext\nnext\nprint len(parts) == 0 && len(w.Status) == 1\ncontinue\nquit\n"
-		d := startDebugger(t, "lost-create.yaml")
-		d.await("func (o *operator) reconcile(key string) error {")
-		time.Sleep(9 * time.Second)
-		d.finish(commands, exitOK, "the first reconcile after step "+number[1], "./cmd/widgets.go:", `(dlv) "default/example"`, "(dlv) true",
-			"operator logs info: ", sameHash)
-	})
+	// This session pauses for longer than the watchdogs of child and parent wait. The other sessions run meanwhile.
+	paused := startDebugger(t, "lost-create.yaml")
+	paused.await("func (o *operator) reconcile(key string) error {")
+	pauseEnds := time.After(9 * time.Second)
+
 	for name, at := range map[string]string{"stops where a numbered step returns": number[1], "stops where a named step returns": failedCreate} {
 		t.Run(name, func(t *testing.T) {
 			startDebugger(t, "lost-create.yaml", "--at", at).finish("print method + path\nquit\nn\n", exitOK,
@@ -195,6 +191,12 @@ func TestDebugMainFunction(t *testing.T) {
 		pid, _ := strconv.Atoi(strings.Fields(lineAfter(t, out, "(dlv) * "))[0])
 		assertGone(t, pid)
 	})
+
+	// The retry finds the status and no parts.
+	const commands = "print key\nnext\nnext\nprint len(parts) == 0 && len(w.Status) == 1\ncontinue\nquit\n"
+	<-pauseEnds
+	paused.finish(commands, exitOK, "the first reconcile after step "+number[1], "./cmd/widgets.go:", `(dlv) "default/example"`, "(dlv) true",
+		"operator logs info: ", sameHash)
 
 	t.Run("bad input", func(t *testing.T) {
 		debug := func(text string, flags ...string) {

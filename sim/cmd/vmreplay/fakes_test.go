@@ -1,8 +1,6 @@
 package main
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,10 +11,7 @@ import (
 func newStoreRepository(t *testing.T) *repository {
 	t.Helper()
 	shareBuildCache(t)
-	r := &repository{t, filepath.Join(t.TempDir(), "my operator")}
-	if err := os.CopyFS(r.dir, os.DirFS("../../../fixtures/store")); err != nil {
-		t.Fatal(err)
-	}
+	r := &repository{t, copyFixture(t, "../../../fixtures/store", "my operator")}
 	t.Chdir(r.dir)
 	return r
 }

@@ -64,7 +64,7 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 			if !night.Enabled() && name == "init first" {
 				t.Skip("nightly: searches every scenario")
 			}
-			r := newSmallRepository(t, "stale")
+			r := newSmallRepository(t, "stale").withFlag("-cached-lists=false")
 			t.Chdir(r.dir)
 			const keep = "--budget 3 --keep vmreplay"
 			if name == "keep first" {
@@ -104,7 +104,7 @@ func TestInitAndKeepInAnyOrder(t *testing.T) {
 // The user's edits survive init and try --keep, and try uses them together with later changes of
 // the installation.
 func TestInitKeepsEdits(t *testing.T) {
-	r := newSmallRepository(t, "")
+	r := newSmallRepository(t, "").withFlag("-cached-lists=false")
 	t.Chdir(r.dir)
 	r.write("vmreplay.yml", "# Ours.\napiVersion: vmreplay/v1alpha1\nkind: Project\nsystems: [{host: shop.example, routes: [{get: /parts}]}] # the shop\n")
 	expect(t, []string{"init"}, exitOK)
@@ -136,7 +136,7 @@ func TestInitKeepsEdits(t *testing.T) {
 
 // try relearns its checks from the current code, so it also has to apply those that init recorded.
 func TestTryAppliesTheRecordedChecks(t *testing.T) {
-	r := newSmallRepository(t, "")
+	r := newPlainRepository(t, "")
 	t.Chdir(r.dir)
 	expect(t, []string{"init"}, exitOK)
 	t.Run("init keeps them if the build fails", func(t *testing.T) {

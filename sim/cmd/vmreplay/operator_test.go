@@ -49,10 +49,7 @@ const (
 func newRepository(t *testing.T, mistake string) *repository {
 	t.Helper()
 	shareBuildCache(t)
-	r := &repository{t, filepath.Join(t.TempDir(), "my operator")}
-	if err := os.CopyFS(r.dir, os.DirFS("../../../fixtures/operator")); err != nil {
-		t.Fatal(err)
-	}
+	r := &repository{t, copyFixture(t, "../../../fixtures/operator", "my operator")}
 	r.replace(managerFile, "value: stale", "value: "+strconv.Quote(mistake))
 	return r
 }

@@ -17,11 +17,7 @@ const portNotSetUp = "port is not set up for the target node"
 func newSwitchesRepository(t *testing.T) *repository {
 	t.Helper()
 	shareBuildCache(t)
-	r := &repository{t, filepath.Join(t.TempDir(), "switches")}
-	if err := os.CopyFS(r.dir, os.DirFS("../../../fixtures/switches")); err != nil {
-		t.Fatal(err)
-	}
-	return r
+	return &repository{t, copyFixture(t, "../../../fixtures/switches", "switches")}
 }
 
 // switchesPatches holds the two patches that correct the fixture.
