@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -73,6 +74,8 @@ type SuiteResult struct {
 	// the versions of later servers that differ from it.
 	Kubernetes      kubeversion.VersionChoice
 	OtherKubernetes []kubeversion.VersionChoice
+	// Missing holds the capabilities that the binary was built without.
+	Missing capability.MissingSet
 	// Isolated reports that started programs had no network.
 	Isolated bool
 	// Elapsed is the virtual time that the run has taken.

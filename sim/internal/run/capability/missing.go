@@ -12,6 +12,11 @@ const NoteSource = "(missing capability)"
 // Remedy says what to do about a missing capability.
 const Remedy = "update vmreplay, or use a version of the library that its patch fits (see docs/reference/capabilities.md)"
 
+// NeededToPass returns the capabilities without which a sound test may fail.
+func NeededToPass() []Capability {
+	return []Capability{FileWatchers, LeakChecks, OwnPorts, OwnAssets, Certificates}
+}
+
 // A MissingSet holds the capabilities that a binary lacks, sorted.
 type MissingSet []Capability
 

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
 )
 
@@ -33,6 +34,8 @@ func (s *search) plainRun(ctx context.Context, tests []string, flags ...string) 
 		return nil, err
 	case r.Ending == suite.Interrupted:
 		return nil, noVerdict("the search ended before the runs without faults did: allow more time")
+	case races.MissingForSearch(r) != nil:
+		return nil, noVerdict(races.MissingForSearch(r).Explain())
 	case !r.HasVerdict():
 		return nil, noVerdict("a run without faults got stuck: " + r.Detail)
 	case len(r.Tests) == 0 && !r.Passed():

@@ -24,6 +24,9 @@ func anySuiteEndsFailed(all []binaryRun) bool {
 				// Each process of ginkgo -p runs the set-up and the Go tests, but only one runs a spec.
 				isRerun := f.Kind == wire.Spec || later.Args.Value(process) == r.Args.Value(process)
 				isSameSuite := later.Package == r.Package && later.Tags == r.Tags && later.Kubernetes == r.Kubernetes
+				if hidesSpecs(later) && !slices.Equal(specFilters(later.Args), specFilters(r.Args)) {
+					return false // the Go test around the specs may have passed with other specs
+				}
 				return isSameSuite && isRerun && !onlyLists(later.Args) && slices.Contains(later.Successes, f.Test)
 			}
 			if !slices.ContainsFunc(all[i+1:], passesIn) {

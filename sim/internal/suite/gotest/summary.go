@@ -34,7 +34,7 @@ func (s *summary) print(w io.Writer) int {
 	})
 	var lines []string
 	for _, r := range s.runs {
-		for _, note := range r.notes(s.workDir) {
+		for _, note := range slices.Concat(r.notes(s.workDir), r.capabilityNotes()) {
 			if line := r.Package + ": " + note; !slices.Contains(lines, line) {
 				lines = append(lines, line)
 			}
@@ -109,13 +109,17 @@ func (s *summary) verdict(all invocation) (code int, reason string) {
 		return exitBadInput, fmt.Sprintf("expected %s to select a test, found none: -list . names the tests, and -ginkgo.dry-run -ginkgo.v -v the specs", strings.Join(filter, " "))
 	case anyOrdinaryTestEndsFailed(s.invocations) || anySuiteEndsFailed(s.runs):
 		return exitFailed, "a test failed, although the command ended with exit code 0"
+	case s.options.Strict && !anyRun(passesATest) && anyRun(hidesSpecs):
+		return exitNoVerdict, "no verdict: --strict expects a test to run, and the specs could not be counted: see above"
 	case s.options.Strict && !anyRun(passesATest):
 		return exitFailed, "--strict: expected a test of an envtest suite to run, found none: check the packages, their -tags, and why tests are skipped"
 	}
 	return exitPassed, ""
 }
 
-func passesATest(r binaryRun) bool { return r.Counts.Passed > 0 && !onlyLists(r.Args) }
+func passesATest(r binaryRun) bool {
+	return r.Counts.Passed > 0 && !onlyLists(r.Args) && !hidesSpecs(r)
+}
 
 // rejectsFlags reports whether a binary has ended as package flag ends it.
 func rejectsFlags(r binaryRun) bool {
@@ -125,17 +129,23 @@ func rejectsFlags(r binaryRun) bool {
 // emptySpecFilter returns Ginkgo's filters, if they have selected no spec of any suite.
 func (s *summary) emptySpecFilter() (filter []string) {
 	for _, r := range s.runs {
-		if r.Counts.SelectedSpecs > 0 || !r.Passed() {
+		if r.Counts.SelectedSpecs > 0 || !r.Passed() || hidesSpecs(r) {
 			return nil
 		}
-		for _, name := range []string{"focus", "skip", "focus-file", "skip-file", "label-filter"} {
-			if value := r.Args.Value("ginkgo." + name); value != "" {
-				filter = append(filter, "-ginkgo."+name+"="+report.Quote(value))
-			}
-		}
+		filter = append(filter, specFilters(r.Args)...)
 	}
 	slices.Sort(filter)
 	return slices.Compact(filter)
+}
+
+// specFilters returns the arguments that select specs, quoted for a shell.
+func specFilters(args suite.Args) (filters []string) {
+	for _, name := range []string{"focus", "skip", "focus-file", "skip-file", "label-filter"} {
+		if value := args.Value("ginkgo." + name); value != "" {
+			filters = append(filters, "-ginkgo."+name+"="+report.Quote(value))
+		}
+	}
+	return filters
 }
 
 func (s *summary) headline(all invocation) string {
@@ -151,6 +161,9 @@ func (s *summary) headline(all invocation) string {
 	parts := []string{"no envtest suite ran in the simulation"}
 	if len(packages) > 0 {
 		parts[0] = fmt.Sprintf("%s in %v of virtual time: %d passed, %d failed, %d skipped", render.Plural(len(packages), "suite"), elapsed.Round(time.Second), counts.Passed, counts.Failed, counts.Skipped)
+	}
+	if slices.ContainsFunc(s.runs, hidesSpecs) {
+		parts = append(parts, "specs could not be counted")
 	}
 	if unfinished > 0 {
 		parts = append(parts, render.Plural(unfinished, "run")+" ended early")

@@ -30,8 +30,11 @@ var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, f
 func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	h.origins = &origins{actors: actors{}, loops: l, known: map[originKey]string{}}
 	installSelection(s.Tests, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups}) })
-	installFailures(func(f *wire.FailedAssertion) { h.note(wire.GuestEvent{Failure: f}) })
-	installResync(s.ResyncAt)
+	resyncedKeys := installResync(s.ResyncAt)
+	installFailures(func(f *wire.FailedAssertion) {
+		f.ResyncedKeys = resyncedKeys()
+		h.note(wire.GuestEvent{Failure: f})
+	})
 	l.changed, h.crds = installPolling(), crdFolder(s.Folder)
 	onEventually = func(limit, interval time.Duration) {
 		if goroutine() != 0 {
@@ -57,7 +60,9 @@ func installFailures(report func(*wire.FailedAssertion)) {
 }
 
 // installResync implements wire.SearchSettings.ResyncAt. The goroutine exists in every run, so that runs are equal until the resync.
-func installResync(at time.Duration) {
+// The returned function counts the keys that have been enqueued so far.
+func installResync(at time.Duration) (count func() int) {
+	enqueued := 0
 	var keys []func()
 	seen := map[[2]any]bool{}
 	onReconcile = func(controller, key any, enqueue func()) {
@@ -69,7 +74,11 @@ func installResync(at time.Duration) {
 		const never = 100 * 365 * 24 * time.Hour
 		time.Sleep(cmp.Or(at, never))
 		for _, enqueue := range keys {
-			go enqueue() // the queue of a stopped controller may block
+			go func() { // the queue of a stopped controller may block
+				enqueue()
+				enqueued++
+			}()
 		}
 	}()
+	return func() int { return enqueued }
 }

@@ -52,6 +52,9 @@ func NewView(s *races.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View
 	if r.Ending == suite.Interrupted {
 		return nil, context.Canceled
 	}
+	if missing := race.Schedule.MissingForReplay(r); missing != nil {
+		return nil, fmt.Errorf("finding %s cannot be replayed, because %s", race.ID, missing.Explain())
+	}
 	if v.Test == nil || v.Test.State == wire.Skipped {
 		return nil, fmt.Errorf("finding %s: expected %s to run the test %q, found that %s", race.ID, s.Package(), name, whyAbsent(r))
 	}

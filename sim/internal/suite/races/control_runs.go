@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -31,6 +32,15 @@ func (a *analysis) paused(s Schedule, length time.Duration) Schedule {
 		return s
 	}
 	return s.with(pause)
+}
+
+// resynced runs a schedule in which the controllers enqueue their keys again at some time. The result is empty if the binary
+// cannot do that.
+func (a *analysis) resynced(s Schedule, at time.Duration) *suite.TestRun {
+	if a.result.Missing.Contains(capability.Resync) {
+		return &suite.TestRun{}
+	}
+	return a.testIn(a.runChanged(s, func(c *suite.Invocation) { c.Plan.ResyncAt = at }))
 }
 
 // inStep runs a schedule with a test that waits after each of its writes.

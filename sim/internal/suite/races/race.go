@@ -113,7 +113,7 @@ type SuiteReport struct {
 	Kubernetes []kubeversion.VersionChoice
 	// Races are sorted by Compare.
 	Races []*Race
-	// NoVerdict, if set, says why the suite could not be searched.
+	// NoVerdict, if set, says why the suite could not be searched, or only in part.
 	NoVerdict string
 	// Searched names the tests that have been run under faults. Broken holds those that fail without any, and
 	// are not searched.
@@ -130,7 +130,7 @@ type SuiteReport struct {
 	Rounds, Stuck int
 	// Trials counts the schedules that cover each place of each test once, and Tried those of them that have run.
 	Trials, Tried int
-	// Advice describes hot loops, retries without back-off and recovered panics.
+	// Advice describes hot loops, retries without back-off, recovered panics and missing capabilities.
 	Advice []Caution
 	// Specs names all Ginkgo specs of the suite, whatever the filters select.
 	Specs []string

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -56,6 +57,8 @@ type search struct {
 	stint   int
 	// cost is that of all rounds so far, and maxOperations is as in suite.FaultPlan.
 	cost, maxOperations int
+	// missing holds the capabilities that the search runs without.
+	missing capability.MissingSet
 	docket
 }
 
@@ -110,11 +113,16 @@ const maxGrowth, extraOperations = 5, 100_000
 // prepare makes the reference run, and reports whether any test can be searched.
 func (s *search) prepare(t *loop.T) bool {
 	r := s.reference(t)
-	switch {
-	case r == nil:
+	if r == nil {
 		s.NoVerdict = "the search ended before the run without faults did: select fewer tests, or allow more time"
 		return false
-	case !r.HasVerdict():
+	}
+	if missing := MissingForSearch(r); missing != nil {
+		s.NoVerdict = missing.Explain()
+		return false
+	}
+	s.missing = r.Missing
+	if !r.HasVerdict() {
 		s.NoVerdict = "the run without faults got stuck: " + r.Detail
 		return false
 	}
@@ -246,5 +254,6 @@ func (s *search) conclude() *SuiteReport {
 	isExplained := func(f Failed) bool { return s.explained[siteOf(f.Test, &f.Failure)] != nil }
 	s.Excused, s.Unrepeatable = slices.DeleteFunc(s.Excused, isExplained), slices.DeleteFunc(s.Unrepeatable, isExplained)
 	slices.SortFunc(s.Races, Compare)
+	s.accountForMissing()
 	return &s.SuiteReport
 }

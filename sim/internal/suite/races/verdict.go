@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -34,6 +35,9 @@ const garbageCollector = "garbage-collector"
 // judge says whose race a failure is. A failed request is our doing, so it counts only if the cluster stays wrong.
 func (a *analysis) judge() verdict {
 	v := a.control()
+	if missing := a.result.Missing.Among(capability.CacheReads, capability.QueueTracing); missing != nil {
+		v.evidence = append(v.evidence, "the named operations may be the wrong ones: "+missing.Problem())
+	}
 	if v.class == ControllerBug && a.passesWithGarbageCollector() {
 		const lack = "it passes with the garbage collector that a real cluster has and envtest lacks"
 		if a.schedule.hasErrors() {
@@ -109,10 +113,11 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 	if slowsOnlyTest && !delaysAWrite(a.failing) {
 		return a.blameTest(last(a.operations(), hasFault), passing, "only the test is late, and it writes nothing afterwards: it relies on being faster than the controller")
 	}
-	if a.getsFurther(a.testIn(a.runChanged(patient, func(c *suite.Invocation) { c.Plan.ResyncAt = (quiet + stuck.End) / 2 }))) {
+	resynced := a.resynced(patient, (quiet+stuck.End)/2)
+	if a.getsFurther(resynced) {
 		return verdict{class: ControllerBug, evidence: append(stays, "the test passes if every key is enqueued again, so nothing makes the controller look again: neither a watch nor a returned error")}
 	}
-	stays = append(stays, "enqueuing every key again does not repair it")
+	stays = append(stays, a.describeResync(resynced))
 	other, hasty := otherWrite(stuck, passing), overtakingWrite(stuck, passing)
 	switch {
 	case slowsOnlyTest && other != nil:
@@ -144,6 +149,21 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 		return verdict{class: ControllerBug, evidence: append(stays, "the test fails too if it waits for the controllers after each of its writes")}
 	}
 	return verdict{class: Undecided, evidence: stays}
+}
+
+// describeResync says what a run of resynced shows in which the test has not got further.
+func (a *analysis) describeResync(resynced *suite.TestRun) string {
+	const unknown = "no control run shows whether another reconcile would repair it"
+	missing := a.result.Missing.Among(capability.Resync)
+	switch {
+	case missing != nil:
+		return unknown + ": " + missing.Problem()
+	case resynced.Failure == nil || resynced.Failure.Place.File == "": // only a failed assertion reports the count
+		return unknown
+	case resynced.Failure.ResyncedKeys == 0:
+		return unknown + ": no key was enqueued again, because no controller of controller-runtime had reconciled one"
+	}
+	return "enqueuing every key of controller-runtime's controllers again does not repair it"
 }
 
 // controlUnprovoked judges a test that fails alone and without any fault. That is a race only if waiting cures it.

@@ -10,7 +10,7 @@ import (
 type SearchSettings struct {
 	// Tests names the only Go tests and specs that run, unless it is nil. The specs run in this order.
 	Tests []string
-	// ResyncAt, if not 0, is the time since the start at which every controller enqueues all its keys again.
+	// ResyncAt, if not 0, is the time since the start at which each controller of controller-runtime enqueues all its keys again.
 	ResyncAt time.Duration
 	// Folder is where the runs of one binary share work.
 	Folder string
@@ -57,6 +57,9 @@ type FailedAssertion struct {
 	// Place is the line that the suite's output names. Stack is as in Origin.
 	Place StackLine
 	Stack []StackLine
+	// ResyncedKeys counts the keys that SearchSettings.ResyncAt has enqueued before the failure. The count has no event of
+	// its own, because an event can change which goroutine runs next.
+	ResyncedKeys int `json:",omitempty"`
 }
 
 // Waits summarizes how a test has called Gomega's Eventually. The zero value stands for no call.
