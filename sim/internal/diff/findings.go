@@ -129,7 +129,7 @@ func replayOn(p *pipeline.Pipeline, text []byte, f *finding.Finding) replayOutco
 			l.Story.Schedule = nil
 		}
 		switch r := loop.Run(p.Scope.Context(), loop.Case{World: l, Seed: p.Runner.Seed}); {
-		case r.Status != run.Judged:
+		case r.Status != run.Judged, slices.Contains(run.UntracedChecks(r.Result), f.Cause.Check):
 			return replayUnfit
 		case slices.Contains(r.Failed(), f.Cause.Check):
 			return replayFails

@@ -11,6 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -119,6 +121,9 @@ func New(e *Evidence) *Finding {
 	}
 	if note := notesOnOmitted[e.Omitted]; note != "" {
 		f.Notes = append([]string{note}, f.Notes...)
+	}
+	if e.Run != nil && state.MissingCapabilities(e.Run.Trace).Contains(capability.QueueTracing) {
+		f.Notes = append([]string{"the cause is uncertain, because the run does not show whether a key was requeued"}, f.Notes...)
 	}
 	return f
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -37,12 +38,14 @@ const (
 	UnusedRBAC
 	// BrokenApplication means that the fake of an application failed, and refused connections from then on.
 	BrokenApplication
+	// MissingCapability means that the binary of a process was built without a patch of a library.
+	MissingCapability
 )
 
 // Advice describes a gap in a scenario that matters even if every check passes.
 type Advice struct {
 	Kind AdviceKind
-	// Subject is the host pattern, Service, pods, command, container, application, setting key or
+	// Subject is the host pattern, Service, pods, command, container, application, setting key, capability or
 	// permission. It may be empty.
 	// Kind and Subject identify the same gap in different runs.
 	Subject string
@@ -114,6 +117,8 @@ func (a Advice) Problem() string {
 		return fmt.Sprintf("the setting %s has no effect: it configures the fake %s, which the real program replaces", a.Subject, strings.Join(a.Names, ", "))
 	case ToleratedDenial:
 		return fmt.Sprintf("%s may not %s, and tolerates the 403; if it needs the permission, add it to its role", strings.Join(a.Names, ", "), a.Subject)
+	case MissingCapability:
+		return capability.MissingSet{capability.Capability(a.Subject)}.Problem()
 	case UnusedRBAC:
 		return "RBAC had no effect, because no request came from a ServiceAccount: name the controller's under given.rbac.serviceAccounts"
 	}
@@ -175,6 +180,9 @@ func (a Advice) Snippet() string {
 func (a Advice) Text(where string) string {
 	if snippet := a.Snippet(); snippet != "" {
 		return a.Problem() + ": " + where + "\n  " + snippet
+	}
+	if a.Kind == MissingCapability {
+		return a.Problem() + ": " + capability.Remedy
 	}
 	if a.Kind == SkippedWebhooks {
 		return fmt.Sprintf("%s: to stub them so that they allow every request, add under given: webhooks: [{name: %s}]", a.Problem(), strings.Join(a.Names, "}, {name: "))

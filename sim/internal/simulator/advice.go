@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -24,5 +25,12 @@ func adviceAbout(t story.Target) run.Advice {
 // advice collects the advice of a finished run.
 func (w *SimulatedCluster) advice() []run.Advice {
 	containers := slices.SortedFunc(slices.Values(w.missingStubs), func(a, b run.Advice) int { return strings.Compare(a.Problem(), b.Problem()) })
-	return slices.Concat(w.compiled.ignoredSettings, w.skippedWebhooks(), w.applications.advice(), w.systems.advice(), containers, w.rbacAdvice())
+	return slices.Concat(w.compiled.ignoredSettings, w.skippedWebhooks(), w.applications.advice(), w.systems.advice(), containers, w.rbacAdvice(), w.capabilityAdvice())
+}
+
+func (w *SimulatedCluster) capabilityAdvice() (all []run.Advice) {
+	for _, c := range state.MissingCapabilities(w.Engine.Trace()) {
+		all = append(all, run.Advice{Kind: run.MissingCapability, Subject: string(c)})
+	}
+	return all
 }

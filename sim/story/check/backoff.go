@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -101,6 +102,9 @@ func (b *Backoff) Traits() Traits { return Traits{Exact: true} }
 func (b *Backoff) watch(c *compiled) checkState { return atEnd{c, b.evaluate} }
 
 func (b *Backoff) evaluate(c *compiled, m *Monitor, t *engine.Trace) Result {
+	if slices.Contains(state.UntracedProcesses(t), b.Process) {
+		return c.untraced(t.End, b.Process)
+	}
 	var attempts []Attempt
 	var queues, keys []string
 	for _, k := range Keys(t, t.End, b.Limiter) {

@@ -2,8 +2,10 @@ package check
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -31,9 +33,17 @@ func (*RetriesBackOff) watch(c *compiled) checkState {
 	return atEnd{c, func(c *compiled, _ *Monitor, t *engine.Trace) Result {
 		b := state.FirstRetryBurst(t)
 		if b == nil {
+			if processes := state.UntracedProcesses(t); len(processes) > 0 {
+				return c.untraced(t.End, processes[0])
+			}
 			return c.holds(t.End, "each failing key has backed off")
 		}
 		return c.fails(b.To, fmt.Sprintf("%s retries %s of its queue %s %d times between %s and %s, and each attempt fails: expected delays that grow",
 			b.Process, b.Key, b.Queue, state.BurstRetries, FormatTime(b.From), FormatTime(b.To)))
 	}}
+}
+
+// untraced returns the result of a check that needs the work queues of one of state.UntracedProcesses.
+func (c *compiled) untraced(at time.Duration, process string) Result {
+	return c.untested(at, fmt.Sprintf("not tested, because %s lacks the capability %s", process, capability.QueueTracing))
 }

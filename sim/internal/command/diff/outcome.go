@@ -5,6 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -22,6 +23,7 @@ const (
 	unfit        outcome = "base-rejects-scenario"
 	notRun       outcome = "not-run"
 	noVerdict    outcome = "no-verdict"
+	untraced     outcome = "untraced"
 
 	// With these outcomes, the working tree passes the scenario without one of its faults.
 	redNearby        outcome = "red-nearby"
@@ -39,6 +41,7 @@ var explanations = map[outcome]string{
 	unfit:     "the base rejects the scenario. Use only objects that are valid on both revisions",
 	notRun:    "not run. Give the scenario a controller of type tree that runs this operator; if init has recorded it, pass no arguments after --",
 	noVerdict: "a run hung or was nondeterministic. Correct the cause below",
+	untraced:  "a check could not be evaluated, because " + capability.MissingSet{capability.QueueTracing}.Explain(),
 	redNearby: "red on the base, and red here with a similar schedule. The change only avoids the saved fault, so complete the fix",
 	notExercisedHere: "red on the base, but a fault had no effect here, and there is no similar schedule. " +
 		"If the fix removes that request or event, add optional: true to the fault",
@@ -49,10 +52,14 @@ func judge(base, head *run.Result) outcome {
 	switch {
 	case base.Status != run.Judged || head.Status != run.Judged:
 		return noVerdict
+	case differsByUntracedCheck(base, head):
+		return untraced
 	case base.Red() && head.Red():
 		return redOnBoth
 	case head.Red():
 		return inverted
+	case !base.Red() && len(run.UntracedChecks(base)) > 0:
+		return untraced
 	case !base.Red():
 		return greenOnBoth
 	case slices.ContainsFunc(base.Story.Controllers, func(c story.Controller) bool { return failsToStart(&c, base, head) }):
@@ -61,6 +68,14 @@ func judge(base, head *run.Result) outcome {
 		return notExercised
 	}
 	return proven
+}
+
+// differsByUntracedCheck reports whether a check fails on one revision, and could not be evaluated on the other.
+func differsByUntracedCheck(base, head *run.Result) bool {
+	failsAny := func(r *run.Result, names []string) bool {
+		return slices.ContainsFunc(r.Failed(), func(name string) bool { return slices.Contains(names, name) })
+	}
+	return failsAny(base, run.UntracedChecks(head)) || failsAny(head, run.UntracedChecks(base))
 }
 
 // failsToStart reports whether a process has not begun its work on the base. The run on the working tree shows whether that

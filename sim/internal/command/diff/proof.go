@@ -107,7 +107,7 @@ func (p *Proof) add(t ScenarioPair, run page.Run) {
 	switch t.Outcome {
 	case proven:
 		run.Unexpected = ""
-	case noVerdict:
+	case noVerdict, untraced:
 		p.Verdict = replay.Inconclusive
 	default:
 		p.Verdict = max(p.Verdict, replay.Failed)

@@ -120,6 +120,8 @@ func (c *comparison) addVerdict(of *scenario.PlannedRun, both replays) {
 		about.NoVerdict = append(about.NoVerdict, finding.NoVerdict{Status: string(after.Status), Detail: after.Detail, Schedule: fault.Schedule{}})
 	case c.change.Tree != nil && before != nil && !baseIsJudged && before.Status != run.Aborted: // nothing else compares the revisions
 		about.NoVerdict = append(about.NoVerdict, finding.NoVerdict{Status: string(before.Status), Detail: before.Detail, Schedule: fault.Schedule{}})
+	case baseIsJudged && differsByUntracedCheck(before, after):
+		about.NoVerdict = append(about.NoVerdict, finding.NoVerdict{Status: string(untraced), Detail: explanations[untraced], Schedule: fault.Schedule{}})
 	case broken >= 0:
 		c.report(about, of, both.head, &failed[broken], "The change breaks "+name)
 	case after.Red():

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
 
@@ -53,6 +54,8 @@ func (s *Sheet) Compare(t *loop.T, c SharedCase, base, head *behaviour.Observati
 	if base, head = runs[coverage.Base], runs[coverage.Head]; !isComparable(runs) {
 		return base, head
 	}
+	s.AddMissing(state.MissingCapabilities(base.Trace))
+	s.AddMissing(state.MissingCapabilities(head.Trace))
 	s.requests[coverage.Base].Add(base)
 	s.requests[coverage.Head].Add(head)
 	e := &examination{sheet: s, t: t}

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
@@ -82,13 +83,31 @@ func (p *tester) started(t *loop.T, side coverage.Side, r *run) bool {
 		p.skipForTime(t)
 	case suite.Subjects(r.Remarks, wire.ExistingCluster) != nil:
 		p.skipExistingCluster()
+	case p.missingToCompare(r) != nil:
+		p.skip("cannot be compared"+onSide[side], capability.Remedy, p.missingToCompare(r).Problem())
 	case !r.Passed() && len(r.Listed) == 0 && !slices.ContainsFunc(r.Tests, func(one *suite.TestRun) bool {
 		return one.Kind != wire.SuiteNode && !slices.Contains(p.runners, one.Name)
 	}):
 		detail := cmp.Or(p.failureOf(r.Tests), p.brief(cmp.Or(r.Detail, r.output.String())))
 		p.skip("do not start"+onSide[side], "export the variables and create the files with which "+p.command()+" passes"+onSide[side], detail)
 	}
-	return p.skipped == ""
+	if p.skipped != "" {
+		return false
+	}
+	p.sheet.AddMissing(r.Missing)
+	return true
+}
+
+// missingToCompare returns the missing capabilities because of which a run does not show how its tests end.
+func (p *tester) missingToCompare(r *run) capability.MissingSet {
+	var needed []capability.Capability
+	if len(p.runners) > 0 {
+		needed = append(needed, capability.Specs, capability.SpecFailures)
+	}
+	if !r.Passed() || p.failureOf(r.Tests) != "" {
+		needed = append(needed, capability.NeededToPass()...)
+	}
+	return r.Missing.Among(needed...)
 }
 
 // failureOf describes the first failure of some tests, or returns "".

@@ -69,12 +69,18 @@ func (c *comparison) searchFlakes(ctx context.Context) error {
 	defer cancel()
 	added := slices.DeleteFunc(c.added, func(s *spec) bool { return !slices.ContainsFunc(s.runs[coverage.Head], usesCluster) })
 	searched := added[:min(len(added), maxSearched)]
+	judged := 0
 	for _, s := range searched {
 		part := slices.MaxFunc(s.runs[coverage.Head], func(a, b *suite.TestRun) int { return len(a.Operations) - len(b.Operations) })
 		goal := &races.ReportedFailure{Tests: append(slices.Clip(part.Parents), part.Name), Matches: func(*wire.FailedAssertion) bool { return true }}
 		reports, err := races.Search(ctx, s.tester.builder.suites[coverage.Head:], races.Options{Run: c.runConfined, Jobs: c.Jobs, Budget: flakeRounds / len(searched), Goal: goal})
 		if err != nil {
 			return err
+		}
+		if reason := reports[0].NoVerdict; reason == "" {
+			judged++
+		} else if ctx.Err() == nil {
+			(&render.Log{OnNotice: c.OnNotice}).Notifyf(render.Skipped, "the search of %q for flakiness: %s", s.name, reason)
 		}
 		filter := "-run=^" + s.name + "$"
 		if s.isSpec {
@@ -84,8 +90,8 @@ func (c *comparison) searchFlakes(ctx context.Context) error {
 			s.flaky = fmt.Sprintf("it fails at %s if %s: %s", r.Races[0].Failure.Place, gotest.Gist(strings.Join(r.Races[0].Trigger, ", and "), maxDetail), s.tester.command(filter, "--for", "1m"))
 		}
 	}
-	if len(searched) > 0 && ctx.Err() == nil {
-		(&render.Log{OnNotice: c.OnNotice}).Notifyf(render.Searched, "%d of %s briefly for flakiness", len(searched), render.Plural(len(added), "new spec"))
+	if judged > 0 && ctx.Err() == nil {
+		(&render.Log{OnNotice: c.OnNotice}).Notifyf(render.Searched, "%d of %s briefly for flakiness", judged, render.Plural(len(added), "new spec"))
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -49,9 +50,12 @@ func ranAfter(t *engine.Trace, step int) []string {
 }
 
 // triggersNothing reports whether a process reacted to a delivered event with neither an enqueue
-// nor a request.
+// nor a request. It returns false if the trace could not show an enqueue.
 func triggersNothing(t *engine.Trace, step int) bool {
 	s := &t.Steps[step]
+	if slices.Contains(state.UntracedProcesses(t), s.Point.Process) {
+		return false
+	}
 	i, _ := slices.BinarySearchFunc(t.Notes, step+1, func(n engine.Note, after int) int { return cmp.Compare(n.After, after) })
 	for ; i < len(t.Notes) && t.Notes[i].After == step+1; i++ {
 		if n := &t.Notes[i]; n.Process == s.Point.Process && n.At == s.At && strings.HasPrefix(n.Op, lockstep.QueueAdd) {

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -35,7 +36,8 @@ func Conclude(p *Pipeline) *Conclusion {
 // Result returns the reports of the search, and the runs for the report files.
 func (s *Conclusion) Result() *explore.SessionResult {
 	stopped := s.Scope.Interrupted() || s.Clock.Expired
-	reports, runs := s.Triage.Result(!stopped && !s.narrowed(), stopped, s.Settings.Describe)
+	isComplete := !stopped && !s.narrowed() && len(s.Stubs.MissingCapabilities()) == 0
+	reports, runs := s.Triage.Result(isComplete, stopped, s.Settings.Describe)
 	return s.withQuestions(&explore.SessionResult{Reports: reports, Runs: explore.NewFirst(runs), Unsaved: s.Triage.Findings.Unsaved})
 }
 
@@ -51,6 +53,9 @@ func (s *Conclusion) Summarize(result *explore.SessionResult) {
 	// This drops the sections of single scenarios, which are about checks that the user did not write.
 	summary.Sections = slices.Concat(s.CoverageSections(true), s.questionSections(), s.Guesses.Sections(), s.keptEntries(), s.exported())
 	summary.Nothing, summary.Remarks = s.verdictWithoutFindings(), s.leftOut()
+	if s.Stubs.MissingCapabilities().Contains(capability.QueueTracing) {
+		summary.Remarks = append(summary.Remarks, "back-off could not be tested")
+	}
 	result.Shortfall, _ = s.shortfall()
 	summary.Condensed = s.gaps(len(summary.Findings) > 0)
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.Settings.UpdateBaseline {

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
@@ -195,11 +196,20 @@ func (v *variedSearch) search(name string, text []byte, o faults.Options, added 
 	if isHistory {
 		q.Meter = nil
 	}
+	lacksCapabilities := false
+	q.Lacks = func(missing capability.MissingSet) {
+		lacksCapabilities = true
+		v.result.AddMissing(missing)
+	}
 	r, err := v.derivation.Search(v.ctx, start, q, added)
 	if r == nil {
 		return err
 	}
 	v.findings.AddVariation(r, original.Metadata.Name)
+	if lacksCapabilities { // an accepted finding may be one that this binary cannot show
+		r.Gone = nil
+		r.Missed = nil
+	}
 	if isHistory && len(r.Findings)+len(r.NoVerdict)+len(r.Gone)+len(r.Missed) == 0 {
 		v.result.Unreported += r.Schedules.Total()
 		return err

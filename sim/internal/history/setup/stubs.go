@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -29,7 +30,12 @@ type Stubs struct {
 
 	// missing holds an empty stub for each unanswered request.
 	missing stubList
+	// capabilities holds those that the advice has called missing.
+	capabilities capability.MissingSet
 }
+
+// MissingCapabilities returns what the operator's binaries lack.
+func (s *Stubs) MissingCapabilities() capability.MissingSet { return s.capabilities }
 
 // A stubList holds entries of the project file by their key, such as "systems".
 type stubList map[string][]map[string]any
@@ -79,6 +85,9 @@ func (s *Stubs) Advise(advice []run.Advice) {
 				s.missing = stubList{}
 			}
 			s.missing.add(key, entry)
+		}
+		if a.Kind == run.MissingCapability {
+			s.capabilities = s.capabilities.With(capability.Capability(a.Subject))
 		}
 		switch {
 		case !s.Log.FirstTime([2]any{a.Kind, a.Subject}), a.Kind == run.UnusedRBAC: // the operator sent no request at all

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
@@ -108,6 +109,16 @@ type SessionResult struct {
 	// have no report.
 	Sections   []render.Section
 	Unreported int
+
+	// missing holds the capabilities that the binaries of any search lack.
+	missing capability.MissingSet
+}
+
+// AddMissing records capabilities that the summary is to name, each once.
+func (r *SessionResult) AddMissing(missing capability.MissingSet) {
+	for _, c := range missing {
+		r.missing = r.missing.With(c)
+	}
 }
 
 // Run searches the scenarios in paths until ctx ends. The project may have other scenarios, so
@@ -147,6 +158,9 @@ func (s *Session) summarize(result *SessionResult, searched []Seed) {
 	summary := finding.Summarize(result.Reports)
 	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.Unreported
 	summary.Sections = append(summary.Sections, result.Sections...)
+	if len(result.missing) > 0 {
+		summary.Sections = append(summary.Sections, render.Section{Label: render.LabelNotRun, Text: result.missing.Explain()})
+	}
 	result.Summary = summary
 	// A search that was stopped before its first run had ended is no pass.
 	if slices.ContainsFunc(result.Reports, func(r *finding.Report) bool { return r.Interrupted && r.Schedules.Total() == 0 && r.Of == 1 }) {
@@ -176,6 +190,7 @@ type AsWritten struct{ Session *Session }
 func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResult) error {
 	s := w.Session
 	q := s.Query(start, s.Options)
+	q.Lacks = result.AddMissing
 	var unsaved error
 	q.Found = func(running *faults.Search, f *finding.Finding) {
 		if unsaved == nil { // report a full disk once

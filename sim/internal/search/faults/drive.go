@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
@@ -33,6 +34,8 @@ type Query struct {
 	Meter func() (show func(SearchProgress), done func())
 	// Found receives each finding as soon as the finding is shrunk, with the search that can save it.
 	Found func(*Search, *finding.Finding)
+	// Lacks, if set, is called before the search if the binaries lack some capabilities.
+	Lacks func(capability.MissingSet)
 }
 
 // A WorkerError reports that a search could not run its schedules, so its result is unknown.
@@ -51,6 +54,9 @@ func Drive(ctx context.Context, q *Query) (*finding.Report, error) {
 		return q.Setting.unsearchedReport(), nil
 	} else if err != nil {
 		return nil, err
+	}
+	if q.Lacks != nil && len(player.missing) > 0 {
+		q.Lacks(player.missing)
 	}
 	runner, closeRunner, err := q.startWorkers(ctx, player)
 	if err != nil {

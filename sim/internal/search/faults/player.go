@@ -10,6 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -64,6 +66,7 @@ type Player struct {
 	underTest map[string]bool // the processes under test
 	elects    map[string]bool // the processes that use leader election
 	reference referenceRun
+	missing   capability.MissingSet // what the binaries of the run without faults lack
 	analyzer  *cause.Analyzer       // compares failing runs with the reference run
 	lost      *finding.NoVerdict    // the last run that hung or was nondeterministic; shared with Players derived from this one
 	seen      map[string]bool       // the coverage that was already reported
@@ -112,6 +115,7 @@ func newPlayer(t *loop.T, s Setting, simulate Simulator, lost *finding.NoVerdict
 	if r.Status != run.Judged {
 		return nil, fmt.Errorf("%s, variant %s: the baseline run is %s: %s", s.Story.Metadata.Name, s.Variant, r.Status, r.Detail)
 	}
+	p.missing = state.MissingCapabilities(r.Trace)
 	p.setReference(r, nil)
 	return p, nil
 }

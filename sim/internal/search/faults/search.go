@@ -172,6 +172,10 @@ func (s *Search) runIn(t *loop.T, course *Course) (err error) {
 	s.report.Interrupted = t.Stopped() || s.over() && s.done < s.total
 	s.finishReport()
 	s.report.Compare(s.o.Baseline)
+	if len(s.player.missing) > 0 { // an accepted finding may be one that this binary cannot show
+		s.report.Gone = nil
+		s.report.Missed = nil
+	}
 	return err
 }
 

@@ -53,9 +53,14 @@ func (a *Analysis) Review(r *run.Result, generated bool) (review Review) {
 	if r.Status != run.Judged || slices.Contains(r.Failed(), check.ExpressionsFitSchemas) {
 		return review
 	}
+	untraced := run.UntracedChecks(r)
 	for i := range r.Story.Expect {
 		c := &r.Story.Expect[i]
 		at := slices.IndexFunc(r.Checks, func(result check.Result) bool { return result.Name == c.Name })
+		if slices.Contains(untraced, c.Name) { // also in a generated scenario, which may be the regression test for this check
+			review.Add(c.Pos, fmt.Sprintf("check %q: %s", c.Name, r.Checks[at].Message))
+			continue
+		}
 		if at < 0 || (c.AllowAbsent || generated) && c.Demand.Traits().Condition.Source == "" {
 			continue
 		}

@@ -1,0 +1,37 @@
+package diff
+
+import (
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+func TestAnUntracedCheckProvesNothing(t *testing.T) {
+	e := engine.New(engine.Config{})
+	e.Quiesced(0, []lockstep.Arrival{{Kind: lockstep.Note, Process: "operator", Source: capability.NoteSource, Text: string(capability.QueueTracing)}})
+	lacking := runWith(check.Result{Name: "retries", OK: true, Vacuous: true})
+	lacking.Story.Expect = []check.Check{{Name: "retries", Demand: &check.RetriesBackOff{}}}
+	lacking.Trace.MissingCapabilities = e.Trace().MissingCapabilities
+	failing := runWith(check.Result{Name: "retries"})
+	for name, c := range map[string]struct {
+		base, head *run.Result
+		want       outcome
+	}{
+		"seems fixed":     {failing, lacking, untraced},
+		"seems broken":    {lacking, failing, untraced},
+		"seems unguarded": {lacking, lacking, untraced},
+		"another check":   {runWith(check.Result{Name: "ready"}), lacking, proven},
+	} {
+		if got := judge(c.base, c.head); got != c.want {
+			t.Errorf("%s: want %s, got %s", name, c.want, got)
+		}
+	}
+	if review := new(vacuity.Analysis).Review(lacking, true); len(review.Warnings) != 1 {
+		t.Errorf("want one warning, even in a generated scenario, got %+v", review)
+	}
+}

@@ -1,0 +1,28 @@
+package specs
+
+import (
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+)
+
+func TestCapabilitiesThatAComparisonNeeds(t *testing.T) {
+	p := &tester{runners: []string{"TestControllers"}}
+	for _, c := range []struct {
+		missing  capability.Capability
+		exitCode int
+		isNeeded bool
+	}{
+		{capability.Specs, 0, true},
+		{capability.SpecFailures, 0, true},
+		{capability.WaitLimits, 1, false},
+		{capability.LeakChecks, 0, false},
+		{capability.LeakChecks, 1, true},
+	} {
+		r := &run{SuiteResult: &suite.SuiteResult{ExitCode: c.exitCode, Missing: capability.MissingSet{c.missing}}}
+		if got := p.missingToCompare(r); got.Contains(c.missing) != c.isNeeded {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
