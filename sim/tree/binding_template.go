@@ -70,20 +70,21 @@ func Bind(tree Tree, style string, pod lockstep.Pod) ([]byte, error) {
 	if !ok {
 		return nil, nearest.Unknown("--style: unknown style", style, Styles())
 	}
-	if err := tree.check(); err != nil {
-		return nil, err
-	}
-	m, err := tree.find()
+	tool, err := tree.goTool("")
 	if err != nil {
 		return nil, err
 	}
-	if (m.packageName == "main") != (style == styleMain) {
-		return nil, fmt.Errorf("--package: %s has package %s: use --style main for package main, and another style for a package that builds a controller", tree.Package, m.packageName)
+	m, err := tool.OwnPackage()
+	if err != nil {
+		return nil, err
+	}
+	if (m.Name == "main") != (style == styleMain) {
+		return nil, fmt.Errorf("--package: %s has package %s: use --style main for package main, and another style for a package that builds a controller", tree.Package, m.Name)
 	}
 	data := struct {
 		Name, Package, Folder, Program string
 		Pod                            lockstep.Pod
-	}{m.packageName, m.importPath, tree.Package, discover.ProgramName, lockstep.Pod{
+	}{m.Name, m.ImportPath, tree.Package, discover.ProgramName, lockstep.Pod{
 		Command: pod.Command, Args: append([]string{}, pod.Args...), Certificates: append([]string{}, pod.Certificates...), Namespace: cmp.Or(pod.Namespace, "default"), ServiceAccount: cmp.Or(pod.ServiceAccount, "default"),
 		Env: maps.Collect(maps.All(pod.Env)), Files: maps.Collect(maps.All(pod.Files)), Services: maps.Collect(maps.All(pod.Services)),
 		Secrets: maps.Collect(maps.All(pod.Secrets)), Image: maps.Collect(maps.All(pod.Image)), WorkingDir: cmp.Or(pod.WorkingDir, "/"),

@@ -123,21 +123,3 @@ func TestAsMapsRestrictedVariants(t *testing.T) {
 		t.Errorf("want the check fast for the set all, found %+v", adapted.Expect)
 	}
 }
-
-// A binding is compiled whatever its build constraints say, and its line numbers do not change.
-func TestBindingConstraints(t *testing.T) {
-	const rest = "\n" + tinyBinding + "\nconst text = `\n//go:build ignore\n`\n"
-	for header, want := range map[string]string{
-		"//go:build ignore\n":                                "//\n",
-		"// Doc.\r\n//go:build ignore\r\n// +build ignore\n": "// Doc.\r\n//\n//\n",
-		"//go:build ignore && go1.23\n":                      "//go:build go1.23\n",
-	} {
-		b, err := parseBinding("b.go", []byte(header+rest))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if diff := cmp.Diff(want+rest, string(b.text)); diff != "" {
-			t.Errorf("header %q (-want +got):\n%s", header, diff)
-		}
-	}
-}

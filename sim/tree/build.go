@@ -1,263 +1,141 @@
 package tree
 
 import (
-	"cmp"
-	"encoding/json"
+	"bytes"
 	"errors"
 	"fmt"
-	"maps"
+	"io"
 	"os"
-	"path/filepath"
-	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build"
+	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
+	"github.com/vmreplay/vmreplay/sim/internal/build/cache"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
-// A builder builds the test binaries of a source tree, one for each patch set.
-type builder struct {
-	tree           *Tree
-	binding        *binding
-	cache          *cache
-	key            string                 // see settingsKey
-	inputs         func() (inputs, error) // Tree.listInputs without patches, computed once
-	module         *module
-	env            map[string]string        // the go environment; set only with the patched runtime
-	runtimeFiles   map[string][]byte        // the patched runtime's files, by path
-	sources        func() ([]string, error) // Tree.sources, computed once for all patch sets
-	edits          []dependencyEdit         // patchRuntime sets dependencyEdits if this is nil
-	editedPackages map[string]editedPackage // see Tree.findEditedPackages; nil before the first build
-	unedited       []string                 // the packages whose dependencyEdit has made a build fail
-	// changedSignatures names the fakes of the last overlay that seem not to fit. It explains a failed build.
-	changedSignatures []error
+// A BuildError means that a source tree does not compile. Its field Tree is the tree's name if the run has several source trees.
+type BuildError = build.CompileError
+
+// Debug configures a build for a debugger. The tree's own packages are compiled without
+// optimization, with debug information and with absolute paths. Its dependencies come from the build
+// cache, as in a normal build. The children report lockstep.Visits.
+type Debug struct {
+	// Output receives what the programs of a binding print. It may be nil.
+	Output io.Writer
 }
 
-// build returns the binary for a patch set, and whether it had to be built.
-func (b *builder) build(set Set, series []Patch) (binary string, made bool, err error) {
-	if b.tree.isBundled() {
-		return b.bundledBinary(set)
-	}
-	create := func(out string) error { return b.buildSet(set, series, out) }
-	key, unlisted := b.binaryKey(set.patches(series))
-	if unlisted != nil { // nothing is cached; the build's own error is preferred, because it names the binding and the patches
-		key, create = "unlisted", func(out string) error { return cmp.Or(b.buildSet(set, series, out), unlisted) }
-	}
-	which := ", patch set " + set.Name
-	if set.Name == None {
-		which = ""
-	}
-	what := b.tree.packageDir()
-	if files := revision.CopyContaining(what); files != nil {
-		what, which = files.Origin(what), " at "+files.Revision.Label()+which
-	}
-	binary, made, err = b.cache.binary(key, what, which, create)
-	if diskcache.IsFull(err) { // not the fault of the tree
-		return "", false, err
-	}
-	if err != nil {
-		return "", false, &BuildError{err: fmt.Errorf("patch set %s: %w", set.Name, b.explainPackBinding(err))}
-	}
-	return binary, made, nil
-}
-
-// explainPackBinding adds to compiler messages about a binding that a pack has supplied, which the user has never seen.
-func (b *builder) explainPackBinding(err error) error {
-	p := operator.ProfileOf(b.tree.Dir)
-	if p == nil || p.Binding == "" || b.binding.path != mainBindingName || !strings.Contains(err.Error(), mainBindingName+":") {
-		return err
-	}
-	return fmt.Errorf("%w\n%s is the binding of the pack for %s, which expects packages or functions that this revision lacks: "+
-		"check out a revision that docs/reference lists, or pass your own binding with --package and --binding", err, mainBindingName, p.Product)
-}
-
-// A BuildError means that a source tree does not compile. Tree is its name if the run has several
-// source trees.
-type BuildError struct {
-	Tree string
-	err  error
-}
-
-func (e *BuildError) Error() string {
-	if e.Tree != "" {
-		return fmt.Sprintf("the tree %s: %v", e.Tree, e.err)
-	}
-	return e.err.Error()
-}
-
-func (e *BuildError) Unwrap() error { return e.err }
-
-func (b *builder) buildSet(set Set, series []Patch, out string) error {
-	changes, err := apply(b.tree.Dir, set.patches(series))
-	if err != nil {
-		return err
-	}
-	if b.module == nil {
-		if b.module, err = b.tree.find(); err != nil {
-			return err
+// loadBinding reads the binding file, or generates a binding if c.Main is set.
+func (c *Config) loadBinding() (*binding.BindingFile, error) {
+	if c.Main != nil {
+		if p := operator.ProfileOf(c.Tree.Dir); p != nil && p.Binding != "" && p.Runs(c.Tree.Package) { // the pack adds its fakes
+			return binding.Parse(binding.MainName, p.BindingFor(c.Tree.Dir))
 		}
+		return binding.ForMain(discover.ProgramName)
 	}
-	if err := b.checkBindingPackage(); err != nil {
+	text, err := os.ReadFile(c.Binding)
+	if err == nil && bytes.Contains(text, []byte("\n{{- if has ")) { // a built-in binding template, which supports several releases
+		text, err = Fit(c.Tree, string(text))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("--binding: %w", err)
+	}
+	return binding.Parse(c.Binding, text)
+}
+
+// openBuilder sets s.cache, and also s.builder unless a bundle has the binary.
+func (s *Subject) openBuilder(c *Config) (err error) {
+	if s.tree.isBundled() {
+		s.cache, err = cache.Open(c.Cache)
 		return err
 	}
-	replace, names, err := b.replacements(changes, true)
+	tool, err := s.tree.goTool(c.Cache)
 	if err != nil {
 		return err
 	}
-	if b.compileAtOrigin(changes, maps.Clone(replace), out) {
-		return nil
+	newBuilder := build.New
+	if c.PlainGo {
+		newBuilder = build.NewStock
 	}
-	overlay, err := b.compile(replace, out)
-	if err != nil && overlay != "" && !diskcache.IsFull(err) {
-		return cmp.Or(b.checkPatchedRuntime(overlay), b.plainError(changes), errors.New(restoreFileNames(err.Error(), names)))
-	}
-	return err
-}
-
-// plainError returns the error of a build without instrumentation, whose messages have the columns of the source.
-func (b *builder) plainError(changes []patchedFile) error {
-	replace, names, err := b.replacements(changes, false)
-	if err == nil {
-		_, err = b.compile(replace, os.DevNull)
-	}
-	if err != nil && !diskcache.IsFull(err) {
-		return errors.Join(append(b.changedSignatures, errors.New(restoreFileNames(err.Error(), names)))...)
-	}
-	return err
-}
-
-// compile builds the binary with some files replaced. It returns the path of the overlay file, or
-// "" if it failed before writing one.
-func (b *builder) compile(replace map[string]string, out string) (overlay string, err error) {
-	for {
-		if overlay, err = b.compileOnce(maps.Clone(replace), out); err == nil || !b.dropFailedEdit(err) {
-			return overlay, err
-		}
-	}
-}
-
-// compileOnce adds the edits of dependencies to replace, and runs the go command.
-func (b *builder) compileOnce(replace map[string]string, out string) (overlay string, err error) {
-	if err := b.editDependencies(replace); err != nil {
-		return "", err
-	}
-	return b.runCompiler(replace, out)
-}
-
-// runCompiler runs the go command with a complete overlay.
-func (b *builder) runCompiler(replace map[string]string, out string) (overlay string, err error) {
-	if overlay, err = b.overlay(replace); err != nil {
-		return "", err
-	}
-	args := slices.Concat([]string{"-overlay=" + overlay}, b.tree.leanFlags(), b.tree.buildFlags())
-	debug, err := b.debugFlags(args, replace)
+	builder, err := newBuilder(tool, c.Progress)
 	if err != nil {
-		return overlay, err
+		return err
 	}
-	args = append(args, debug...)
-	counting, stop := b.countPackages(args)
-	defer stop()
-	_, err = b.tree.run(slices.Concat([]string{"test", "-c", "-vet=off", "-o=" + out}, args, counting, []string{"."})...)
-	return overlay, err
-}
-
-// restoreFileNames replaces the cache paths at the start of compiler messages with the names of the
-// original files.
-func restoreFileNames(text string, names map[string]string) string {
-	lines := strings.Split(text, "\n")
-	for i, line := range lines {
-		for file, name := range names {
-			if at := strings.Index(line, file); at >= 0 {
-				lines[i] = name + line[at+len(file):]
-			}
-		}
+	s.cache = builder.Cache
+	var handlers []binding.HandlerFile
+	for _, h := range s.tree.Handlers {
+		handlers = append(handlers, binding.HandlerFile(h))
 	}
-	return strings.Join(lines, "\n")
-}
-
-// checkBindingPackage checks that the binding belongs to the controller's package.
-func (b *builder) checkBindingPackage() error {
-	if name := b.module.packageName; b.binding.pkg != name && b.binding.pkg != name+"_test" {
-		return fmt.Errorf("%s: expected package %s or %s_test, as in %s, found package %s", b.binding.path, name, name, b.tree.Package, b.binding.pkg)
+	s.builder, err = builder.Operator(s.binding, handlers, c.Debug != nil)
+	if err != nil {
+		return err
+	}
+	if unpatchable := builder.CheckUntestedGo(); unpatchable != nil {
+		return s.fallBackToStockGo(unpatchable)
 	}
 	return nil
 }
 
-// replacements writes the overlay's files to the cache. replace maps each path in the tree to its
-// replacement. names maps each replacement's base name to the name that messages should show.
-func (b *builder) replacements(changes []patchedFile, instrumented bool) (replace, names map[string]string, err error) {
-	replace, names = map[string]string{}, map[string]string{}
-	put := func(path string, content []byte, name string) error {
-		file, err := b.cache.file(filepath.Base(path), content)
-		replace[path], names[filepath.Base(file)] = file, name
+// fallBackToStockGo builds a binding without the patches from now on, and sets Warning. A main function cannot do without
+// the patches, so it gets the error back.
+func (s *Subject) fallBackToStockGo(why *build.PatchError) error {
+	if s.binding.RunsMain {
+		return why
+	}
+	s.builder.UseStockGo()
+	s.Warning = why.StockGoWarning()
+	return nil
+}
+
+// isPatched reports whether the subject's binaries have the patched runtime, as that of a bundle always has.
+func (s *Subject) isPatched() bool { return s.builder == nil || s.builder.IsPatched() }
+
+// build returns the binary for a patch set, and whether it had to be built.
+func (s *Subject) build(set Set) (binary string, made bool, err error) {
+	if s.builder == nil {
+		return s.bundledBinary(set)
+	}
+	variant := ""
+	if set.Name != None {
+		variant = ", patch set " + set.Name
+	}
+	changes, err := s.changesOf(set)
+	if err == nil {
+		binary, made, err = s.builder.Binary(changes, variant)
+	}
+	if unpatchable, isPatchError := errors.AsType[*build.PatchError](err); isPatchError {
+		if err := s.fallBackToStockGo(unpatchable); err != nil {
+			return "", false, err
+		}
+		return s.build(set)
+	}
+	if err == nil || diskcache.IsFull(err) { // a full disk is not the fault of the tree
+		return binary, made, err
+	}
+	return "", false, build.NewCompileError(fmt.Errorf("patch set %s: %w", set.Name, s.explainPackBinding(err)))
+}
+
+// changesOf returns the files that the patches of a set change.
+func (s *Subject) changesOf(set Set) (build.ChangedFiles, error) {
+	patched, err := apply(s.tree.Dir, set.patches(s.Patches))
+	changes := build.ChangedFiles{}
+	for _, file := range patched {
+		changes[file.path] = file.content
+		if file.deleted {
+			changes[file.path] = nil
+		}
+	}
+	return changes, err
+}
+
+// explainPackBinding adds to compiler messages about a binding that a pack has supplied, which the user has never seen.
+func (s *Subject) explainPackBinding(err error) error {
+	p := operator.ProfileOf(s.tree.Dir)
+	if p == nil || p.Binding == "" || s.binding.Path != binding.MainName || !strings.Contains(err.Error(), binding.MainName+":") {
 		return err
 	}
-	if err := b.hideTests(replace); err != nil {
-		return nil, nil, err
-	}
-	for _, c := range changes {
-		path := filepath.Join(b.tree.Dir, c.path)
-		if c.deleted || isTest(c.path) {
-			replace[path] = ""
-			continue
-		}
-		if err := put(path, c.content, c.path+" (patched)"); err != nil {
-			return nil, nil, err
-		}
-	}
-	if instrumented {
-		if err := b.instrument(replace, names, put); err != nil {
-			return nil, nil, err
-		}
-	}
-	if err := b.addFakes(replace, names, put); err != nil {
-		return nil, nil, err
-	}
-	files, err := b.tree.injectedFiles(b.binding)
-	if err != nil {
-		return nil, nil, err
-	}
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if err := put(filepath.Join(b.module.dir, injectedPrefix+name), rewriteImports(files[name], b.module.path), simPrefix+name); err != nil {
-			return nil, nil, err
-		}
-	}
-	if err := b.importHandlers(put); err != nil {
-		return nil, nil, err
-	}
-	for path, text := range b.runtimeFiles {
-		if err := put(path, text, path+" (patched runtime)"); err != nil {
-			return nil, nil, err
-		}
-	}
-	path := filepath.Join(b.module.packageDir, b.binding.fileName())
-	if _, err := os.Stat(path); err == nil {
-		return nil, nil, fmt.Errorf("%s already exists, and vmreplay needs that name to compile the binding file into the package: rename %s", path, b.binding.path)
-	}
-	return replace, names, put(path, rewriteImports(b.binding.text, b.module.path), b.binding.path)
+	return fmt.Errorf("%w\n%s is the binding of the pack for %s, which expects packages or functions that this revision lacks: "+
+		"check out a revision that docs/reference lists, or pass your own binding with --package and --binding", err, binding.MainName, p.Product)
 }
-
-// overlay writes the file for go build -overlay and returns its path.
-func (b *builder) overlay(replace map[string]string) (string, error) {
-	return b.cache.file("overlay.json", overlayJSON(replace))
-}
-
-func overlayJSON(replace map[string]string) []byte {
-	text, _ := json.Marshal(map[string]any{"Replace": replace}) // cannot fail for strings
-	return text
-}
-
-// hideTests removes the package's own tests from the build. Otherwise their TestMain and variable
-// initializers would run, and their imports would be compiled.
-func (b *builder) hideTests(replace map[string]string) error {
-	files, err := os.ReadDir(b.module.packageDir)
-	for _, f := range files {
-		if isTest(f.Name()) {
-			replace[filepath.Join(b.module.packageDir, f.Name())] = ""
-		}
-	}
-	return err
-}
-
-func isTest(path string) bool { return strings.HasSuffix(path, "_test.go") }

@@ -1,14 +1,11 @@
 package tree
 
 import (
-	"crypto/sha256"
 	"errors"
 	"fmt"
-	"maps"
 	"path/filepath"
-	"slices"
-	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 )
 
@@ -51,15 +48,15 @@ func (t *Tree) bundledPackage(importPath string) string {
 }
 
 // bundledBinary is build for a tree that is part of a bundle.
-func (b *builder) bundledBinary(set Set) (binary string, made bool, err error) {
-	p, err := b.tree.bundled()
+func (s *Subject) bundledBinary(set Set) (binary string, made bool, err error) {
+	p, err := s.tree.bundled()
 	switch {
 	case err != nil:
-		return "", false, &BuildError{err: err}
-	case b.tree.debug != nil || !b.binding.runsMain || set.Name != None:
+		return "", false, build.NewCompileError(err)
+	case s.debug != nil || !s.binding.RunsMain || set.Name != None:
 		return "", false, fmt.Errorf("%s: a bundle runs only the main function as it was built, without a debugger, a binding or patches: use a checkout", p.Dir)
 	case p.Binary == "":
-		return "", false, &BuildError{err: errors.New(p.Problem)}
+		return "", false, build.NewCompileError(errors.New(p.Problem))
 	}
 	return p.Binary, false, nil
 }
@@ -67,38 +64,26 @@ func (b *builder) bundledBinary(set Set) (binary string, made bool, err error) {
 // Fingerprint returns a hash of the subject's source code, patches, build tags, Go version and platform. Unlike Source,
 // it is the same on every machine, and in a bundle.
 func (s *Subject) Fingerprint() (string, error) {
-	t := s.builder.tree
-	if t.isBundled() {
-		p, err := t.bundled()
+	if s.builder == nil {
+		p, err := s.tree.bundled()
 		return p.Fingerprint, err
 	}
-	env, err := t.environment()
-	if err != nil {
-		return "", err
-	}
-	maps.DeleteFunc(env, func(name, _ string) bool { return slices.Contains(machineVariables, name) })
-	env["GOFLAGS"] = strings.Join(slices.DeleteFunc(t.goFlags(), func(flag string) bool {
-		name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
-		return name != "tags" && name != "ldflags"
-	}), " ")
+	patches := map[string][]byte{}
 	for _, p := range s.Patches {
-		env["patch "+filepath.Base(p.Path)] = string(p.text)
+		patches[filepath.Base(p.Path)] = p.text
 	}
-	settings, err := settingsKey(t, s.builder.binding, env)
-	if err != nil {
-		return "", err
-	}
-	in, err := s.builder.inputs()
-	if err != nil {
-		return "", &BuildError{err: err}
-	}
-	return fmt.Sprintf("%x", sha256.Sum256([]byte(settings+in.digest))), nil
+	return s.builder.Fingerprint(patches)
 }
 
 // Program builds the subject without starting it, and returns what a bundle needs of it, with absolute paths.
 func (s *Subject) Program() (p bundle.BundledProgram, err error) {
-	t := s.builder.tree
-	if p.Dir = t.packageDir(); len(s.Patches) > 0 {
+	t := s.tree
+	if s.builder == nil {
+		bundled, err := t.bundled()
+		return *bundled, err
+	}
+	p.Dir = t.packageDir()
+	if len(s.Patches) > 0 {
 		return p, fmt.Errorf("%s: expected a tree without patches, found %s: apply them first", p.Dir, s.Patches[0].Path)
 	}
 	if p.Fingerprint, err = s.Fingerprint(); err != nil {
@@ -107,20 +92,20 @@ func (s *Subject) Program() (p bundle.BundledProgram, err error) {
 	if p.Binary, _, err = s.build(Set{Name: None}); err != nil {
 		return p, err
 	}
-	sources, err := t.listSources()
+	sources, err := s.builder.Go.Sources()
 	if err != nil {
 		return p, err
 	}
 	for _, f := range sources {
 		p.Sources = append(p.Sources, bundle.BundledFile(f))
 	}
-	p.Modules = t.modules()
+	p.Modules = modulesOf(s.builder.Go)
 	for _, dir := range p.Modules {
 		for file := range crdFiles(dir, "") {
 			p.CRDFiles = append(p.CRDFiles, file)
 		}
 	}
-	packages, err := t.listPackages([]string{"-e"}, nil)
+	packages, err := s.builder.Go.ListPackages([]string{"-e"}, nil)
 	p.Packages = map[string]string{}
 	for i := range packages {
 		if listed := &packages[i]; !listed.Standard && listed.Dir != "" {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -75,8 +76,11 @@ func (s *Subject) Declared(of schema.GroupResource) map[string]any {
 // on.
 func (s *Subject) searchDirs() []string {
 	s.sourcesOnce.Do(func() {
-		t := s.builder.tree
-		s.sources = append([]string{t.Dir}, t.modules()...)
+		if s.builder == nil {
+			s.sources = append([]string{s.tree.Dir}, s.tree.bundledModules()...)
+		} else {
+			s.sources = append([]string{s.tree.Dir}, modulesOf(s.builder.Go)...)
+		}
 	})
 	return s.sources
 }
@@ -108,7 +112,16 @@ func (t *Tree) modules() []string {
 	if t.isBundled() {
 		return t.bundledModules()
 	}
-	packages, _ := t.listPackages(nil, nil) // the build reports this error
+	own := *t // goTool would make the caller's paths absolute
+	tool, err := own.goTool("")
+	if err != nil {
+		return nil // the build reports this error
+	}
+	return modulesOf(tool)
+}
+
+func modulesOf(tool *gocmd.GoTool) []string {
+	packages, _ := tool.ListPackages(nil, nil) // the build reports this error
 	var all []string
 	for i := range packages {
 		if m := packages[i].Module; m != nil && m.Dir != "" { // a vendored module has no folder

@@ -10,7 +10,7 @@
 //
 // The overlay also patches the Go runtime to make runs deterministic (see package goroot), and
 // instruments the tree's own module to record the functions, branches and statements that run (see
-// Traced).
+// Traced). sim/internal/build does all of that.
 //
 // The package defines no flags and prints only to the writers that it is given.
 package tree

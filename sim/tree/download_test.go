@@ -2,17 +2,13 @@ package tree
 
 import (
 	"archive/zip"
-	"context"
 	"io"
 	"net/http"
-	"net/http/httptest"
-	"os"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -37,25 +33,6 @@ func serveLib(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// useProxy points the go command at a local module proxy and an empty module cache. It returns the
-// number of requests that the proxy has received.
-func useProxy(t *testing.T, handler http.HandlerFunc) *atomic.Int32 {
-	t.Helper()
-	var requests atomic.Int32
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		requests.Add(1)
-		handler(w, r)
-	}))
-	t.Cleanup(proxy.Close)
-	t.Setenv("GOPROXY", proxy.URL)
-	t.Setenv("GOPRIVATE", "")
-	t.Setenv("GONOPROXY", "")
-	t.Setenv("GOSUMDB", "off")
-	t.Setenv("GOMODCACHE", t.TempDir())
-	t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" -modcacherw")
-	return &requests
-}
-
 // requiringLib returns the tiny module with a binding that imports lib.example, which is in go.mod
 // and go.sum. Only the compile step loads the binding's imports.
 func requiringLib(t *testing.T) Config {
@@ -64,15 +41,15 @@ func requiringLib(t *testing.T) Config {
 	c.Kinds, c.PlainGo = []string{None}, true
 	testfiles.Write(t, filepath.Join(c.Tree.Dir, "go.mod"), tinyMod+"\nrequire lib.example v1.0.0\n")
 	testfiles.Write(t, c.Binding, strings.NewReplacer("Third()", "lib.Name", "\"testing\"\n", "\"testing\"\n\n\t\"lib.example\"\n").Replace(tinyBinding))
-	useProxy(t, serveLib)
-	goOutput(t, c.Tree.Dir, "mod", "download", "lib.example")
+	buildtest.UseProxy(t, serveLib)
+	buildtest.GoOutput(t, c.Tree.Dir, "mod", "download", "lib.example")
 	return c
 }
 
 // A download is announced. Once the module cache has the module, builds do not use the network.
 func TestDownloadIsAnnounced(t *testing.T) {
 	c := requiringLib(t)
-	requests := useProxy(t, serveLib)
+	requests := buildtest.UseProxy(t, serveLib)
 	for _, downloads := range []bool{true, false} {
 		var progress strings.Builder
 		c.Tree.Progress, c.Cache = &progress, t.TempDir()
@@ -95,21 +72,19 @@ func TestDownloadFailures(t *testing.T) {
 	tests := []struct {
 		name, want string
 		proxy      http.HandlerFunc // nil sets GOPROXY=off
-		timeout    time.Duration
 	}{
-		{"the proxy never answers", "no progress for 200ms: check the network", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, 200 * time.Millisecond},
-		{"the proxy lacks the module", "404 Not Found", http.NotFound, 0},
-		{"the proxy refuses the module", "a module cannot be downloaded: make `go mod download` pass in", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }, 0},
-		{"downloads are disabled", "GOPROXY=off", nil, 0},
+		{"the proxy lacks the module", "404 Not Found", http.NotFound},
+		{"the proxy refuses the module", "a module cannot be downloaded: make `go mod download` pass in", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }},
+		{"downloads are disabled", "GOPROXY=off", nil},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			c := requiringLib(t)
-			if useProxy(t, test.proxy); test.proxy == nil {
+			if buildtest.UseProxy(t, test.proxy); test.proxy == nil {
 				t.Setenv("GOPROXY", "off")
 			}
 			var progress strings.Builder
-			c.Tree.Progress, c.Tree.stallTimeout = &progress, test.timeout
+			c.Tree.Progress = &progress
 			s := open(t, c)
 			err := s.Build(s.Sets)
 			if err == nil || !strings.Contains(err.Error(), test.want) {
@@ -119,24 +94,5 @@ func TestDownloadFailures(t *testing.T) {
 				t.Errorf("unexpected progress output %q", &progress)
 			}
 		})
-	}
-}
-
-// A slow download continues for as long as the module cache grows.
-func TestWaitForStall(t *testing.T) {
-	sizes := []int64{0, 1, 2, 3, 3}
-	ticks := make(chan time.Time, len(sizes))
-	for range sizes {
-		ticks <- time.Time{}
-	}
-	calls := 0
-	size := func() int64 { calls++; return sizes[calls-1] }
-	if !waitForStall(t.Context(), ticks, size) || calls != len(sizes) {
-		t.Errorf("want a stall after %d measurements, got %d measurements", len(sizes), calls)
-	}
-	finished, cancel := context.WithCancel(t.Context())
-	cancel()
-	if waitForStall(finished, nil, func() int64 { return 0 }) {
-		t.Error("a finished download counts as stalled")
 	}
 }

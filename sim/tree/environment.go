@@ -16,8 +16,8 @@ type environment struct {
 
 func (s *Subject) newEnvironment(c *Config) environment {
 	e := environment{settings: c.Isolation}
-	if s.runsMain() {
-		needed := []string{s.builder.tree.Dir, s.builder.cache.dir}
+	if s.binding.RunsMain {
+		needed := []string{s.tree.Dir, s.cache.Dir}
 		if c.Main != nil { // a variable of the pod may name a file of the host
 			needed = slices.AppendSeq(needed, maps.Values(c.Main.Env))
 		}

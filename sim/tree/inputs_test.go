@@ -13,7 +13,15 @@ import (
 func keyOfAll(t *testing.T, c Config) string {
 	t.Helper()
 	s := open(t, c)
-	key, err := s.builder.binaryKey(s.Patches)
+	all, err := s.Set(All)
+	if err != nil {
+		t.Fatal(err)
+	}
+	changes, err := s.changesOf(all)
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, err := s.builder.Key(changes)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -122,5 +130,26 @@ func TestKeyFollowsPatchesBindingAndFlags(t *testing.T) {
 func TestKeyDoesNotDependOnTheLocation(t *testing.T) {
 	if first, second := keyOfAll(t, tiny(t)), keyOfAll(t, tiny(t)); first != second {
 		t.Errorf("two checkouts of one tree have the keys %s and %s", first, second)
+	}
+}
+
+func TestKeyCoversTheCCompiler(t *testing.T) {
+	c := tiny(t)
+	keys := func() (key, fingerprint string) {
+		s := open(t, c)
+		fingerprint, err := s.Fingerprint()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s.Source(), fingerprint
+	}
+	key, fingerprint := keys()
+	for _, name := range []string{"CGO_CPPFLAGS", "CGO_CXXFLAGS", "CGO_FFLAGS", "CXX", "FC", "CC"} {
+		t.Setenv(name, "cc -DOTHER")
+		before := key
+		var now string
+		if key, now = keys(); key == before || now != fingerprint {
+			t.Errorf("another %s must change the cache key, and not the fingerprint", name)
+		}
 	}
 }

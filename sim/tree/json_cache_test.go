@@ -2,11 +2,11 @@ package tree
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -40,7 +40,8 @@ func Third() string  { return "" }
 
 // sigs.k8s.io/json uses the decode cache, from the module cache, from a vendor directory and in a workspace.
 func TestKubernetesJSONIsCached(t *testing.T) {
-	version := goOutput(t, ".", "list", "-m", "-f", "{{.Version}}", k8sJSONModule)
+	const k8sJSONModule = "sigs.k8s.io/json"
+	version := buildtest.GoOutput(t, ".", "list", "-m", "-f", "{{.Version}}", k8sJSONModule)
 	sums, err := os.ReadFile("../../go.sum")
 	if err != nil {
 		t.Fatal(err)
@@ -56,9 +57,9 @@ func TestKubernetesJSONIsCached(t *testing.T) {
 			})
 			switch name {
 			case "vendor":
-				goOutput(t, dir, "mod", "vendor")
+				buildtest.GoOutput(t, dir, "mod", "vendor")
 			case "workspace":
-				goOutput(t, dir, "work", "init", ".")
+				buildtest.GoOutput(t, dir, "work", "init", ".")
 			}
 			c := Config{Tree: Tree{Dir: dir, Package: "./ctl"}, Binding: filepath.Join(dir, "tiny_test.go.in"), Kinds: []string{None}, Cache: t.TempDir()}
 			s := open(t, c)
@@ -70,15 +71,4 @@ func TestKubernetesJSONIsCached(t *testing.T) {
 			}
 		})
 	}
-}
-
-func goOutput(t *testing.T, dir string, args ...string) string {
-	t.Helper()
-	cmd := exec.Command("go", args...)
-	cmd.Dir = dir
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("go %s: %v", strings.Join(args, " "), err)
-	}
-	return string(out)
 }

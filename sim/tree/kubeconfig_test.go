@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -50,7 +51,7 @@ func TestUsersClusterIsOutOfReach(t *testing.T) {
 	if diff := cmp.Diff([]string{"info : token: region:north", "ended: exit status 0"}, engine.log); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
-	if len(state(t, scratch)) > 1 {
+	if len(buildtest.ModTimes(t, scratch)) > 1 {
 		t.Error("the login program of the user's kubeconfig has run")
 	}
 }

@@ -37,8 +37,8 @@ func (s *Subject) remoteOf(c story.Controller, set string) *lockstep.Remote {
 
 // checkMode fails if a controller has arguments or variables that its program cannot receive.
 func (s *Subject) checkMode(c story.Controller) error {
-	if c.Mode != nil && !s.runsMain() {
-		return fmt.Errorf("%s: args and env: expected a tree that runs a main function, found the binding %s: configure the controller there", c.Pos, s.builder.binding.path)
+	if c.Mode != nil && !s.binding.RunsMain {
+		return fmt.Errorf("%s: args and env: expected a tree that runs a main function, found the binding %s: configure the controller there", c.Pos, s.binding.Path)
 	}
 	return nil
 }

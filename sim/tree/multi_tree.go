@@ -40,7 +40,7 @@ func (s *Subject) Join(other *Subject, name, set string) error {
 // checkSynchronizable checks that the source tree uses a supported Go version, so that its virtual
 // clock can be synchronized with those of other processes.
 func (s *Subject) checkSynchronizable(name string) error {
-	if s.Warning != "" && s.builder.runtimeFiles == nil {
+	if s.Warning != "" && !s.isPatched() {
 		return fmt.Errorf("cannot add the tree %s: a run of several trees needs a Go version that can be patched: %s", name, s.Warning)
 	}
 	return nil
@@ -49,14 +49,14 @@ func (s *Subject) checkSynchronizable(name string) error {
 // checkNoPatchOverlap checks that two source trees in the same directory do not patch the same file
 // with different series, which would leave its contents ambiguous.
 func (s *Subject) checkNoPatchOverlap(other *Subject, name string) error {
-	if s.builder.tree.Dir != other.builder.tree.Dir || samePatches(s.Patches, other.Patches) {
+	if s.tree.Dir != other.tree.Dir || samePatches(s.Patches, other.Patches) {
 		return nil
 	}
-	ours, err := apply(s.builder.tree.Dir, s.Patches)
+	ours, err := apply(s.tree.Dir, s.Patches)
 	if err != nil {
 		return err
 	}
-	theirs, err := apply(other.builder.tree.Dir, other.Patches)
+	theirs, err := apply(other.tree.Dir, other.Patches)
 	if err != nil {
 		return err
 	}
@@ -144,7 +144,7 @@ func (s *Subject) role(c story.Controller, set string) lockstep.Role {
 
 // Elects reports whether the binding runs leader election when a scenario written for a built-in
 // controller model asks for it.
-func (s *Subject) Elects() bool { return s.builder.binding.elects }
+func (s *Subject) Elects() bool { return s.binding.Elects }
 
 // Runner returns the function, for sim.Options, that runs a scenario's controllers with a patch
 // set. The set must have been built.
@@ -181,14 +181,14 @@ func (s *Subject) serves(c story.Controller) error {
 	programs, err := s.programs()
 	if name := cmp.Or(c.Program, c.Name); programs != nil && !slices.Contains(programs, name) {
 		return fmt.Errorf("%s: expected a process that %s serves (%s), found %q: to give a process another name, set its program, as in {name: %s, program: %s}",
-			c.Pos, s.builder.binding.path, strings.Join(programs, ", "), name, c.Name, cmp.Or(programs...))
+			c.Pos, s.binding.Path, strings.Join(programs, ", "), name, c.Name, cmp.Or(programs...))
 	}
 	return err
 }
 
 func (s *Subject) programs() ([]string, error) {
-	if s.builder.binding.programs != nil {
-		return s.builder.binding.programs, nil
+	if s.binding.Programs != nil {
+		return s.binding.Programs, nil
 	}
 	for _, r := range s.remotes {
 		return r.Programs()

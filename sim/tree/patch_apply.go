@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 )
 
 // A patchedFile is a file of the source tree after the patches are applied.
@@ -129,7 +131,7 @@ func touchedPaths(p Patch) ([]string, error) {
 	cmd := exec.Command("git", "apply", "--numstat", "-z", "-")
 	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = gitEnv("/"), bytes.NewReader(p.text), &out, &stderr
 	if err := cmd.Run(); err != nil {
-		return nil, fmt.Errorf("%s is not a patch that git can read:\n%s", p.Path, firstLines(stderr.String(), err))
+		return nil, fmt.Errorf("%s is not a patch that git can read:\n%s", p.Path, gocmd.FirstLines(stderr.String(), err))
 	}
 	var paths []string
 	for line := range strings.SplitSeq(out.String(), "\x00") {
@@ -163,7 +165,7 @@ func (s *patchSandbox) git(args ...string) error {
 	cmd.Dir, cmd.Env = s.dir, gitEnv(filepath.Dir(s.dir))
 	out, err := cmd.CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("git %s:\n%s", strings.Join(displayArgs(args), " "), firstLines(string(out), err))
+		return fmt.Errorf("git %s:\n%s", strings.Join(displayArgs(args), " "), gocmd.FirstLines(string(out), err))
 	}
 	return nil
 }
@@ -189,20 +191,4 @@ func (s *patchSandbox) changes() ([]patchedFile, error) {
 		all = append(all, patchedFile{path: path, content: content, deleted: err != nil})
 	}
 	return all, nil
-}
-
-// maxErrorLines limits how much of another program's output an error repeats.
-const maxErrorLines = 12
-
-// firstLines returns the first lines of a program's output, or err's text if there was no output.
-func firstLines(out string, err error) string {
-	out = strings.TrimSpace(out)
-	if out == "" {
-		return err.Error()
-	}
-	lines := strings.Split(out, "\n")
-	if more := len(lines) - maxErrorLines; more > 0 {
-		lines = append(lines[:maxErrorLines], fmt.Sprintf("... and %d more lines", more))
-	}
-	return strings.Join(lines, "\n")
 }

@@ -1,12 +1,16 @@
 package tree
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
+	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -99,42 +103,45 @@ func testSeedsDecideRuns(t *testing.T, s *Subject) {
 	}
 }
 
-// If Go is unsupported or does not compile with the patches, the tree is still built and Warning
-// says why.
+// If a required patch of Go fails, a binding is still built and Warning says why. A main function is refused.
 func TestUnsupportedGo(t *testing.T) {
-	c := tiny(t)
-	c.Kinds = []string{All}
-	s := open(t, c)
-	for path := range s.builder.runtimeFiles {
-		if strings.HasSuffix(path, "vmreplay_turn.go") {
-			s.builder.runtimeFiles[path] = []byte("package runtime\n\nvar x int = \"y\"\n")
-		}
-	}
-	if err := s.Build(s.Sets); err != nil {
-		t.Fatal(err)
-	}
-	if !strings.Contains(s.Warning, "runs may be nondeterministic") || !strings.Contains(s.Warning, "vmreplay_turn.go") {
-		t.Errorf("the warning is %q", s.Warning)
-	}
-	if got := reportedBy(t, s, All); got != "first second nothing" {
-		t.Errorf("got %q", got)
-	}
-	if err := s.patchRuntime(map[string]string{"GOROOT": t.TempDir(), "GOMODCACHE": "/none"}); err != nil || !strings.Contains(s.Warning, "go1.26") {
-		t.Errorf("error %v, warning %q", err, s.Warning)
+	for want, change := range map[string]func(string) string{
+		"required patch sql-stubs does not match":   buildtest.Replacing("OpenDB(", "OpenPool("),
+		"required patch sql-stubs does not compile": buildtest.Replacing("OpenDB(c driver.Connector) *DB {", "OpenDB(connector driver.Connector) *DB { c := connector"),
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Setenv("GOROOT", buildtest.ChangedGo(t, map[string]func(string) string{"src/database/sql/sql.go": change}))
+			c := tiny(t)
+			c.Kinds = []string{All}
+			testfiles.Write(t, filepath.Join(c.Tree.Dir, "ctl/db.go"), "package ctl\n\nimport _ \"database/sql\"\n")
+			s := open(t, c)
+			if err := s.Build(s.Sets); err != nil {
+				t.Fatal(err)
+			}
+			if !strings.Contains(s.Warning, "runs may be nondeterministic") || !strings.Contains(s.Warning, want) || !strings.Contains(s.Warning, goruntime.TestedVersions) {
+				t.Errorf("the warning is %q", s.Warning)
+			}
+			if got := reportedBy(t, s, All); got != "first second nothing" {
+				t.Errorf("got %q", got)
+			}
+
+			s = open(t, emptyMain(t))
+			err := s.Build(s.Sets)
+			_, blamesTree := errors.AsType[*BuildError](err)
+			if err == nil || blamesTree || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "GOTOOLCHAIN=go1.") {
+				t.Errorf("for a main function, the error is %#v: %[1]v", err)
+			}
+		})
 	}
 }
 
-// A program's own main function needs the patched runtime, and its absence is reported before any
-// build.
+func emptyMain(t *testing.T) Config {
+	dir := testfiles.New(t, map[string]string{"go.mod": tinyMod, "main.go": "package main\n\nimport _ \"database/sql\"\n\nfunc main() {}\n"})
+	return Config{Tree: Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Kinds: []string{None}, Cache: t.TempDir()}
+}
+
 func TestMainNeedsPatchedRuntime(t *testing.T) {
-	c := Config{
-		Tree: Tree{Dir: testfiles.New(t, map[string]string{"go.mod": tinyMod, "main.go": "package main\n\nfunc main() {}\n"}), Package: "."},
-		Main: &lockstep.Pod{}, Kinds: []string{None}, Cache: t.TempDir(),
-	}
-	err := open(t, c).patchRuntime(map[string]string{"GOROOT": t.TempDir(), "GOMODCACHE": "/none"})
-	if err == nil || !strings.Contains(err.Error(), "needs the patched Go runtime") || !strings.Contains(err.Error(), "go1.26") {
-		t.Errorf("with an unknown Go: error %v", err)
-	}
+	c := emptyMain(t)
 	c.PlainGo = true
 	if _, err := Open(c); err == nil || !strings.Contains(err.Error(), "--plain-go") {
 		t.Errorf("with PlainGo: error %v", err)

@@ -1,13 +1,12 @@
 package tree
 
 import (
-	"crypto/sha256"
 	"debug/buildinfo"
-	"encoding/hex"
+	"errors"
 	"io"
-	"os"
-	"path/filepath"
 	"sync"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build"
 )
 
 // heldUntilExit keeps the caches of Rebuild reachable, so that no process trims their binaries.
@@ -25,56 +24,23 @@ func Rebuild(running string, progress io.Writer) (binary, warning string, err er
 			}
 		}
 	}
-	if err := t.check(); err != nil {
-		return "", "", err
-	}
-	env, err := t.environment()
+	builder, err := t.builder()
 	if err != nil {
 		return "", "", err
 	}
-	stored, err := openCache("")
-	if err != nil {
-		return "", "", err
+	binary, err = builder.Retest(running)
+	if unpatchable, isPatchError := errors.AsType[*build.PatchError](err); isPatchError {
+		return running, unpatchable.StockGoWarning(), nil
 	}
-	stored.progress = progress
-	s := &Subject{builder: &builder{tree: t, cache: stored}}
-	if err := s.patchRuntime(env); err != nil || s.Warning != "" {
-		return running, s.Warning, err
-	}
-	key, err := s.builder.keyOf(running)
-	if err != nil {
-		return "", "", err
-	}
-	binary, _, err = stored.binary(key, "the test of "+t.packageDir(), " with the patched Go runtime", s.builder.rebuildTest)
-	heldUntilExit.Store(stored, nil)
+	heldUntilExit.Store(builder.Cache, nil)
 	return binary, "", err
 }
 
-// keyOf returns the cache key for the rebuilt form of a binary. The binary's contents stand for all
-// its inputs.
-func (b *builder) keyOf(running string) (string, error) {
-	f, err := os.Open(running)
+// builder returns a builder with the user's cache.
+func (t *Tree) builder() (*build.Builder, error) {
+	tool, err := t.goTool("")
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	defer f.Close()
-	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
-		return "", err
-	}
-	b.hashRuntime(h)
-	return hex.EncodeToString(h.Sum(nil)[:16]), nil
-}
-
-func (b *builder) rebuildTest(out string) error {
-	replace := map[string]string{}
-	for path, text := range b.runtimeFiles {
-		file, err := b.cache.file(filepath.Base(path), text)
-		if err != nil {
-			return err
-		}
-		replace[path] = file
-	}
-	_, err := b.compile(replace, out)
-	return err
+	return build.New(tool, t.Progress)
 }

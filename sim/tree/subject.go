@@ -8,6 +8,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build"
+	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
+	"github.com/vmreplay/vmreplay/sim/internal/build/cache"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -50,7 +53,11 @@ type Subject struct {
 	isolate     bool
 	pod         string        // path of the file with Config.Main
 	main        *lockstep.Pod // Config.Main, unless a pack's binding runs it
-	builder     *builder
+	tree        *Tree
+	binding     *binding.BindingFile
+	debug       *Debug
+	builder     *build.OperatorBuild // nil if a bundle has the binary
+	cache       *cache.BuildCache
 	environment environment
 	remotes     map[string]*lockstep.Remote // the child processes of each patch set
 	others      []*companion
@@ -63,7 +70,6 @@ type Subject struct {
 // apply and patch by patch.
 func Open(c Config) (*Subject, error) {
 	tree := c.Tree
-	tree.cacheDir = c.Cache
 	if tree.Progress == nil {
 		tree.Progress = c.Progress
 	}
@@ -74,7 +80,7 @@ func Open(c Config) (*Subject, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Subject{isolate: c.Isolate, remotes: map[string]*lockstep.Remote{}}
+	s := &Subject{tree: &tree, binding: bound, debug: c.Debug, isolate: c.Isolate, remotes: map[string]*lockstep.Remote{}}
 	if s.Patches, err = LoadPatches(c.Patches); err != nil {
 		return nil, err
 	}
@@ -88,45 +94,27 @@ func Open(c Config) (*Subject, error) {
 	if s.Sets, err = Sets(s.Patches, kinds); err != nil {
 		return nil, err
 	}
-	stored, err := openCache(c.Cache)
-	if err != nil {
+	if c.PlainGo && bound.RunsMain {
+		return nil, errors.New("--plain-go: a program's own main function runs only with the patched Go runtime: remove the flag, or write a binding that starts the controllers (see: vmreplay bind)")
+	}
+	if err := s.openBuilder(&c); err != nil {
 		return nil, err
 	}
-	stored.progress = c.Progress
 	if c.Main != nil {
 		text, err := lockstep.MarshalPod(*c.Main)
 		if err != nil {
 			return nil, err
 		}
-		if s.pod, err = stored.file("pod.json", text); err != nil {
+		s.pod, err = s.cache.File("pod.json", text)
+		if err != nil {
 			return nil, err
 		}
 	}
 	if p := operator.ProfileOf(c.Tree.Dir); p == nil || !p.Runs(c.Tree.Package) {
 		s.main = c.Main
 	}
-	env, err := tree.environment()
-	if err != nil {
-		return nil, err
-	}
-	key, err := settingsKey(&tree, bound, env)
-	if err != nil {
-		return nil, err
-	}
-	s.builder = &builder{tree: &tree, binding: bound, cache: stored, key: key, sources: sync.OnceValues(tree.sources)}
-	s.builder.inputs = sync.OnceValues(func() (inputs, error) { return tree.listInputs(bound) })
-	if c.Debug != nil {
-		s.builder.tree.debug = &debugBuild{Debug: *c.Debug}
-		s.builder.key += fmt.Sprintf(" debug %q %q", tree.Dir, bound.path) // the binary holds these paths
-	}
 	s.environment = s.newEnvironment(&c)
-	if c.PlainGo && s.runsMain() {
-		return nil, errors.New("--plain-go: a program's own main function runs only with the patched Go runtime: remove the flag, or write a binding that starts the controllers (see: vmreplay bind)")
-	}
-	if c.PlainGo {
-		return s, nil
-	}
-	return s, s.patchRuntime(env)
+	return s, nil
 }
 
 func (s *Subject) checkPatches(tree *Tree) error {
@@ -164,11 +152,6 @@ func (s *Subject) Build(sets []Set) error {
 			continue
 		}
 		binary, made, err := s.build(set)
-		if errors.Is(err, errPatchedRuntime) {
-			if err = s.fallBackToPlainGo(err); err == nil {
-				binary, made, err = s.build(set)
-			}
-		}
 		if err != nil {
 			return err
 		}
@@ -176,39 +159,29 @@ func (s *Subject) Build(sets []Set) error {
 			s.Built++
 		}
 		remote := &lockstep.Remote{
-			Isolate: s.isolate, Once: s.builder.binding.runsMain, Seeded: s.builder.runtimeFiles != nil,
+			Isolate: s.isolate, Once: s.binding.RunsMain, Seeded: s.isPatched(),
 			Command: func() *exec.Cmd { return s.command(binary) },
 		}
-		if s.builder.tree.debug != nil && !s.runsMain() { // what a main function prints becomes its log
-			remote.Output = s.builder.tree.debug.Output
+		if s.debug != nil && !s.binding.RunsMain { // what a main function prints becomes its log
+			remote.Output = s.debug.Output
 		}
 		if _, err := remote.Programs(); err != nil {
-			return fmt.Errorf("patch set %s: the test binary of %s does not run: %w", set.Name, s.builder.tree.Package, err)
+			return fmt.Errorf("patch set %s: the test binary of %s does not run: %w", set.Name, s.tree.Package, err)
 		}
 		s.remotes[set.Name] = remote
 	}
 	return nil
 }
 
-// build returns the binary for a patch set, and whether it had to be built.
-func (s *Subject) build(set Set) (binary string, made bool, err error) {
-	if debug := s.builder.tree.debug; debug != nil {
-		if debug.patched, err = apply(s.builder.tree.Dir, set.patches(s.Patches)); err != nil {
-			return "", false, err
-		}
-	}
-	return s.builder.build(set, s.Patches)
-}
-
 // command returns the command that starts a child in its package's directory, as go test does.
 func (s *Subject) command(binary string) *exec.Cmd {
-	cmd := exec.Command(binary, "-test.run=^"+s.builder.binding.test+"$", "-test.timeout=0")
-	cmd.Dir = s.builder.tree.packageDir()
+	cmd := exec.Command(binary, "-test.run=^"+s.binding.Test+"$", "-test.timeout=0")
+	cmd.Dir = s.tree.packageDir()
 	s.environment.apply(cmd)
 	if s.pod != "" {
 		cmd.Env = append(cmd.Environ(), lockstep.EnvPod+"="+s.pod)
 	}
-	if s.builder.tree.debug != nil {
+	if s.debug != nil {
 		cmd.Env = append(cmd.Environ(), lockstep.EnvVisits+"=1")
 	}
 	return cmd
@@ -217,15 +190,15 @@ func (s *Subject) command(binary string) *exec.Cmd {
 // Source returns a key for the source tree's contents and its program's pod. Subjects with equal
 // Source behave the same.
 func (s *Subject) Source() string {
-	if s.builder.tree.isBundled() {
-		return s.builder.key + s.builder.tree.Dir + s.pod // an unpacked bundle never changes
+	if s.builder == nil {
+		return s.tree.packageDir() + s.pod // an unpacked bundle never changes
 	}
-	in, _ := s.builder.inputs() // Build reports this error
-	return s.builder.key + in.digest + s.pod
+	key, _ := s.builder.Key(nil) // Build reports this error
+	return key + s.pod
 }
 
 // Module returns the directory of the controller's module.
-func (s *Subject) Module() string { return s.builder.tree.moduleDir() }
+func (s *Subject) Module() string { return s.tree.moduleDir() }
 
 // Close stops the child processes.
 func (s *Subject) Close() {
@@ -235,5 +208,5 @@ func (s *Subject) Close() {
 	for _, o := range s.others {
 		o.Close()
 	}
-	s.builder.cache.release()
+	s.cache.Release()
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -40,7 +41,7 @@ func (l *noteEngine) Quiesced(_ time.Duration, arrivals []lockstep.Arrival) lock
 // source tree is unchanged.
 func TestSubjectRunsEverySet(t *testing.T) {
 	c := tiny(t)
-	before := state(t, c.Tree.Dir)
+	before := buildtest.ModTimes(t, c.Tree.Dir)
 	s := open(t, c)
 	if err := s.Build(s.Sets); err != nil {
 		t.Fatal(err)
@@ -65,7 +66,7 @@ func TestSubjectRunsEverySet(t *testing.T) {
 	if err := again.Build(again.Sets); err != nil || again.Built != 0 {
 		t.Errorf("error %v, %d binaries were built the second time, want 0", err, again.Built)
 	}
-	if diff := cmp.Diff(before, state(t, c.Tree.Dir)); diff != "" {
+	if diff := cmp.Diff(before, buildtest.ModTimes(t, c.Tree.Dir)); diff != "" {
 		t.Errorf("the tree was changed (-before +after):\n%s", diff)
 	}
 }
@@ -186,9 +187,9 @@ func TestWaysToBuild(t *testing.T) {
 			c := tiny(t)
 			c.Kinds = []string{All}
 			test.change(t, &c)
-			before := state(t, c.Tree.Dir)
+			before := buildtest.ModTimes(t, c.Tree.Dir)
 			defer func() {
-				if diff := cmp.Diff(before, state(t, c.Tree.Dir)); diff != "" {
+				if diff := cmp.Diff(before, buildtest.ModTimes(t, c.Tree.Dir)); diff != "" {
 					t.Errorf("the tree was changed (-before +after):\n%s", diff)
 				}
 			}()

@@ -1,11 +1,9 @@
 package tree
 
 import (
-	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -133,22 +131,4 @@ func open(t *testing.T, c Config) *Subject {
 	}
 	t.Cleanup(s.Close)
 	return s
-}
-
-// state returns the modification time of every file and directory in a tree.
-func state(t *testing.T, dir string) map[string]time.Time {
-	t.Helper()
-	all := map[string]time.Time{}
-	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		info, err := d.Info()
-		all[path] = info.ModTime()
-		return err
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return all
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -35,7 +36,7 @@ func main() {
 func makeReadOnly(t *testing.T, dir string) {
 	t.Helper()
 	chmod := func(mode fs.FileMode) {
-		for path := range state(t, dir) {
+		for path := range buildtest.ModTimes(t, dir) {
 			if err := os.Chmod(path, mode); err != nil {
 				t.Fatal(err)
 			}
@@ -60,13 +61,13 @@ func TestGoAndToolchainLines(t *testing.T) {
 			if !night.Enabled() && name != "only a missing toolchain" {
 				t.Skip("nightly: each language version compiles lockstep again")
 			}
-			requests := useProxy(t, http.NotFound)
+			requests := buildtest.UseProxy(t, http.NotFound)
 			t.Setenv("GOTOOLCHAIN", "auto")
 			dir := testfiles.New(t, map[string]string{
 				"go.mod": "module tiny.example\n\n" + lines + "\n", "main.go": sleepingMain, "vmreplay/operator.go.txt": "//go:build ignore\n\n" + mainBinding,
 			})
 			makeReadOnly(t, dir)
-			before := state(t, dir)
+			before := buildtest.ModTimes(t, dir)
 			s := open(t, Config{Tree: Tree{Dir: dir, Package: "."}, Binding: filepath.Join(dir, "vmreplay/operator.go.txt"), Cache: t.TempDir()})
 			if err := s.Build(s.Sets); err != nil {
 				t.Fatal(err)
@@ -78,7 +79,7 @@ func TestGoAndToolchainLines(t *testing.T) {
 					t.Errorf("got %+v and %q, want a clean report and %q", report, engine.log, want)
 				}
 			}
-			if diff := cmp.Diff(before, state(t, dir)); diff != "" || requests.Load() > 0 {
+			if diff := cmp.Diff(before, buildtest.ModTimes(t, dir)); diff != "" || requests.Load() > 0 {
 				t.Errorf("want no download and an unchanged tree, got %d requests and (-before +after):\n%s", requests.Load(), diff)
 			}
 		})
@@ -87,7 +88,7 @@ func TestGoAndToolchainLines(t *testing.T) {
 
 // A go line that is newer than the installed Go needs a toolchain download, which is announced.
 func TestNewerGoLine(t *testing.T) {
-	useProxy(t, http.NotFound)
+	buildtest.UseProxy(t, http.NotFound)
 	t.Setenv("GOTOOLCHAIN", "auto")
 	var progress strings.Builder
 	dir := testfiles.New(t, map[string]string{"go.mod": "module tiny.example\n\ngo 1.999.0\n", "main.go": sleepingMain})

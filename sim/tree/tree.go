@@ -3,24 +3,15 @@ package tree
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
-	"strings"
-	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
-
-// oldestGo is the first version of Go that has testing/synctest.
-const oldestGo = "go1.25"
-
-// suggestedGo is the supported toolchain that error messages recommend.
-const suggestedGo = "go1.26.0"
 
 // A Tree is the user's checkout of a controller. It is never written to.
 type Tree struct {
@@ -39,41 +30,13 @@ type Tree struct {
 	Progress io.Writer
 	// Context, when it is done, kills the go commands of the tree. It may be nil.
 	Context context.Context
-
-	// goEnv holds the answer to askForGoEnv. It is nil until that is known.
-	goEnv map[string]string
-	// cacheDir is Config.Cache.
-	cacheDir string
-	// forceReadOnly overrides -mod=mod in the user's flags, which would let go modify go.mod and
-	// go.sum.
-	forceReadOnly bool
-	// goroot, if set, is the alternative path through which the toolchain is used.
-	goroot string
-	// workFile, if set, is the value of GOWORK.
-	workFile string
-	// experiment is a GOEXPERIMENT value that the tree needs.
-	experiment string
-	// localToolchain makes the go command ignore the toolchain line of go.mod.
-	localToolchain bool
-	// stallTimeout replaces defaultStallTimeout if it is not zero.
-	stallTimeout time.Duration
-	// stalled is the error of a download that timed out. Later downloads return it at once.
-	stalled error
-	// debug is set if the tree is built for a debugger.
-	debug *debugBuild
 }
 
-// module holds the fields of go list that the overlay needs.
-type module struct {
-	packageDir, packageName, importPath string
-	path, dir                           string
-}
-
-func (t *Tree) context() context.Context {
-	if t.Context == nil {
-		return context.Background()
-	}
-	return t.Context
+// A Handler is a Go file that fakes an application. It is compiled into the controller's binary, with
+// the controller's dependencies.
+type Handler struct {
+	Application string // the name of the application that it serves
+	File        string
 }
 
 func (t *Tree) packageDir() string { return filepath.Join(t.Dir, t.Package) }
@@ -82,13 +45,13 @@ func (t *Tree) packageDir() string { return filepath.Join(t.Dir, t.Package) }
 // module.
 func (t *Tree) moduleDir() string { return cmp.Or(source.ModuleOf(t.packageDir()), t.packageDir()) }
 
-// check checks that the tree and its package exist, makes the paths absolute and selects the
-// toolchain.
+// check checks that the tree and its package exist, and makes the paths absolute.
 func (t *Tree) check() error {
-	var err error
-	if t.Dir, err = filepath.Abs(t.Dir); err != nil {
+	dir, err := filepath.Abs(t.Dir)
+	if err != nil {
 		return err
 	}
+	t.Dir = dir
 	if err := userfile.CheckFolder(t.Dir); err != nil {
 		return fmt.Errorf("--tree: expected a directory with a controller's source, %w at %s", err, t.Dir)
 	}
@@ -101,49 +64,37 @@ func (t *Tree) check() error {
 	if t.ModFile != "" && !filepath.IsAbs(t.ModFile) {
 		t.ModFile = filepath.Join(t.Dir, t.ModFile)
 	}
-	if t.isBundled() {
-		return nil
-	}
-	t.selectToolchain()
-	if err := t.readGoEnv(); err != nil {
-		return err
-	}
-	// A bundle has only a part of a vendor folder, so its dependencies come from the module cache.
-	t.forceReadOnly = bundle.Containing(t.Dir) != nil || slices.ContainsFunc(slices.Concat(t.goFlags(), t.Flags), func(flag string) bool {
-		return strings.Trim(flag, "-'\"") == "mod=mod"
-	})
 	return nil
 }
 
-// buildFlags returns the flags for every go command that loads packages. They make go report what
-// is missing from go.mod instead of adding it.
-func (t *Tree) buildFlags() []string {
-	flags := slices.Clone(t.Flags)
-	if t.ModFile != "" {
-		flags = append(flags, "-modfile="+t.ModFile)
-	}
-	if t.forceReadOnly {
-		flags = append(flags, "-mod=readonly")
-	}
-	return flags
-}
-
-// find returns the controller's package and module.
-func (t *Tree) find() (*module, error) {
-	args := append([]string{"list", "-find", "-json=Dir,Name,ImportPath,Module"}, t.buildFlags()...)
-	out, err := t.run(append(args, ".")...)
-	if err != nil {
+// goTool checks the tree, and returns its go command. cacheDir is Config.Cache.
+func (t *Tree) goTool(cacheDir string) (*gocmd.GoTool, error) {
+	if err := t.check(); err != nil {
 		return nil, err
 	}
-	var found struct {
-		Dir, Name, ImportPath string
-		Module                *struct{ Path, Dir string }
+	return gocmd.Open(gocmd.Options{
+		Dir:           t.Dir,
+		Package:       t.Package,
+		ModFile:       t.ModFile,
+		Flags:         t.Flags,
+		Progress:      t.Progress,
+		Context:       t.Context,
+		CacheDir:      cacheDir,
+		IgnoresVendor: bundle.Containing(t.Dir) != nil, // a bundle has only a part of a vendor folder
+	})
+}
+
+// PackageDir returns the folder of a package that the tree's program imports, or "" if there is none.
+func (t *Tree) PackageDir(importPath string) string {
+	if t.isBundled() {
+		return t.bundledPackage(importPath)
 	}
-	if err := json.Unmarshal(out, &found); err != nil {
-		return nil, fmt.Errorf("go list in %s: %w", t.packageDir(), err)
+	tool, err := t.goTool("")
+	if err != nil {
+		return ""
 	}
-	if found.Module == nil {
-		return nil, fmt.Errorf("%s: the package is not in a module: expected a go.mod in it or above it", t.packageDir())
+	if found := tool.Find(importPath)[importPath]; found != nil {
+		return found.Dir
 	}
-	return &module{found.Dir, found.Name, found.ImportPath, found.Module.Path, found.Module.Dir}, nil
+	return ""
 }

@@ -1,13 +1,13 @@
 package tree
 
 import (
-	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -72,12 +72,12 @@ func main() {
 
 // A goroutine of init answers in virtual time, and watchers of both libraries get each event at the time of the change.
 func TestInitGoroutinesAndWatchers(t *testing.T) {
-	useProxy(t, serveModules(map[string]string{"fsnotify.go": "package fsnotify\n", "backend.go": "package fsnotify\n\ntype Watcher int\n"}))
+	buildtest.UseProxy(t, buildtest.ServeModules(map[string]string{"fsnotify.go": "package fsnotify\n", "backend.go": "package fsnotify\n\ntype Watcher int\n"}))
 	dir := testfiles.New(t, map[string]string{
 		"go.mod":      tinyMod + "require github.com/fsnotify/fsnotify v1.9.0\nrequire gopkg.in/fsnotify.v1 v1.4.7\n",
 		"cmd/main.go": backgroundMain, "binding.go.txt": mainBinding,
 	})
-	goOutput(t, dir, "mod", "tidy")
+	buildtest.GoOutput(t, dir, "mod", "tidy")
 	s := open(t, Config{Tree: Tree{Dir: dir, Package: "./cmd"}, Binding: filepath.Join(dir, "binding.go.txt"), Cache: t.TempDir()})
 	if err := s.Build(s.Sets); err != nil {
 		t.Fatal(err)
@@ -94,19 +94,6 @@ func TestInitGoroutinesAndWatchers(t *testing.T) {
 		}
 		if slices.ContainsFunc(report.Reads, func(r lockstep.Read) bool { return strings.HasPrefix(r.Name, "/etc/operator") }) {
 			t.Errorf("a scan counts as a read: %+v", report.Reads)
-		}
-	}
-}
-
-func TestSubstituteThatLacksANameIsNoticed(t *testing.T) {
-	edit := watcherEdit("gopkg.in/fsnotify.v1")
-	for message, want := range map[string]bool{
-		"a.go:1:2: undefined: fsnotify.WithOps":                                                   true,
-		"a.go:1:2: w.Supports undefined (type *fsnotify.Watcher has no field or method Supports)": true,
-		"fsnotify.go:1:2: undefined: other.Name":                                                  false,
-	} {
-		if got := edit.substituteLacksName(errors.New(message)); got != want {
-			t.Errorf("%s: got %v", message, got)
 		}
 	}
 }

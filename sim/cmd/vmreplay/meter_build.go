@@ -44,7 +44,7 @@ func (m *buildMeter) erase() {
 	m.drawn = false
 }
 
-// MeterBuild is called by package tree at the start of a build.
+// MeterBuild is called by package build at the start of a build.
 func (m *buildMeter) MeterBuild() (every time.Duration, show func(done, total int), end func()) {
 	if every = buildLineEvery; m.width > 0 {
 		every = 2 * onTerminal

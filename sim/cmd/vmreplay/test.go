@@ -140,7 +140,7 @@ func (a *app) testHelpers() []*cobra.Command {
 
 // streams returns the outputs without their wrappers, so that child processes write directly to the terminal.
 func (a *app) streams() gotest.Streams {
-	return gotest.Streams{Stdout: a.out.(*output).Writer, Stderr: a.err}
+	return gotest.Streams{Stdout: a.out.(*output).Writer, Stderr: a.err, BuildProgress: newBuildMeter(a.err)}
 }
 
 // exitWith calls run with a context that a signal ends, and turns its exit code into an error.

@@ -16,8 +16,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/vmreplay/vmreplay/sim/tree"
-	"github.com/vmreplay/vmreplay/sim/tree/goroot"
+	"github.com/vmreplay/vmreplay/sim/internal/build"
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
+	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
 )
 
 // A stdPackage is the import path of a package of the installed toolchain.
@@ -39,7 +40,7 @@ func mustRun(tb testing.TB, cmd *exec.Cmd) string {
 // patchedPackages returns the packages with a patched file, and those that mainly expose patched code of the runtime.
 func patchedPackages(tb testing.TB) []stdPackage {
 	root := installedGoroot(tb)
-	files, err := goroot.Files(root)
+	files, err := goruntime.Files(root)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -74,14 +75,14 @@ func (p stdPackage) buildPatched(tb testing.TB) stdBinary {
 	}
 	// The library lies in a folder of GOROOT/src, so this file joins the package's tests.
 	library["../"+string(p)+"/vmreplay_test.go"] = fmt.Appendf(nil, "package %s_test\n\nimport _ \"vmreplay/guest\"\n", path.Base(strings.TrimSuffix(string(p), "/v2")))
-	cmd, done, err := tree.GoTest(tree.Tree{Dir: "../../../fixtures/suite", Package: "."}, library)
+	builder, err := build.Open(gocmd.Options{Dir: "../../../fixtures/suite", Package: "."})
 	if err != nil {
 		tb.Fatal(err)
 	}
-	defer done()
 	b := p.newBinary(tb)
-	cmd.Args = append(cmd.Args, "-c", "-o", b.path, string(p))
-	mustRun(tb, cmd)
+	if err := builder.Suite(build.SuiteTests{Packages: []string{string(p)}, Library: library}, b.path); err != nil {
+		tb.Fatal(err)
+	}
 	return b
 }
 

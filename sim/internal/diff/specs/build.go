@@ -10,12 +10,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build"
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
+	"github.com/vmreplay/vmreplay/sim/internal/build/instrument"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A builder builds one test binary for both sides.
@@ -46,16 +48,16 @@ func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []stri
 	for _, dir := range b.changedFolders() {
 		for _, file := range source.Package(filepath.Join(b.code.Modules[side], dir)) {
 			name := relative(b.code.Modules[side], file)
-			files[filepath.Join(root, name)] = tree.Traced(b.read(sideOf(name), name), name, "vmreplay/lockstep")
+			files[filepath.Join(root, name)] = instrument.Traced(b.read(sideOf(name), name), name, "vmreplay/lockstep")
 		}
 	}
 	// Without envtest, nothing else would link the simulation.
 	files[filepath.Join(root, b.Dir, "vmreplay_guest_test.go")] = fmt.Appendf(nil, "package %s\n\nimport _ \"vmreplay/guest\"\n", b.Tests[0].Clause)
-	t := tree.Tree{Dir: root, Package: b.String(), Progress: b.Progress, Context: ctx, Flags: b.buildFlags()}
+	checkout := gocmd.Options{Dir: root, Package: b.String(), Progress: b.Progress, Context: ctx, Flags: b.buildFlags()}
 	title, key := "the tests of "+b.String()+onSide[side], fmt.Sprint(filepath.Join(b.module.Dir, b.Dir), side)
 	var built string
 	var err error
-	b.Clock.Pause(func() { built, err = b.sandbox.Build(t, files, title, key) })
+	b.Clock.Pause(func() { built, err = b.sandbox.Build(checkout, files, title, key) })
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +105,7 @@ func (b *builder) buildBase(ctx context.Context) (err error) {
 	fakes := b.changedFakes()
 	for {
 		b.suites[coverage.Base], err = b.build(ctx, coverage.Base, fromHead)
-		if _, isBuild := errors.AsType[*tree.BuildError](err); !isBuild || ctx.Err() != nil {
+		if _, isBuild := errors.AsType[*build.CompileError](err); !isBuild || ctx.Err() != nil {
 			b.onBase = b.declarations(fromHead)
 			return err
 		}

@@ -2,15 +2,13 @@ package gotest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-
-	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // envInvocation tells a test binary which call of goTest has started it.
@@ -35,7 +33,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	record.Omissions = p.omissions(ctx, g, all, s)
 	if p.session.OnlySuites {
 		record.LeftOut = len(s.ordinary) + len(s.onRealEnvtest)
-		s = selection{suites: s.suites, broken: s.broken}
+		s = selection{suites: s.suites, suiteImports: s.suiteImports, broken: s.broken}
 		if g.packages = slices.Concat(s.suites, s.broken); len(g.packages) == 0 {
 			record.Broken = len(all) == 0 // go list has said that the patterns match nothing
 			return 0, nil
@@ -99,31 +97,31 @@ func checkSuiteFlags(g goArgs, example string) error {
 
 // testSuites runs go test with the build flags of the simulation.
 func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record *invocation) (code int, err error) {
-	library, err := suite.Library()
-	if err != nil {
-		return 0, err
-	}
-	built, done, err := tree.GoTest(tree.Tree{Dir: ".", Package: ".", Flags: g.only(loadFlags...), Progress: p.Stderr, Context: ctx}, library)
-	if err != nil {
-		return 0, err
-	}
-	defer done()
 	flags := g.except(append([]string{"race", "vet"}, loadFlags...)...)
 	// In the simulation one goroutine runs at a time, and the engine orders them all, which would hide most data races.
-	if record.WithoutRace = g.hasAny("race"); record.WithoutRace {
-		if flags = append(flags, "-race=false"); g.hasAny("cover", "coverpkg", "coverprofile") {
-			flags = append(flags, "-covermode=atomic") // as -race would, so that the profiles can be merged
-		}
+	record.WithoutRace = g.hasAny("race")
+	if record.WithoutRace {
+		flags = append(flags, "-race=false")
+	}
+	if record.WithoutRace && g.measuresCoverage() {
+		flags = append(flags, "-covermode=atomic") // as -race would, so that the profiles can be merged
 	}
 	if !g.hasAny("count") { // go test's cache of results knows neither the seed nor the simulator
 		flags = append(flags, "-count=1")
 	}
+	out := os.DevNull
 	if !g.hasAny("c", "o", "cpuprofile", "memprofile", "blockprofile", "mutexprofile") {
 		if dir, release := binariesFolder(g, slices.Concat(s.suites, s.untested)); dir != "" {
 			defer release()
-			flags = append(flags, "-o="+dir+"/")
+			out = dir + "/"
+			flags = append(flags, "-o="+out)
 		}
 	}
+	built, done, err := p.suiteCommand(ctx, g, s, out)
+	if err != nil {
+		return 0, cmp.Or(ctx.Err(), err)
+	}
+	defer done()
 	cmd := p.command(built.Path, slices.Concat(built.Args[1:], flags, g.packages, g.rest)...)
 	toolchain := slices.DeleteFunc(built.Env, func(variable string) bool { return slices.Contains(os.Environ(), variable) })
 	cmd.Env = slices.Concat(p.env, toolchain, []string{envInvocation + "=" + strconv.Itoa(os.Getpid())})

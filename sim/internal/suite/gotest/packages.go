@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -46,6 +47,18 @@ type selection struct {
 	broken []string
 	// otherSpecs reports that a package outside the simulation uses Ginkgo.
 	otherSpecs bool
+	// suiteImports holds the import paths of all packages that the suites link.
+	suiteImports map[string]bool
+}
+
+func (s *selection) addSuite(importPath string, dependencies []string) {
+	s.suites = append(s.suites, importPath)
+	if s.suiteImports == nil {
+		s.suiteImports = map[string]bool{}
+	}
+	for _, listed := range dependencies {
+		s.suiteImports[gocmd.PlainImportPath(listed)] = true
+	}
 }
 
 // list runs go list -test for the packages of a go test command.
@@ -95,7 +108,7 @@ func classify(all []listedPackage, realEnvtest []string) (s selection) {
 		case MatchesAny(realEnvtest, p.Dir):
 			s.onRealEnvtest = append(s.onRealEnvtest, p.ImportPath)
 		default:
-			s.suites = append(s.suites, p.ImportPath)
+			s.addSuite(p.ImportPath, all[binary].Deps)
 			continue
 		}
 		s.otherSpecs = s.otherSpecs || binary >= 0 && hasPackage(all[binary].Deps, ginkgoPackage)

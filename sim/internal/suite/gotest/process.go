@@ -13,7 +13,11 @@ import (
 )
 
 // Streams are where a process and its children write.
-type Streams struct{ Stdout, Stderr io.Writer }
+type Streams struct {
+	Stdout, Stderr io.Writer
+	// BuildProgress, if set, receives the messages of the builder in place of Stderr.
+	BuildProgress io.Writer
+}
 
 // A process starts commands for a session.
 type process struct {

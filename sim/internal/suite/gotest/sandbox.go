@@ -7,10 +7,11 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build"
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A Sandbox lets another command build and run test binaries without go test.
@@ -58,24 +59,29 @@ func MatchesAny(patterns []string, dir string) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool { return matchesFolder(pattern, dir) })
 }
 
-// Build returns the binary of tree.GoTestBinary. The cache keeps the last binary for each key.
-func (s *Sandbox) Build(t tree.Tree, files map[string][]byte, title, key string) (binary string, _ error) {
+// Build returns the test binary of a package. files and title are as in build.SuiteTests. The cache keeps the last binary for each key.
+func (s *Sandbox) Build(checkout gocmd.Options, files map[string][]byte, title, key string) (binary string, _ error) {
 	library, err := suite.Library()
 	if err != nil {
 		return "", err
 	}
+	builder, err := build.Open(checkout)
+	if err != nil {
+		return "", err
+	}
+	tests := build.SuiteTests{Packages: []string{"."}, Library: library, Files: files, Title: title}
 	own, err := os.MkdirTemp(s.Dir, "binary")
 	if err != nil {
 		return "", err
 	}
 	const name = "suite.test"
 	binary = filepath.Join(own, name)
-	cached, release := binariesFolder(parseGoArgs(t.Flags), []string{key})
+	cached, release := binariesFolder(parseGoArgs(checkout.Flags), []string{key})
 	if cached == "" {
-		return binary, tree.GoTestBinary(t, library, files, title, binary)
+		return binary, builder.Suite(tests, binary)
 	}
 	defer release()
-	if err := tree.GoTestBinary(t, library, files, title, filepath.Join(cached, name)); err != nil {
+	if err := builder.Suite(tests, filepath.Join(cached, name)); err != nil {
 		return "", err
 	}
 	return binary, linkOrCopy(filepath.Join(cached, name), binary)

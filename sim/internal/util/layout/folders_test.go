@@ -18,7 +18,7 @@ import (
 var folders = []string{
 	"util",
 	"run", "oracle", "simulator", // the simulator
-	"operator", "finding", "search", // what all sources of cases share
+	"operator", "build", "finding", "search", // what all sources of cases share
 	"scenario", "suite", "history", // the sources of cases
 	"diff", "command",
 }

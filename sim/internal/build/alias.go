@@ -1,0 +1,100 @@
+package build
+
+import (
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+)
+
+// aliasRoot is a directory that exists only in the overlay. It is the same for all checkouts and caches, because the go
+// command compiles a package and its importers again if the package has moved. Package lockstep knows it too.
+const aliasRoot = "/vmreplay-modules"
+
+// editableDir returns the directory in which an overlay can change the module in dir. The go command refuses to overlay
+// files in the module cache, so such a module gets an alias directory, and a replace directive that points to it.
+func (b *Builder) editableDir(files *overlay, module *gocmd.ListedModule, dir string) (string, error) {
+	relative, isDownloaded := b.Go.InModuleCache(dir)
+	if !isDownloaded {
+		return dir, nil
+	}
+	alias := filepath.Join(aliasRoot, relative) // Ginkgo recognizes its own stack frames by this path
+	// A directory needs a go.mod, which an old module lacks. The module's own file overrides this one.
+	files.put(filepath.Join(alias, "go.mod"), []byte("module "+module.Path+"\n"), "go.mod")
+	// Packages may embed any file, also one in testdata.
+	err := filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() && !source.IsTest(path) {
+			files.link(alias+strings.TrimPrefix(path, dir), path)
+		}
+		return err
+	})
+	if err != nil {
+		return "", err
+	}
+	// The directive names the version, so that it wins over the user's directives, and so that other versions in the module
+	// graph keep their requirements.
+	modules := b.Go.ModuleFiles()
+	if work := modules["go.work"]; work != "" {
+		return alias, editWorkFile(files, work, func(f *modfile.WorkFile) error { return f.AddReplace(module.Path, module.Version, alias, "") })
+	}
+	return alias, editModFile(files, modules["go.mod"], func(f *modfile.File) error { return f.AddReplace(module.Path, module.Version, alias, "") })
+}
+
+// canAddModule reports whether go.mod alone selects the modules of the build.
+func (b *Builder) canAddModule() bool {
+	modules := b.Go.ModuleFiles()
+	_, err := os.Stat(filepath.Dir(modules["modules.txt"]))
+	return err != nil && modules["go.work"] == ""
+}
+
+// addModule makes the build require a new, empty module, and returns its directory.
+func (b *Builder) addModule(files *overlay, modulePath string) (string, error) {
+	const version = "v0.0.0"
+	dir := filepath.Join(aliasRoot, path.Base(modulePath))
+	// Any module may require one of this version, and the go command then need not load the whole module graph.
+	files.put(filepath.Join(dir, "go.mod"), []byte("module "+modulePath+"\n\ngo 1.17\n"), "go.mod")
+	return dir, editModFile(files, b.Go.ModuleFiles()["go.mod"], func(f *modfile.File) error {
+		f.AddNewRequire(modulePath, version, false)
+		return f.AddReplace(modulePath, version, dir, "")
+	})
+}
+
+func editModFile(files *overlay, path string, edit func(*modfile.File) error) error {
+	text, err := files.read(path)
+	if err != nil {
+		return err
+	}
+	parsed, err := modfile.Parse(path, text, nil)
+	if err != nil {
+		return err
+	}
+	if err := edit(parsed); err != nil {
+		return err
+	}
+	parsed.Cleanup()
+	files.put(path, modfile.Format(parsed.Syntax), path)
+	return nil
+}
+
+func editWorkFile(files *overlay, path string, edit func(*modfile.WorkFile) error) error {
+	text, err := files.read(path)
+	if err != nil {
+		return err
+	}
+	parsed, err := modfile.ParseWork(path, text, nil)
+	if err != nil {
+		return err
+	}
+	if err := edit(parsed); err != nil {
+		return err
+	}
+	parsed.Cleanup()
+	files.put(path, modfile.Format(parsed.Syntax), path)
+	return nil
+}

@@ -1,0 +1,76 @@
+package gocmd
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
+)
+
+// selectToolchain falls back to the installed Go when the toolchain line of go.mod or go.work
+// names a toolchain that would have to be downloaded or that cannot be patched. That line is only
+// a preference. The go line is a requirement, and a GOTOOLCHAIN that names a version is the user's
+// choice, so selectToolchain overrides neither.
+func (t *GoTool) selectToolchain() {
+	t.goEnv = t.offlineGoEnv()
+	if isPatchable(t.goEnv) {
+		return
+	}
+	setting := strings.TrimSpace(string(t.runOffline("env", "GOTOOLCHAIN").stdout))
+	if !slices.Contains([]string{"auto", "path"}, strings.TrimPrefix(setting, "local+")) {
+		return
+	}
+	installed := *t
+	installed.localToolchain = true
+	// go list fails if the go line is newer than the toolchain.
+	satisfiesGoLine := installed.runOffline(append([]string{"list", "-m"}, t.BuildFlags()...)...).err == nil
+	if !satisfiesGoLine {
+		return
+	}
+	installed.goEnv = installed.offlineGoEnv()
+	if isPatchable(installed.goEnv) {
+		*t = installed
+	}
+}
+
+// offlineGoEnv returns the answer to askForGoEnv, or nil if the selected toolchain is not on this machine.
+func (t *GoTool) offlineGoEnv() map[string]string {
+	r := t.runOffline(askForGoEnv...)
+	var env map[string]string
+	err := json.Unmarshal(r.stdout, &env)
+	if r.err != nil || err != nil {
+		return nil
+	}
+	return env
+}
+
+// isPatchable reports whether the required patches match the toolchain of a go environment, which may be nil.
+func isPatchable(env map[string]string) bool {
+	if env == nil {
+		return false
+	}
+	if goruntime.IsTested(env["GOVERSION"]) {
+		return true
+	}
+	_, err := goruntime.Files(env["GOROOT"])
+	return err == nil
+}
+
+// AllowOverlayOfGoroot makes a downloaded toolchain patchable. The go command refuses to overlay files in the module cache,
+// so the toolchain is used through a symbolic link in dir.
+func (t *GoTool) AllowOverlayOfGoroot(dir string) error {
+	root := t.goEnv["GOROOT"]
+	if _, isDownloaded := t.InModuleCache(root); !isDownloaded {
+		return nil
+	}
+	link := filepath.Join(dir, filepath.Base(root))
+	if err := os.Symlink(root, link); err != nil && !errors.Is(err, os.ErrExist) {
+		return err
+	}
+	t.goroot = link
+	return nil
+}

@@ -1,0 +1,24 @@
+package goruntime
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+)
+
+var profilers = &patch.Patch{
+	Name:       "profilers",
+	Purpose:    "records CPU profiles and execution traces outside the bubble",
+	Necessity:  patch.AddsCapability,
+	Capability: capability.Profilers,
+	Edits: []patch.SourceEdit{
+		patch.Func("runtime/pprof/pprof.go", "StartCPUProfile").Rename("stockStartCPUProfile"),
+		patch.Func("runtime/pprof/pprof.go", "StopCPUProfile").Rename("stockStopCPUProfile"),
+		patch.Func("runtime/trace/trace.go", "Start").Rename("stockStart"),
+		patch.Func("runtime/trace/trace.go", "Stop").Rename("stockStop"),
+	},
+	Adds: added(
+		"runtime/vmreplay_profilers.go",
+		"runtime/pprof/vmreplay.go",
+		"runtime/trace/vmreplay.go",
+	),
+}

@@ -1,0 +1,16 @@
+package goruntime
+
+import "github.com/vmreplay/vmreplay/sim/internal/build/patch"
+
+var rsaKeys = &patch.Patch{
+	Name:      "rsa-keys",
+	Purpose:   "returns precomputed RSA keys, because many operators generate certificates when they start",
+	Necessity: patch.SavesTime,
+	Edits: []patch.SourceEdit{
+		patch.Func("crypto/rsa/rsa.go", "GenerateKey").Prepend(`
+			if key := precomputedKey(bits); key != nil {
+				return key, nil
+			}`),
+	},
+	Adds: added("crypto/rsa/vmreplay.go"),
+}

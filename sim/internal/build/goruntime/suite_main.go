@@ -1,0 +1,27 @@
+package goruntime
+
+import "github.com/vmreplay/vmreplay/sim/internal/build/patch"
+
+// The hooks of suiteMain are nil unless package suite/guest sets them.
+var suiteMain = &patch.Patch{
+	Name:      "suite-main",
+	Purpose:   "runs a whole test binary in a bubble, from the initialization of its packages to its exit",
+	Necessity: patch.Required,
+	Edits: []patch.SourceEdit{
+		patch.Func("runtime/proc.go", "main").Replace(`doInit(m.inittasks)`, `doEarlyInit(m.inittasks)`),
+		patch.Func("runtime/proc.go", "main").Replace(`fn := main_main`, `fn := mainOrHook()`),
+		// A goroutine that polls a channel must not stop the clock.
+		patch.Func("runtime/select.go", "selectgo").Statement("retc:").Prepend(`countSpin()`),
+		patch.Func("runtime/chan.go", "selectnbrecv").Prepend(`countSpin()`),
+		// Finalizers and cleanups would run outside the bubble, at times that the garbage collector chooses.
+		patch.Func("runtime/mfinal.go", "SetFinalizer").Prepend(`
+			if inSuite() {
+				return
+			}`),
+		patch.Func("runtime/mcleanup.go", "AddCleanup").Prepend(`
+			if inSuite() {
+				return Cleanup{}
+			}`),
+	},
+	Adds: added("runtime/vmreplay_suite.go"),
+}

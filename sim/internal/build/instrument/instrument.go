@@ -1,0 +1,109 @@
+// Package instrument makes the user's Go files record which of their code runs.
+package instrument
+
+import (
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"hash/crc32"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// Traced instruments a Go file so that it records the branches that it takes, the statements that it
+// executes and, in runs that ask for it, the functions that it enters. path is the file's name in
+// recorded locations, and from is lockstep's import path. Line numbers do not change. Generated files
+// and files that do not parse are returned unchanged.
+func Traced(text []byte, path, from string) []byte {
+	t := &instrumenter{files: token.NewFileSet(), path: path, added: map[token.Pos]string{}}
+	file, err := parser.ParseFile(t.files, path, text, parser.SkipObjectResolution|parser.ParseComments)
+	if err != nil || ast.IsGenerated(file) {
+		return text
+	}
+	for _, decl := range file.Decls {
+		t.function = "init"
+		ast.Inspect(decl, t.visit)
+	}
+	t.countBlocks(source.SplitBlocks(t.files, file, text), source.FirstBlockID(path, text))
+	markPath(t.added, t.files, file, text, path)
+	if len(t.added) == 0 {
+		return text
+	}
+	t.added[file.Name.End()] = "; import vmreplay_traced " + strconv.Quote(from)
+	var out []byte
+	written := 0
+	for _, at := range slices.Sorted(maps.Keys(t.added)) {
+		offset := t.files.PositionFor(at, false).Offset
+		out = append(out, text[written:offset]...)
+		out = append(out, t.added[at]...)
+		written = offset
+	}
+	return append(out, text[written:]...)
+}
+
+// An instrumenter collects the code to insert into a file.
+type instrumenter struct {
+	files    *token.FileSet
+	path     string
+	function string // the enclosing declaration, which also names its closures
+	added    map[token.Pos]string
+}
+
+func (t *instrumenter) visit(node ast.Node) bool {
+	switch n := node.(type) {
+	case *ast.FuncDecl:
+		t.function = source.FunctionName(n)
+		if n.Body != nil {
+			t.markFunction(n.Body)
+		}
+	case *ast.FuncLit:
+		t.markFunction(n.Body)
+	case *ast.IfStmt:
+		t.markBranch(n.Body.Lbrace)
+		if otherwise, ok := n.Else.(*ast.BlockStmt); ok {
+			t.markBranch(otherwise.Lbrace)
+		}
+	case *ast.CaseClause:
+		t.markBranch(n.Colon)
+	case *ast.CommClause:
+		t.markBranch(n.Colon)
+	}
+	return true
+}
+
+func (t *instrumenter) markFunction(body *ast.BlockStmt) {
+	place := fmt.Sprintf("%s:%d %s", t.path, t.files.Position(body.Lbrace).Line, t.function)
+	t.markBranch(body.Lbrace)
+	t.added[body.Lbrace+1] += fmt.Sprintf(" if vmreplay_traced.Traced.Load() { vmreplay_traced.Ran(%q) };", place)
+}
+
+// markBranch instruments the block after a brace or colon. Its ID is a hash of its position, so it
+// is the same in every build.
+func (t *instrumenter) markBranch(at token.Pos) {
+	number := crc32.ChecksumIEEE([]byte(t.files.Position(at).String())) % lockstep.Branches
+	t.added[at+1] = fmt.Sprintf(" vmreplay_traced.Take(%d);", number)
+}
+
+// countBlocks adds a counter to each block. It comes after the marks, which replace what is at their position.
+func (t *instrumenter) countBlocks(blocks []source.Block, id uint64) {
+	for i, b := range blocks {
+		if chained := b.ElseIf(); chained != nil {
+			t.added[b.Counter] += " {"
+			t.added[chained.End()] += "}"
+		}
+		t.added[b.Counter] += fmt.Sprintf(" vmreplay_traced.Count(%#x);", id+uint64(i))
+	}
+}
+
+// markPath appends to added the code that records the waypoints of a file. text is its source, and path
+// its name in recorded locations.
+func markPath(added map[token.Pos]string, files *token.FileSet, file *ast.File, text []byte, path string) {
+	for _, w := range source.Waypoints(files, file, text, path) {
+		added[w.At] += fmt.Sprintf(" if vmreplay_traced.Traced.Load() { vmreplay_traced.Ran(%q) };", w.Encode())
+	}
+}

@@ -1,0 +1,87 @@
+package libraries
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+)
+
+var ginkgoSpecs = &patch.Patch{
+	Name:       "ginkgo-specs",
+	Purpose:    "reports which spec runs and how it has ended, and lets a search choose the specs and their order",
+	Necessity:  patch.AddsCapability,
+	Capability: capability.Specs,
+	Audience:   patch.OnlySuites,
+	Module:     ginkgo,
+	Edits: []patch.SourceEdit{
+		patch.Func("internal/suite.go", "Suite.runNode").Prepend(`suite.vmreplayReport("")`),
+		patch.Func("internal/suite.go", "Suite.processCurrentSpecReport").
+			Prepend(`suite.vmreplayReport(suite.currentSpecReport.State.String())`),
+		// This statement calls OrderSpecs.
+		patch.Func("internal/suite.go", "Suite.runSpecs").Statement("groupedSpecIndices, serialGroupedSpecIndices :=").
+			After(`groupedSpecIndices = vmreplayArrange(specs, groupedSpecIndices)`),
+		// With SynchronizedBeforeSuite, the processes of ginkgo -p usually share one Environment, which separate simulations
+		// cannot. The first process then runs all specs, and has the time of all processes.
+		patch.Func("internal/suite.go", "Suite.runBeforeSuite").Prepend(`
+			suite.vmreplayShare()
+			if suite.vmreplayIdles() {
+				return
+			}`),
+		patch.Func("internal/suite.go", "Suite.runAfterSuiteCleanup").Prepend(`
+			if suite.vmreplayIdles() {
+				return
+			}`),
+	},
+	Adds: map[string]string{
+		"internal/vmreplay_suite.go": `package internal
+
+import (
+	"time"
+
+	"github.com/onsi/ginkgo/v2/types"
+)
+
+var vmreplayOnSpec func(nodeType, text, place, state string)
+
+var vmreplayOnSharing func()
+
+var vmreplayOnOrder func(groups [][]int, text func(spec int) string) [][]int
+
+func vmreplayArrange(specs Specs, groups GroupedSpecIndices) (arranged GroupedSpecIndices) {
+	if vmreplayOnOrder == nil {
+		return groups
+	}
+	var plain [][]int
+	for _, group := range groups {
+		plain = append(plain, group)
+	}
+	text := func(spec int) string {
+		nodes := specs[spec].Nodes
+		return types.SpecReport{ContainerHierarchyTexts: nodes.WithType(types.NodeTypeContainer).Texts(), LeafNodeText: nodes.FirstNodeWithType(types.NodeTypeIt).Text}.FullText()
+	}
+	for _, group := range vmreplayOnOrder(plain, text) {
+		arranged = append(arranged, group)
+	}
+	return arranged
+}
+
+func (suite *Suite) vmreplayShares() bool {
+	return vmreplayOnSharing != nil && suite.isRunningInParallel() && !suite.suiteNodes.FirstNodeWithType(types.NodeTypeSynchronizedBeforeSuite).IsZero()
+}
+
+func (suite *Suite) vmreplayIdles() bool { return suite.vmreplayShares() && suite.config.ParallelProcess > 1 }
+
+func (suite *Suite) vmreplayShare() {
+	if suite.vmreplayShares() {
+		vmreplayOnSharing()
+		suite.deadline = suite.deadline.Add(suite.config.Timeout * time.Duration(suite.config.ParallelTotal-1))
+	}
+}
+
+func (suite *Suite) vmreplayReport(state string) {
+	if r := &suite.currentSpecReport; vmreplayOnSpec != nil {
+		vmreplayOnSpec(r.LeafNodeType.String(), r.FullText(), r.LeafNodeLocation.String(), state)
+	}
+}
+`,
+	},
+}

@@ -1,0 +1,208 @@
+package build
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
+	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
+	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+)
+
+// overlayFor returns a target's files with all patches that fit. It warns of each optional patch that the binary needs and
+// lacks, and records the missing capabilities in the binary. A required patch that does not match is a *PatchError.
+func (b *Builder) overlayFor(t *target) (*overlay, error) {
+	files, leftOut, err := b.applyPatches(t, b.broken)
+	if err != nil {
+		return nil, err
+	}
+	var lacking []*patch.Patch
+	for _, p := range b.patchesFor(t) {
+		misfit, isLeftOut := leftOut[p]
+		if !isLeftOut {
+			continue
+		}
+		if t.imports == nil && !p.IsOfGo() {
+			t.imports = b.listImports(t)
+		}
+		if !t.needs(p) {
+			continue
+		}
+		if p.Necessity == patch.Required {
+			return nil, &PatchError{Patches: []*patch.Patch{p}, Version: b.versionOf(p), Misfit: misfit}
+		}
+		lacking = append(lacking, p)
+	}
+	for _, p := range lacking {
+		firstLine, _, _ := strings.Cut(leftOut[p].Detail, "\n")
+		b.progress.warnOnce(fmt.Sprintf("vmreplay's patch %s %s %s and is left out, so %s: %s", p.Name, leftOut[p].verb(), b.versionOf(p), p.Loss(), firstLine))
+	}
+	t.recordMissing(files, lacking)
+	return files, nil
+}
+
+// CheckUntestedGo reports, before any build, a required patch that does not match a Go with which vmreplay is not tested.
+// For a tested Go it checks nothing, so that a command whose binary is in the cache parses none of Go's files.
+func (b *Builder) CheckUntestedGo() *PatchError {
+	if goruntime.IsTested(b.Go.Version()) {
+		return nil
+	}
+	patcher := patch.NewPatcher(filepath.Join(b.Go.Goroot(), "src"), os.ReadFile)
+	for _, p := range b.patches {
+		if !p.IsOfGo() || p.Necessity != patch.Required {
+			continue
+		}
+		if err := patcher.Apply(p); err != nil {
+			return &PatchError{Patches: []*patch.Patch{p}, Version: b.versionOf(p), Misfit: Misfit{Detail: err.Error()}}
+		}
+	}
+	return nil
+}
+
+// needs reports whether the binary would use a patch. If its imports are unknown, it may use any.
+func (t *target) needs(p *patch.Patch) bool {
+	if p.Audience != patch.AllBinaries && !t.isSuite {
+		return false
+	}
+	return p.IsOfGo() || t.imports == nil || t.imports[p.ImportPath()]
+}
+
+// recordMissing makes each run of the binary report the capabilities of some patches as missing.
+func (t *target) recordMissing(files *overlay, lacking []*patch.Patch) {
+	var missing []string
+	for _, p := range lacking {
+		if p.Necessity == patch.AddsCapability && !slices.Contains(missing, string(p.Capability)) {
+			missing = append(missing, string(p.Capability))
+		}
+	}
+	if len(missing) == 0 || t.lockstepDir == "" {
+		return
+	}
+	const name = "vmreplay_missing.go"
+	text := fmt.Appendf(nil, "package lockstep\n\nfunc init() { missingCapabilities = %#v }\n", missing)
+	files.put(filepath.Join(t.lockstepDir, name), text, name)
+}
+
+// listImports returns the import paths of a target's packages, or nil if they are unknown.
+func (b *Builder) listImports(t *target) map[string]bool {
+	overlayFlag, err := t.files.flag()
+	if err != nil || len(t.packages) == 0 {
+		return nil
+	}
+	listed, err := b.Go.List(append([]string{"-e", "-deps", "-test", "-json=ImportPath", overlayFlag}, t.packages...)...)
+	if err != nil {
+		return nil
+	}
+	imports := map[string]bool{}
+	for i := range listed {
+		imports[gocmd.PlainImportPath(listed[i].ImportPath)] = true
+	}
+	return imports
+}
+
+// patchesFor returns the patches to apply to a target. That does not depend on what the target imports, because a patched
+// module has another folder, and all binaries must compile it alike.
+func (b *Builder) patchesFor(t *target) []*patch.Patch {
+	if t.isOrdinary {
+		return nil
+	}
+	b.findLibraries()
+	var all []*patch.Patch
+	for _, p := range b.patches {
+		isProvided := p.IsOfGo() || b.found[p.ImportPath()] != nil
+		if isProvided && (t.isSuite || p.Audience != patch.OnlySuites) {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// findLibraries sets b.found, unless it is set.
+func (b *Builder) findLibraries() {
+	if b.found != nil {
+		return
+	}
+	var importPaths []string
+	for _, p := range b.patches {
+		if !p.IsOfGo() && !slices.Contains(importPaths, p.ImportPath()) && b.Go.MayRequire(p.Module) {
+			importPaths = append(importPaths, p.ImportPath())
+		}
+	}
+	b.found = b.Go.Find(importPaths...)
+}
+
+// applyPatches returns a target's files with the patches that match and are not excluded. leftOut holds all others.
+func (b *Builder) applyPatches(t *target, excluded misfits) (files *overlay, leftOut misfits, _ error) {
+	files = t.files.clone()
+	leftOut = maps.Clone(excluded)
+	patchers := map[string]*patch.Patcher{} // by module
+	var firstOfModule []*patch.Patch
+	applied := map[string]bool{}
+	for _, p := range b.patchesFor(t) {
+		if _, isExcluded := excluded[p]; isExcluded {
+			continue
+		}
+		if p.Needs != "" && !applied[p.Needs] {
+			leftOut[p] = Misfit{Matches: true, Detail: "it needs the patch " + p.Needs}
+			continue
+		}
+		if patchers[p.Module] == nil {
+			patchers[p.Module] = patch.NewPatcher(b.rootOf(p), t.files.read)
+			firstOfModule = append(firstOfModule, p)
+		}
+		if err := patchers[p.Module].Apply(p); err != nil {
+			leftOut[p] = Misfit{Detail: err.Error()}
+			continue
+		}
+		applied[p.Name] = true
+	}
+	for _, p := range firstOfModule {
+		if err := b.addPatchedFiles(files, p, patchers[p.Module].Files()); err != nil {
+			return nil, nil, err
+		}
+	}
+	return files, leftOut, diskcache.ExplainFull(files.err)
+}
+
+// addPatchedFiles adds the changed files of a patch's module to an overlay.
+func (b *Builder) addPatchedFiles(files *overlay, p *patch.Patch, changed map[string][]byte) error {
+	root := b.rootOf(p)
+	dir := root
+	if len(changed) > 0 && !p.IsOfGo() {
+		var err error
+		dir, err = b.editableDir(files, b.found[p.ImportPath()].Module, root)
+		if err != nil {
+			return err
+		}
+	}
+	for name, text := range changed {
+		files.putOrRemove(filepath.Join(dir, name), text, filepath.Join(root, name)+" (patched by vmreplay)")
+	}
+	return nil
+}
+
+// rootOf returns the folder to which the paths of a patch are relative.
+func (b *Builder) rootOf(p *patch.Patch) string {
+	if p.IsOfGo() {
+		return filepath.Join(b.Go.Goroot(), "src")
+	}
+	// A vendored module has no folder of its own in the answer of go list.
+	return strings.TrimSuffix(b.found[p.ImportPath()].Dir, filepath.FromSlash("/"+p.Package))
+}
+
+// versionOf names the code that a patch changes, with its version.
+func (b *Builder) versionOf(p *patch.Patch) string {
+	if p.IsOfGo() {
+		return b.Go.Version()
+	}
+	found := b.found[p.ImportPath()]
+	if found.Module == nil {
+		return p.Module
+	}
+	return strings.TrimSpace(found.Source().Path + " " + found.Source().Version)
+}

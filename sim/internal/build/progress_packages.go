@@ -1,0 +1,136 @@
+package build
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
+)
+
+// A packageMeter is a writer of messages that also shows how many packages a build has compiled.
+type packageMeter interface {
+	// MeterBuild starts the display of one build, which wants a call of show at the given interval. Once done
+	// equals total, the build is linking.
+	MeterBuild() (every time.Duration, show func(done, total int), end func())
+}
+
+// linking is the line in the log of countScript that says that the linker has started. No package has this path.
+const linking = "(link)"
+
+// countScript is a -toolexec wrapper that appends each compiled package to the file $1. It takes the place of
+// go build -v, which go test does not have.
+const countScript = `log=$1
+shift
+[ "$2" = -V=full ] && exec "$@"
+case $1 in
+*/compile) "$@" || exit; echo "$TOOLEXEC_IMPORTPATH" 2>/dev/null >>"$log"; exit 0 ;;
+*/link) echo '` + linking + `' 2>/dev/null >>"$log" ;;
+esac
+exec "$@"
+`
+
+// countPackages shows the progress of a build with the given flags until stop is called. It returns the flags to add
+// to that build. It does nothing without a meter, or if the build has another -toolexec.
+func (p progress) countPackages(tool *gocmd.GoTool, flags, packages []string) (added []string, stop func()) {
+	meter, ok := p.messages.(packageMeter)
+	if !ok || gocmd.HasFlag(slices.Concat(tool.UserFlags(), flags), "-toolexec") {
+		return nil, func() {}
+	}
+	script, err := p.cache.File("count.sh", []byte(countScript))
+	if err != nil {
+		return nil, func() {}
+	}
+	log, err := os.CreateTemp(p.cache.Path(""), "compiled-")
+	if err != nil {
+		return nil, func() {}
+	}
+	log.Close()
+	count := &packageCount{tool: *tool, args: slices.Concat(flags, packages), log: log.Name()}
+	ctx, cancel := context.WithCancel(context.Background())
+	var watching sync.WaitGroup
+	watching.Go(func() { count.watch(ctx, meter, p.announceAfter) })
+	return []string{fmt.Sprintf("-toolexec=sh %s %s", gocmd.QuoteFlag(script), gocmd.QuoteFlag(count.log))}, func() {
+		cancel()
+		watching.Wait()
+		os.Remove(count.log)
+	}
+}
+
+// A packageCount follows one build.
+type packageCount struct {
+	tool gocmd.GoTool // a copy, because the build changes its own
+	args []string     // the flags and the packages
+	log  string
+	// all holds the packages that the build has compiled or will compile. It is nil until they are listed.
+	all map[string]bool
+}
+
+// watch updates the meter until ctx ends. It does not list the packages of a quick build, which would slow it down.
+func (p *packageCount) watch(ctx context.Context, meter packageMeter, after time.Duration) {
+	every, show, end := meter.MeterBuild()
+	defer end()
+	for wait := max(after, every); ; wait = every {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait):
+		}
+		if p.all == nil {
+			var err error
+			switch done, links := p.compiled(); {
+			case len(done) == 0: // go may still be downloading
+				continue
+			case links: // nothing is left to list
+				p.all = done
+			default:
+				p.all, err = p.stale(ctx)
+				if err != nil {
+					return
+				}
+			}
+		}
+		done, links := p.compiled()
+		maps.Copy(p.all, done)
+		if links { // the rest was in Go's build cache after all
+			done = p.all
+		}
+		show(len(done), len(p.all))
+	}
+}
+
+// compiled reads the log.
+func (p *packageCount) compiled() (done map[string]bool, links bool) {
+	text, _ := os.ReadFile(p.log) // without it, there is no progress to show
+	done = map[string]bool{}
+	for line := range strings.Lines(string(text)) {
+		if pkg, whole := strings.CutSuffix(line, "\n"); whole {
+			done[pkg] = true
+		}
+	}
+	links = done[linking]
+	delete(done, linking)
+	return done, links
+}
+
+// stale returns the packages of the test binary that are not in Go's build cache.
+func (p *packageCount) stale(ctx context.Context) (map[string]bool, error) {
+	const format = `{{if .Stale}}{{.ImportPath}}{{end}}`
+	cmd := p.tool.OfflineCommand(ctx, slices.Concat([]string{"list", "-deps", "-test", "-f", format}, p.args)...)
+	out, err := cmd.Output()
+	all := map[string]bool{}
+	for line := range strings.Lines(string(out)) {
+		all[strings.TrimSuffix(line, "\n")] = true
+	}
+	for pkg := range all {
+		if plain := gocmd.PlainImportPath(pkg); plain != pkg { // "p [p.test]" replaces p
+			delete(all, plain)
+		}
+	}
+	return all, err
+}

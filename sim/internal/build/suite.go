@@ -1,0 +1,177 @@
+package build
+
+import (
+	"errors"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
+)
+
+// suiteEntry is the extra lockstep file of a test suite. It exports the functions of lockstep's suite.go, and makes the
+// runtime initialize only the standard library before them. FOLDERS stands for the top folders of that library.
+const suiteEntry = `package lockstep
+
+import (
+	"internal/synctest"
+	"strings"
+	_ "unsafe"
+)
+
+func ServeSuite(programs map[string]Program) error { return serveSuite(synctest.Run, programs) }
+
+var EnterSuite, ReportProgress, ReportRecoveredPanics, TakeBlocks = enterSuite, reportProgress, reportRecoveredPanics, takeBlocks
+
+//go:linkname initsLateHook runtime.vmreplayInitsLate
+var initsLateHook = initsLate
+
+func initsLate(pkg string) bool {
+	top, _, _ := strings.Cut(pkg, "/")
+	return !strings.Contains(" FOLDERS ", " "+top+" ")
+}
+`
+
+// libraryFolder is the folder of the standard library in which a test suite gets vmreplay's packages.
+const libraryFolder = "vmreplay"
+
+// SuiteTests describes the test binaries of some packages. To be simulated, each must import envtest or vmreplay/guest.
+type SuiteTests struct {
+	// Packages are arguments of go test.
+	Packages []string
+	// Flags are build flags beside those of the checkout, such as -cover.
+	Flags []string
+	// Library holds the files of the packages that the standard library gains beside vmreplay/lockstep, by their paths
+	// below vmreplay. In the standard library, no go.mod or vendor folder has to name them.
+	Library map[string][]byte
+	// Files replaces files by their absolute paths. A nil content removes a file.
+	Files map[string][]byte
+	// Imports holds the import paths of all packages of the binaries, if the caller knows them.
+	Imports map[string]bool
+	// Title names a slow build for the user.
+	Title string
+	// Debug, if set, builds for a debugger.
+	Debug *SuiteDebug
+}
+
+// Suite builds test binaries into out, which is as for go test -c -o.
+func (b *Builder) Suite(s SuiteTests, out string) error {
+	end, err := b.Cache.BeginBuild()
+	if err != nil {
+		return err
+	}
+	defer end()
+	t, err := b.suiteTarget(s)
+	if err != nil {
+		return err
+	}
+	return b.compileSuite(t, s.Title, out)
+}
+
+func (b *Builder) compileSuite(t *target, title, out string) error {
+	cancel := b.progress.announceIfSlow(title) // without a duration, which depends on what other builds have compiled
+	defer cancel()
+	return b.compile(t, out)
+}
+
+// SuiteCommand returns a go test command that builds as Suite does. The caller appends s.Flags, the packages and its other
+// arguments, runs the command, and then calls done.
+//
+// Such a command prints the compiler's errors and runs tests, so it cannot be repeated without a patch. SuiteCommand
+// therefore first builds s.Packages into out, unless the cache knows which patches compile with these libraries.
+func (b *Builder) SuiteCommand(s SuiteTests, out string) (_ *exec.Cmd, done func(), _ error) {
+	end, err := b.Cache.BeginBuild()
+	if err != nil {
+		return nil, nil, err
+	}
+	flags, err := b.suiteFlags(s, out)
+	if err != nil {
+		end()
+		return nil, nil, err
+	}
+	return b.Go.Command(slices.Concat([]string{"test", "-vet=off"}, flags, b.Go.BuildFlags())...), end, nil
+}
+
+func (b *Builder) suiteFlags(s SuiteTests, out string) ([]string, error) {
+	t, err := b.suiteTarget(s)
+	if err != nil {
+		return nil, err
+	}
+	if len(t.packages) > 0 {
+		if err := b.learnBrokenPatches(t, s.Title, out); err != nil {
+			return nil, err
+		}
+	}
+	files, err := b.overlayFor(t)
+	if err != nil {
+		return nil, err
+	}
+	return b.flagsFor(t, files)
+}
+
+// learnBrokenPatches sets b.broken from a record, or else from a build.
+func (b *Builder) learnBrokenPatches(t *target, title, out string) error {
+	record, err := b.recordPath(t)
+	if err != nil {
+		return err
+	}
+	err = b.loadRecord(record)
+	if err == nil {
+		return nil
+	}
+	err = b.compileSuite(t, title, out)
+	if _, isUsers := errors.AsType[*CompileError](err); isUsers {
+		return nil // go test reports it in its own format, and runs the other packages
+	}
+	if err != nil {
+		return err
+	}
+	return b.saveRecord(record)
+}
+
+func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
+	src := filepath.Join(b.Go.Goroot(), "src")
+	library, err := suiteLockstep(src)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(library, s.Library)
+	t := &target{
+		packages:    s.Packages,
+		flags:       append(slices.Clip(s.Flags), "-race=false"),
+		files:       b.newOverlay(),
+		lockstepDir: filepath.Join(src, libraryFolder, "lockstep"),
+		isSuite:     true,
+		imports:     s.Imports,
+	}
+	for name, text := range library {
+		t.files.put(filepath.Join(src, libraryFolder, name), text, libraryFolder+"/"+name)
+	}
+	for path, text := range s.Files {
+		t.files.putOrRemove(path, text, path)
+	}
+	if s.Debug != nil {
+		t.debugFlags = func(flags []string) ([]string, error) { return b.suiteDebugFlags(s.Debug, flags) }
+	}
+	return t, nil
+}
+
+// suiteLockstep returns lockstep's files for the standard library in src.
+func suiteLockstep(src string) (map[string][]byte, error) {
+	files, err := binding.LockstepFiles()
+	if err != nil {
+		return nil, err
+	}
+	entries, err := os.ReadDir(src)
+	folders := []string{libraryFolder}
+	for _, e := range entries {
+		if e.IsDir() {
+			folders = append(folders, e.Name())
+		}
+	}
+	files["lockstep/suite_entry.go"] = []byte(strings.Replace(suiteEntry, "FOLDERS", strings.Join(folders, " "), 1))
+	return files, err
+}
