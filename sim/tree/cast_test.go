@@ -3,13 +3,17 @@ package tree
 import (
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build"
+	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
 )
 
 // An unsupported Go version is accepted for a single source tree, but rejected before any build in
 // a run of several source trees.
 func TestUnsupportedGoNeedsSingleTree(t *testing.T) {
-	supported, strange := &Subject{builder: &builder{tree: &Tree{Dir: "usual"}}}, &Subject{builder: &builder{tree: &Tree{Dir: "strange"}}}
-	if err := strange.patchRuntime(map[string]string{"GOROOT": t.TempDir()}); err != nil {
+	supported := open(t, tiny(t))
+	strange := open(t, tiny(t))
+	if err := strange.fallBackToStockGo(&build.PatchError{Patches: goruntime.Patches[:1]}); err != nil {
 		t.Fatal(err)
 	}
 	var cast Cast

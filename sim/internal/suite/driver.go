@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -135,10 +137,12 @@ func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
 	return a.Kind != lockstep.Call
 }
 
-// note takes a recovered panic, a read from a cache, or an operation of a work queue.
+// note takes a missing capability, a recovered panic, a read from a cache, or an operation of a work queue.
 func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 	switch {
 	case a.Process != wire.Process:
+	case a.Source == capability.NoteSource:
+		d.progress.Missing = d.progress.Missing.With(capability.Capability(a.Text))
 	case a.Source == lockstep.SourceRecovered:
 		if d.progress.recovered(a.Text, a.Callers); !onTestGoroutine(a.Callers) && d.Plan != nil && d.Plan.KeepsPanics {
 			d.trace(a)
@@ -204,8 +208,12 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 }
 
 func (d *driver) changeServer(s *wire.Server) error {
+	var kubernetes kubeversion.VersionChoice
+	if s.Change == wire.APIServerStarts {
+		kubernetes = d.kubernetesFor(s)
+	}
 	// The flags of other releases are unknown, and a suite that wants one must still run on the nearest.
-	if s.Change == wire.APIServerStarts && envtest.KnowsRelease(d.kubernetesFor(s).Asked()) {
+	if s.Change == wire.APIServerStarts && envtest.KnowsRelease(kubernetes.Asked()) {
 		if err := envtest.CheckStart(s.Args, s.Files); err != nil {
 			return err
 		}
@@ -213,7 +221,7 @@ func (d *driver) changeServer(s *wire.Server) error {
 	i := slices.IndexFunc(d.environments, func(e *environment) bool { return e.name == s.Cluster })
 	switch {
 	case s.Change == wire.APIServerStarts && i < 0:
-		e, err := newEnvironment(s, setting{Invocation: d.Invocation, number: d.created, roles: d.roles, releases: &d.releases, post: d.post, remark: d.progress.remark, recorder: d.recorder}, d.outer.Elapsed())
+		e, err := newEnvironment(s, kubernetes, setting{Invocation: d.Invocation, number: d.created, roles: d.roles, releases: &d.releases, post: d.post, remark: d.progress.remark, recorder: d.recorder}, d.outer.Elapsed())
 		if err != nil {
 			return err
 		}

@@ -59,10 +59,10 @@ type heldRequest struct {
 
 type connection struct{ fromSuite, isWatch bool }
 
-func newEnvironment(s *wire.Server, in setting, now time.Duration) (*environment, error) {
+func newEnvironment(s *wire.Server, kubernetes kubeversion.VersionChoice, in setting, now time.Duration) (*environment, error) {
 	e := &environment{setting: in, name: s.Cluster, open: map[uint64]connection{}, programs: map[string]string{}}
-	e.kubernetes = in.kubernetesFor(s)
-	release, args := emulation.ForServer(e.kubernetes.Version, s.Args)
+	e.kubernetes = kubernetes
+	release, args := emulation.ForServer(e.kubernetes.Version, s.Flags)
 	e.release = release
 	defer release.Enter(context.Background())()
 	seed := in.Seed + uint64(in.number)<<32 // two clusters must not issue the same UIDs

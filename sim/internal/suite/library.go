@@ -26,7 +26,7 @@ var mainHook = func(initialize, main func()) {
 }
 `
 
-// Library returns the files that tree.GoTest adds to the standard library.
+// Library returns the files that the builder adds to the standard library.
 func Library() (map[string][]byte, error) {
 	files := map[string][]byte{"guest/entry.go": []byte(guestEntry)}
 	if err := addSources(files, ".", guestSource); err != nil {

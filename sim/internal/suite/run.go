@@ -32,7 +32,7 @@ type Options struct {
 // An Invocation is one run of a test binary.
 type Invocation struct {
 	Options
-	// Binary was built by tree.GoTest.
+	// Binary was built as build.SuiteTests.
 	Binary string
 	Args   Args
 	// Dir and Env are as in exec.Cmd.

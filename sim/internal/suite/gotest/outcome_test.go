@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -82,6 +83,7 @@ func TestOutcomeOfAReplay(t *testing.T) {
 		{races.Replayed{Outcome: races.Passes, Attempts: nearby.Attempts{Unapplied: moved}}, 0, "tested nothing.* 1 saved finding could not be replayed"},
 		{races.Replayed{Outcome: races.Inconclusive, Attempts: nearby.Attempts{Tried: 3, WithoutVerdict: 1}}, 3, "1 of 3 similar schedules had no verdict"},
 		{races.Replayed{Outcome: races.Fails, Renamed: []races.RenamedTest{{From: "a", To: "b", Evidence: []string{"the same place"}}}}, 1, `"a" to "b", which has the same place`},
+		{races.Replayed{Outcome: races.Absent, Lacks: capability.MissingSet{capability.Specs}}, 0, "the capability specs.* 1 saved finding could not be replayed"},
 		{races.Replayed{Outcome: races.Absent, Missing: races.MissingTest{Reason: races.Unfocused}}, 0, "remove FIt.* 1 saved finding could not be replayed"},
 		{races.Replayed{Outcome: races.FailsAnyway}, 1, "even without its faults"},
 		{races.Replayed{Outcome: races.FailsNearby, Attempts: nearby.Attempts{Unapplied: moved, Tried: 1, Failed: 1}}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},

@@ -43,7 +43,7 @@ func Replay(ctx context.Context, o Options, idOrFile string) (*SearchOutcome, er
 	if err != nil {
 		return nil, err
 	} else if r.Outcome == races.Absent {
-		return nil, errors.New(absence(s, f, r.Missing))
+		return nil, errors.New(absence(s, f, r))
 	}
 	l.addReplayed(s, f, r)
 	current := *f
@@ -136,7 +136,7 @@ func Refresh(ctx context.Context, j Judging, s *races.BuiltSuite, f *racefile.Ra
 		say(w, describeRename(f, renamed)+updateHint(f))
 	}
 	if r.Outcome == races.Absent {
-		say(w, absence(s, f, r.Missing))
+		say(w, absence(s, f, r))
 	}
 	if r.Tried > 0 || r.Untested() {
 		say(w, f.Race.ID+": "+attempts(r))
@@ -161,7 +161,7 @@ func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.
 		}
 		l.note(noteNoVerdict, exitNoVerdict, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, replayCommand(id))
 	case races.Absent:
-		l.noteUntested(absence(s, f, r.Missing))
+		l.noteUntested(absence(s, f, r))
 	case races.FailsAnyway:
 		code := exitFailed
 		if slices.Contains(l.acceptedIDs(), id) {

@@ -119,7 +119,11 @@ func (l *ledger) noteOutsideSuites(left omissions, s *session) error {
 }
 
 // absence says why a finding was not replayed, and what to do.
-func absence(s *races.BuiltSuite, f *racefile.RaceFile, missing races.MissingTest) string {
+func absence(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) string {
+	if r.Lacks != nil {
+		return fmt.Sprintf("%s could not be tested, because %s", f.Race.ID, r.Lacks.Explain())
+	}
+	missing := r.Missing
 	file := userfile.Relative(f.Path)
 	reason := "is gone, and no other test is clearly the same: correct the name in " + file + ", or delete that file"
 	switch {
@@ -130,7 +134,7 @@ func absence(s *races.BuiltSuite, f *racefile.RaceFile, missing races.MissingTes
 	case len(f.BuildFlags) > 0 && !slices.Equal(f.BuildFlags, s.BuildFlags):
 		reason = "is not in this build: " + file + " was found with " + strings.Join(f.BuildFlags, " ")
 	case missing.Reason == races.NoSpecs:
-		reason = "is a spec, and the suite reports none: if the build has warned about Ginkgo, use another version of it; otherwise let the specs run, or delete " + file
+		reason = "is a spec, and the suite reports none: let the specs run, or delete " + file
 	}
 	return fmt.Sprintf(`%s was not replayed, because "%s" %s`, f.Race.ID, missing.Name, reason)
 }

@@ -4,7 +4,7 @@
 //
 // The package is compiled as a part of the patched standard library, so that no go.mod or vendor folder has to name it. It
 // may import only the standard library of Go 1.25, lockstep and its own subfolders. The variables that it links to are
-// declared by the edits in sim/tree.
+// declared by the patches of package build.
 //
 // One goroutine of a bubble runs at a time, until it blocks. The state in this package therefore needs no locks, as long
 // as each hook ignores callers from outside the bubble. The exception is real.go, which serves vmreplay confirm without a bubble.

@@ -80,3 +80,27 @@ func TestEvidenceSaysWhetherKeysWereEnqueued(t *testing.T) {
 		}
 	}
 }
+
+func TestReplayWithoutACapability(t *testing.T) {
+	for _, c := range []struct {
+		missing       capability.Capability
+		before, after func(*play)
+		want          RaceStatus
+	}{
+		{capability.Specs, hastySpec, soundSpec, Absent},
+		{capability.WaitLimits, hastySpec, soundSpec, Absent},
+		{capability.WaitLimits, hastySpec, hastySpec, Fails},
+		{capability.QueueTracing, hastySpec, soundSpec, Passes},
+		{capability.QueueTracing, swallowingController, swallowingController, Absent},
+		{capability.Resync, swallowingController, swallowingController, Fails},
+		{capability.Resync, swallowingController, countingSpec, Absent},
+	} {
+		t.Run(string(c.missing), func(t *testing.T) {
+			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
+			m := newModel(t, modelSpec{"spec", c.after})
+			r := m.replay(saved, m.without(c.missing))
+			expectEqual(t, "outcome", r.Outcome, c.want)
+			expectEqual(t, "names the capability", r.Lacks.Contains(c.missing), c.want == Absent)
+		})
+	}
+}

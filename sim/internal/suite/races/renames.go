@@ -32,7 +32,7 @@ const (
 	Gone MissingReason = iota
 	// Skipped means that the suite has the test.
 	Skipped
-	// NoSpecs means that the binary reports no spec at all, as when vmreplay cannot edit its version of Ginkgo.
+	// NoSpecs means that the binary reports no spec at all.
 	NoSpecs
 	// Unfocused means that the source of the suite focuses on other specs, as with FIt.
 	Unfocused

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -22,8 +23,10 @@ type Replayed struct {
 	// Race is the saved race with the present names of its tests. Renamed lists those that have changed.
 	Race    *Race
 	Renamed []RenamedTest
-	// Missing is set for the outcome Absent.
+	// Missing is set for the outcome Absent, unless Lacks is.
 	Missing MissingTest
+	// Lacks holds the missing capabilities that the replay would need.
+	Lacks capability.MissingSet
 }
 
 // A RaceStatus says whether a saved race is still there.
@@ -33,7 +36,7 @@ type RaceStatus int
 const (
 	// Inconclusive means that a run got stuck or was interrupted, or that the suite's set-up has failed.
 	Inconclusive RaceStatus = iota
-	// Absent means that the suite no longer has a test of the schedule, or skips it.
+	// Absent means that the suite no longer has a test of the schedule, or skips it, or that the binary lacks a capability.
 	Absent
 	// FailsAnyway means that the test fails without the faults too.
 	FailsAnyway
@@ -54,7 +57,13 @@ func Replay(ctx context.Context, s *BuiltSuite, saved *Race, o Options) (r Repla
 func (s *search) replay(t *loop.T, race *Race) Replayed {
 	r := Replayed{Race: race}
 	result := s.run(t, s.Suite.Case(race.Schedule.Seed, race.Schedule.Plan()))
-	if result != nil && result.FailsForFocus() {
+	if result == nil {
+		return r
+	}
+	if missing := race.Schedule.MissingForReplay(result); missing != nil && result.HasVerdict() {
+		return r.lacking(missing)
+	}
+	if result.FailsForFocus() {
 		if name, isIncomplete := race.Schedule.notRun(result); isIncomplete {
 			r.Outcome = Absent
 			r.Missing = MissingTest{name, Unfocused}
@@ -110,6 +119,12 @@ func (r Replayed) failing(outcome RaceStatus, s Schedule, f *wire.FailedAssertio
 	return r
 }
 
+func (r Replayed) lacking(missing capability.MissingSet) Replayed {
+	r.Outcome = Absent
+	r.Lacks = missing
+	return r
+}
+
 // judgeSaved completes a replay. result is the run of the saved schedule, in which the test has passed or failed.
 func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Replayed {
 	saved := r.Race.Schedule
@@ -123,6 +138,9 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 			return r.failing(Fails, saved, failure)
 		}
 		r.Other = failure
+	}
+	if missing := result.Missing.Among(saved.neededForSimilar()...); missing != nil {
+		return r.lacking(missing)
 	}
 	r.Unapplied = saved.Unapplied(result)
 	return s.judgeSimilar(t, r, similarSchedules(saved, result, len(r.Unapplied) > 0))
