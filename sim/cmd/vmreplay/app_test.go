@@ -31,12 +31,7 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	os.Setenv("GOCACHE", strings.TrimSpace(string(goCache)))
-	copiesDir, err = os.MkdirTemp("", "fixture-copies")
-	if err != nil {
-		panic(err)
-	}
-	defer os.RemoveAll(copiesDir)
-	m.Run()
+	os.Exit(m.Run())
 }
 
 // call runs a command line. If the command has a calm screen, call returns the log that the screen names in place of

@@ -33,6 +33,16 @@ func shareBuildCache(t testing.TB) {
 	}
 }
 
+// copyFixture copies a folder for the duration of a test, and returns the path of the copy, which ends with name.
+func copyFixture(t *testing.T, fixture, name string) string {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), name)
+	if err := os.CopyFS(dir, os.DirFS(fixture)); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
 // A repository is a copy of fixtures/operator that a test may change.
 type repository struct {
 	t   *testing.T
