@@ -346,9 +346,11 @@ func TestChildrenThatMisbehave(t *testing.T) {
 		{program: "leaves a program behind and exits", logged: "0s p panic 0 the process ended: exit status 5", children: 2},
 		{program: "leaves a program with the pipe behind and exits", logged: "0s p panic 0 the process ended: exit status 5", children: 2},
 	}
+	// Many cases only wait for a watchdog, and t.Parallel would run no more of them at once than there are cores.
+	var cases sync.WaitGroup
+	defer cases.Wait()
 	for _, test := range tests {
-		t.Run(test.program, func(t *testing.T) {
-			t.Parallel()
+		check := func(t *testing.T) {
 			r, started := remote(t, test.program)
 			for range 2 {
 				s := minute()
@@ -362,7 +364,8 @@ func TestChildrenThatMisbehave(t *testing.T) {
 			if *started != test.children {
 				t.Errorf("%d children were started, want %d", *started, test.children)
 			}
-		})
+		}
+		cases.Go(func() { t.Run(test.program, check) })
 	}
 }
 
