@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -141,7 +142,7 @@ func (c *WorkingChange) compareSpecs(ctx context.Context, sheet *effect.Sheet) e
 // if they have shown nothing.
 func (c *WorkingChange) withoutOperator(written *comparison, hasScenarios bool) (*diff.DiffResult, error) {
 	if shown := written.sheet.Report(); len(written.Reports)+len(shown.Tests)+len(shown.Examples)+shown.Lines.Ran == 0 {
-		return nil, c.unusable
+		return nil, c.whyNothingRan(written.sheet)
 	}
 	result := diff.Unsearched(written.sheet, c.Base)
 	gap := effect.Gap{Text: "the search could not run"}
@@ -153,4 +154,17 @@ func (c *WorkingChange) withoutOperator(written *comparison, hasScenarios bool) 
 	result.AddGap(gap)
 	written.addTo(result)
 	return result, nil
+}
+
+// whyNothingRan returns c.unusable. A library of controllers has only specs, so its error also says why those have not run.
+func (c *WorkingChange) whyNothingRan(sheet *effect.Sheet) error {
+	err := c.unusable
+	if c.operator != nil || c.Tree != nil {
+		return err
+	}
+	for _, gap := range sheet.Gaps {
+		lines := append([]string{gap.Text}, gap.Details...)
+		err = fmt.Errorf("%w\n%s", err, strings.Join(lines, "\n  "))
+	}
+	return err
 }

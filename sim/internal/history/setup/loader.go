@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/build"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -86,7 +87,9 @@ func (ld *Loader) read(sc *history.Scenario) (*Loaded, error) {
 		return nil, err
 	}
 	l, err := ld.Runner.Load(ld.Scratch.Selection(), path)
-	if _, isBuild := errors.AsType[*tree.BuildError](err); isBuild || diskcache.IsFull(err) {
+	_, isBuild := errors.AsType[*tree.BuildError](err)
+	_, isPatchError := errors.AsType[*build.PatchError](err)
+	if isBuild || isPatchError || diskcache.IsFull(err) {
 		return nil, err
 	} else if err != nil {
 		return nil, invalidError{err}
@@ -107,13 +110,13 @@ func IsInvalid(err error) bool {
 // notice. retry reports that a companion does not compile, and has been dropped. Any other error is returned, because
 // every scenario would fail in the same way.
 func (ld *Loader) Explain(sc *history.Scenario, err error) (retry bool, _ error) {
-	build, isBuild := errors.AsType[*tree.BuildError](err)
+	failed, isBuild := errors.AsType[*tree.BuildError](err)
 	switch {
 	case err == nil || ld.Scope.Interrupted(): // the signal has killed the build
 	case IsInvalid(err):
 		ld.Subject.Skip(sc, err.Error())
-	case isBuild && ld.Subject.Operator.RemoveCompanion(build.Tree):
-		ld.Log.Notifyf(render.Skipped, "%s, which does not compile: %v", build.Tree, err)
+	case isBuild && ld.Subject.Operator.RemoveCompanion(failed.Tree):
+		ld.Log.Notifyf(render.Skipped, "%s, which does not compile: %v", failed.Tree, err)
 		return true, nil
 	default:
 		return false, err
