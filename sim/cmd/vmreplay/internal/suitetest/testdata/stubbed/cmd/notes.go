@@ -1,0 +1,5 @@
+package main
+
+import "operator.example/notes"
+
+var _ = notes.Name()

@@ -1,0 +1,4 @@
+apiVersion: operator.example/v1
+kind: Widget
+metadata: {name: example}
+spec: {size: 1}

@@ -1,0 +1,4 @@
+// Package controlplane has what the patch envtest-servers calls.
+package controlplane
+
+func KubeConfigFromREST(any) ([]byte, error) { return nil, nil }

@@ -1,0 +1,3 @@
+package process
+
+func BinPathFinder(assetDirectory string) (binPath string) { return assetDirectory }
