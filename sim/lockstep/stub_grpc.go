@@ -26,7 +26,7 @@ type rpcMethod struct {
 type rpcCodec struct{ fromJSON, toJSON func([]byte) ([]byte, error) }
 
 // findRPCMethod looks up a method by its path. For source trees that use gRPC, an extra file is
-// injected into this package and sets it: see sim/tree/rpctypes.go.txt.
+// injected into this package and sets it: see sim/internal/build/binding/rpctypes.go.txt.
 var findRPCMethod = func(string) *rpcMethod { return nil }
 
 // gRPC status codes.

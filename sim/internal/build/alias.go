@@ -46,8 +46,11 @@ func (b *Builder) editableDir(files *overlay, module *gocmd.ListedModule, dir st
 	return alias, editModFile(files, modules["go.mod"], func(f *modfile.File) error { return f.AddReplace(module.Path, module.Version, alias, "") })
 }
 
-// canAddModule reports whether go.mod alone selects the modules of the build.
-func (b *Builder) canAddModule() bool {
+// canAddModule reports whether go.mod alone selects the modules of the build, and can name a module with this path.
+func (b *Builder) canAddModule(modulePath string) bool {
+	if strings.HasPrefix(modulePath, "gopkg.in/") { // such a path must end in a version
+		return false
+	}
 	modules := b.Go.ModuleFiles()
 	_, err := os.Stat(filepath.Dir(modules["modules.txt"]))
 	return err != nil && modules["go.work"] == ""

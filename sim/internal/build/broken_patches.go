@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
 )
 
@@ -15,7 +16,7 @@ import (
 //
 // A patch can match and still not compile, for example because a private field has a new name. The builder asks the go
 // command for the first patched package that does not compile, and then compiles that package with fewer patches.
-func (b *Builder) findBrokenPatches(t *target, buildErr error) (misfits, error) {
+func (b *Builder) findBrokenPatches(t *target) (misfits, error) {
 	inUse := slices.DeleteFunc(b.patchesFor(t), func(p *patch.Patch) bool {
 		_, isBroken := b.broken[p]
 		return isBroken
@@ -23,15 +24,23 @@ func (b *Builder) findBrokenPatches(t *target, buildErr error) (misfits, error) 
 	if len(inUse) == 0 {
 		return nil, nil
 	}
-	for _, failure := range b.failingPackages(t, nil, append([]string{"-deps", "-test"}, t.packages...)) {
+	failures := b.failingPackages(t, nil, append([]string{"-deps", "-test"}, t.packages...))
+	for _, failure := range failures {
+		if t.isSuite && strings.HasPrefix(failure.importPath, libraryFolder+"/") && failure.messages != "" {
+			// These packages use Go's internals, as the code of a patch does.
+			own := &patch.Patch{Name: failure.importPath}
+			return nil, &PatchError{Patches: []*patch.Patch{own}, Version: b.Go.Version(), Misfit: Misfit{Matches: true, Detail: failure.messages}}
+		}
 		suspects := slices.DeleteFunc(slices.Clone(inUse), func(p *patch.Patch) bool { return !p.Changes(failure.importPath) })
 		if len(suspects) > 0 {
 			return b.brokenAmong(t, failure.importPath, suspects)
 		}
 	}
-	for _, p := range inUse {
-		if line := missingName(p, buildErr); line != "" {
-			return misfits{p: {Matches: true, Detail: line}}, nil
+	for _, failure := range failures {
+		for _, p := range inUse {
+			if line := missingName(p, failure.messages); line != "" {
+				return misfits{p: {Matches: true, Detail: line}}, nil
+			}
 		}
 	}
 	return nil, nil
@@ -67,7 +76,8 @@ func (b *Builder) brokenAmong(t *target, importPath string, suspects []*patch.Pa
 	// The optional patches return one at a time, and each stays if the package still compiles.
 	broken := misfits{}
 	for i, p := range optional {
-		failures := failuresWithout(slices.AppendSeq(slices.Clone(optional[i+1:]), maps.Keys(broken)))
+		excluded := slices.AppendSeq(slices.Clone(optional[i+1:]), maps.Keys(broken))
+		failures := failuresWithout(excluded)
 		if len(failures) > 0 {
 			broken[p] = Misfit{Matches: true, Detail: failures[0].messages}
 		}
@@ -98,7 +108,9 @@ func (b *Builder) failingPackages(t *target, without []*patch.Patch, args []stri
 	if err != nil {
 		return []packageFailure{{messages: err.Error()}}
 	}
-	listed, err := b.Go.List(slices.Concat([]string{"-e", "-export", "-json=ImportPath,Export,Error"}, flags, t.flags, args)...)
+	// The cover tool ignores the overlay, and go list would run it for a patched package that is named in args.
+	flags = slices.Concat(flags, t.flags, []string{"-cover=false"})
+	listed, err := b.Go.List(slices.Concat([]string{"-e", "-export", "-json=ImportPath,Export,Error"}, flags, args)...)
 	if err != nil {
 		return []packageFailure{{messages: err.Error()}}
 	}
@@ -108,7 +120,7 @@ func (b *Builder) failingPackages(t *target, without []*patch.Patch, args []stri
 		if p.Export != "" || p.ImportPath == "unsafe" {
 			continue
 		}
-		failure := packageFailure{importPath: p.ImportPath}
+		failure := packageFailure{importPath: gocmd.PlainImportPath(p.ImportPath)}
 		if p.Error != nil {
 			withoutHeading := strings.TrimPrefix(p.Error.Err, "# "+p.ImportPath+"\n")
 			failure.messages = strings.TrimSpace(files.restoreNames(withoutHeading))
@@ -120,10 +132,10 @@ func (b *Builder) failingPackages(t *target, without []*patch.Patch, args []stri
 
 // missingName returns the compiler's message about a name that an importer expects of a replaced package, as it may of a
 // fork or a later version, or "". Only the message shows this, because the replacement itself compiles.
-func missingName(p *patch.Patch, buildErr error) string {
+func missingName(p *patch.Patch, messages string) string {
 	if !p.ReplacesPackage {
 		return ""
 	}
 	name, _, _ := strings.Cut(path.Base(p.ImportPath()), ".")
-	return regexp.MustCompile(`undefined(: | \(type \S*)` + regexp.QuoteMeta(name) + `[."].*`).FindString(buildErr.Error())
+	return regexp.MustCompile(`undefined(: | \(type \S*)` + regexp.QuoteMeta(name) + `[."].*`).FindString(messages)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
@@ -64,7 +65,7 @@ var (
 // buildAndRun returns the output of reportingModule's test.
 func buildAndRun(t *testing.T, b *Builder) (string, error) {
 	binary := filepath.Join(t.TempDir(), "test")
-	err := b.compile(&target{packages: []string{"."}, files: b.newOverlay(), lockstepDir: filepath.Join(b.Go.Dir, "lockstep")}, binary)
+	err := b.compile(&target{packages: []string{"."}, files: b.newOverlay(), missing: missingInCopy(filepath.Join(b.Go.Dir, "lockstep"))}, binary)
 	if err != nil {
 		return "", err
 	}
@@ -99,6 +100,23 @@ func TestOneBrokenPatchOfEachClass(t *testing.T) {
 		if output != test.output || !regexp.MustCompile(test.message).MatchString(message) {
 			t.Errorf("expected %q and %s, found %q, the warnings %q and the error %v", test.output, test.message, output, warnings, err)
 		}
+	}
+}
+
+func TestARebuiltTestKnowsItsMissingCapabilities(t *testing.T) {
+	own := strings.TrimSuffix(binding.SimPrefix, "/")
+	files := map[string]string{}
+	for name, text := range reportingModule {
+		files[name] = strings.ReplaceAll(text, "tiny.example", own)
+	}
+	b, _ := openIn(t, testfiles.New(t, files))
+	withLibraryPatches(b)["capable"].Edits[0] = notMatching
+	binary, err := b.Retest(os.DevNull)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.Command(binary).Output(); string(out) != "[required fast faster] [cache-reads]" {
+		t.Errorf("expected that cache-reads is missing, found %q and the error %v", out, err)
 	}
 }
 
@@ -140,7 +158,7 @@ func TestASuiteCommandLacksTheBrokenPatch(t *testing.T) {
 		broken := withLibraryPatches(b)["capable"]
 		broken.Edits = append(broken.Edits, notCompiling)
 		trial := filepath.Join(t.TempDir(), "trial")
-		cmd, done, err := b.SuiteCommand(SuiteTests{Packages: []string{"."}}, trial)
+		cmd, done, err := b.SuiteCommand(SuiteTests{Packages: []string{"."}, Flags: []string{"-cover"}}, trial)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -162,7 +180,7 @@ func TestAReplacementThatLacksANameIsNoticed(t *testing.T) {
 		"a.go:1:2: w.Supports undefined (type *fsnotify.Watcher has no field or method Supports)": true,
 		"fsnotify.go:1:2: undefined: other.Name":                                                  false,
 	} {
-		if got := missingName(replacement, errors.New(message)); (got != "") != want {
+		if got := missingName(replacement, message); (got != "") != want {
 			t.Errorf("%s: got %q", message, got)
 		}
 	}

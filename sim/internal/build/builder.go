@@ -28,6 +28,8 @@ type Builder struct {
 	found map[string]*gocmd.ListedPackage
 	// broken holds the optional patches that match but do not compile.
 	broken misfits
+	// record is the file of the patchRecord that the last SuiteCommand has relied on.
+	record string
 }
 
 // New returns a builder that applies all patches. messages receives warnings and the progress of slow builds, and may be nil.
@@ -41,7 +43,10 @@ func New(tool *gocmd.GoTool, messages io.Writer) (*Builder, error) {
 		b.progress.warnOnce(fmt.Sprintf("vmreplay has not been tested with %s, only with %s, so runs may not repeat: update vmreplay, or set GOTOOLCHAIN=%s",
 			tool.Version(), goruntime.TestedVersions, goruntime.SuggestedGo))
 	}
-	return b, tool.AllowOverlayOfGoroot(b.Cache.Dir)
+	if err := tool.AllowOverlayOfGoroot(b.Cache.Dir); err != nil {
+		return nil, err
+	}
+	return b, nil
 }
 
 // NewStock returns a builder that applies no patch.
@@ -81,9 +86,9 @@ type target struct {
 	flags []string
 	// files holds the target's own files. The builder adds the patches to a copy.
 	files *overlay
-	// lockstepDir is the folder of the binary's copy of lockstep, which reports the missing capabilities. It may be empty.
-	lockstepDir string
-	isSuite     bool
+	// missing is where the binary records its missing capabilities.
+	missing missingFile
+	isSuite bool
 	// isOrdinary builds a main package as the user's go build would, so that both share Go's build cache.
 	isOrdinary bool
 	// imports holds the import paths of all packages of the binary. If it is nil, the builder lists them when it needs them.
@@ -103,7 +108,7 @@ func (b *Builder) compile(t *target, out string) error {
 		if buildErr == nil || diskcache.IsFull(buildErr) || b.Go.IsCanceled() {
 			return buildErr
 		}
-		broken, err := b.findBrokenPatches(t, buildErr)
+		broken, err := b.findBrokenPatches(t)
 		if err != nil {
 			return err
 		}
@@ -130,7 +135,7 @@ func (b *Builder) runCompiler(tool *gocmd.GoTool, t *target, files *overlay, out
 		flags = append(flags, debug...)
 	}
 	// go vet cannot read packages that exist only in an overlay.
-	command := []string{"test", "-c", "-vet=off"}
+	command := []string{"test", "-c", "-vet=off", "-json=false"}
 	if t.isOrdinary {
 		command = []string{"build", "-buildvcs=false"}
 	}

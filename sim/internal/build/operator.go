@@ -59,7 +59,8 @@ func (o *OperatorBuild) Binary(changes ChangedFiles, variant string) (binary str
 	}
 	return o.cachedBinary(key, dir, variant, func(out string) error {
 		// Without a key nothing is cached. The build's own error is preferred, because it names the binding and the patches.
-		return cmp.Or(o.create(changes, out), unlisted)
+		err := o.create(changes, out)
+		return cmp.Or(err, unlisted)
 	})
 }
 
@@ -74,7 +75,8 @@ func (o *OperatorBuild) create(changes ChangedFiles, out string) error {
 	}
 	err = o.compile(&instrumented.target, out)
 	if _, isUsers := errors.AsType[*CompileError](err); isUsers {
-		return cmp.Or(o.plainError(changes), err)
+		plainErr := o.plainError(changes)
+		return cmp.Or(plainErr, err)
 	}
 	return err
 }

@@ -63,7 +63,12 @@ func (o *OperatorBuild) newTarget(changes ChangedFiles, isInstrumented bool) (*o
 	if o.forDebugger {
 		t.debugFlags = func(flags []string) ([]string, error) { return o.debugFlags(t, changes, flags) }
 	}
-	return t, o.addInjected(t)
+	if err := o.addInjected(t); err != nil {
+		return nil, err
+	}
+	in, _ := o.inputsWith(changes) // the compiler explains this error better
+	t.imports = in.packages
+	return t, nil
 }
 
 // hideTests removes the package's own tests from the build. Otherwise their TestMain and variable initializers would run,
@@ -101,18 +106,19 @@ func (o *OperatorBuild) addBinding(t *operatorTarget) error {
 // a fixed folder if that is possible, and all checkouts of the operator share it. A debugger needs it among the own packages.
 func (o *OperatorBuild) addInjected(t *operatorTarget) error {
 	module := t.own.Module
-	t.lockstepDir = filepath.Join(module.Dir, binding.InjectedPrefix+"lockstep")
-	if o.canAddModule() && !o.forDebugger {
+	lockstepDir := filepath.Join(module.Dir, binding.InjectedPrefix+"lockstep")
+	if o.canAddModule(binding.LockstepIn(module.Path)) && !o.forDebugger {
 		dir, err := o.addModule(t.files, binding.LockstepIn(module.Path))
 		if err != nil {
 			return err
 		}
-		t.lockstepDir = dir
+		lockstepDir = dir
 	}
+	t.missing = missingInCopy(lockstepDir)
 	for name, text := range o.injected {
 		path := filepath.Join(module.Dir, binding.InjectedPrefix+name)
 		if file, isOfLockstep := strings.CutPrefix(name, "lockstep/"); isOfLockstep {
-			path = filepath.Join(t.lockstepDir, file)
+			path = filepath.Join(lockstepDir, file)
 		}
 		t.files.put(path, binding.RewriteImports(text, module.Path), binding.SimPrefix+name)
 	}

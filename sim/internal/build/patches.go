@@ -21,6 +21,11 @@ func (b *Builder) overlayFor(t *target) (*overlay, error) {
 	if err != nil {
 		return nil, err
 	}
+	for _, p := range b.patches {
+		if t.imports[p.ImportPath()] && b.found[p.ImportPath()] == nil {
+			return nil, fmt.Errorf("expected a folder for %s, which vmreplay patches, found none: make `go list %[1]s` pass in %s", p.ImportPath(), b.Go.PackageDir())
+		}
+	}
 	var lacking []*patch.Patch
 	for _, p := range b.patchesFor(t) {
 		misfit, isLeftOut := leftOut[p]
@@ -42,7 +47,7 @@ func (b *Builder) overlayFor(t *target) (*overlay, error) {
 		firstLine, _, _ := strings.Cut(leftOut[p].Detail, "\n")
 		b.progress.warnOnce(fmt.Sprintf("vmreplay's patch %s %s %s and is left out, so %s: %s", p.Name, leftOut[p].verb(), b.versionOf(p), p.Loss(), firstLine))
 	}
-	t.recordMissing(files, lacking)
+	t.missing.record(files, lacking)
 	return files, nil
 }
 
@@ -70,22 +75,6 @@ func (t *target) needs(p *patch.Patch) bool {
 		return false
 	}
 	return p.IsOfGo() || t.imports == nil || t.imports[p.ImportPath()]
-}
-
-// recordMissing makes each run of the binary report the capabilities of some patches as missing.
-func (t *target) recordMissing(files *overlay, lacking []*patch.Patch) {
-	var missing []string
-	for _, p := range lacking {
-		if p.Necessity == patch.AddsCapability && !slices.Contains(missing, string(p.Capability)) {
-			missing = append(missing, string(p.Capability))
-		}
-	}
-	if len(missing) == 0 || t.lockstepDir == "" {
-		return
-	}
-	const name = "vmreplay_missing.go"
-	text := fmt.Appendf(nil, "package lockstep\n\nfunc init() { missingCapabilities = %#v }\n", missing)
-	files.put(filepath.Join(t.lockstepDir, name), text, name)
 }
 
 // listImports returns the import paths of a target's packages, or nil if they are unknown.

@@ -57,7 +57,8 @@ func (p progress) announceIfSlow(source string) (cancel func() bool) {
 	if p.messages == nil {
 		return func() bool { return true }
 	}
-	return time.AfterFunc(p.announceAfter, func() { _, _ = io.WriteString(p.messages, "building "+source+"\n") }).Stop
+	timer := time.AfterFunc(p.announceAfter, func() { fmt.Fprintln(p.messages, "building", source) })
+	return timer.Stop
 }
 
 func (p progress) durationHint(source string) string {

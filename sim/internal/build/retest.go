@@ -21,7 +21,11 @@ func (b *Builder) Retest(running string) (string, error) {
 	}
 	key := b.key(hex.EncodeToString(content.Sum(nil)))
 	binary, _, err := b.cachedBinary(key, "the test of "+b.Go.PackageDir(), " with the patched Go runtime", func(out string) error {
-		return b.compile(&target{packages: []string{"."}, files: b.newOverlay()}, out)
+		own, err := b.Go.OwnPackage()
+		if err != nil {
+			return err
+		}
+		return b.compile(&target{packages: []string{"."}, files: b.newOverlay(), missing: missingInTest(own)}, out)
 	})
 	return binary, err
 }

@@ -118,6 +118,7 @@ func (b *Builder) learnBrokenPatches(t *target, title, out string) error {
 	if err != nil {
 		return err
 	}
+	b.record = record
 	err = b.loadRecord(record)
 	if err == nil {
 		return nil
@@ -140,12 +141,12 @@ func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 	}
 	maps.Copy(library, s.Library)
 	t := &target{
-		packages:    s.Packages,
-		flags:       append(slices.Clip(s.Flags), "-race=false"),
-		files:       b.newOverlay(),
-		lockstepDir: filepath.Join(src, libraryFolder, "lockstep"),
-		isSuite:     true,
-		imports:     s.Imports,
+		packages: s.Packages,
+		flags:    append(slices.Clip(s.Flags), "-race=false"),
+		files:    b.newOverlay(),
+		missing:  missingInCopy(filepath.Join(src, libraryFolder, "lockstep")),
+		isSuite:  true,
+		imports:  s.Imports,
 	}
 	for name, text := range library {
 		t.files.put(filepath.Join(src, libraryFolder, name), text, libraryFolder+"/"+name)

@@ -23,7 +23,7 @@ func (b *Builder) recordPath(t *target) (string, error) {
 		if p.IsOfGo() || !t.needs(p) {
 			continue
 		}
-		needed = append(needed, p.Name)
+		needed = append(needed, p.Name, b.versionOf(p))
 		if _, isDownloaded := b.Go.InModuleCache(b.rootOf(p)); isDownloaded {
 			continue
 		}
@@ -34,7 +34,8 @@ func (b *Builder) recordPath(t *target) (string, error) {
 		}
 	}
 	digest, err := b.Go.Digest(needed, files)
-	return b.Cache.Path(b.key(append([]string{digest}, t.flags...)...) + ".patches"), err
+	key := b.key(append([]string{digest}, t.flags...)...)
+	return b.Cache.Path(key + ".patches"), err
 }
 
 // loadRecord sets b.broken from a record. It fails if there is none.
@@ -65,4 +66,10 @@ func (b *Builder) saveRecord(path string) error {
 		return err
 	}
 	return cache.WriteFile(path, text)
+}
+
+// DistrustRecord makes the next SuiteCommand find out again which patches compile. It is for a command that has failed to
+// build, because the user's code may have come to need a name that a replaced package lacks.
+func (b *Builder) DistrustRecord() {
+	_ = os.Remove(b.record) // there may be none
 }

@@ -12,6 +12,7 @@
 //   - action is the model of histories: what happens to an object, and when.
 //   - apifault defines what a fault does to the Kubernetes API, on simulated and on real servers.
 //   - callstack reads the call stacks that a run records.
+//   - capability names what a binary can do only with an optional patch.
 //   - delta describes changes of the fields of an object.
 //   - emulation makes Kubernetes' libraries behave as in an earlier release.
 //   - kubeversion chooses that release for a suite.

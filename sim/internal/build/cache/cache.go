@@ -132,7 +132,8 @@ func (c *BuildCache) Binary(key string, create func(path string) error) (path st
 	if err != nil {
 		return "", false, diskcache.ExplainFull(err)
 	}
-	if _, err := c.disk.Trim(c.disk.Limit); err != nil && c.Warnings != nil {
+	_, err = c.disk.Trim(c.disk.Limit)
+	if err != nil && c.Warnings != nil {
 		fmt.Fprintf(c.Warnings, "warning: the cache was not trimmed to %v: %v\n", c.disk.Limit, err)
 	}
 	return path, made, nil

@@ -27,8 +27,8 @@ func (t *GoTool) selectToolchain() {
 	installed := *t
 	installed.localToolchain = true
 	// go list fails if the go line is newer than the toolchain.
-	satisfiesGoLine := installed.runOffline(append([]string{"list", "-m"}, t.BuildFlags()...)...).err == nil
-	if !satisfiesGoLine {
+	listed := installed.runOffline(append([]string{"list", "-m"}, t.BuildFlags()...)...)
+	if listed.err != nil {
 		return
 	}
 	installed.goEnv = installed.offlineGoEnv()
@@ -68,7 +68,8 @@ func (t *GoTool) AllowOverlayOfGoroot(dir string) error {
 		return nil
 	}
 	link := filepath.Join(dir, filepath.Base(root))
-	if err := os.Symlink(root, link); err != nil && !errors.Is(err, os.ErrExist) {
+	err := os.Symlink(root, link)
+	if err != nil && !errors.Is(err, os.ErrExist) {
 		return err
 	}
 	t.goroot = link

@@ -49,7 +49,8 @@ func (q *vmreplayQueue[T]) AddWithOpts(o AddOpts, items ...T) {
 	}
 	for _, item := range items {
 		limited := o
-		if delay := q.rateLimiter.When(item); o.After == 0 || delay < o.After {
+		delay := q.rateLimiter.When(item)
+		if o.After == 0 || delay < o.After {
 			limited.After = delay
 		}
 		limited.RateLimited = false

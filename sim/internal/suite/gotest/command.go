@@ -1,13 +1,10 @@
 package gotest
 
 import (
-	"cmp"
-	"context"
 	"os/exec"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build"
-	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
 
@@ -18,12 +15,8 @@ func (g goArgs) measuresCoverage() bool { return g.hasAny("cover", "coverpkg", "
 
 // suiteCommand returns the result of Builder.SuiteCommand for the selected suites. If the builder compiles them first, it
 // does so with the flags of the go test command, which then finds every package in Go's build cache.
-func (p *process) suiteCommand(ctx context.Context, g goArgs, s selection, out string) (_ *exec.Cmd, done func(), _ error) {
+func suiteCommand(builder *build.Builder, g goArgs, s selection, out string) (_ *exec.Cmd, done func(), _ error) {
 	library, err := suite.Library()
-	if err != nil {
-		return nil, nil, err
-	}
-	builder, err := build.Open(gocmd.Options{Dir: ".", Package: ".", Flags: g.only(loadFlags...), Progress: cmp.Or(p.BuildProgress, p.Stderr), Context: ctx})
 	if err != nil {
 		return nil, nil, err
 	}

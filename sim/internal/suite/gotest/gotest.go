@@ -9,6 +9,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build"
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 )
 
 // envInvocation tells a test binary which call of goTest has started it.
@@ -117,7 +120,11 @@ func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record 
 			flags = append(flags, "-o="+out)
 		}
 	}
-	built, done, err := p.suiteCommand(ctx, g, s, out)
+	builder, err := build.Open(gocmd.Options{Dir: ".", Package: ".", Flags: g.only(loadFlags...), Progress: cmp.Or(p.BuildProgress, p.Stderr), Context: ctx})
+	if err != nil {
+		return 0, cmp.Or(ctx.Err(), err)
+	}
+	built, done, err := suiteCommand(builder, g, s, out)
 	if err != nil {
 		return 0, cmp.Or(ctx.Err(), err)
 	}
@@ -133,7 +140,10 @@ func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record 
 	}
 	runs := p.ownRuns()
 	anyFailed := slices.ContainsFunc(runs, func(r binaryRun) bool { return !r.Passed() })
-	record.Broken = record.Broken || code != 0 && (!anyFailed || len(runs) < len(s.suites) && !g.hasAny("failfast"))
+	if code != 0 && (!anyFailed || len(runs) < len(s.suites) && !g.hasAny("failfast")) {
+		record.Broken = true
+		builder.DistrustRecord()
+	}
 	return code, nil
 }
 
