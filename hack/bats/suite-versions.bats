@@ -45,9 +45,9 @@ check_search() {
   local specs=(./testdata/races '-ginkgo.focus=region|pull secret|may read pods')
   fully_patched_test 1 "${specs[@]}" --budget 16 --save --format json
   run -0 json 'd[0].findings.map(f => f.race.class + " " + f.code[0].at[0])'
-  assert_line "controller $(planted error)"
-  assert_line "controller $(planted watch)"
-  assert_line "test $(planted read)"
+  assert_line "controller $(planted error) Region.Reconcile"
+  assert_line "controller $(planted watch) Registry.Reconcile"
+  assert_line "test $(planted read) expectAccess"
   assert_equal "${#lines[@]}" 3
 
   fully_patched_test 1 "${specs[@]}"
