@@ -12,7 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/tree"
+	"github.com/vmreplay/vmreplay/sim/internal/build/instrument"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // Variable is the environment variable that enables a mutant by name.
@@ -84,7 +85,7 @@ func Overlay(root, dir string, subjects []Subject, others map[string]string) (fi
 		}
 		texts["mutant.go"] = fmt.Sprintf(selectorFile, s.Package)
 		for name, text := range texts {
-			text := tree.Traced([]byte(text), s.Folder+"/"+name, "github.com/vmreplay/vmreplay/sim/lockstep")
+			text := instrument.Traced([]byte(text), s.Folder+"/"+name, "github.com/vmreplay/vmreplay/sim/lockstep")
 			path := filepath.Join(dir, s.Package+"-"+name)
 			replace[filepath.Join(root, s.Folder, name)] = path
 			if err := os.WriteFile(path, text, 0o644); err != nil {
@@ -120,7 +121,7 @@ func (s *Subject) function(root string, m *Mutant) (string, error) {
 		if !ok || at < f.Pos() || at >= f.End() {
 			continue
 		}
-		return tree.FunctionName(f), nil
+		return source.FunctionName(f), nil
 	}
 	return "", fmt.Errorf("mutant %s: expected its text inside a function", m.Name)
 }

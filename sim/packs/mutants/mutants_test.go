@@ -17,8 +17,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 var allMutants = flag.Bool("all-mutants", false, "search for all mutants, not only the sample")
@@ -94,7 +94,7 @@ func TestMutants(t *testing.T) {
 			all = append(all, planted{s, m})
 		}
 	}
-	findings := make([]*search.Finding, len(all))
+	findings := make([]*finding.Finding, len(all))
 	slots := make(chan struct{}, 2)
 	var searches sync.WaitGroup
 	for i, m := range all {
@@ -121,7 +121,7 @@ func TestMutants(t *testing.T) {
 
 // checkFindings checks that the search found exactly the mutants that are not marked with Survives.
 // It returns their number, and the number of findings that name the mutated function.
-func checkFindings(t *testing.T, root string, all []planted, findings []*search.Finding) (found, named int) {
+func checkFindings(t *testing.T, root string, all []planted, findings []*finding.Finding) (found, named int) {
 	var firsts []int
 	for i, m := range all {
 		function, err := m.function(root, &m.Mutant)
@@ -171,7 +171,7 @@ func build(t testing.TB, root string, files map[string]string, command ...string
 }
 
 // searchFor searches the scenarios for a mutant in order. It returns the first finding, or nil.
-func searchFor(t *testing.T, root, binary string, s Subject, m Mutant) *search.Finding {
+func searchFor(t *testing.T, root, binary string, s Subject, m Mutant) *finding.Finding {
 	for _, scenario := range s.scenarios(&m) {
 		r, err := report(root, binary, m.Name, "explore", scenario,
 			"--variant", s.Variant, "--first", "--jobs", "1", "--budget", strconv.Itoa(cmp.Or(m.Budget, s.Budget)), "--format", "json")
@@ -190,7 +190,7 @@ func searchFor(t *testing.T, root, binary string, s Subject, m Mutant) *search.F
 }
 
 // report runs one search with a mutant enabled and returns its report.
-func report(root, binary, mutant string, args ...string) (*search.Report, error) {
+func report(root, binary, mutant string, args ...string) (*finding.Report, error) {
 	cmd := exec.CommandContext(context.Background(), binary, args...)
 	cmd.Dir, cmd.Env = root, append(os.Environ(), Variable+"="+mutant)
 	var out, errs bytes.Buffer
@@ -199,7 +199,7 @@ func report(root, binary, mutant string, args ...string) (*search.Report, error)
 	if err := cmd.Run(); err != nil && !errors.As(err, &exit) {
 		return nil, err
 	}
-	var reports []*search.Report
+	var reports []*finding.Report
 	if err := json.Unmarshal(out.Bytes(), &reports); err != nil {
 		return nil, fmt.Errorf("%w\n%s", err, errs.String())
 	}
@@ -208,7 +208,7 @@ func report(root, binary, mutant string, args ...string) (*search.Report, error)
 
 // namesFunction reports whether a finding names a function, in its source locations or in the stack
 // of a panic or a leaked goroutine.
-func namesFunction(f *search.Finding, function string) bool {
+func namesFunction(f *finding.Finding, function string) bool {
 	for _, place := range f.Code {
 		for _, at := range place.At {
 			if _, name, _ := strings.Cut(at, " "); strings.HasPrefix(name+".", function+".") {

@@ -191,7 +191,7 @@ func TestRestrictedImports(t *testing.T) {
 // heavyModules, so a test binary that needs only these packages links several times faster.
 var lightPackages = []string{
 	"internal/util/jsonobj", "internal/run", "internal/run/setting", "internal/run/action", "internal/run/delta", "internal/run/stop",
-	"internal/oracle", "internal/operator/source",
+	"internal/oracle", "internal/operator/source", "internal/build",
 	"internal/finding", "internal/finding/cause", "internal/finding/consequence", "internal/finding/ids", "internal/finding/narrate",
 	"internal/finding/render",
 	"internal/search/loop", "internal/search/looptest", "internal/search/faults", "internal/search/directed",
@@ -205,7 +205,7 @@ var lightTests = []string{"internal/util/layout", "internal/search/loop", "inter
 const kubernetesModule = "k8s.io/kubernetes/"
 
 // maxKubernetesTests limits the test binaries that link kubernetesModule, because each link takes several CPU seconds.
-const maxKubernetesTests = 51
+const maxKubernetesTests = 50
 
 // heavyModules are the beginnings of the import paths that take longest to compile and link.
 var heavyModules = []string{kubernetesModule, "helm.sh/", "sigs.k8s.io/kustomize/"}
