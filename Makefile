@@ -18,7 +18,7 @@ export GOTOOLCHAIN ?= local
 GO_NIGHT = $(if $(filter file,$(origin PACKAGES)),,$(NIGHT_ENV))
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 # go test starts packages in this order, and runs each once. The slowest come first, so that none of them ends alone.
-PACKAGES ?= ./sim/cmd/... ./sim/internal/util/compat ./sim/tree/... ./sim/packs ./...
+PACKAGES ?= ./sim/cmd/... ./sim/internal/util/compat ./sim/lockstep ./sim/tree ./sim/packs ./...
 BATS_FILES ?= $(shell grep -L '^. bats file_tags=night' hack/bats/*.bats)
 # The number of bats files that run at a time.
 JOBS ?= 3
@@ -49,8 +49,8 @@ TAGS := kustomize_disable_go_plugin_support
 TEST_TAGS := $(TAGS),tools
 BUILD_FLAGS := -buildvcs=$(STAMP) -tags=$(TAGS)
 
-# With the default GOGC, the compiler, the linker and the linter spend much of their time collecting garbage. The limit keeps
-# several of them within a small machine. Neither variable is part of the build cache's keys, and the user's values win.
+# With the default GOGC, the compiler spends about a fifth of its time collecting garbage. The limit keeps
+# several compilers and linkers within a small machine. Neither variable is part of the build cache's keys, and the user's values win.
 GC_ENV := GOGC=$(or $(GOGC),400) GOMEMLIMIT=$(or $(GOMEMLIMIT),2GiB)
 # This flag gives the variables to the tools of go test, but not to the tests.
 GC_FLAG := -toolexec='env $(GC_ENV)'
