@@ -31,8 +31,8 @@ func (te *Environment) Start(dir string) (*http.Client, error) {
 	if err := os.WriteFile(file, pair, 0o600); err != nil {
 		return nil, err
 	}
-	server := process.State{Args: []string{"--etcd-servers=http://localhost:40001", "--service-account-issuer=https://localhost"}}
-	for _, name := range []string{"tls-cert", "tls-private-key", "client-ca", "service-account-key", "service-account-signing-key"} {
+	server := process.State{Args: []string{"--etcd-servers=http://localhost:40001"}}
+	for _, name := range []string{"tls-cert", "tls-private-key", "client-ca"} {
 		server.Args = append(server.Args, "--"+name+"-file="+file)
 	}
 	server.HealthCheck.URL = url.URL{Scheme: "https", Host: "localhost:40002"}
