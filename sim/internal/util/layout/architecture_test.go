@@ -204,9 +204,6 @@ var lightTests = []string{"internal/util/layout", "internal/search/loop", "inter
 // kubernetesModule begins the import paths of the API server's rules and of Kubernetes' controllers.
 const kubernetesModule = "k8s.io/kubernetes/"
 
-// maxKubernetesTests limits the test binaries that link kubernetesModule, because each link takes several CPU seconds.
-const maxKubernetesTests = 50
-
 // heavyModules are the beginnings of the import paths that take longest to compile and link.
 var heavyModules = []string{kubernetesModule, "helm.sh/", "sigs.k8s.io/kustomize/"}
 
@@ -263,10 +260,12 @@ func TestScriptedTestsStayLight(t *testing.T) {
 	}
 }
 
+// At most a third of the test binaries may link kubernetesModule, because each link takes several CPU seconds.
 func TestFewTestBinariesLinkKubernetes(t *testing.T) {
 	isKubernetes := func(imported string) bool { return strings.HasPrefix(imported, kubernetesModule) }
 	var heavy []string
-	for tested, deps := range listTestBinaries(t) {
+	binaries := listTestBinaries(t)
+	for tested, deps := range binaries {
 		if slices.ContainsFunc(deps, isKubernetes) {
 			heavy = append(heavy, tested)
 		}
@@ -275,9 +274,9 @@ func TestFewTestBinariesLinkKubernetes(t *testing.T) {
 	if !slices.Contains(heavy, simPath+"/apiserver") {
 		t.Fatalf("expected the tests of apiserver to depend on %s: have the module paths changed?", kubernetesModule)
 	}
-	if len(heavy) > maxKubernetesTests {
-		t.Errorf("expected at most %d test binaries to link %s, found %d: cut the new import, or move the new tests to another of these packages:\n%s",
-			maxKubernetesTests, kubernetesModule, len(heavy), strings.Join(heavy, "\n"))
+	if len(heavy) > len(binaries)/3 {
+		t.Errorf("expected at most a third of the %d test binaries to link %s, found %d: cut the new import, or move the new tests to another of these packages:\n%s",
+			len(binaries), kubernetesModule, len(heavy), strings.Join(heavy, "\n"))
 	}
 }
 

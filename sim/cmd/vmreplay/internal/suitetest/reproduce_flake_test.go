@@ -6,9 +6,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 )
+
+// A flakeOutcome is a part of what vmreplay reproduce prints with --format=json.
+type flakeOutcome struct {
+	Finding    string   `json:"finding"`
+	LinesMoved bool     `json:"linesMoved"`
+	OtherTests []string `json:"otherTests"`
+}
 
 // reproduceLog passes a log to vmreplay reproduce on standard input.
 func reproduceLog(t *testing.T, log string, args ...string) testRun {
@@ -30,7 +35,7 @@ func specLog(t *testing.T, spec, code string, shift int, message string) string 
 func TestReproduceAFlakySpec(t *testing.T) {
 	const spec, line, message = "may read pods", `createAccount("monitor"`, `"monitor" not found`
 	log := "--- FAIL: TestLeft (0.00s)\n" + specLog(t, spec, line, 0, message)
-	outcome := func(log, pattern string) (o gotest.FlakeOutcome) {
+	outcome := func(log, pattern string) (o flakeOutcome) {
 		out, _ := reproduceLog(t, log, "--format=json", "--budget=30").expect(1, `^result +reproduced in`, `race of the test`, pattern)
 		if err := json.Unmarshal([]byte(out), &o); err != nil {
 			t.Fatal(err)

@@ -1,0 +1,55 @@
+package command_test
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+)
+
+func TestFocusSelectsTheKindsOfAChange(t *testing.T) {
+	const dir, file = "../../../fixtures/webapp", "internal/controller/webapp.go"
+	text, err := os.ReadFile(filepath.Join(dir, file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	program := coverage.Load([]coverage.SourceFile{{Name: file, Path: file, Package: "controller", Text: text}})
+	all := program.DeclaredFunctions()
+	f := all[slices.IndexFunc(all, func(f *coverage.Callable) bool { return f.Name == "selector" })]
+	for name, c := range map[string]struct {
+		chosen, others []string
+		first          string
+		alone          bool
+	}{
+		"a function":      {others: []string{"README.md"}, first: "WebApp", alone: true},
+		"also a manifest": {others: []string{"config/role.yaml"}, first: "WebApp"},
+		"--kind":          {chosen: []string{"NodeRule"}, first: "NodeRule", alone: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, err := pipeline.Open(t.Context(), &pipeline.Options{Dir: dir, Choice: discover.Options{Kinds: c.chosen}, Search: &explore.Session{T: t}}, pipeline.Role{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer p.Close()
+			p.Focus(&coverage.ChangedCode{
+				Programs: [2]*coverage.Codebase{program, program}, Others: c.others,
+				Functions: []*coverage.ChangedFunction{{Callable: f, Versions: [2]*coverage.Callable{f, f}}},
+			})
+			heir, err := p.OpenQuietly(dir, p.Subject.Choice)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer heir.Close()
+			for _, o := range []*discover.Operator{p.Subject.Operator, heir.Subject.Operator} {
+				if o.Samples[0].GetKind() != c.first || (len(o.Samples) == 1) != c.alone {
+					t.Errorf("got %s as the first of %d samples, want %+v", o.Samples[0].GetKind(), len(o.Samples), c)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,131 @@
+package packs_test
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"runtime"
+	"testing"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+
+	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/packs"
+)
+
+// bubble is the suite's *testing.T. A run needs one to create its synctest bubble, and a
+// Ginkgo spec has none. Runs only borrow it and never fail it.
+var bubble *testing.T
+
+// useOneThread saves CPU time until the test ends. Only one goroutine of a run works at a time, so further threads only spin.
+func useOneThread(t *testing.T) {
+	before := runtime.GOMAXPROCS(1)
+	t.Cleanup(func() { runtime.GOMAXPROCS(before) })
+}
+
+func TestScenarios(t *testing.T) {
+	useOneThread(t)
+	bubble = t
+	RegisterFailHandler(Fail)
+	RunSpecs(t, "scenarios")
+}
+
+// Every scenario must give its expected verdict under every variant, and the hash that each release has recorded.
+// Of the variants that have the same run, one is checked here, and TestVariantsWithTheSameRun checks the others.
+// Select scenarios by label: --label-filter='kube-ovn && !slow'.
+var _ = Describe("built-in scenarios", func() {
+	released := releasedHashes(Default)
+	lost := maps.Clone(released)
+	for i, scenario := range builtIn() {
+		for _, variant := range scenario.Variants() {
+			delete(lost, runName(scenario, variant))
+		}
+		Describe(scenario.Pos.File, Label(labels(scenario)...), func() {
+			distinct, _ := splitVariants(scenario, i, released)
+			for _, variant := range distinct {
+				It("variant "+variant, func() { checkRun(Default, bubble, scenario, variant, released[runName(scenario, variant)]) })
+			}
+		})
+	}
+	It("include all released runs", func() { Expect(lost).To(BeEmpty()) })
+})
+
+func TestVariantsWithTheSameRun(t *testing.T) {
+	if os.Getenv("VMREPLAY_NIGHT") == "" {
+		t.Skip("nightly: TestScenarios makes each distinct run under one variant")
+	}
+	useOneThread(t)
+	released := releasedHashes(NewWithT(t))
+	for i, scenario := range builtIn() {
+		_, repeating := splitVariants(scenario, i, released)
+		for _, variant := range repeating {
+			name := runName(scenario, variant)
+			t.Run(name, func(t *testing.T) { checkRun(NewWithT(t), t, scenario, variant, released[name]) })
+		}
+	}
+}
+
+func runName(s *sim.Story, variant string) string { return s.Pos.File + " " + variant }
+
+// splitVariants returns one variant for each distinct run of the scenario with an index, and the other variants. Two
+// variants have the same run if their released hashes and expected verdicts are equal. Each scenario begins with
+// another variant, so that all variants have their turn.
+func splitVariants(s *sim.Story, index int, released map[string]map[string]string) (distinct, repeating []string) {
+	variants, seen := s.Variants(), map[string]bool{}
+	for i := range variants {
+		variant := variants[(index+i)%len(variants)]
+		hashes := released[runName(s, variant)]
+		if run := fmt.Sprint(hashes, s.Expected(variant)); seen[run] && len(hashes) > 0 {
+			repeating = append(repeating, variant)
+		} else {
+			distinct, seen[run] = append(distinct, variant), true
+		}
+	}
+	return distinct, repeating
+}
+
+// checkRun checks the verdict of a run, and compares its hash with those of the releases.
+func checkRun(g Gomega, t *testing.T, scenario *sim.Story, variant string, hashes map[string]string) {
+	run := sim.Judge
+	if len(hashes) > 0 {
+		run = sim.Run // the hash shows that the run repeats
+	}
+	r := run(t, scenario, variant, sim.Options{Seed: 1})
+	g.Expect(r.Surprise()).To(BeEmpty(), "%s\n%s", explain(r), replay(scenario, variant))
+	for release, hash := range hashes {
+		g.Expect(fmt.Sprintf("%016x", r.Trace.Hash)).To(Equal(hash),
+			"the hash differs from that of %s; see docs/contributing/compatibility.md\n%s", release, replay(scenario, variant))
+	}
+}
+
+func builtIn() []*sim.Story {
+	all, err := packs.Simulator().Load()
+	if err != nil {
+		panic(err)
+	}
+	return all
+}
+
+// labels returns a scenario's controller type and labels, plus "control" if it is marked as one.
+func labels(s *sim.Story) []string {
+	all := append([]string{s.Type()}, s.Metadata.Labels...)
+	if s.Metadata.Control {
+		all = append(all, "control")
+	}
+	return all
+}
+
+func explain(r *sim.Result) string {
+	text := r.Detail
+	for _, c := range r.Checks {
+		if !c.OK {
+			text += fmt.Sprintf("%s: %s: %s\n", c.Pos, c.Name, c.Message)
+		}
+	}
+	return text
+}
+
+func replay(s *sim.Story, variant string) string {
+	return fmt.Sprintf("vmreplay show %s --variant %s --seed 1", s.Pos.File, variant)
+}
