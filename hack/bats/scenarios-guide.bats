@@ -1,4 +1,4 @@
-# The commands in docs/guides/scenarios.md work. sim/packs/scenarios_reference_test.go loads its YAML examples,
+# The commands in docs/guides/scenarios.md work. scenarios/reference_test.go loads its YAML examples,
 # and docs.bats runs its last part.
 
 setup() {

@@ -14,7 +14,7 @@ import (
 )
 
 // These ten cases were measured on Deckhouse's real controller, with the first and the later release of its patch, in
-// the community and the enterprise edition. TestScenarios in sim/packs checks that the model gives the written verdicts.
+// the community and the enterprise edition. TestScenarios in scenarios checks that the model gives the written verdicts.
 func TestMeasuredVerdictsOfDeckhouse(t *testing.T) {
 	variants := []string{"vm-placement", "placement", "placement-ee", "level", "level-ee"}
 	want := map[string]string{

@@ -48,7 +48,7 @@ func (s *Conclusion) exercised() bool {
 func (s *Conclusion) shortfall() (verdict replay.Verdict, why string) {
 	switch least, percent := s.options.Cover.Minimum, s.Covered().Percent(); {
 	case s.Scope.Interrupted(): // the command says that its results are incomplete
-	case least == nil && !s.exercised() && s.Clock.Expired && coverage.LacksTime(s.Covered().Kinds):
+	case least == nil && !s.exercised() && s.Clock.Expired && lacksTime(s.Covered().Kinds):
 		return replay.Inconclusive, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
 	case least != nil && percent < *least:
 		return replay.Failed, fmt.Sprintf("--min-coverage: expected at least %v%% of the reconcile statements to run, found %v%%", *least, math.Floor(10*percent)/10)
@@ -56,6 +56,12 @@ func (s *Conclusion) shortfall() (verdict replay.Verdict, why string) {
 		return replay.Inconclusive, "no kind was exercised, so this is not a pass; --min-coverage sets a threshold instead"
 	}
 	return replay.Passed, ""
+}
+
+// lacksTime reports whether a longer search might exercise a kind. More time does not help a sample that has run and
+// waits for something that the simulation lacks.
+func lacksTime(kinds []coverage.KindProgress) bool {
+	return len(kinds) == 0 || slices.ContainsFunc(kinds, func(k coverage.KindProgress) bool { return k.State == coverage.NotRun })
 }
 
 // verdictWithoutFindings returns the verdict of a search that has no finding.

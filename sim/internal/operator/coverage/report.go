@@ -1,7 +1,5 @@
 package coverage
 
-import "slices"
-
 // A Measurement says how much of an operator a session exercised.
 type Measurement struct {
 	// Count covers the statements that any controller can reach, each once.
@@ -194,9 +192,3 @@ const (
 	NeedsCall     NeedType = "call"     // a call that always returned an error
 	NeedsFailure  NeedType = "failure"  // a call that never returned an error; only a TargetLine's blocker has one
 )
-
-// LacksTime reports whether a longer search might exercise a kind. More time does not help a sample that has run and
-// waits for something that the simulation lacks.
-func LacksTime(kinds []KindProgress) bool {
-	return len(kinds) == 0 || slices.ContainsFunc(kinds, func(k KindProgress) bool { return k.State == NotRun })
-}

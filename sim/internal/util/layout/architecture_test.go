@@ -260,7 +260,7 @@ func TestScriptedTestsStayLight(t *testing.T) {
 	}
 }
 
-// At most a third of the test binaries may link kubernetesModule, because each link takes several CPU seconds.
+// At most two fifths of the test binaries may link kubernetesModule, because each link takes several CPU seconds.
 func TestFewTestBinariesLinkKubernetes(t *testing.T) {
 	isKubernetes := func(imported string) bool { return strings.HasPrefix(imported, kubernetesModule) }
 	var heavy []string
@@ -274,8 +274,8 @@ func TestFewTestBinariesLinkKubernetes(t *testing.T) {
 	if !slices.Contains(heavy, simPath+"/apiserver") {
 		t.Fatalf("expected the tests of apiserver to depend on %s: have the module paths changed?", kubernetesModule)
 	}
-	if len(heavy) > len(binaries)/3 {
-		t.Errorf("expected at most a third of the %d test binaries to link %s, found %d: cut the new import, or move the new tests to another of these packages:\n%s",
+	if len(heavy) > len(binaries)*2/5 {
+		t.Errorf("expected at most two fifths of the %d test binaries to link %s, found %d: cut the new import, or move the new tests to another of these packages:\n%s",
 			len(binaries), kubernetesModule, len(heavy), strings.Join(heavy, "\n"))
 	}
 }

@@ -1,4 +1,4 @@
-package scenario_test
+package cause_test
 
 // This file makes, writes and reads the recordings of recorded_test.go. A recording is compressed JSON with the
 // field names of run.Result, so "zcat NAME.json.gz" shows it, and a new field of a run leaves it readable.

@@ -1,4 +1,4 @@
-package scenario_test
+package cause_test
 
 // These tests diagnose recorded runs of the operators in fixtures, so they build and run no operator. For
 // each planted mistake, testdata/recorded holds three files:

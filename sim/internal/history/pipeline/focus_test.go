@@ -1,4 +1,4 @@
-package command_test
+package pipeline
 
 import (
 	"os"
@@ -6,14 +6,13 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 )
 
 func TestFocusSelectsTheKindsOfAChange(t *testing.T) {
-	const dir, file = "../../../fixtures/webapp", "internal/controller/webapp.go"
+	const dir, file = "../../../../fixtures/webapp", "internal/controller/webapp.go"
 	text, err := os.ReadFile(filepath.Join(dir, file))
 	if err != nil {
 		t.Fatal(err)
@@ -31,7 +30,7 @@ func TestFocusSelectsTheKindsOfAChange(t *testing.T) {
 		"--kind":          {chosen: []string{"NodeRule"}, first: "NodeRule", alone: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p, err := pipeline.Open(t.Context(), &pipeline.Options{Dir: dir, Choice: discover.Options{Kinds: c.chosen}, Search: &explore.Session{T: t}}, pipeline.Role{})
+			p, err := Open(t.Context(), &Options{Dir: dir, Choice: discover.Options{Kinds: c.chosen}, Search: &explore.Session{T: t}}, Role{})
 			if err != nil {
 				t.Fatal(err)
 			}

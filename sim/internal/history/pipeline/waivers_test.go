@@ -1,4 +1,4 @@
-package command_test
+package pipeline
 
 import (
 	"strings"
@@ -7,7 +7,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -17,7 +16,7 @@ import (
 
 func TestReportWaivers(t *testing.T) {
 	var out strings.Builder
-	s := &pipeline.Conclusion{Stages: &campaign.Stages{
+	s := &Conclusion{Stages: &campaign.Stages{
 		Log:     &render.Log{OnNotice: func(n render.Notice) { out.WriteString(n.String()) }},
 		Subject: &setup.OperatorUnderTest{Operator: &discover.Operator{Dir: t.TempDir()}, Project: &project.File{}},
 		Triage:  &triage.Triage{Findings: &triage.Findings{}},

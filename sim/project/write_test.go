@@ -1,4 +1,4 @@
-package scenario_test
+package project_test
 
 import (
 	"os"

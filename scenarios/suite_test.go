@@ -1,10 +1,11 @@
-package packs_test
+package scenarios_test
 
 import (
 	"fmt"
 	"maps"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"testing"
 
 	. "github.com/onsi/ginkgo/v2"
@@ -17,6 +18,14 @@ import (
 // bubble is the suite's *testing.T. A run needs one to create its synctest bubble, and a
 // Ginkgo spec has none. Runs only borrow it and never fail it.
 var bubble *testing.T
+
+// TestMain makes garbage collection rarer, as the command does, because a run allocates much and retains little.
+func TestMain(m *testing.M) {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400)
+	}
+	m.Run()
+}
 
 // useOneThread saves CPU time until the test ends. Only one goroutine of a run works at a time, so further threads only spin.
 func useOneThread(t *testing.T) {

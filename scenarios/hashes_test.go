@@ -1,4 +1,4 @@
-package packs_test
+package scenarios_test
 
 import (
 	"os"
@@ -11,7 +11,7 @@ import (
 // releasedHashes returns the hashes that the releases have recorded, by "PATH VARIANT" and then by the folder of the
 // release. A correction replaces the recorded hash. The tests of sim/internal/util/compat check the form of the files.
 func releasedHashes(g Gomega) map[string]map[string]string {
-	files, err := filepath.Glob("../../fixtures/releases/*/hashes.txt")
+	files, err := filepath.Glob("../fixtures/releases/*/hashes.txt")
 	g.Expect(files, err).NotTo(BeEmpty())
 	hashes := map[string]map[string]string{}
 	for _, file := range files {

@@ -1,11 +1,10 @@
-package command_test
+package pipeline
 
 import (
 	"os"
 	"path/filepath"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
@@ -16,17 +15,17 @@ import (
 func TestTheBaseGetsTheStoredChoices(t *testing.T) {
 	head, old := t.TempDir(), t.TempDir()
 	for _, dir := range []string{head, old} {
-		if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
+		if err := os.CopyFS(dir, os.DirFS("../../../../fixtures/operator")); err != nil {
 			t.Fatal(err)
 		}
 	}
 	testfiles.Write(t, filepath.Join(head, setup.GuessesFile), "{apiVersion: vmreplay/v1alpha1, kind: Guesses, env: [{value: SITE_NAME=north}]}")
-	p, err := pipeline.Open(t.Context(), &pipeline.Options{Dir: head, Search: &explore.Session{T: t}}, pipeline.Role{})
+	p, err := Open(t.Context(), &Options{Dir: head, Search: &explore.Session{T: t}}, Role{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer p.Close()
-	base, err := pipeline.OpenBase(p, revision.Exported(head, old), revision.Revision{})
+	base, err := OpenBase(p, revision.Exported(head, old), revision.Revision{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package packs_test
+package scenarios_test
 
 import (
 	"fmt"
@@ -19,7 +19,7 @@ import (
 // TestReference loads every YAML example in the scenario guide. The first is a complete
 // scenario; each later one is a part of it, a fixture, or another complete scenario.
 func TestReference(t *testing.T) {
-	examples := yamlBlocks(t, "../../docs/guides/scenarios.md")
+	examples := yamlBlocks(t, "../docs/guides/scenarios.md")
 	if len(examples) < 5 {
 		t.Fatalf("found %d examples: they have moved", len(examples))
 	}

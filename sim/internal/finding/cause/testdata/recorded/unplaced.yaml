@@ -1,9 +1,9 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
-metadata: {name: corrected}
-description: The selector of a Site matches no node until it is removed.
+metadata: {name: unplaced}
+description: The selector of a Site is removed.
 given:
-  crds: [../../../../../fixtures/pairs/config/crd]
+  crds: [../../../../../../fixtures/pairs/config/crd]
   fakes: cluster
   objects:
     - {apiVersion: v1, kind: ConfigMap, metadata: {name: audit, namespace: default}}
@@ -14,10 +14,10 @@ timeline:
       apiVersion: pairs.example.com/v1
       kind: Site
       metadata: {name: shop, namespace: default}
-      spec: {image: "shop:1.0", nodeSelector: {pool: none}}
+      spec: {image: "shop:1.0", nodeSelector: {kubernetes.io/os: linux}}
   - at: 70s
     patch: {kind: Site, name: default/shop, merge: {spec: {nodeSelector: null}}}
 seed: 1
 until: 4m
 expect:
-  - {name: recovers, recovers: true}
+  - {name: path-independent, pathIndependent: true}

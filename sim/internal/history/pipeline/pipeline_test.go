@@ -1,17 +1,16 @@
-package command_test
+package pipeline
 
 import (
 	"reflect"
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 )
 
 // A dependency that Open forgets would otherwise show only as a panic, in the rare search that needs it.
 func TestOpenConnectsEveryStage(t *testing.T) {
-	p, err := pipeline.Open(t.Context(), &pipeline.Options{Dir: "../../../fixtures/operator", Search: &explore.Session{T: t}}, pipeline.Role{})
+	p, err := Open(t.Context(), &Options{Dir: "../../../../fixtures/operator", Search: &explore.Session{T: t}}, Role{})
 	if err != nil {
 		t.Fatal(err)
 	}

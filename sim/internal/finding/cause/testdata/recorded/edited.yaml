@@ -1,9 +1,9 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
-metadata: {name: deleted}
-description: A Site is deleted.
+metadata: {name: edited}
+description: The image and the placement of a Site change.
 given:
-  crds: [../../../../../fixtures/pairs/config/crd]
+  crds: [../../../../../../fixtures/pairs/config/crd]
   fakes: cluster
   objects:
     - {apiVersion: v1, kind: ConfigMap, metadata: {name: audit, namespace: default}}
@@ -16,8 +16,8 @@ timeline:
       metadata: {name: shop, namespace: default}
       spec: {image: "shop:1.0"}
   - at: 70s
-    delete: {kind: Site, name: default/shop}
+    patch: {kind: Site, name: default/shop, merge: {spec: {image: "shop:1.1", nodeSelector: {kubernetes.io/os: linux}}}}
 seed: 1
 until: 4m
 expect:
-  - {name: cleans-up, cleansUp: true}
+  - {name: path-independent, pathIndependent: true}

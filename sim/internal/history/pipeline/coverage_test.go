@@ -1,4 +1,4 @@
-package coverage_test
+package pipeline
 
 import (
 	"testing"
@@ -17,7 +17,7 @@ func TestOnlyAKindThatHasNotRunLacksTime(t *testing.T) {
 		"the only sample waits":    {[]coverage.KindProgress{waiting}, false},
 		"another kind got no run":  {[]coverage.KindProgress{waiting, notRun}, true},
 	} {
-		if got := coverage.LacksTime(c.kinds); got != c.want {
+		if got := lacksTime(c.kinds); got != c.want {
 			t.Errorf("%s: expected %v, found %v", name, c.want, got)
 		}
 	}

@@ -1,4 +1,4 @@
-package scenario_test
+package project_test
 
 import (
 	"os"
@@ -40,7 +40,7 @@ func enterProject(t *testing.T, folder, text string) {
 }
 
 // Paths in the result are relative to the working directory.
-func TestFindProject(t *testing.T) {
+func TestFind(t *testing.T) {
 	enterProject(t, "old/pkg", `
 trees:
   - name: new
@@ -88,13 +88,13 @@ exec: [{command: ls}]
 	}
 }
 
-func TestWithoutAProjectFile(t *testing.T) {
+func TestWithoutAFile(t *testing.T) {
 	if got, err := project.Find(t.TempDir(), catalog); err != nil || got.Path != "" {
 		t.Errorf("got %+v and the error %v, want an empty project", got, err)
 	}
 }
 
-func TestProjectErrors(t *testing.T) {
+func TestErrors(t *testing.T) {
 	for _, test := range []struct{ text, want string }{
 		{"tree: []", `3:1: unknown field of the project "tree" (did you mean "trees"?); see vmreplay explain trees`},
 		{"trees: [{name: a, main: {}}, {name: a, main: {}}]", `3:37: the tree "a" is declared twice: first on line 3`},

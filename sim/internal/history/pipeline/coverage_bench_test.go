@@ -1,4 +1,4 @@
-package command_test
+package pipeline
 
 import (
 	"io/fs"
@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -18,7 +17,7 @@ import (
 // every file is marked as generated, so that the build adds nothing to it.
 func webappRun(t *testing.T, instrumented bool) func() *run.Result {
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../../../fixtures/webapp")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../../../../fixtures/webapp")); err != nil {
 		t.Fatal(err)
 	}
 	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
@@ -34,7 +33,7 @@ func webappRun(t *testing.T, instrumented bool) func() *run.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := pipeline.Open(t.Context(), &pipeline.Options{Dir: dir, Search: &explore.Session{T: t}}, pipeline.Role{})
+	s, err := Open(t.Context(), &Options{Dir: dir, Search: &explore.Session{T: t}}, Role{})
 	if err != nil {
 		t.Fatal(err)
 	}
