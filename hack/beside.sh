@@ -20,8 +20,9 @@ trap 'kill -- "-$background" 2>/dev/null' EXIT
 
 failed=()
 "$@" || failed+=("$*")
-tail --lines=+1 --follow --sleep-interval=0.2 --pid="$background" "$log"
+tail --lines=+1 --follow --sleep-interval=0.2 --pid="$background" "$log" || unfollowed=1 # only GNU tail has --pid
 wait "$background" || failed+=("make $target")
+[[ -z ${unfollowed:-} ]] || cat "$log"
 trap - EXIT
 
 if ((${#failed[@]})); then

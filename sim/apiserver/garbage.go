@@ -72,7 +72,7 @@ func (s *Server) All() iter.Seq[*Object] {
 	return func(yield func(*Object) bool) {
 		for _, r := range s.catalog.resources {
 			for _, o := range s.stores[r.index].objects {
-				if !r.Internal && !yield(o) {
+				if !r.Internal && !r.Unserved && !yield(o) {
 					return
 				}
 			}
@@ -88,7 +88,7 @@ func (s *Server) Resolve(kind schema.GroupVersionKind, namespace, name string) (
 		res = s.servedAs(kind).res
 	}
 	switch {
-	case res == nil:
+	case res == nil || res.Unserved:
 		return engine.Ref{}, false
 	case !res.Namespaced:
 		return engine.Ref{Kind: res.key, Name: name}, true

@@ -58,7 +58,7 @@ func (s *Server) ensureNamespace(namespace string) {
 // Inside returns the objects of all kinds in a namespace.
 func (s *Server) Inside(namespace string) (all []engine.Ref) {
 	for _, res := range s.catalog.resources {
-		if res.Namespaced && !res.Internal {
+		if res.Namespaced && !res.Internal && !res.Unserved {
 			for _, o := range within(s.store(res).objects, namespace) {
 				all = append(all, o.ref)
 			}

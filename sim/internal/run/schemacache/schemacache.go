@@ -4,6 +4,7 @@ package schemacache
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/gob"
 	"errors"
 	"fmt"
@@ -61,22 +62,32 @@ func load(path string) (*typed.Parser, error) {
 	if err != nil {
 		return nil, err
 	}
+	sum := sha256.Sum256(data[min(len(data), sha256.Size):])
+	data, isIntact := bytes.CutPrefix(data, sum[:])
+	if !isIntact {
+		return nil, errors.New("the file is damaged")
+	}
 	parser := new(typed.Parser)
 	return parser, gob.NewDecoder(bytes.NewReader(data)).Decode(&parser.Schema.Types)
 }
 
-// save writes the file atomically, because other processes may read it.
+// save writes a checksum and the schema. It does so atomically, because other processes may read it.
 func save(path string, converter managedfields.TypeConverter) error {
 	value, err := anyValue(converter)
 	if err != nil {
 		return err
 	}
+	var data bytes.Buffer
+	if err := gob.NewEncoder(&data).Encode(value.Schema().Types); err != nil {
+		return err
+	}
+	sum := sha256.Sum256(data.Bytes())
 	file, err := os.CreateTemp(filepath.Dir(path), "*.schema")
 	if err != nil {
 		return err
 	}
 	defer os.Remove(file.Name())
-	err = gob.NewEncoder(file).Encode(value.Schema().Types)
+	_, err = file.Write(append(sum[:], data.Bytes()...))
 	if err := errors.Join(err, file.Close()); err != nil {
 		return err
 	}

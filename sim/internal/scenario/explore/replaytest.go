@@ -12,12 +12,14 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/fixtures"
+
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
@@ -93,6 +95,11 @@ func (t *ScenarioTest) Run(path string) (replay.Verdict, error) {
 	r = replayed.Run
 	if r.Status != run.Judged || r.Red() {
 		return t.explain(r)
+	}
+	if untraced := run.UntracedChecks(r); len(untraced) > 0 {
+		missing := capability.MissingSet{capability.QueueTracing}
+		fmt.Fprintf(t.Log, "no verdict: %s could not be evaluated, because %s\n", strings.Join(untraced, " and "), missing.Explain())
+		return replay.Inconclusive, nil
 	}
 	if t.Verbose {
 		t.printLogs(r.Trace)
