@@ -17,7 +17,7 @@ const (
 	searchSuite  = "test ./notes --budget 1 --jobs 1"
 	tryOperator  = "try --jobs 1 --histories 0 --budget 1 --scenario widget-created"
 	runMain      = "run cases/retries.yaml"
-	runBinding   = "run cases/retries.yaml --tree . --package ./notes --binding cases/binding_test.go.txt"
+	runBinding   = "run cases/binding.yaml --tree . --package ./notes --binding cases/binding_test.go.txt"
 	diffOperator = "diff HEAD --jobs 1 --histories 0 --budget 1"
 )
 

@@ -1,9 +1,6 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: retries}
-given:
-  crds: [../config/crd]
-  objects: [{apiVersion: v1, kind: Namespace, metadata: {name: widgets}}]
-controllers: [{name: operator, type: tree}]
+given: {operator: Widget}
 until: 10s
 expect: [{name: backs-off, retriesBackOff: true}]
