@@ -2,6 +2,7 @@ package build
 
 import (
 	"flag"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -33,14 +34,19 @@ func openIn(t *testing.T, dir string, flags ...string) (*Builder, *strings.Build
 	return b, &messages
 }
 
+// fileOf returns the file that defines a patch.
+func fileOf(p *patch.Patch) string {
+	name := strings.ReplaceAll(p.Name, "-", "_") + ".go"
+	if p.IsOfGo() {
+		return "goruntime/" + name
+	}
+	return "libraries/" + name
+}
+
 func TestEachPatchDescribesItself(t *testing.T) {
 	var earlier []string
 	for _, p := range slices.Concat(goruntime.Patches, libraries.Patches) {
-		folder := "libraries"
-		if p.IsOfGo() {
-			folder = "goruntime"
-		}
-		if _, err := os.Stat(filepath.Join(folder, strings.ReplaceAll(p.Name, "-", "_")+".go")); err != nil {
+		if _, err := os.Stat(fileOf(p)); err != nil {
 			t.Errorf("expected a file with the name of the patch: %v", err)
 		}
 		if p.Purpose == "" || p.Necessity == 0 || (p.Capability.Loss() != "") != (p.Necessity == patch.AddsCapability) {
@@ -63,12 +69,15 @@ func TestPatchesMatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	checked := map[string]int{}
 	for _, p := range b.patchesFor(suite) {
+		checked[b.rootOf(p)]++
 		if misfit, isLeftOut := leftOut[p]; isLeftOut {
-			t.Errorf("the patch %s, which %s, does not match %s:\n%s", p.Name, p.Purpose, b.versionOf(p), misfit.Detail)
-		} else {
-			t.Logf("%s matches %s", p.Name, b.versionOf(p))
+			t.Errorf("the patch in %s, which %s, does not match %s:\n%s", fileOf(p), p.Purpose, b.versionOf(p), misfit.Detail)
 		}
+	}
+	for _, root := range slices.Sorted(maps.Keys(checked)) {
+		t.Logf("checked %d against %s", checked[root], root)
 	}
 }
 

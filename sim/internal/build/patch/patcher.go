@@ -30,7 +30,7 @@ func NewPatcher(root string, read func(path string) ([]byte, error)) *Patcher {
 	return &Patcher{root: root, read: read, parsed: map[string]*file{}, whole: map[string][]byte{}}
 }
 
-// Apply applies a patch. If no form of the patch matches, Apply changes nothing, and returns the first mismatch of the
+// Apply applies a patch. If no form of the patch matches, Apply changes nothing, and returns the mismatches of the
 // newest form.
 func (p *Patcher) Apply(patch *Patch) error {
 	var first error
@@ -70,10 +70,12 @@ func (p *Patcher) Files() map[string][]byte {
 // locate returns the splices of some edits.
 func (p *Patcher) locate(edits []SourceEdit) (map[*file][]splice, error) {
 	all := map[*file][]splice{}
+	var mismatches []error
 	for _, e := range edits {
 		f, splices, err := p.locateEither(e)
 		if err != nil {
-			return nil, err
+			mismatches = append(mismatches, err)
+			continue
 		}
 		for _, s := range splices {
 			if slices.ContainsFunc(slices.Concat(f.splices, all[f]), func(other splice) bool { return s.overlaps(other.span) }) {
@@ -82,7 +84,7 @@ func (p *Patcher) locate(edits []SourceEdit) (map[*file][]splice, error) {
 			all[f] = append(all[f], s)
 		}
 	}
-	return all, nil
+	return all, errors.Join(mismatches...)
 }
 
 // locateEither returns the splices of an edit, or else of its first alternative that matches. An error is that of the edit itself.
