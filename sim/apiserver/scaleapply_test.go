@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"strings"
@@ -28,7 +29,7 @@ func (c scaleApply) check(t *testing.T, s *Server, parent string) {
 	r := s.Serve(&engine.Request{
 		Method: http.MethodPatch,
 		Path:   parent + "/scale?fieldManager=" + c.options,
-		Header: map[string]string{"Content-Type": string(types.ApplyPatchType)},
+		Header: map[string]string{"Content-Type": string(types.ApplyPatchType), "X-Remote-User": "admin"},
 		Body:   []byte("{apiVersion: autoscaling/v1, kind: Scale, " + c.fields + "}"),
 	})
 	if r.Status != c.status || !strings.Contains(string(r.Body), c.want) {
@@ -56,9 +57,13 @@ func TestApplyOfScaleSharesOwnersWithItsParent(t *testing.T) {
 			} {
 				c.check(t, s, parent)
 			}
-			got := mustServe(t, s, 200, "GET", parent, "")
+			var got map[string]any
+			response := s.Serve(&engine.Request{Method: http.MethodGet, Path: parent, Header: map[string]string{"X-Remote-User": "admin"}})
+			if err := json.Unmarshal(response.Body, &got); err != nil {
+				t.Fatal(err)
+			}
 			want := "map[f:spec:map[f:" + field + ":map[]]] manager:one operation:Apply subresource:scale]"
-			if child(got, "spec")[field] != int64(3) || !strings.Contains(fmt.Sprint(got), want) {
+			if child(got, "spec")[field] != 3.0 || !strings.Contains(fmt.Sprint(got), want) {
 				t.Errorf("want 3 replicas and the owner %s, got %v", want, got)
 			}
 		}
