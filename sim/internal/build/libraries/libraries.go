@@ -1,7 +1,7 @@
 // Package libraries holds the patches of the libraries that operators and their tests use, one in each file.
 //
-// Most patches declare a hook: a variable whose name begins with vmreplay, which package lockstep or suite/guest sets through
-// go:linkname. While a hook is nil, the library behaves as usual. The added code must compile with the language version of
+// Most patches declare a hook: a variable whose name begins with vmreplay, which package lockstep or suite/guest sets by its
+// link name. While a hook is nil, the library behaves as usual. The added code must compile with the language version of
 // the oldest release that a patch matches, so it often says interface{} for any.
 //
 // Any change to a patch makes the go command compile all importers of the patched package again.

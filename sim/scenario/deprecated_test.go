@@ -1,4 +1,4 @@
-package packs_test
+package scenario_test
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 
 // The tests in this file use only the API and the names that release 464d807 documented.
 
-func loadReleased(t *testing.T, name string) *sim.Story {
+func load(t *testing.T, name string) *sim.Story {
 	t.Helper()
 	dir := os.DirFS("../../fixtures/releases/464d807/scenarios")
 	s, err := scenario.Load(dir, name, fixtures.FS, sim.Catalog(), sim.Conditions()) //nolint:staticcheck // under test
@@ -32,7 +32,7 @@ func loadReleased(t *testing.T, name string) *sim.Story {
 
 func TestLoadCompileRun(t *testing.T) {
 	for _, name := range []string{"vmim/target-pod-not-created.yaml", "kvvm/case-01-vm-node-selector.yaml"} {
-		story := loadReleased(t, name)
+		story := load(t, name)
 		red := 0
 		for _, variant := range story.Variants() {
 			// Judge runs a failure twice and compares the traces.
@@ -59,7 +59,7 @@ func TestOwnSubjectUnderAnOldType(t *testing.T) {
 	fixed := sim.Subject{Type: "vmim", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		return subjects[i].Run(ctx, env, "wake")
 	}}
-	story := loadReleased(t, "vmim/target-pod-not-created.yaml")
+	story := load(t, "vmim/target-pod-not-created.yaml")
 	if !sim.Run(t, story, "none", sim.Options{Seed: 1}).Red() {
 		t.Error("the built-in controller passed, want a failure")
 	}
