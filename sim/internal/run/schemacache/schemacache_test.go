@@ -5,10 +5,13 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/client-go/applyconfigurations"
 	"k8s.io/client-go/kubernetes/scheme"
+	"sigs.k8s.io/structured-merge-diff/v6/schema"
 )
 
 func TestCachedSchemaEqualsTheParsedOne(t *testing.T) {
@@ -32,8 +35,9 @@ func TestCachedSchemaEqualsTheParsedOne(t *testing.T) {
 		if parsed != wantParsed {
 			t.Errorf("%s: parsed is %v, want %v", state, parsed, wantParsed)
 		}
-		if !got.Schema().Equals(want.Schema()) {
-			t.Errorf("%s: the schema differs from that of client-go", state)
+		// Schema.Equals compares some pointers by address, so no copy would be equal. A Map's private fields are an index.
+		if diff := cmp.Diff(want.Schema().Types, got.Schema().Types, cmpopts.IgnoreUnexported(schema.Map{})); diff != "" {
+			t.Errorf("%s: the schema differs from that of client-go:\n%s", state, diff)
 		}
 	}
 	expect("no cache", true)
