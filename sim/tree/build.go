@@ -45,7 +45,7 @@ func (c *Config) loadBinding() (*binding.BindingFile, error) {
 	return binding.Parse(c.Binding, text)
 }
 
-// openBuilder sets s.cache, and also s.builder unless a bundle has the binary.
+// openBuilder sets s.cache, and also s.binaries unless a bundle has the binary.
 func (s *Subject) openBuilder(c *Config) (err error) {
 	if s.tree.isBundled() {
 		s.cache, err = cache.Open(c.Cache)
@@ -68,7 +68,7 @@ func (s *Subject) openBuilder(c *Config) (err error) {
 	for _, h := range s.tree.Handlers {
 		handlers = append(handlers, binding.HandlerFile(h))
 	}
-	s.builder, err = builder.Operator(s.binding, handlers, c.Debug != nil)
+	s.binaries, err = builder.Operator(s.binding, handlers, c.Debug != nil)
 	if err != nil {
 		return err
 	}
@@ -84,17 +84,17 @@ func (s *Subject) fallBackToStockGo(why *build.PatchError) error {
 	if s.binding.RunsMain {
 		return why
 	}
-	s.builder.UseStockGo()
+	s.binaries.Builder.UseStockGo()
 	s.Warning = why.StockGoWarning()
 	return nil
 }
 
 // isPatched reports whether the subject's binaries have the patched runtime, as that of a bundle always has.
-func (s *Subject) isPatched() bool { return s.builder == nil || s.builder.IsPatched() }
+func (s *Subject) isPatched() bool { return s.binaries == nil || s.binaries.Builder.IsPatched() }
 
 // build returns the binary for a patch set, and whether it had to be built.
 func (s *Subject) build(set Set) (binary string, made bool, err error) {
-	if s.builder == nil {
+	if s.binaries == nil {
 		return s.bundledBinary(set)
 	}
 	variant := ""
@@ -103,7 +103,7 @@ func (s *Subject) build(set Set) (binary string, made bool, err error) {
 	}
 	changes, err := s.changesOf(set)
 	if err == nil {
-		binary, made, err = s.builder.Binary(changes, variant)
+		binary, made, err = s.binaries.Binary(changes, variant)
 	}
 	if unpatchable, isPatchError := errors.AsType[*build.PatchError](err); isPatchError {
 		if err := s.fallBackToStockGo(unpatchable); err != nil {

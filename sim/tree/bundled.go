@@ -64,7 +64,7 @@ func (s *Subject) bundledBinary(set Set) (binary string, made bool, err error) {
 // Fingerprint returns a hash of the subject's source code, patches, build tags, Go version and platform. Unlike Source,
 // it is the same on every machine, and in a bundle.
 func (s *Subject) Fingerprint() (string, error) {
-	if s.builder == nil {
+	if s.binaries == nil {
 		p, err := s.tree.bundled()
 		return p.Fingerprint, err
 	}
@@ -72,13 +72,13 @@ func (s *Subject) Fingerprint() (string, error) {
 	for _, p := range s.Patches {
 		patches[filepath.Base(p.Path)] = p.text
 	}
-	return s.builder.Fingerprint(patches)
+	return s.binaries.Fingerprint(patches)
 }
 
 // Program builds the subject without starting it, and returns what a bundle needs of it, with absolute paths.
 func (s *Subject) Program() (p bundle.BundledProgram, err error) {
 	t := s.tree
-	if s.builder == nil {
+	if s.binaries == nil {
 		bundled, err := t.bundled()
 		return *bundled, err
 	}
@@ -92,20 +92,20 @@ func (s *Subject) Program() (p bundle.BundledProgram, err error) {
 	if p.Binary, _, err = s.build(Set{Name: None}); err != nil {
 		return p, err
 	}
-	sources, err := s.builder.Go.Sources()
+	sources, err := s.binaries.Builder.Go.Sources()
 	if err != nil {
 		return p, err
 	}
 	for _, f := range sources {
 		p.Sources = append(p.Sources, bundle.BundledFile(f))
 	}
-	p.Modules = modulesOf(s.builder.Go)
+	p.Modules = modulesOf(s.binaries.Builder.Go)
 	for _, dir := range p.Modules {
 		for file := range crdFiles(dir, "") {
 			p.CRDFiles = append(p.CRDFiles, file)
 		}
 	}
-	packages, err := s.builder.Go.ListPackages([]string{"-e"}, nil)
+	packages, err := s.binaries.Builder.Go.ListPackages([]string{"-e"}, nil)
 	p.Packages = map[string]string{}
 	for i := range packages {
 		if listed := &packages[i]; !listed.Standard && listed.Dir != "" {

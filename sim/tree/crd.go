@@ -76,10 +76,10 @@ func (s *Subject) Declared(of schema.GroupResource) map[string]any {
 // on.
 func (s *Subject) searchDirs() []string {
 	s.sourcesOnce.Do(func() {
-		if s.builder == nil {
+		if s.binaries == nil {
 			s.sources = append([]string{s.tree.Dir}, s.tree.bundledModules()...)
 		} else {
-			s.sources = append([]string{s.tree.Dir}, modulesOf(s.builder.Go)...)
+			s.sources = append([]string{s.tree.Dir}, modulesOf(s.binaries.Builder.Go)...)
 		}
 	})
 	return s.sources

@@ -21,7 +21,7 @@ func keyOfAll(t *testing.T, c Config) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	key, err := s.builder.Key(changes)
+	key, err := s.binaries.Key(changes)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ func (s *Subject) BuildOrdinary(c story.Controller, setName string) (*Ordinary, 
 	switch {
 	case isBuiltIn(c):
 		return nil, fmt.Errorf("%w, found the built-in model %s", ErrNoMain, c.Name)
-	case from.builder == nil:
+	case from.binaries == nil:
 		return nil, fmt.Errorf("%w, found a bundle", ErrNoMain)
 	case from.main == nil:
 		return nil, fmt.Errorf("%w, found that a binding starts %s", ErrNoMain, c.Name)
@@ -44,6 +44,6 @@ func (s *Subject) BuildOrdinary(c story.Controller, setName string) (*Ordinary, 
 	if err != nil {
 		return nil, err
 	}
-	binary, err := from.builder.OrdinaryBinary(changes)
+	binary, err := from.binaries.OrdinaryBinary(changes)
 	return &Ordinary{Binary: binary, Pod: *from.main, Dir: from.tree.packageDir()}, err
 }

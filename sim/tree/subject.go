@@ -56,7 +56,7 @@ type Subject struct {
 	tree        *Tree
 	binding     *binding.BindingFile
 	debug       *Debug
-	builder     *build.OperatorBuild // nil if a bundle has the binary
+	binaries    *build.OperatorBuild // nil if a bundle has the binary
 	cache       *cache.BuildCache
 	environment environment
 	remotes     map[string]*lockstep.Remote // the child processes of each patch set
@@ -190,10 +190,10 @@ func (s *Subject) command(binary string) *exec.Cmd {
 // Source returns a key for the source tree's contents and its program's pod. Subjects with equal
 // Source behave the same.
 func (s *Subject) Source() string {
-	if s.builder == nil {
+	if s.binaries == nil {
 		return s.tree.packageDir() + s.pod // an unpacked bundle never changes
 	}
-	key, _ := s.builder.Key(nil) // Build reports this error
+	key, _ := s.binaries.Key(nil) // Build reports this error
 	return key + s.pod
 }
 

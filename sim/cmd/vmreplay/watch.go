@@ -11,7 +11,7 @@ import (
 )
 
 func (a *app) watchCommand() *cobra.Command {
-	w := command.Watcher{
+	w := command.ScenarioWatcher{
 		Runner: replay.PlanRunner{T: a.t}, OnError: a.fail,
 		OnListen: func(address net.Addr) error {
 			_, err := fmt.Fprintf(a.out, "the report is at http://%s/\n", address)

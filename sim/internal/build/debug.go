@@ -57,7 +57,7 @@ func (o *OperatorBuild) debugFlags(t *operatorTarget, changes ChangedFiles, flag
 	if err != nil {
 		return nil, err
 	}
-	all, err := o.debugLinkFlags(flags)
+	all, err := o.Builder.debugLinkFlags(flags)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func (o *OperatorBuild) debugFlags(t *operatorTarget, changes ChangedFiles, flag
 // ownModules returns the directories of the main modules, and of those that go.mod replaces with a
 // directory, by module path.
 func (o *OperatorBuild) ownModules() (map[string]string, error) {
-	packages, err := o.Go.ListPackages([]string{"-e"}, nil)
+	packages, err := o.Builder.Go.ListPackages([]string{"-e"}, nil)
 	modules := map[string]string{}
 	for i := range packages {
 		if m := packages[i].Module; m != nil && (m.Main || m.Replace != nil && m.Replace.Version == "") {

@@ -15,7 +15,7 @@ import (
 
 // An OperatorBuild builds the binaries in which a binding, or the binding of a main function, serves runs.
 type OperatorBuild struct {
-	*Builder
+	Builder     *Builder
 	binding     *binding.BindingFile
 	handlers    []binding.HandlerFile
 	forDebugger bool
@@ -52,12 +52,12 @@ func (o *OperatorBuild) Binary(changes ChangedFiles, variant string) (binary str
 	if unlisted != nil {
 		key = "unlisted"
 	}
-	dir := o.Go.PackageDir()
+	dir := o.Builder.Go.PackageDir()
 	if files := revision.CopyContaining(dir); files != nil {
 		dir = files.Origin(dir)
 		variant = " at " + files.Revision.Label() + variant
 	}
-	return o.cachedBinary(key, dir, variant, func(out string) error {
+	return o.Builder.cachedBinary(key, dir, variant, func(out string) error {
 		// Without a key nothing is cached. The build's own error is preferred, because it names the binding and the patches.
 		err := o.create(changes, out)
 		return cmp.Or(err, unlisted)
@@ -73,7 +73,7 @@ func (o *OperatorBuild) create(changes ChangedFiles, out string) error {
 	if isBuilt {
 		return nil
 	}
-	err = o.compile(&instrumented.target, out)
+	err = o.Builder.compile(&instrumented.target, out)
 	if _, isUsers := errors.AsType[*CompileError](err); isUsers {
 		plainErr := o.plainError(changes)
 		return cmp.Or(plainErr, err)
@@ -87,11 +87,11 @@ func (o *OperatorBuild) plainError(changes ChangedFiles) error {
 	if err != nil {
 		return err
 	}
-	files, err := o.overlayFor(&plain.target)
+	files, err := o.Builder.overlayFor(&plain.target)
 	if err != nil {
 		return err
 	}
-	err = o.runCompiler(o.Go, &plain.target, files, os.DevNull)
+	err = o.Builder.runCompiler(o.Builder.Go, &plain.target, files, os.DevNull)
 	if err == nil || diskcache.IsFull(err) {
 		return err
 	}
@@ -105,8 +105,8 @@ func (o *OperatorBuild) OrdinaryBinary(changes ChangedFiles) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	binary, _, err := o.cachedBinary(key+"-ordinary", o.Go.PackageDir()+" with the ordinary Go runtime", "", func(out string) error {
-		return o.compile(&target{packages: []string{"."}, files: o.changedOverlay(changes), isOrdinary: true}, out)
+	binary, _, err := o.Builder.cachedBinary(key+"-ordinary", o.Builder.Go.PackageDir()+" with the ordinary Go runtime", "", func(out string) error {
+		return o.Builder.compile(&target{packages: []string{"."}, files: o.changedOverlay(changes), isOrdinary: true}, out)
 	})
 	return binary, err
 }
@@ -117,12 +117,12 @@ func (o *OperatorBuild) Key(changes ChangedFiles) (string, error) {
 	in, err := o.inputsWith(changes)
 	parts := []string{o.bindingDigest(), in.digest, filesDigest(changes)}
 	if o.forDebugger { // the binary holds these paths
-		parts = append(parts, o.Go.Dir, o.binding.Path)
+		parts = append(parts, o.Builder.Go.Dir, o.binding.Path)
 	}
 	if o.needsItsFolder() {
-		parts = append(parts, o.Go.Dir)
+		parts = append(parts, o.Builder.Go.Dir)
 	}
-	return o.key(parts...), err
+	return o.Builder.key(parts...), err
 }
 
 // Fingerprint hashes the source code, the build tags, the Go version, the platform and some more files. Unlike Key, it is
@@ -132,7 +132,7 @@ func (o *OperatorBuild) Fingerprint(more map[string][]byte) (string, error) {
 	if err != nil {
 		return "", NewCompileError(err)
 	}
-	return o.digest(o.Go.PortableEnv(), o.bindingDigest(), in.digest, filesDigest(more)), nil
+	return o.Builder.digest(o.Builder.Go.PortableEnv(), o.bindingDigest(), in.digest, filesDigest(more)), nil
 }
 
 func (o *OperatorBuild) bindingDigest() string {

@@ -26,10 +26,10 @@ type operatorTarget struct {
 
 // changedOverlay returns an overlay with only the user's changes.
 func (o *OperatorBuild) changedOverlay(changes ChangedFiles) *overlay {
-	files := o.newOverlay()
+	files := o.Builder.newOverlay()
 	for name, text := range changes {
 		if !source.IsTest(name) {
-			files.putOrRemove(filepath.Join(o.Go.Dir, name), text, name+" (patched)")
+			files.putOrRemove(filepath.Join(o.Builder.Go.Dir, name), text, name+" (patched)")
 		}
 	}
 	return files
@@ -86,7 +86,7 @@ func (t *operatorTarget) hideTests() error {
 func (o *OperatorBuild) addBinding(t *operatorTarget) error {
 	bound := o.binding
 	if bound.Package != t.own.Name && bound.Package != t.own.Name+"_test" {
-		return fmt.Errorf("%s: expected package %s or %[2]s_test, as in %s, found package %s", bound.Path, t.own.Name, o.Go.Package, bound.Package)
+		return fmt.Errorf("%s: expected package %s or %[2]s_test, as in %s, found package %s", bound.Path, t.own.Name, o.Builder.Go.Package, bound.Package)
 	}
 	path := filepath.Join(t.own.Dir, bound.FileName())
 	if _, err := os.Stat(path); err == nil {
@@ -107,8 +107,8 @@ func (o *OperatorBuild) addBinding(t *operatorTarget) error {
 func (o *OperatorBuild) addInjected(t *operatorTarget) error {
 	module := t.own.Module
 	lockstepDir := filepath.Join(module.Dir, binding.InjectedPrefix+"lockstep")
-	if o.canAddModule(binding.LockstepIn(module.Path)) && !o.forDebugger {
-		dir, err := o.addModule(t.files, binding.LockstepIn(module.Path))
+	if o.Builder.canAddModule(binding.LockstepIn(module.Path)) && !o.forDebugger {
+		dir, err := o.Builder.addModule(t.files, binding.LockstepIn(module.Path))
 		if err != nil {
 			return err
 		}

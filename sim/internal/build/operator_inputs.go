@@ -67,14 +67,14 @@ func (o *OperatorBuild) listInputs(flags ...string) (inputs, error) {
 
 // listInputsWith lists the inputs of the package, and of the packages with the import paths added.
 func (o *OperatorBuild) listInputsWith(added, flags []string) (inputs, error) {
-	packages, err := o.Go.ListPackages(flags, added)
+	packages, err := o.Builder.Go.ListPackages(flags, added)
 	if err != nil {
 		return inputs{}, err
 	}
 	in := inputs{packages: map[string]bool{}}
-	files := o.Go.ModuleFiles() // paths, by a name that does not depend on the tree's location
-	for _, name := range gocmd.EmbeddedFiles(o.Go.PackageDir(), o.binding.Text) {
-		files["binding "+name] = filepath.Join(o.Go.PackageDir(), name)
+	files := o.Builder.Go.ModuleFiles() // paths, by a name that does not depend on the tree's location
+	for _, name := range gocmd.EmbeddedFiles(o.Builder.Go.PackageDir(), o.binding.Text) {
+		files["binding "+name] = filepath.Join(o.Builder.Go.PackageDir(), name)
 	}
 	versions := map[string]bool{}
 	for i := range packages {
@@ -84,7 +84,7 @@ func (o *OperatorBuild) listInputsWith(added, flags []string) (inputs, error) {
 			continue
 		}
 		m := p.Source()
-		if o.Go.IsDownloaded(p) {
+		if o.Builder.Go.IsDownloaded(p) {
 			versions[p.Module.Path+" "+m.Path+"@"+m.Version] = true
 			continue
 		}
@@ -99,6 +99,6 @@ func (o *OperatorBuild) listInputsWith(added, flags []string) (inputs, error) {
 		}
 	}
 	in.paths = slices.Collect(maps.Values(files))
-	in.digest, err = o.Go.Digest(slices.Sorted(maps.Keys(versions)), files)
+	in.digest, err = o.Builder.Go.Digest(slices.Sorted(maps.Keys(versions)), files)
 	return in, err
 }

@@ -20,7 +20,7 @@ import (
 // compileAtOrigin is compile for a copy of a revision. It reports false if the tree must be compiled in its own folder.
 // That includes every failure, so that errors always describe the copy.
 func (o *OperatorBuild) compileAtOrigin(t *target, changes ChangedFiles, out string) bool {
-	files := revision.CopyContaining(o.Go.Dir)
+	files := revision.CopyContaining(o.Builder.Go.Dir)
 	if files == nil || o.forDebugger || o.needsItsFolder() {
 		return false
 	}
@@ -29,18 +29,18 @@ func (o *OperatorBuild) compileAtOrigin(t *target, changes ChangedFiles, out str
 	if err != nil || in.includesFiles || files.Path(files.Dir) != "" || slices.ContainsFunc(in.paths, isInWorkingTree) {
 		return false
 	}
-	modules := o.Go.ModuleFiles()
+	modules := o.Builder.Go.ModuleFiles()
 	if vendored, err := os.ReadFile(modules["modules.txt"]); err == nil { // the go command reads this file without the overlay
 		if other, _ := os.ReadFile(files.Origin(modules["modules.txt"])); !bytes.Equal(vendored, other) {
 			return false
 		}
 	}
 	work := modules["go.work"]
-	atOrigin := o.Go.At(files.Origin(o.Go.Dir), cmp.Or(files.Origin(work), work, "off"))
+	atOrigin := o.Builder.Go.At(files.Origin(o.Builder.Go.Dir), cmp.Or(files.Origin(work), work, "off"))
 	if atOrigin == nil { // the go command selects its toolchain before it reads the overlay
 		return false
 	}
-	inCopy, err := o.overlayFor(t)
+	inCopy, err := o.Builder.overlayFor(t)
 	if err != nil {
 		return false
 	}
@@ -49,14 +49,14 @@ func (o *OperatorBuild) compileAtOrigin(t *target, changes ChangedFiles, out str
 	for path, file := range inCopy.replace {
 		moved.replace[cmp.Or(files.Origin(path), path)] = file
 	}
-	err = o.runCompiler(atOrigin, t, moved, out)
+	err = o.Builder.runCompiler(atOrigin, t, moved, out)
 	return err == nil
 }
 
 // needsItsFolder reports whether the tree is a copy whose code asks for the path of its own source file. Such a program may
 // read the files beside that path, so its binary is right only in the folder in which it was compiled.
 func (o *OperatorBuild) needsItsFolder() bool {
-	if revision.CopyContaining(o.Go.Dir) == nil {
+	if revision.CopyContaining(o.Builder.Go.Dir) == nil {
 		return false
 	}
 	call := []byte("runtime.Caller(0)")

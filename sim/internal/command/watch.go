@@ -16,8 +16,8 @@ import (
 // pollInterval is how often the files are checked. Polling works on every file system.
 const pollInterval = 300 * time.Millisecond
 
-// A Watcher replays scenarios whenever their files change, and serves the report over HTTP on a loopback address.
-type Watcher struct {
+// A ScenarioWatcher replays scenarios whenever their files change, and serves the report over HTTP on a loopback address.
+type ScenarioWatcher struct {
 	Selection scenario.Selection
 	Paths     []string
 	Runner    replay.PlanRunner
@@ -43,7 +43,7 @@ type cachedRuns struct {
 }
 
 // Watch serves the report on l until ctx ends.
-func (w *Watcher) Watch(ctx context.Context, l net.Listener) (err error) {
+func (w *ScenarioWatcher) Watch(ctx context.Context, l net.Listener) (err error) {
 	w.board.versions = w.Versions
 	// The file is never written. Requesting it makes runs record their timelines.
 	if w.Runner.Reports.Files, err = files.Parse([]string{"html=report.html"}); err != nil {
@@ -81,7 +81,7 @@ func (w *Watcher) Watch(ctx context.Context, l net.Listener) (err error) {
 }
 
 // replay loads the scenarios and runs those that changed. If ctx ends, it changes nothing.
-func (w *Watcher) replay(ctx context.Context) error {
+func (w *ScenarioWatcher) replay(ctx context.Context) error {
 	p, err := w.Selection.Plan(w.Paths)
 	if err != nil {
 		return err

@@ -18,7 +18,7 @@ import (
 
 // files returns the paths to watch: the scenario files and folders, and the fixtures, CRDs and
 // source trees that they use.
-func (w *Watcher) files() []string {
+func (w *ScenarioWatcher) files() []string {
 	all := slices.Concat(w.Paths, w.Selection.CRDs)
 	if p, err := scenario.Project("."); err == nil && p.Path != "" {
 		all = append(append(all, p.Path), p.CRDs...)

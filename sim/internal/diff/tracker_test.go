@@ -48,7 +48,7 @@ func newBench(changedLines ...int) *bench {
 	p := coverage.Load([]coverage.SourceFile{{Name: "shop.go", Path: "shop.go", Package: "shop", Text: []byte(shop)}})
 	b, code := &bench{blocks: map[int]uint64{}}, &coverage.ChangedCode{Programs: [2]*coverage.Codebase{p, p}}
 	for _, line := range []int{4, 6, 10, 12} {
-		edits, _ := p.Edits(coverage.Patch{Other: coverage.Load(nil), Touches: func(_ string, first, last int) bool { return first <= line && line <= last }})
+		edits, _ := p.Edits(coverage.RevisionDelta{Other: coverage.Load(nil), Touches: func(_ string, first, last int) bool { return first <= line && line <= last }})
 		for declared, all := range edits {
 			if b.blocks[line] = all[0].ID; slices.Contains(changedLines, line) {
 				f := &coverage.ChangedFunction{Callable: declared, Versions: [2]*coverage.Callable{declared, declared}}

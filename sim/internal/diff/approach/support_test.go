@@ -74,7 +74,7 @@ func (o operator) load() (_ *coverage.ChangedCode, blocks [2]map[string]uint64) 
 	}
 	for _, side := range coverage.Sides {
 		blocks[side] = map[string]uint64{}
-		edits, _ := code.Programs[side].Edits(coverage.Patch{Other: coverage.Load(nil), Touches: func(string, int, int) bool { return true }})
+		edits, _ := code.Programs[side].Edits(coverage.RevisionDelta{Other: coverage.Load(nil), Touches: func(string, int, int) bool { return true }})
 		for _, declared := range code.Programs[side].DeclaredFunctions() {
 			for _, e := range edits[declared] {
 				for _, line := range e.Lines {

@@ -2,10 +2,12 @@ package specs
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
@@ -62,6 +64,11 @@ func (p *tester) moreTime(t *loop.T) string {
 }
 
 func (p *tester) failBuild(t *loop.T, side coverage.Side, err error) {
+	if _, isPatchError := errors.AsType[*build.PatchError](err); isPatchError { // the user cannot repair the tests
+		details := strings.Split(p.Base.Relative(err.Error()), "\n")
+		p.skip("cannot be simulated"+onSide[side], "update vmreplay, or use a version that its patch fits (see docs/reference/capabilities.md)", details...)
+		return
+	}
 	if t.Stopped() {
 		p.skipForTime(t)
 		return

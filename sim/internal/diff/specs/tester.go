@@ -67,7 +67,7 @@ func (p *tester) compare(t *loop.T) {
 	}
 	var err error
 	if p.builder.suites[coverage.Head], err = p.builder.build(t.Context(), coverage.Head, nil); err != nil {
-		p.skipUnbuilt(t, coverage.Head, err)
+		p.failBuild(t, coverage.Head, err)
 		return
 	}
 	if !p.list(t) {
@@ -129,7 +129,7 @@ func (p *tester) next(size int) []*spec {
 func (p *tester) hasBase(t *loop.T) bool {
 	if p.builder.suites[coverage.Base] == nil && p.skipped == "" {
 		if err := p.builder.buildBase(t.Context()); err != nil {
-			p.skipUnbuilt(t, coverage.Base, err)
+			p.failBuild(t, coverage.Base, err)
 		}
 	}
 	return p.skipped == ""

@@ -56,7 +56,7 @@ func isBelow(file, folder string) bool { return strings.Contains("/"+file, "/"+f
 // mapSide adds the changed blocks of one revision, and removes the files that have led to a block from the lists of files.
 func (c *ChangedCode) mapSide(side Side, lines revision.Lines, data []string) {
 	own, other := c.Programs[side], c.Programs[1-side]
-	edits, mapped := own.Edits(Patch{Data: data, Other: other, Touches: func(file string, first, last int) bool {
+	edits, mapped := own.Edits(RevisionDelta{Data: data, Other: other, Touches: func(file string, first, last int) bool {
 		return lines.Has(filepath.Join(c.Modules[side], file), first, last)
 	}})
 	for _, declared := range own.DeclaredFunctions() {

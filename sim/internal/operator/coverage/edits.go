@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// A Patch says in what a program differs from another revision of itself. Its paths are those of a Measurement.
-type Patch struct {
+// A RevisionDelta says in what a program differs from another revision of itself. Its paths are those of a Measurement.
+type RevisionDelta struct {
 	// Touches reports whether one of the lines first to last of a Go file is in this revision only.
 	Touches func(path string, first, last int) bool
 	// Data lists the changed files that are not Go code, such as templates.
@@ -84,8 +84,8 @@ func (p *Codebase) Counterpart(of *Callable) *Callable {
 }
 
 // Edits returns the blocks that a patch affects, by function. mapped holds the files whose changes have led to a block.
-func (p *Codebase) Edits(patch Patch) (edits map[*Callable][]PatchedBlock, mapped map[string]bool) {
-	m := &mapper{program: p, Patch: patch, mapped: map[string]bool{}, origins: map[types.Object][]origin{}}
+func (p *Codebase) Edits(patch RevisionDelta) (edits map[*Callable][]PatchedBlock, mapped map[string]bool) {
+	m := &mapper{program: p, RevisionDelta: patch, mapped: map[string]bool{}, origins: map[types.Object][]origin{}}
 	m.findChangedDeclarations()
 	edits = map[*Callable][]PatchedBlock{}
 	callers := p.callers()
@@ -100,7 +100,7 @@ func (p *Codebase) Edits(patch Patch) (edits map[*Callable][]PatchedBlock, mappe
 
 // A mapper maps one patch to the blocks of one revision.
 type mapper struct {
-	Patch
+	RevisionDelta
 	program *Codebase
 	mapped  map[string]bool
 	// origins holds the changes on which the value of a constant, a package-level variable or a field depends.
