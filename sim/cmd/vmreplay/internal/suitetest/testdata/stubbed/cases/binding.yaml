@@ -1,6 +1,6 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
-metadata: {name: retries}
+metadata: {name: binding}
 given:
   crds: [../config/crd]
   objects: [{apiVersion: v1, kind: Namespace, metadata: {name: widgets}}]
