@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"encoding/json"
+	"fmt"
 	"math"
 	"sync"
 
@@ -48,9 +49,16 @@ func (s *Server) applyScale(parent *Object, body []byte, w write) (scale map[str
 	if err != nil {
 		return nil, nil, err
 	}
-	applied, err := mergeScale(live, body, w)
+	intent, err := decodeBody(scaleKind, runtime.ContentTypeYAML, body)
 	if err != nil {
 		return nil, nil, err
+	}
+	applied, err := mergeScale(live, intent, w)
+	if err != nil {
+		return nil, nil, err
+	}
+	if parent.res.custom && applied.Spec != live.Spec {
+		return nil, nil, unconvertibleScale(intent)
 	}
 	if parent.res.custom && applied.Spec.Replicas == unsetReplicas {
 		return nil, nil, badRequest("the spec replicas field %q cannot be empty", parent.res.Scale.SpecReplicasPath)
@@ -69,6 +77,14 @@ func (s *Server) applyScale(parent *Object, body []byte, w write) (scale map[str
 	return scale, managedEntriesOf(encoded.Object), nil
 }
 
+// unconvertibleScale returns the error with which kube-apiserver answers an apply that changes the Scale of a custom
+// resource: it passes the Scale to the converter of the CRD. A controller that relies on such an apply must fail here too.
+func unconvertibleScale(intent map[string]any) error {
+	named := unstructured.Unstructured{Object: intent}
+	return fmt.Errorf("failed to convert new object (%s/%s; %s) to proper version: request to convert CR to an invalid group/version: %s",
+		named.GetNamespace(), named.GetName(), named.GroupVersionKind(), named.GetAPIVersion())
+}
+
 // liveScale returns the Scale into which an apply is merged.
 func liveScale(parent *Object, handler *managedfields.ScaleHandler) (*autoscalingv1.Scale, error) {
 	scale, err := typedScale(scaleOf(parent))
@@ -83,12 +99,8 @@ func liveScale(parent *Object, handler *managedfields.ScaleHandler) (*autoscalin
 	return scale, err
 }
 
-// mergeScale returns live with the applied configuration in body merged in.
-func mergeScale(live *autoscalingv1.Scale, body []byte, w write) (*autoscalingv1.Scale, error) {
-	intent, err := decodeBody(scaleKind, runtime.ContentTypeYAML, body)
-	if err != nil {
-		return nil, err
-	}
+// mergeScale returns live with the applied configuration merged in.
+func mergeScale(live *autoscalingv1.Scale, intent map[string]any, w write) (*autoscalingv1.Scale, error) {
 	fields, err := scaleFieldManager()
 	if err != nil {
 		return nil, err

@@ -44,28 +44,31 @@ func TestApplyOfScaleSharesOwnersWithItsParent(t *testing.T) {
 		mustCreate(t, s, `{apiVersion: example.com/v1, kind: Widget, metadata: {name: a, namespace: default}, spec: {size: 2}}`)
 		mustCreate(t, s, `{apiVersion: v1, kind: ReplicationController, metadata: {name: a, namespace: default},
 		  spec: {replicas: 2, template: {metadata: {labels: {a: b}}, spec: {containers: [{name: c, image: i}]}}}}`)
-		for field, parent := range map[string]string{"size": widgetsPath + "/a", "replicas": "/api/v1/namespaces/default/replicationcontrollers/a"} {
-			for _, c := range []scaleApply{
-				{"one", "spec: {replicas: 3}", 409, `conflict with \"cluster\"`},
-				{"one&force=true", "spec: {replicas: 3}", 200, `"replicas":3`},
-				{"two", "spec: {replicas: 4}", 409, `conflict with \"one\" with subresource \"scale\"`},
-				{"two&force=true&dryRun=All", "spec: {replicas: 4}", 200, `"replicas":4`},
-				{"one", "spec: {replicas: -1}", 422, "Invalid value"},
-				{"one", "spec: {other: 1}", 500, "field not declared in schema"},
-				{"one", "metadata: {name: b}", 400, "does not match the name on the URL"},
-				{"one", `metadata: {resourceVersion: "1"}`, 409, "has been modified"},
-			} {
-				c.check(t, s, parent)
-			}
-			var got map[string]any
-			response := s.Serve(&engine.Request{Method: http.MethodGet, Path: parent, Header: map[string]string{"X-Remote-User": "admin"}})
-			if err := json.Unmarshal(response.Body, &got); err != nil {
-				t.Fatal(err)
-			}
-			want := "map[f:spec:map[f:" + field + ":map[]]] manager:one operation:Apply subresource:scale]"
-			if child(got, "spec")[field] != 3.0 || !strings.Contains(fmt.Sprint(got), want) {
-				t.Errorf("want 3 replicas and the owner %s, got %v", want, got)
-			}
+		scaleApply{"one", "spec: {replicas: 3}", 409, `conflict with \"cluster\"`}.check(t, s, widgetsPath+"/a")
+		scaleApply{"one", "spec: {replicas: 2}", 200, `"replicas":2`}.check(t, s, widgetsPath+"/a")
+		scaleApply{"one&force=true", "spec: {replicas: 3}", 500, "failed to convert new object"}.check(t, s, widgetsPath+"/a")
+
+		const parent = "/api/v1/namespaces/default/replicationcontrollers/a"
+		for _, c := range []scaleApply{
+			{"one", "spec: {replicas: 3}", 409, `conflict with \"cluster\"`},
+			{"one&force=true", "spec: {replicas: 3}", 200, `"replicas":3`},
+			{"two", "spec: {replicas: 4}", 409, `conflict with \"one\" with subresource \"scale\"`},
+			{"two&force=true&dryRun=All", "spec: {replicas: 4}", 200, `"replicas":4`},
+			{"one", "spec: {replicas: -1}", 422, "Invalid value"},
+			{"one", "spec: {other: 1}", 500, "field not declared in schema"},
+			{"one", "metadata: {name: b}", 400, "does not match the name on the URL"},
+			{"one", `metadata: {resourceVersion: "1"}`, 409, "has been modified"},
+		} {
+			c.check(t, s, parent)
+		}
+		var got map[string]any
+		response := s.Serve(&engine.Request{Method: http.MethodGet, Path: parent, Header: map[string]string{"X-Remote-User": "admin"}})
+		if err := json.Unmarshal(response.Body, &got); err != nil {
+			t.Fatal(err)
+		}
+		want := "map[f:spec:map[f:replicas:map[]]] manager:one operation:Apply subresource:scale]"
+		if child(got, "spec")["replicas"] != 3.0 || !strings.Contains(fmt.Sprint(got), want) {
+			t.Errorf("want 3 replicas and the owner %s, got %v", want, got)
 		}
 	}
 }
@@ -76,5 +79,5 @@ func TestApplyOfScaleNeedsAParentAndReplicas(t *testing.T) {
 	scaleApply{"one", "spec: {replicas: 1}", 404, "not found"}.check(t, s, widgetsPath+"/a")
 	mustCreate(t, s, `{apiVersion: example.com/v1, kind: Widget, metadata: {name: a, namespace: default}}`)
 	scaleApply{"one", "metadata: {name: a}", 400, "cannot be empty"}.check(t, s, widgetsPath+"/a")
-	scaleApply{"one&force=true", "spec: {replicas: 1}", 200, `"replicas":1`}.check(t, s, widgetsPath+"/a")
+	scaleApply{"one&force=true", "spec: {replicas: 1}", 500, "failed to convert new object"}.check(t, s, widgetsPath+"/a")
 }

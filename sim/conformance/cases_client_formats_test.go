@@ -161,9 +161,21 @@ func (c *clients) get(path, accept string) {
 		if err := values.Decode(&value); err != nil {
 			break
 		}
+		maskVersionOfListedTable(path, value)
 		found = append(found, value)
 	}
 	c.note(path+" as "+accept, found)
+}
+
+// maskVersionOfListedTable treats the table of a collection as the masker treats a list: on a real server, its
+// resourceVersion depends on unrelated writes. The tables of one object and of a watch event keep theirs.
+func maskVersionOfListedTable(path string, body any) {
+	_, resource, _ := strings.Cut(path, "/NS/")
+	table, _ := body.(map[string]any)
+	meta, _ := table["metadata"].(map[string]any)
+	if table["kind"] == "Table" && !strings.Contains(resource, "/") && meta["resourceVersion"] != nil {
+		meta["resourceVersion"] = "version"
+	}
 }
 
 // cacheCases use controller-runtime's client with its cache.
