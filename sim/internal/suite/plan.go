@@ -15,7 +15,7 @@ type FaultPlan struct {
 	wire.SearchSettings
 	// Goroutines, if not 0, seeds a random order of goroutines.
 	Goroutines uint64
-	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point.
+	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point, or name stalls: see IsStall.
 	Faults map[string]fault.Schedule
 	// Rules choose the faults at all other points.
 	Rules map[string]Rule
@@ -59,6 +59,10 @@ type TestRun struct {
 	Operations []*Operation
 	// Faults lists the faults that were injected. As FaultPlan.Faults, they give the same run as the rules that chose them.
 	Faults fault.Schedule
+	// Stalls describes the stalls among those faults. Sync is nil unless the plan has surveyed or stalled the test, and
+	// also after a crash.
+	Stalls []wire.AppliedStall
+	Sync   *wire.SyncSummary
 	// Trace is the whole trace of the cluster that the test has used last.
 	Trace *engine.Trace
 	// Blocks holds the blocks of statements that ran during the test and the set-up before it, if the binary has counters.

@@ -21,10 +21,12 @@ const parallelTests = "8"
 const envProfile = "VMREPLAY_PROFILE"
 
 // command returns the command that starts the test binary as a child.
-func (c *Invocation) command() (*exec.Cmd, error) {
+func (c *Invocation) command(journal string) (*exec.Cmd, error) {
 	seed := strconv.FormatInt(int64(c.Seed), 10)
 	s := wire.BinarySettings{
 		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.isFirstRun(), FirstPort: c.firstPort(),
+		Seed:               c.processSeed(),
+		Journal:            journal,
 		MapOrderPerInstant: c.MapOrderPerInstant,
 		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
 		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
@@ -33,7 +35,7 @@ func (c *Invocation) command() (*exec.Cmd, error) {
 		s.Args = Args(s.Args).with("test.shuffle", seed)
 	}
 	if c.Plan != nil {
-		s.Search, s.Defaults["test.parallel"] = &c.Plan.SearchSettings, "1"
+		s.Search, s.Defaults["test.parallel"] = c.Plan.settings(), "1"
 	}
 	if r := runnerOf(c.Args); r != nil {
 		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.
@@ -73,4 +75,12 @@ func (c *Invocation) firstPort() int {
 		h.Write([]byte(info.Path + c.Args.Value("ginkgo.parallel.process")))
 	}
 	return 20000 + int(h.Sum32()%10000)
+}
+
+// processSeed returns the seed of the run. The processes of ginkgo -p must not draw the same names.
+func (c *Invocation) processSeed() uint64 {
+	if r := runnerOf(c.Args); r != nil {
+		return c.Seed + uint64(r.next)<<48
+	}
+	return c.Seed
 }

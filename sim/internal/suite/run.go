@@ -132,16 +132,18 @@ func (r *SuiteResult) Passed() bool { return r.Ending == Finished && r.ExitCode 
 
 // Run runs a case. It uses t only to create synctest bubbles. An error means that the binary has not started.
 func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) {
-	cmd, err := c.command()
+	entries, err := newJournal()
+	if err != nil {
+		return nil, err
+	}
+	defer entries.remove()
+	cmd, err := c.command(entries.Name())
 	if err != nil {
 		return nil, err
 	}
 	remote := &lockstep.Remote{Command: func() *exec.Cmd { return cmd }, Seeded: true, Isolate: true}
 	ensemble := &lockstep.Ensemble{Roles: map[string]lockstep.Role{wire.Process: {Remote: remote, Program: wire.Process}}}
-	o := lockstep.Options{T: t, Seed: c.Seed, Stuck: c.Stuck, StreamedLists: true, Abort: ctx.Done(), Programs: map[string]lockstep.Program{}}
-	if r := runnerOf(c.Args); r != nil { // the processes must not draw the same names
-		o.Seed += uint64(r.next) << 48
-	}
+	o := lockstep.Options{T: t, Seed: c.processSeed(), Stuck: c.Stuck, StreamedLists: true, Abort: ctx.Done(), Programs: map[string]lockstep.Program{}}
 	if c.Plan != nil {
 		o.Chances[lockstep.Goroutines], o.Callers = c.Plan.Goroutines, c.Debugger != nil
 	}
@@ -165,6 +167,10 @@ func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) 
 		r.Detail, r.Stacks, _ = strings.Cut(report.Hung, "\n")
 	default:
 		r.ExitCode = cmd.ProcessState.ExitCode()
+	}
+	err = entries.addTo(r, c.Module)
+	if err != nil && r.HasVerdict() { // a binary that was killed may have been writing
+		return nil, err
 	}
 	return r, nil
 }

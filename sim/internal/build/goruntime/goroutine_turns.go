@@ -8,9 +8,7 @@ var goroutineTurns = &patch.Patch{
 	Necessity: patch.Required,
 	Edits: []patch.SourceEdit{
 		patch.Struct("runtime/synctest.go", "synctestBubble").AddFields(`turn *turn`),
-		patch.Struct("runtime/runtime2.go", "g").AddFields(`
-			selects uint32
-			spins uint32`),
+		patch.Struct("runtime/runtime2.go", "g").AddFields(`selects uint32`),
 
 		// Each way to run a goroutine asks whether that goroutine has the turn.
 		patch.Func("runtime/proc.go", "runqput").Prepend(`

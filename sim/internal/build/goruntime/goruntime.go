@@ -30,6 +30,8 @@ var Patches = []*patch.Patch{
 	seededRandomness,
 	mapOrder,
 	pointerKeys,
+	syncPoints,
+	testScopes,
 	testEvents,
 	httpTransport,
 	pipeWaits,

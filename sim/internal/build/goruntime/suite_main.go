@@ -10,9 +10,6 @@ var suiteMain = &patch.Patch{
 	Edits: []patch.SourceEdit{
 		patch.Func("runtime/proc.go", "main").Replace(`doInit(m.inittasks)`, `doEarlyInit(m.inittasks)`),
 		patch.Func("runtime/proc.go", "main").Replace(`fn := main_main`, `fn := mainOrHook()`),
-		// A goroutine that polls a channel must not stop the clock.
-		patch.Func("runtime/select.go", "selectgo").Statement("retc:").Prepend(`countSpin()`),
-		patch.Func("runtime/chan.go", "selectnbrecv").Prepend(`countSpin()`),
 		// Finalizers and cleanups would run outside the bubble, at times that the garbage collector chooses.
 		patch.Func("runtime/mfinal.go", "SetFinalizer").Prepend(`
 			if inSuite() {

@@ -55,6 +55,8 @@ var vmreplayExistingCluster func(host string) (started func(kubeconfig []byte))
 
 var vmreplayStarted func()
 
+var vmreplayLinked = true
+
 var vmreplaySkipsDownload func(version string) (afterStart func())
 
 // vmreplayStayOffline turns downloads off for one call of Start. Older versions lack the fields.

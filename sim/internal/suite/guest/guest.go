@@ -110,12 +110,18 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 	if err != nil {
 		return err
 	}
+	entries, err := openJournal(s.Journal)
+	if err != nil {
+		return err
+	}
 	return l.Serve(map[string]lockstep.Program{wire.Process: func(ctx context.Context, env *lockstep.Env) error {
 		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
 		distinctKeys = true
 		orderPerLoop = !s.MapOrderPerInstant
 		l.Enter(env, s.Isolated, s.PrivateFiles)
-		h := &host{Env: env, takeBlocks: l.TakeBlocks}
+		entries.start = timerTime()
+		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}
+		installWorkload(entries.elapsed)
 		n := installNetwork(h, s.FirstPort)
 		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
 		queues := installLoops(h)
@@ -160,6 +166,9 @@ type host struct {
 	*lockstep.Env
 	// origins is nil unless the run belongs to a search.
 	origins *origins
+	stalls  *stalls
+	scopes  *scopes
+	journal *journal
 	waits   wire.Waits
 	crds    crdFolder
 	// takeBlocks returns nothing unless the binary has counters.
@@ -189,6 +198,17 @@ func (h *host) remark(kind wire.RemarkKind, subject string) {
 }
 
 func (h *host) progress(p wire.TestProgress) {
+	if goroutine() == 0 {
+		return
+	}
+	enterSimulator()
+	defer leaveSimulator()
+	test, begins := h.scopes.observe(p)
+	if begins {
+		h.stalls.begin(test)
+	} else if test != nil && test.hasEnded {
+		h.stalls.end(test)
+	}
 	p.Waits, h.waits = h.waits, wire.Waits{}
 	h.note(wire.GuestEvent{Progress: &p})
 }

@@ -48,8 +48,7 @@ func inEnvtest(f runtime.Frame) bool {
 func ownFrames(stack []runtime.Frame) (own []wire.StackLine) {
 	for _, f := range stack {
 		if isOwn(f) {
-			_, function, _ := strings.Cut(f.Function[strings.LastIndexByte(f.Function, '/')+1:], ".")
-			own = append(own, wire.StackLine{File: f.File, Line: f.Line, Function: function})
+			own = append(own, lineOfFrame(f))
 		}
 	}
 	return own

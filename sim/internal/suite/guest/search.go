@@ -30,8 +30,12 @@ var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, f
 func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	h.origins = &origins{actors: actors{}, loops: l, known: map[originKey]string{}}
 	installSelection(s.Tests, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups}) })
+	h.stalls = installStalls(h, s)
 	resyncedKeys := installResync(s.ResyncAt)
 	installFailures(func(f *wire.FailedAssertion) {
+		enterSimulator()
+		defer leaveSimulator()
+		h.stalls.end(h.scopes.current())
 		f.ResyncedKeys = resyncedKeys()
 		h.note(wire.GuestEvent{Failure: f})
 	})

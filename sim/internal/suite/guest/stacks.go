@@ -21,7 +21,9 @@ func framesOf(pcs []uintptr) (all []runtime.Frame) {
 	for frames, more := runtime.CallersFrames(pcs), len(pcs) > 0; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
-		all = append(all, f)
+		if f.Function != "runtime.startLate" { // a stall must not change whom a goroutine works for
+			all = append(all, f)
+		}
 	}
 	return all
 }

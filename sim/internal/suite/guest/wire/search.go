@@ -12,6 +12,10 @@ type SearchSettings struct {
 	Tests []string
 	// ResyncAt, if not 0, is the time since the start at which each controller of controller-runtime enqueues all its keys again.
 	ResyncAt time.Duration
+	// Stalls holds the stalls of each test, by name. Such a test reports a SyncSummary.
+	Stalls map[string]StallPlan `json:",omitempty"`
+	// SurveysStalls makes every test report a SyncSummary, with the places at which its goroutines can stall.
+	SurveysStalls bool `json:",omitempty"`
 	// Folder is where the runs of one binary share work.
 	Folder string
 	// Confined is for a suite that the user has not chosen to run. The run ends if the suite asks for an existing cluster, and

@@ -38,6 +38,10 @@ type BinarySettings struct {
 	Unset []string
 	// MapOrderPerInstant is as in suite.Options.
 	MapOrderPerInstant bool
+	// Seed is the seed of the run.
+	Seed uint64
+	// Journal is the file for values of JournalEntry.
+	Journal string
 	// Search is nil for a plain run.
 	Search *SearchSettings
 }

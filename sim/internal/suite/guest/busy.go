@@ -1,0 +1,43 @@
+package guest
+
+import (
+	"time"
+	_ "unsafe" // for go:linkname
+)
+
+//go:linkname onBusy runtime.vmreplayOnBusy
+var onBusy func(points int) time.Duration
+
+// Code takes no virtual time, so goroutines that lock, send or select without end would stop the clock. They may be waiting
+// for a timer, as the workers of a stress test do. Sustained work therefore takes about as long as on a fast machine.
+const (
+	// pointCost is the time for a synchronization point and the code around it.
+	pointCost = 100 * time.Nanosecond
+	// freeWork is how far the work may be ahead of the clock. Most tests never get that far.
+	freeWork = 10 * time.Millisecond
+	// The cost doubles after each doublingPoints without a rest, so that an endless loop soon reaches the test's timeout.
+	doublingPoints = 5_000_000
+	maxDoublings   = 10
+)
+
+// A workload is the work that all goroutines of a suite have done since they last rested.
+type workload struct {
+	points int
+	// doneAt is the time at which one processor would have finished that work.
+	doneAt time.Duration
+}
+
+func installWorkload(elapsed func() time.Duration) {
+	var w workload
+	onBusy = func(points int) time.Duration { return w.add(points, elapsed()) }
+}
+
+// add returns how long the goroutine that has passed some more points must sleep.
+func (w *workload) add(points int, now time.Duration) time.Duration {
+	if w.doneAt < now {
+		*w = workload{doneAt: now}
+	}
+	w.points += points
+	w.doneAt += time.Duration(points) * pointCost << min(w.points/doublingPoints, maxDoublings)
+	return max(w.doneAt-now-freeWork, 0)
+}

@@ -1,0 +1,44 @@
+package guest
+
+import (
+	"math"
+	"math/rand/v2"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A staller carries out the wire.StallPlan of one test.
+type staller struct {
+	planned []wire.PlannedStall
+	// noise has what is left of its Total and Most.
+	noise  wire.StallNoise
+	random *rand.Rand
+}
+
+func newStaller(p wire.StallPlan) staller {
+	return staller{planned: p.Stalls, noise: p.Noise, random: rand.New(rand.NewPCG(p.Noise.Seed, 0))}
+}
+
+// delayAt returns how long the goroutine of a visit stalls, which is usually 0.
+func (s *staller) delayAt(v visit) time.Duration {
+	for _, planned := range s.planned {
+		if planned.N == v.n && planned.Name == v.use.Name {
+			return planned.Delay
+		}
+	}
+	longest := min(s.noise.Longest, s.noise.Total)
+	if s.noise.Most == 0 || longest < timerResolution {
+		return 0
+	}
+	draw := s.random.Float64()
+	if draw >= s.noise.Rate*v.use.Weight(v.use.count) {
+		return 0
+	}
+	// Every order of magnitude is equally likely.
+	steps := math.Round(math.Pow(float64(longest/timerResolution), s.random.Float64()))
+	delay := time.Duration(steps) * timerResolution
+	s.noise.Most--
+	s.noise.Total -= delay
+	return delay
+}

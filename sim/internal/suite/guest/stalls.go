@@ -1,0 +1,163 @@
+package guest
+
+import (
+	"slices"
+	"time"
+	"unsafe"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+//go:linkname onSync runtime.vmreplayOnSync
+var onSync func(operation syncOperation, object unsafe.Pointer) time.Duration
+
+//go:linkname onTimer runtime.vmreplayOnTimer
+var onTimer func(length time.Duration, repeats bool, firedAt *int64)
+
+// choices counts the random numbers and the orders of maps that the suite has drawn.
+//
+//go:linkname choices runtime.vmreplayChoices
+var choices uint64
+
+// A syncOperation is an index of verbsOfOperations.
+type syncOperation int
+
+// selectCase follows wire.SyncSelect for each of the channels.
+const selectCase wire.SyncVerb = "case"
+
+var verbsOfOperations = [...]wire.SyncVerb{
+	wire.SyncLock, wire.SyncWait, wire.SyncSignal, wire.SyncSend, wire.SyncReceive, wire.SyncClose, wire.SyncSelect, selectCase,
+	wire.SyncResume, wire.SyncStart, wire.SyncSpawn, wire.SyncSleep,
+}
+
+// stalls observes how the goroutines of tests synchronize, and holds those that wire.SearchSettings.Stalls names. Observing
+// alone does not change a run. The methods of a nil *stalls do nothing.
+type stalls struct {
+	settings *wire.SearchSettings
+	scopes   *scopes
+	journal  *journal
+	places   *places
+	// lastSelect is the visit to which the next selectCase belongs, if it is of the same goroutine.
+	lastSelect visit
+	// held holds the stalls at a lock or channel that no goroutine has overtaken.
+	held []heldGoroutine
+	// helped holds the goroutines of tests whose last go statement was in a library, as in wait.Poll.
+	helped map[uint64]bool
+}
+
+type heldGoroutine struct {
+	wire.AppliedStall
+	test   wire.Test
+	object unsafe.Pointer
+}
+
+// installStalls returns nil for a run that neither surveys nor stalls, which then pays nothing.
+func installStalls(h *host, settings *wire.SearchSettings) *stalls {
+	if !settings.SurveysStalls && len(settings.Stalls) == 0 {
+		return nil
+	}
+	s := &stalls{settings: settings, scopes: h.scopes, journal: h.journal, places: newPlaces(), helped: map[uint64]bool{}}
+	onSync = s.synchronize
+	onTimer = s.setTimer
+	return s
+}
+
+// begin starts to observe a test. The set-up of a suite gets no stalls.
+func (s *stalls) begin(test *scope) {
+	if s == nil || test.Kind == wire.SuiteNode {
+		return
+	}
+	plan, isPlanned := s.settings.Stalls[test.Name]
+	if !isPlanned && !s.settings.SurveysStalls {
+		return
+	}
+	test.sync = &syncRecord{
+		staller: newStaller(plan),
+		timers:  timerRecord{byID: map[int]*timerUse{}},
+		choices: choices,
+		counts:  map[string]*int{},
+		byID:    map[int]*placeUse{},
+	}
+	if s.settings.SurveysStalls {
+		test.sync.lastUsers = map[uintptr]objectUse{}
+	}
+}
+
+// end reports a test, which may be nil, at its end or at its first failure. The test gets no further stalls.
+func (s *stalls) end(test *scope) {
+	if test == nil || test.sync == nil {
+		return
+	}
+	s.journal.write(wire.JournalEntry{Test: test.Test, Summary: test.sync.summary(s.journal.start)})
+	test.sync = nil
+}
+
+// synchronize implements onSync.
+func (s *stalls) synchronize(operation syncOperation, object unsafe.Pointer) time.Duration {
+	test := s.scopes.current()
+	if test == nil || test.sync == nil {
+		return 0
+	}
+	verb := verbsOfOperations[operation]
+	if verb == selectCase {
+		if s.lastSelect.goroutine == goroutine() {
+			s.touch(test, s.lastSelect, object)
+		}
+		return 0
+	}
+	s.lastSelect = visit{}
+	test.sync.points++
+	p := s.places.current(verb, s.scopes.isLeftover())
+	if p == nil {
+		return 0
+	}
+	v := test.sync.visit(p, s.journal.elapsed())
+	if verb == wire.SyncSelect {
+		s.lastSelect = v
+	}
+	if verb == wire.SyncStart && p.OnTest {
+		s.helped[v.goroutine] = !p.IsOwn
+	}
+	delay := test.sync.delayAt(v)
+	if delay == 0 {
+		s.touch(test, v, object)
+		return 0
+	}
+	applied := wire.AppliedStall{SyncVisit: v.described(), Delay: delay}
+	s.journal.write(wire.JournalEntry{Test: test.Test, Stall: &applied})
+	s.held = slices.DeleteFunc(s.held, func(h heldGoroutine) bool { return h.At+h.Delay < v.at })
+	s.held = append(s.held, heldGoroutine{applied, test.Test, object})
+	return delay
+}
+
+// touch records that an operation uses a lock or channel, which may be nil.
+func (s *stalls) touch(test *scope, v visit, object unsafe.Pointer) {
+	if object == nil {
+		return
+	}
+	test.sync.touch(v, object)
+	i := slices.IndexFunc(s.held, func(h heldGoroutine) bool { return h.object == object && v.at < h.At+h.Delay })
+	if i < 0 {
+		return
+	}
+	overtaken := s.held[i]
+	overtaker := v.described()
+	overtaken.Overtaker = &overtaker
+	s.journal.write(wire.JournalEntry{Test: overtaken.test, Stall: &overtaken.AppliedStall})
+	s.held = slices.Delete(s.held, i, i+1)
+}
+
+// setTimer implements onTimer.
+func (s *stalls) setTimer(length time.Duration, repeats bool, firedAt *int64) {
+	test := s.scopes.current()
+	if test == nil || test.sync == nil || length < timerResolution/2 {
+		return
+	}
+	p := s.places.current(setsTimer, s.scopes.isLeftover())
+	if p == nil {
+		return
+	}
+	parent, _ := creator()
+	byTest := p.OnTest || s.helped[parent] && len(p.Stack) == 0
+	test.sync.timers.add(p, wire.TimerUse{Length: length.Round(timerResolution), Repeats: repeats, ByTest: byTest}, firedAt)
+}

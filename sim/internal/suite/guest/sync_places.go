@@ -1,0 +1,145 @@
+package guest
+
+import (
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+//go:linkname stackKey runtime.vmreplayStackKey
+var stackKey func(depth int) uint64
+
+//go:linkname creator runtime.vmreplayCreator
+var creator func() (goroutine uint64, pc uintptr)
+
+// isOutsideStandardLibrary takes an import path. vmreplay's own packages are part of that library.
+//
+//go:linkname isOutsideStandardLibrary runtime.vmreplayInitsLate
+var isOutsideStandardLibrary func(pkg string) bool
+
+// The numbers of frames that decide whether an operation has a place, and which one.
+const siteDepth, placeDepth = 10, 64
+
+// A place is a wire.SyncPlace with a number, which serves as a key of maps.
+type place struct {
+	wire.SyncPlace
+	id int
+	// key identifies the place in all runs of the binary.
+	key string
+}
+
+// places finds the place of the calling goroutine's operation.
+type places struct {
+	// byStack has nil for a stack without a place.
+	byStack map[stackUse]*place
+	byKey   map[string]*place
+	// hasNone holds the keys of the innermost frames that rule a place out. Such frames have very many different callers.
+	hasNone map[uint64]bool
+}
+
+type stackUse struct {
+	stack      uint64
+	verb       wire.SyncVerb
+	isLeftover bool
+}
+
+// setsTimer is the verb of the place at which a timer is set.
+const setsTimer wire.SyncVerb = "timer"
+
+func newPlaces() *places {
+	return &places{byStack: map[stackUse]*place{}, byKey: map[string]*place{}, hasNone: map[uint64]bool{}}
+}
+
+// current returns nil if a goroutine cannot stall here. It must be called from a hook of the runtime.
+func (all *places) current(verb wire.SyncVerb, isLeftover bool) *place {
+	innermost := stackKey(siteDepth)
+	if all.hasNone[innermost] {
+		return nil
+	}
+	use := stackUse{stackKey(placeDepth), verb, isLeftover}
+	if known, isKnown := all.byStack[use]; isKnown {
+		return known
+	}
+	stack := callers()
+	site, isPlace := siteIn(stack, verb)
+	if !isPlace {
+		all.hasNone[innermost] = site < siteDepth-1
+		all.byStack[use] = nil
+		return nil
+	}
+	all.byStack[use] = all.describe(stack[site:], use)
+	return all.byStack[use]
+}
+
+// siteIn returns the index of the frame that has called the runtime or package sync, and whether that is a place.
+//
+// The standard library has no places: its locks mostly guard caches, whose use depends on the garbage collector. Neither have
+// Ginkgo and Gomega, whose goroutines only run the test.
+func siteIn(stack []runtime.Frame, verb wire.SyncVerb) (site int, isPlace bool) {
+	site = slices.IndexFunc(stack, func(f runtime.Frame) bool { return packageOf(f) == "runtime" }) // after the hook
+	for site < len(stack)-1 && onlySynchronizes(stack[site]) {
+		site++
+	}
+	pkg := packageOf(stack[site])
+	if verb == setsTimer {
+		return site, !strings.HasPrefix(pkg, "vmreplay/")
+	}
+	runsTests := strings.HasPrefix(pkg, "github.com/onsi/ginkgo") || strings.HasPrefix(pkg, "github.com/onsi/gomega")
+	return site, isOwn(stack[site]) || isOutsideStandardLibrary(pkg) && !runsTests
+}
+
+func onlySynchronizes(f runtime.Frame) bool {
+	switch packageOf(f) {
+	case "runtime", "sync", "time", "context":
+		return true
+	}
+	return false
+}
+
+func packageOf(f runtime.Frame) string {
+	folder := strings.LastIndexByte(f.Function, '/') + 1
+	name, _, _ := strings.Cut(f.Function[folder:], ".")
+	return f.Function[:folder+len(name)]
+}
+
+// maxPlaceFrames is how many inner frames of the user's module tell two places apart, beside the outermost one.
+const maxPlaceFrames = 3
+
+// describe returns the place of a stack that begins at its site.
+func (all *places) describe(stack []runtime.Frame, use stackUse) *place {
+	own := ownFrames(slices.DeleteFunc(slices.Clone(stack), inDependency))
+	p := &place{SyncPlace: wire.SyncPlace{
+		Verb:   use.verb,
+		Site:   lineOfFrame(stack[0]),
+		IsOwn:  isOwn(stack[0]) && !inDependency(stack[0]),
+		Stack:  own,
+		OnTest: slices.ContainsFunc(stack, runsTest),
+	}}
+	if _, pc := creator(); !p.OnTest {
+		p.Creator = lineOfFrame(framesOf([]uintptr{pc})[0])
+	}
+	p.Name = naming.SyncName(&p.SyncPlace)
+	if use.isLeftover {
+		p.Name += " " + naming.Leftover
+	}
+	p.key = fmt.Sprint(p.Name, p.Site, p.Creator, own[:min(len(own), maxPlaceFrames)], own[max(len(own)-1, 0):])
+	if all.byKey[p.key] == nil {
+		p.id = len(all.byKey)
+		all.byKey[p.key] = p
+	}
+	return all.byKey[p.key]
+}
+
+// inDependency recognizes a library's function literal that has the name of the user's function, into which it was inlined.
+func inDependency(f runtime.Frame) bool {
+	return strings.Contains(f.File, "@v") || strings.Contains(f.File, "/vendor/")
+}
+
+func lineOfFrame(f runtime.Frame) wire.StackLine {
+	return wire.StackLine{File: f.File, Line: f.Line, Function: strings.TrimPrefix(f.Function, packageOf(f)+".")}
+}

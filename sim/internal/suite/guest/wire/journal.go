@@ -1,0 +1,15 @@
+package wire
+
+import "time"
+
+// A JournalEntry is a line of the file BinarySettings.Journal, as JSON. Unlike a GuestEvent, an entry does not change which
+// goroutine runs next, and it survives a crash in the same instant. Exactly one of the pointers is set.
+type JournalEntry struct {
+	// Test is the test that the entry is about, and At the time since the start of the run.
+	Test Test
+	At   time.Duration
+
+	// Stall is written when a stall begins, and again when it gets its Overtaker.
+	Stall   *AppliedStall `json:",omitempty"`
+	Summary *SyncSummary  `json:",omitempty"`
+}

@@ -1,0 +1,57 @@
+package suite
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A journal is the temporary file to which a test binary appends values of wire.JournalEntry.
+type journal struct{ *os.File }
+
+func newJournal() (journal, error) {
+	file, err := os.CreateTemp("", "vmreplay-journal-")
+	if err != nil {
+		return journal{}, fmt.Errorf("expected a writable folder for temporary files: %w", err)
+	}
+	return journal{file}, nil
+}
+
+func (j journal) remove() {
+	j.Close()
+	os.Remove(j.Name())
+}
+
+// addTo completes the result of a binary that has ended.
+func (j journal) addTo(r *SuiteResult, module Module) error {
+	for decoder := json.NewDecoder(j); decoder.More(); {
+		var e wire.JournalEntry
+		if err := decoder.Decode(&e); err != nil {
+			return fmt.Errorf("the test binary could not write %s, perhaps because the disk is full: %w", j.Name(), err)
+		}
+		test := r.testOf(&e)
+		switch {
+		case test == nil:
+		case e.Stall != nil:
+			test.addStall(*e.Stall, module)
+		case e.Summary != nil:
+			test.addSummary(e.Summary, module)
+		}
+	}
+	return nil
+}
+
+// testOf returns the test that an entry is about, or nil. Of namesakes, that is the first without a summary that had not
+// ended before the entry, or else the last.
+func (r *SuiteResult) testOf(e *wire.JournalEntry) *TestRun {
+	namesakes := slices.DeleteFunc(slices.Clone(r.Tests), func(t *TestRun) bool { return t.Test != e.Test })
+	for i, t := range namesakes {
+		if t.Sync == nil && t.End >= e.At || i == len(namesakes)-1 {
+			return t
+		}
+	}
+	return nil
+}
