@@ -37,7 +37,8 @@ var syncPoints = &patch.Patch{
 		patch.Func("runtime/proc.go", "newproc").Statement("systemstack(").After(`syncPoint(syncSpawn, nil)`),
 		patch.Func("runtime/proc.go", "newproc1").Statement("gostartcallfn(").Replace(`fn`, `entryOf(newg, callergp, fn)`),
 
-		// How often these two functions synchronize depends on the garbage collector, so they must have no points.
+		// How often these functions synchronize depends on the garbage collector, so they must have no points.
+		patch.Func("runtime/proc.go", "exitsyscall").Replace(`Gosched()`, `mcall(gosched_m)`),
 		patch.Func("sync/pool.go", "Pool.pinSlow").ReplaceAll(`allPoolsMu`, `allPoolsMu.mu`),
 		patch.Func("runtime/mgc.go", "GC").Prepend(`
 			enterSimulator()

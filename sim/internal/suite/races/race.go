@@ -130,6 +130,12 @@ type SuiteReport struct {
 	Rounds, Stuck int
 	// Trials counts the schedules that cover each place of each test once, and Tried those of them that have run.
 	Trials, Tried int
+	// StallTrials counts the single stalls that cover the places at which goroutines synchronize, and StallsTried those
+	// of them that have run.
+	StallTrials, StallsTried int
+	// Unvaried names the passing tests in which the search has nothing to vary: no request, no second goroutine and no
+	// random choice.
+	Unvaried []string
 	// Advice describes hot loops, retries without back-off, recovered panics and missing capabilities.
 	Advice []Caution
 	// Specs names all Ginkgo specs of the suite, whatever the filters select.
