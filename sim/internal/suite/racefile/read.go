@@ -22,7 +22,6 @@ import (
 
 var (
 	idPattern    = regexp.MustCompile(`^[0-9a-f]{8}$`)
-	pointPattern = regexp.MustCompile(`^(test|controller): (get|list|watch|create|update|patch|delete|deletecollection|deliver) .+ #[1-9]\d*$`)
 	framePattern = regexp.MustCompile(`^(.+?):(\d{1,9})(?: (.+))?$`)
 )
 
@@ -67,9 +66,9 @@ func (r reader) file(f *RaceFile) syntax.Mapping {
 			f.Package = dir
 			return filepath.IsLocal(dir)
 		}).Needed(),
-		r.list(r.scalar("buildFlags", "-tags=LIST", func(flag string) bool { // other flags, such as -toolexec, run programs
+		r.list(r.scalar("buildFlags", "-race or -tags=LIST", func(flag string) bool { // other flags, such as -toolexec, run programs
 			f.BuildFlags = append(f.BuildFlags, flag)
-			return strings.HasPrefix(flag, "-tags=")
+			return flag == "-race" || strings.HasPrefix(flag, "-tags=")
 		})),
 		r.texts("args", (*[]string)(&f.Args)),
 		r.list(r.scalar("fakes", "the name of a fake, such as garbage-collector", func(name string) bool {
@@ -101,8 +100,8 @@ func (r reader) entry(e *races.FaultedTest) syntax.Mapping {
 		r.in.AnyText("test", "the name of a Go test, or the full text of a spec", &e.Name).Needed(),
 		syntax.List(r.in, "schedule", "the faults", (*[]engine.Fault)(&e.Faults), func(f *engine.Fault) syntax.Mapping { return fault.Entry(r.in, f) }).Then(func(n *yaml.Node) {
 			for _, f := range e.Faults {
-				if f.Point != "" && !pointPattern.MatchString(f.Point) {
-					r.in.Errorf(r.in.Pos(n), `point: expected one such as "controller: create Pod #1", found %q: vmreplay show --points lists them`, f.Point)
+				if err := checkFault(f); err != nil {
+					r.in.Errorf(r.in.Pos(n), "%v", err)
 				}
 			}
 		}),
