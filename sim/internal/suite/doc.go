@@ -10,6 +10,7 @@
 //   - races searches the tests of a suite for schedules that make them fail.
 //   - racefile stores the findings of that search, and shows their runs.
 //   - inventory lists the test binaries of a module, and the build tags that they need.
+//   - racereport reads the reports of Go's race detector.
 //   - testlog reads the failed tests from the log of a CI job.
 //   - gotest implements vmreplay test with all of those.
 package suite

@@ -61,6 +61,8 @@ type FailedAssertion struct {
 	// Place is the line that the suite's output names. Stack is as in Origin.
 	Place StackLine
 	Stack []StackLine
+	// DataRace is set if the failure is a report of the race detector.
+	DataRace *DataRace `json:",omitempty"`
 	// ResyncedKeys counts the keys that SearchSettings.ResyncAt has enqueued before the failure. The count has no event of
 	// its own, because an event can change which goroutine runs next.
 	ResyncedKeys int `json:",omitempty"`
