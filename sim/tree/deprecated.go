@@ -9,7 +9,7 @@ import (
 
 // GoTest returns a go test command that builds envtest suites for the simulation. The caller appends the packages and the
 // other flags, and calls done when the command has ended. library holds the files of the packages that the standard library
-// gains beside vmreplay/lockstep, by their paths below vmreplay. envtest imports vmreplay/guest.
+// gains beside vmreplay/lockstep, by their paths below vmreplay. Each binary links vmreplay/guest.
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func GoTest(t Tree, library map[string][]byte) (_ *exec.Cmd, done func(), _ error) {
@@ -20,7 +20,7 @@ func GoTest(t Tree, library map[string][]byte) (_ *exec.Cmd, done func(), _ erro
 	return builder.SuiteCommand(build.SuiteTests{Library: library}, os.DevNull)
 }
 
-// GoTestBinary builds the tests of the tree's package, which must import envtest or vmreplay/guest. library is as for
+// GoTestBinary builds the tests of the tree's package for the simulation. library is as for
 // GoTest. files replaces files by their absolute paths, and nil removes one. title names a slow build for the user.
 // A failure of the go command is a *BuildError.
 //

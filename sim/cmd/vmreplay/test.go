@@ -71,6 +71,7 @@ interrupted, or needs a longer search.`,
 	f.StringSliceVar(&o.FakesFlag, "fakes", nil, "the components that run beside each API server, as in a scenario: cluster, or names such as garbage-collector")
 	f.StringVar(&o.KubernetesFlag, "kubernetes", "", "the version that the API server emulates, from "+kubeversion.Range()+" (default: that of vmreplay.yaml, or what the suite asks envtest for)")
 	f.DurationVar(&o.Stuck, "stuck", gotest.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
+	f.BoolVar(&o.Simulate, "simulate", false, "also simulate the packages that do not use envtest, which then have no network")
 	f.BoolVar(&o.OnlySuites, "suites", false, "run only the simulated envtest suites, and count the other packages, such as end-to-end tests")
 	f.BoolVar(&o.Strict, "strict", false, "fail if no test of an envtest suite runs, or if a saved finding cannot be replayed")
 	a.addSuiteFlags(c, &flags)

@@ -38,7 +38,14 @@ func initsLate(pkg string) bool {
 // libraryFolder is the folder of the standard library in which a test suite gets vmreplay's packages.
 const libraryFolder = "vmreplay"
 
-// SuiteTests describes the test binaries of some packages. To be simulated, each must import envtest or vmreplay/guest.
+// guestImport links the simulation into every test binary. It joins the package testdeps, which only the generated main
+// package of a test imports, so no other package is compiled again because of it.
+const (
+	guestImportFile = "testing/internal/testdeps/vmreplay.go"
+	guestImport     = "package testdeps\n\nimport _ \"vmreplay/guest\"\n"
+)
+
+// SuiteTests describes the test binaries of some packages. If the library has the package guest, each of them links it.
 type SuiteTests struct {
 	// Packages are arguments of go test.
 	Packages []string
@@ -142,7 +149,7 @@ func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 	maps.Copy(library, s.Library)
 	t := &target{
 		packages: s.Packages,
-		flags:    append(slices.Clip(s.Flags), "-race=false"),
+		flags:    s.Flags,
 		files:    b.newOverlay(),
 		missing:  missingInCopy(filepath.Join(src, libraryFolder, "lockstep")),
 		isSuite:  true,
@@ -151,6 +158,9 @@ func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 	for name, text := range library {
 		t.files.put(filepath.Join(src, libraryFolder, name), text, libraryFolder+"/"+name)
 	}
+	if hasGuest(library) {
+		t.files.put(filepath.Join(src, guestImportFile), []byte(guestImport), guestImportFile)
+	}
 	for path, text := range s.Files {
 		t.files.putOrRemove(path, text, path)
 	}
@@ -158,6 +168,15 @@ func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 		t.debugFlags = func(flags []string) ([]string, error) { return b.suiteDebugFlags(s.Debug, flags) }
 	}
 	return t, nil
+}
+
+func hasGuest(library map[string][]byte) bool {
+	for name := range library {
+		if filepath.Dir(name) == "guest" {
+			return true
+		}
+	}
+	return false
 }
 
 // suiteLockstep returns lockstep's files for the standard library in src.

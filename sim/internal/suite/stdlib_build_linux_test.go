@@ -2,7 +2,6 @@ package suite
 
 import (
 	"bytes"
-	"fmt"
 	"maps"
 	"os"
 	"os/exec"
@@ -73,8 +72,6 @@ func (p stdPackage) buildPatched(tb testing.TB) stdBinary {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	// The library lies in a folder of GOROOT/src, so this file joins the package's tests.
-	library["../"+string(p)+"/vmreplay_test.go"] = fmt.Appendf(nil, "package %s_test\n\nimport _ \"vmreplay/guest\"\n", path.Base(strings.TrimSuffix(string(p), "/v2")))
 	builder, err := build.Open(gocmd.Options{Dir: "../../../fixtures/suite", Package: "."})
 	if err != nil {
 		tb.Fatal(err)

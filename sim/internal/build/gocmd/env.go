@@ -41,8 +41,11 @@ func (t *GoTool) readGoEnv() error {
 var goFlagsWord = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
 
 // goFlags returns the words of go env GOFLAGS, which come from the environment or from go env -w.
-func (t *GoTool) goFlags() (words []string) {
-	for _, match := range goFlagsWord.FindAllStringSubmatch(t.goEnv["GOFLAGS"], -1) {
+func (t *GoTool) goFlags() []string { return SplitGoFlags(t.goEnv["GOFLAGS"]) }
+
+// SplitGoFlags returns the words of a value of GOFLAGS.
+func SplitGoFlags(value string) (words []string) {
+	for _, match := range goFlagsWord.FindAllStringSubmatch(value, -1) {
 		words = append(words, match[1]+match[2]+match[3])
 	}
 	return words

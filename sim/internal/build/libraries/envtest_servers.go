@@ -2,7 +2,6 @@ package libraries
 
 import "github.com/vmreplay/vmreplay/sim/internal/build/patch"
 
-// envtestServers also makes envtest import package guest, which is how a suite comes to link the simulation.
 var envtestServers = &patch.Patch{
 	Name:      "envtest-servers",
 	Purpose:   "starts simulated servers in place of etcd and kube-apiserver",
@@ -45,7 +44,6 @@ var vmreplayStart func(path string, address url.URL, args []string) (stop func()
 
 import (
 	"reflect"
-	_ "vmreplay/guest"
 
 	"sigs.k8s.io/controller-runtime/pkg/client/config"
 	"sigs.k8s.io/controller-runtime/pkg/internal/testing/controlplane"

@@ -51,8 +51,6 @@ func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []stri
 			files[filepath.Join(root, name)] = instrument.Traced(b.read(sideOf(name), name), name, "vmreplay/lockstep")
 		}
 	}
-	// Without envtest, nothing else would link the simulation.
-	files[filepath.Join(root, b.Dir, "vmreplay_guest_test.go")] = fmt.Appendf(nil, "package %s\n\nimport _ \"vmreplay/guest\"\n", b.Tests[0].Clause)
 	checkout := gocmd.Options{Dir: root, Package: b.String(), Progress: b.Progress, Context: ctx, Flags: b.buildFlags()}
 	title, key := "the tests of "+b.String()+onSide[side], fmt.Sprint(filepath.Join(b.module.Dir, b.Dir), side)
 	var built string

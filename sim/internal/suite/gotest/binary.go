@@ -50,7 +50,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		r.Ending, r.Detail = suite.Abandoned, "-timeout has passed in real time, because the simulation of this suite is slower than its clock"
 	}
 	here, _ := os.Getwd() // the binary could not have started without it
-	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args, Tags: buildTags(binary)}
+	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args, Tags: buildSetting(binary, "-tags")}
 	if r.HasVerdict() && len(r.Failures) > 0 {
 		suite.CheckTiming(limited, t, c, r)
 	}

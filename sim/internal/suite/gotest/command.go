@@ -9,7 +9,7 @@ import (
 )
 
 // compileFlags are the flags of go test, beside loadFlags, that change what the compiler does or how it runs.
-var compileFlags = strings.Fields("p asmflags buildmode compiler installsuffix pgo toolexec msan asan linkshared trimpath covermode coverpkg")
+var compileFlags = strings.Fields("p asmflags buildmode compiler installsuffix pgo toolexec race msan asan linkshared trimpath covermode coverpkg")
 
 func (g goArgs) measuresCoverage() bool { return g.hasAny("cover", "coverpkg", "coverprofile") }
 
@@ -35,9 +35,6 @@ func suiteCommand(builder *build.Builder, g goArgs, s selection, out string) (_ 
 	}
 	if g.measuresCoverage() {
 		tests.Flags = append(tests.Flags, "-cover")
-	}
-	if g.measuresCoverage() && g.hasAny("race") {
-		tests.Flags = append(tests.Flags, "-covermode=atomic")
 	}
 	return builder.SuiteCommand(tests, out)
 }

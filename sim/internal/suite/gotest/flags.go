@@ -1,10 +1,11 @@
 package gotest
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 )
 
 // The flags of go test, from "go help build" and "go help testflag". Any other flag is for the test binary.
@@ -59,13 +60,10 @@ func parseGoArgs(args []string) (g goArgs) {
 	return g
 }
 
-// goFlagsWord matches a word of GOFLAGS. The go command accepts quotes only around a whole word.
-var goFlagsWord = regexp.MustCompile(`'([^']*)'|"([^"]*)"|(\S+)`)
-
 // withDefaults adds the value of GOFLAGS.
 func (g goArgs) withDefaults(goFlags string) goArgs {
-	for _, match := range goFlagsWord.FindAllStringSubmatch(goFlags, -1) {
-		g.defaults = append(g.defaults, parseGoArgs([]string{match[1] + match[2] + match[3]}).flags...)
+	for _, word := range gocmd.SplitGoFlags(goFlags) {
+		g.defaults = append(g.defaults, parseGoArgs([]string{word}).flags...)
 	}
 	return g
 }

@@ -32,7 +32,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	if err != nil {
 		return 0, err
 	}
-	s := classify(all, p.session.RealEnvtest)
+	s := classify(all, p.session.Scope)
 	record.Omissions = p.omissions(ctx, g, all, s)
 	if p.session.OnlySuites {
 		record.LeftOut = len(s.ordinary) + len(s.onRealEnvtest)
@@ -100,15 +100,7 @@ func checkSuiteFlags(g goArgs, example string) error {
 
 // testSuites runs go test with the build flags of the simulation.
 func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record *invocation) (code int, err error) {
-	flags := g.except(append([]string{"race", "vet"}, loadFlags...)...)
-	// In the simulation one goroutine runs at a time, and the engine orders them all, which would hide most data races.
-	record.WithoutRace = g.hasAny("race")
-	if record.WithoutRace {
-		flags = append(flags, "-race=false")
-	}
-	if record.WithoutRace && g.measuresCoverage() {
-		flags = append(flags, "-covermode=atomic") // as -race would, so that the profiles can be merged
-	}
+	flags := g.except(append([]string{"vet"}, loadFlags...)...)
 	if !g.hasAny("count") { // go test's cache of results knows neither the seed nor the simulator
 		flags = append(flags, "-count=1")
 	}

@@ -88,8 +88,8 @@ func (p *process) goList(ctx context.Context, args []string) ([]listedPackage, e
 	return all, nil
 }
 
-// classify sorts packages by how they run. realEnvtest holds absolute folders, each of which may end in "/...".
-func classify(all []listedPackage, realEnvtest []string) (s selection) {
+// classify sorts packages by how they run.
+func classify(all []listedPackage, simulated scope) (s selection) {
 	for _, p := range all {
 		if p.Match == nil || p.ForTest != "" {
 			continue
@@ -103,9 +103,9 @@ func classify(all []listedPackage, realEnvtest []string) (s selection) {
 			s.broken = append(s.broken, p.ImportPath)
 		case !linksEnvtest && (p.hasErrors() || all[binary].hasErrors()):
 			s.broken = append(s.broken, p.ImportPath)
-		case !linksEnvtest:
+		case !linksEnvtest && !simulated.includes(p.Dir):
 			s.ordinary = append(s.ordinary, p.ImportPath)
-		case MatchesAny(realEnvtest, p.Dir):
+		case MatchesAny(simulated.RealEnvtest, p.Dir):
 			s.onRealEnvtest = append(s.onRealEnvtest, p.ImportPath)
 		default:
 			s.addSuite(p.ImportPath, all[binary].Deps)

@@ -45,7 +45,7 @@ func listPackages(t *testing.T, args string) (selection, invocation) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := classify(all, nil)
+	s := classify(all, scope{})
 	return s, invocation{Omissions: p.omissions(t.Context(), g, all, s)}
 }
 

@@ -35,6 +35,8 @@ type Options struct {
 	FakesFlag []string
 	// KubernetesFlag is the value of --kubernetes.
 	KubernetesFlag string
+	// Simulate also simulates the packages without envtest.
+	Simulate bool
 	// OnlySuites leaves out the packages that are not simulated.
 	OnlySuites bool
 	// Strict fails the command if no test of a suite runs, or if a saved finding cannot be replayed.
@@ -55,7 +57,7 @@ func begin(ctx context.Context, o *Options, m mode) (_ *process, release func(),
 	if err != nil {
 		return nil, nil, err
 	}
-	s.RealEnvtest = settings.realEnvtest
+	s.Scope = scope{RealEnvtest: settings.realEnvtest, All: o.Simulate}
 	s.Kubernetes = settings.kubernetes
 	end, err := s.create()
 	if err != nil {

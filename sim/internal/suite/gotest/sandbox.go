@@ -69,7 +69,7 @@ func (s *Sandbox) Build(checkout gocmd.Options, files map[string][]byte, title, 
 	if err != nil {
 		return "", err
 	}
-	tests := build.SuiteTests{Packages: []string{"."}, Library: library, Files: files, Title: title}
+	tests := build.SuiteTests{Packages: []string{"."}, Flags: []string{"-race=false"}, Library: library, Files: files, Title: title}
 	own, err := os.MkdirTemp(s.Dir, "binary")
 	if err != nil {
 		return "", err

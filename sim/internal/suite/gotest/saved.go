@@ -108,7 +108,7 @@ func (l *ledger) noteOutsideSuites(left omissions, s *session) error {
 		reason := "has no envtest suite in this build: move the file to its suite, or delete it"
 		if i := slices.IndexFunc(left.Tagged, func(f taggedFile) bool { return f.Dir == dir }); i >= 0 {
 			reason = "needs -tags " + left.Tagged[i].Tags
-		} else if MatchesAny(s.RealEnvtest, dir) {
+		} else if MatchesAny(s.Scope.RealEnvtest, dir) {
 			reason = "is listed under realEnvtest in vmreplay.yaml: remove it there, or delete the file"
 		}
 		for _, f := range files {

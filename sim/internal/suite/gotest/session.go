@@ -38,8 +38,7 @@ type session struct {
 	suite.Options
 	// UserTempDir is for files that outlive the command, which removes its own temporary folder.
 	UserTempDir string
-	// RealEnvtest is the list of vmreplay.yaml, with absolute paths.
-	RealEnvtest []string
+	Scope       scope
 	// WorkDir is where the user has started the command.
 	WorkDir    string
 	Mode       mode
@@ -56,9 +55,8 @@ type invocation struct {
 	// LeftOut counts the packages with tests that --suites has left out.
 	LeftOut int
 	// OtherSpecs reports that one of those two kinds of packages uses Ginkgo.
-	OtherSpecs  bool
-	WithoutRace bool
-	Omissions   omissions
+	OtherSpecs bool
+	Omissions  omissions
 	// Results are those of the ordinary tests, if the user's command has started go test.
 	Results ordinaryResults
 	// Broken reports a build error or a bad flag.

@@ -30,9 +30,7 @@ func (s *session) keep(binary string, args suite.Args) error {
 		return err
 	}
 	kept := races.BuiltSuite{Options: s.Options, Binary: filepath.Join(dir, filepath.Base(binary)), Args: args, Dir: here, Env: os.Environ(), Module: moduleOf(here)}
-	if tags := buildTags(binary); tags != "" {
-		kept.BuildFlags = []string{"-tags=" + tags}
-	}
+	kept.BuildFlags = buildFlagsOf(binary)
 	if err := linkOrCopy(binary, kept.Binary); err != nil {
 		return fmt.Errorf("cannot keep the test binary for further runs: %w", err)
 	}
@@ -107,10 +105,23 @@ func moduleOf(dir string) suite.Module {
 	}
 }
 
-func buildTags(binary string) string {
+// buildFlagsOf returns the flags of a binary's build on which its findings depend.
+func buildFlagsOf(binary string) (flags []string) {
+	if tags := buildSetting(binary, "-tags"); tags != "" {
+		flags = append(flags, "-tags="+tags)
+	}
+	if buildSetting(binary, raceFlag) == "true" {
+		flags = append(flags, raceFlag)
+	}
+	return flags
+}
+
+const raceFlag = "-race"
+
+func buildSetting(binary, key string) string {
 	if info, err := buildinfo.ReadFile(binary); err == nil {
 		for _, setting := range info.Settings {
-			if setting.Key == "-tags" {
+			if setting.Key == key {
 				return setting.Value
 			}
 		}

@@ -41,9 +41,6 @@ func (s *summary) print(w io.Writer) int {
 		}
 	}
 	lines = append(lines, all.Omissions.describeTagged(s.workDir)...)
-	if all.WithoutRace {
-		lines = append(lines, "the suites ran without -race, because the simulation orders their goroutines and would hide data races")
-	}
 	if filter := s.emptySpecFilter(); filter != nil && all.OtherSpecs {
 		lines = append(lines, strings.Join(filter, " ")+" selects no spec of any suite")
 	}
@@ -71,7 +68,8 @@ func (s *summary) total() invocation {
 		all.OtherSpecs = all.OtherSpecs || i.OtherSpecs
 		all.LeftOut += i.LeftOut
 		all.OnRealEnvtest = append(all.OnRealEnvtest, i.OnRealEnvtest...)
-		all.WithoutRace, all.Broken, all.RunsNothing = all.WithoutRace || i.WithoutRace, all.Broken || i.Broken, all.RunsNothing && i.RunsNothing
+		all.Broken = all.Broken || i.Broken
+		all.RunsNothing = all.RunsNothing && i.RunsNothing
 		if i.EmptyFilter != nil {
 			all.EmptyFilter = i.EmptyFilter
 		}

@@ -85,8 +85,8 @@ func TestTestStandsInForGoTest(t *testing.T) {
 func TestTestRepeatsWithTheSeed(t *testing.T) {
 	run := func(seed string) (summary, report string) {
 		file := filepath.Join(t.TempDir(), "junit.xml")
-		_, summary = vmreplayTest(t, suiteFixture, "--seed", seed, "-race", "-v", "./controller", "-ginkgo.junit-report", file, "-ginkgo.label-filter=!slow").
-			expect(exitOK, `^--- PASS: TestController`, `4 passed, 0 failed, 1 skipped`, `ran without -race`, `Random Seed: \S*`+seed)
+		_, summary = vmreplayTest(t, suiteFixture, "--seed", seed, "-v", "./controller", "-ginkgo.junit-report", file, "-ginkgo.label-filter=!slow").
+			expect(exitOK, `^--- PASS: TestController`, `4 passed, 0 failed, 1 skipped`, `Random Seed: \S*`+seed)
 		return regexp.MustCompile(`trace \w+`).FindString(summary), strings.Join(regexp.MustCompile(`<testcase .*>`).FindAllString(contentOf(t, file), -1), "\n")
 	}
 	trace, report := run("7")
