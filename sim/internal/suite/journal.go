@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A journal is the temporary file to which a test binary appends values of wire.JournalEntry.
+// A journal is the temporary file from which a test binary reads its settings, and to which it appends values of wire.JournalEntry.
 type journal struct{ *os.File }
 
 func newJournal() (journal, error) {

@@ -21,12 +21,11 @@ const parallelTests = "8"
 const envProfile = "VMREPLAY_PROFILE"
 
 // command returns the command that starts the test binary as a child.
-func (c *Invocation) command(journal string) (*exec.Cmd, error) {
+func (c *Invocation) command(j journal) (*exec.Cmd, error) {
 	seed := strconv.FormatInt(int64(c.Seed), 10)
 	s := wire.BinarySettings{
 		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.isFirstRun(), FirstPort: c.firstPort(),
 		Seed:               c.processSeed(),
-		Journal:            journal,
 		MapOrderPerInstant: c.MapOrderPerInstant,
 		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
 		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
@@ -56,8 +55,8 @@ func (c *Invocation) command(journal string) (*exec.Cmd, error) {
 	cmd.Dir, cmd.Env = c.Dir, c.Env
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = c.Stdout, c.Stderr, isolatedProcess()
 	s.Isolated = cmd.SysProcAttr != nil
-	settings, err := json.Marshal(s)
-	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+string(settings))
+	err := json.NewEncoder(j).Encode(s)
+	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+j.Name())
 	if c.Debugger != nil {
 		cmd.Env = append(cmd.Env, lockstep.EnvVisits+"=1")
 	}

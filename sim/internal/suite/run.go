@@ -137,7 +137,7 @@ func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) 
 		return nil, err
 	}
 	defer entries.remove()
-	cmd, err := c.command(entries.Name())
+	cmd, err := c.command(entries)
 	if err != nil {
 		return nil, err
 	}

@@ -97,8 +97,8 @@ func becomeHost(host string) error {
 }
 
 func serve(l Lockstep, settings string, initialize, main func()) error {
-	var s wire.BinarySettings
-	if err := json.Unmarshal([]byte(settings), &s); err != nil {
+	s, err := readSettings(settings)
+	if err != nil {
 		return fmt.Errorf("$%s: %w", wire.EnvSettings, err)
 	}
 	os.Args = append(os.Args[:1:1], s.Args...)
@@ -110,7 +110,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 	if err != nil {
 		return err
 	}
-	entries, err := openJournal(s.Journal)
+	entries, err := openJournal(settings)
 	if err != nil {
 		return err
 	}

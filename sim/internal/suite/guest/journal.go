@@ -3,6 +3,7 @@ package guest
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"syscall"
 	"time"
 	_ "unsafe" // for go:linkname
@@ -13,18 +14,24 @@ import (
 //go:linkname timerTime runtime.vmreplayTimerTime
 var timerTime func() int64
 
-// A journal writes to the file wire.BinarySettings.Journal. It makes plain system calls, which never pass the turn on.
+// A journal writes to the file wire.EnvSettings. It makes plain system calls, which never pass the turn on.
 type journal struct {
 	descriptor int
 	// start is the timerTime at which the run has started.
 	start int64
 }
 
-// openJournal must be called outside the bubble. With an empty path, the journal discards its entries.
-func openJournal(path string) (*journal, error) {
-	if path == "" {
-		return &journal{descriptor: -1}, nil
+// readSettings reads the beginning of a new journal.
+func readSettings(path string) (s wire.BinarySettings, _ error) {
+	text, err := os.ReadFile(path)
+	if err == nil {
+		err = json.Unmarshal(text, &s)
 	}
+	return s, err
+}
+
+// openJournal must be called outside the bubble.
+func openJournal(path string) (*journal, error) {
 	descriptor, err := syscall.Open(path, syscall.O_WRONLY|syscall.O_APPEND|syscall.O_CLOEXEC, 0)
 	if err != nil {
 		return nil, fmt.Errorf("cannot open %s: %w", path, err)
@@ -39,9 +46,6 @@ func (j *journal) elapsed() time.Duration { return time.Duration(timerTime() - j
 
 // write sets the time of an entry, and appends the entry.
 func (j *journal) write(e wire.JournalEntry) {
-	if j.descriptor < 0 {
-		return
-	}
 	e.At = j.elapsed()
 	text, _ := json.Marshal(e)                             // plain values always encode
 	_, _ = syscall.Write(j.descriptor, append(text, '\n')) // the reader reports an entry that is cut off

@@ -39,6 +39,8 @@ type scope struct {
 	// outer is the index that the test's goroutine had before.
 	outer    int
 	hasEnded bool
+	// isParallel is as in wire.SyncSummary.
+	isParallel bool
 	// sync is nil unless the run observes the goroutines of this test.
 	sync *syncRecord
 }
@@ -63,6 +65,7 @@ func (s *scopes) observe(p wire.TestProgress) (_ *scope, begins bool) {
 	case wire.Running:
 		s.running = append(s.running, test)
 	case wire.Paused:
+		test.isParallel = true
 	default:
 		test.hasEnded = true
 		delete(s.unfinished, p.Test)
@@ -73,6 +76,9 @@ func (s *scopes) observe(p wire.TestProgress) (_ *scope, begins bool) {
 
 func (s *scopes) begin(t wire.Test) *scope {
 	test := &scope{Test: t, outer: *testOfGoroutine()}
+	if outer := s.all[test.outer]; outer != nil {
+		test.isParallel = outer.isParallel
+	}
 	*testOfGoroutine() = len(s.all)
 	s.all = append(s.all, test)
 	s.unfinished[t] = test

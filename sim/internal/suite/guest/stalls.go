@@ -88,7 +88,9 @@ func (s *stalls) end(test *scope) {
 	if test == nil || test.sync == nil {
 		return
 	}
-	s.journal.write(wire.JournalEntry{Test: test.Test, Summary: test.sync.summary(s.journal.start)})
+	summary := test.sync.summary(s.journal.start)
+	summary.IsParallel = test.isParallel
+	s.journal.write(wire.JournalEntry{Test: test.Test, Summary: summary})
 	test.sync = nil
 }
 

@@ -114,11 +114,12 @@ const maxPlaceFrames = 3
 func (all *places) describe(stack []runtime.Frame, use stackUse) *place {
 	own := ownFrames(slices.DeleteFunc(slices.Clone(stack), inDependency))
 	p := &place{SyncPlace: wire.SyncPlace{
-		Verb:   use.verb,
-		Site:   lineOfFrame(stack[0]),
-		IsOwn:  isOwn(stack[0]) && !inDependency(stack[0]),
-		Stack:  own,
-		OnTest: slices.ContainsFunc(stack, runsTest),
+		Verb:       use.verb,
+		Site:       lineOfFrame(stack[0]),
+		IsOwn:      isOwn(stack[0]) && !inDependency(stack[0]),
+		Stack:      own,
+		IsLeftover: use.isLeftover,
+		OnTest:     slices.ContainsFunc(stack, runsTest),
 	}}
 	if _, pc := creator(); !p.OnTest {
 		p.Creator = lineOfFrame(framesOf([]uintptr{pc})[0])

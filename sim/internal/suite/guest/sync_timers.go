@@ -36,17 +36,25 @@ func (r *timerRecord) add(p *place, use wire.TimerUse, firedAt *int64) {
 	}
 	known.Length = min(known.Length, use.Length)
 	if len(known.watched) == keptTimers {
-		known.firedAt = max(known.firedAt, *known.watched[0])
+		known.count(*known.watched[0])
 		known.watched = slices.Delete(known.watched, 0, 1)
 	}
 	known.watched = append(known.watched, firedAt)
+}
+
+// count takes the time at which a timer has fired, or 0.
+func (u *timerUse) count(firedAt int64) {
+	if firedAt > 0 {
+		u.Firings++
+		u.firedAt = max(u.firedAt, firedAt)
+	}
 }
 
 // summary takes the timerTime at which the run has started.
 func (r *timerRecord) summary(start int64) (all []wire.TimerUse) {
 	for _, use := range r.uses {
 		for _, firedAt := range use.watched {
-			use.firedAt = max(use.firedAt, *firedAt)
+			use.count(*firedAt)
 		}
 		use.FiredAt = time.Duration(max(use.firedAt-start, 0))
 		all = append(all, use.TimerUse)

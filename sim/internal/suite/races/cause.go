@@ -16,6 +16,10 @@ func (a *analysis) race(v verdict) *Race {
 	r := &Race{Class: v.class, Test: a.failing.Test, Failure: *f, Evidence: v.evidence, First: a.suspect.round, Runs: 1, IsUnfinished: a.isCutShort}
 	versions := a.result.AllKubernetes()
 	r.Kubernetes = versions[len(versions)-1].Version // the failing test is the last of its run
+	if len(a.stalls()) > 0 && v.hasty == nil {
+		a.explainStalls(r)
+		return r
+	}
 	all := a.operations()
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))

@@ -122,6 +122,9 @@ func (a *analysis) trigger() (lines []string) {
 		for _, o := range filter(t.Operations, hasFault) {
 			lines = append(lines, describeFault(o))
 		}
+		for _, stall := range t.Stalls {
+			lines = append(lines, describeStall(stall))
+		}
 	}
 	if a.schedule.Goroutines != 0 {
 		lines = append(lines, "goroutines run in another order")

@@ -60,13 +60,24 @@ func (s *search) file(t *loop.T, found *suspect) {
 	t.Spawn(loop.NewSuspect, func(t *loop.T) {
 		defer func() { s.analysts-- }()
 		for len(s.waiting) > 0 && !stop.Hurried(t.Context()) {
-			if next := s.takeSuspect(); s.analysed[next.symptom] < maxAnalyses || s.meetsGoal(next) {
+			next := s.takeSuspect()
+			if s.deservesAnalysis(next) {
 				s.settle(t, next)
 			} else if known := s.explained[siteOf(next.test.Test, next.test.Failure)]; known != nil {
 				known.Runs++
 			}
 		}
 	})
+}
+
+// deservesAnalysis reports whether a suspect may show something new. A stall that fails an explained line does not: it is
+// most likely another way to the same order.
+func (s *search) deservesAnalysis(found *suspect) bool {
+	isExplained := s.explained[siteOf(found.test.Test, found.test.Failure)] != nil
+	if isExplained && (found.schedule.hasStalls() || found.isNarrowed) {
+		return s.meetsGoal(found)
+	}
+	return s.analysed[found.symptom] < maxAnalyses || s.meetsGoal(found)
 }
 
 func (s *search) meetsGoal(found *suspect) bool {

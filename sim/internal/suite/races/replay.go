@@ -143,6 +143,13 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 		return r.lacking(missing)
 	}
 	r.Unapplied = saved.Unapplied(result)
+	if saved.hasStalls() {
+		surveyed := s.analysisOf(t, saved, result).surveyed(saved)
+		if !isConclusive(surveyed, saved) || surveyed.Tests == nil {
+			return r
+		}
+		return s.judgeSimilar(t, r, similarStalls(saved, surveyed, len(r.Unapplied) > 0))
+	}
 	return s.judgeSimilar(t, r, similarSchedules(saved, result, len(r.Unapplied) > 0))
 }
 

@@ -2,10 +2,12 @@ package races
 
 import (
 	"cmp"
+	"maps"
 	"math/rand/v2"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // A round is one run of all selected tests.
@@ -14,8 +16,9 @@ type round struct {
 	seed   uint64
 	plan   *suite.FaultPlan
 	// covers names the tests whose rules are trials, and not random ones.
-	covers map[string]bool
-	isRest bool // see rounds.rest
+	covers     map[string]bool
+	isRest     bool // see rounds.rest
+	isNarrowed bool // see rounds.narrow
 }
 
 // rounds generates the rounds of a suite. They depend only on the reference run, so shards can divide them by number.
@@ -28,6 +31,11 @@ type rounds struct {
 	// company, if set, returns other tests for a round to run, or nil.
 	company func(number int) []string
 	tests   []string // suite.FaultPlan.Tests
+	stalls  stallRounds
+	// units is nil if every round runs all selected tests.
+	units map[string]*unit
+	// hasSpecs reports that the seed shuffles the tests, which a round that names its tests would prevent.
+	hasSpecs bool
 }
 
 // A subject is a test that passes without faults.
@@ -36,6 +44,7 @@ type subject struct {
 	parents []string
 	*survey
 	untried []trial
+	stalls  *stallSurvey
 }
 
 // chanceInterval says which rounds have no faults, but another order of specs, goroutines and maps. Once all places are
@@ -49,6 +58,12 @@ func (all *rounds) next() round {
 	var company []string
 	if all.company != nil {
 		company = all.company(r.number)
+	}
+	if company == nil && all.isStallRound(r.number) {
+		return all.withStalls(r)
+	}
+	if !all.hasSpecs {
+		all.narrow(&r, func(*subject) bool { return true })
 	}
 	for i, s := range all.subjects {
 		switch {
@@ -78,7 +93,12 @@ func (all *rounds) deal(s *subject) suite.Rule {
 // rest returns a round with the trials that another one has not reached, as after a failure in an Ordered container.
 func (all *rounds) rest(of round, order [][]string) round {
 	rules := of.plan.Rules
+	stalls := of.plan.Stalls
 	of.plan, of.isRest = &suite.FaultPlan{Rules: map[string]suite.Rule{}}, true
+	if stalls != nil {
+		of.plan.Stalls = maps.Clone(stalls)
+		maps.DeleteFunc(of.plan.Stalls, func(name string, _ wire.StallPlan) bool { return !of.covers[name] })
+	}
 	for _, s := range all.subjects {
 		if slices.ContainsFunc(append(groupOf(s.name, order), s.name), func(name string) bool { return of.covers[name] }) {
 			of.plan.Tests = append(append(of.plan.Tests, s.parents...), s.name)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -39,6 +40,9 @@ func (s Schedule) Plan() *suite.FaultPlan {
 	p := &suite.FaultPlan{Goroutines: s.Goroutines, Faults: map[string]fault.Schedule{}, Until: s.Last().Name, KeepsPassed: true}
 	for _, e := range s.Entries {
 		p.Tests, p.Faults[e.Name] = append(p.Tests, e.Name), append(p.Faults[e.Name], e.Faults...)
+	}
+	if s.hasStalls() { // the verdict needs the timers of the test that fails, even if the stall is in another
+		p.Stalls = map[string]wire.StallPlan{s.Last().Name: {}}
 	}
 	return p
 }

@@ -64,7 +64,7 @@ type search struct {
 
 func newSearch(s *BuiltSuite, o Options) *search {
 	return &search{
-		SuiteReport: SuiteReport{Suite: s}, options: o, stint: math.MaxInt, rounds: rounds{seed: s.Seed, uses: map[string]int{}},
+		SuiteReport: SuiteReport{Suite: s}, options: o, stint: math.MaxInt, rounds: rounds{seed: s.Seed, uses: map[string]int{}, stalls: stallRounds{uses: map[wire.StackLine]int{}}},
 		docket: docket{analysed: map[string]int{}, explained: map[string]*Race{}},
 	}
 }
@@ -141,14 +141,7 @@ func (s *search) prepare(t *loop.T) bool {
 		}
 		s.Broken = append(s.Broken, failedOf(test, ""))
 	}
-	for _, test := range r.Tests {
-		passesAtOnce := test.State != wire.Skipped && test.Failure == nil && test.FailedAttempt == nil
-		if test.Kind != wire.SuiteNode && !test.HasSpecs && r.Test(test.Name) == test && passesAtOnce {
-			v := surveyOf(test, s.options.Goal == nil)
-			one := &subject{test.Name, test.Parents, v, v.trials()}
-			s.rounds.subjects, s.Trials = append(s.rounds.subjects, one), s.Trials+len(one.untried)
-		}
-	}
+	s.chooseSubjects(r)
 	if r.Ending != suite.Finished || r.ExitCode != 0 && len(s.Broken) == 0 {
 		s.NoVerdict = fmt.Sprintf("the run without faults has failed outside its tests or ended early, with exit code %d: run vmreplay test without a search to see why", r.ExitCode)
 		return false
@@ -160,11 +153,44 @@ func (s *search) prepare(t *loop.T) bool {
 	return len(s.rounds.subjects) > 0
 }
 
+// chooseSubjects surveys the tests that have passed in the reference run.
+func (s *search) chooseSubjects(r *suite.SuiteResult) {
+	hasGoal := s.options.Goal != nil
+	for _, test := range r.Tests {
+		passesAtOnce := test.State == wire.Passed && test.Failure == nil && test.FailedAttempt == nil
+		isParent := test.State == wire.Failed && test.Failure == nil // only a subtest has failed
+		if test.Kind == wire.SuiteNode || test.HasSpecs || r.Test(test.Name) != test || !passesAtOnce && !isParent {
+			continue
+		}
+		one := &subject{name: test.Name, parents: test.Parents, survey: surveyOf(test, !hasGoal), stalls: stallSurveyOf(test, r)}
+		one.untried = one.trials()
+		if !hasGoal && r.Operations == 0 && !one.canStall() && !dependsOnChance(test) {
+			s.Unvaried = append(s.Unvaried, test.Name)
+			continue
+		}
+		s.rounds.subjects = append(s.rounds.subjects, one)
+		s.Trials += len(one.untried)
+		if one.canStall() {
+			s.StallTrials += len(one.stalls.untried)
+		}
+	}
+	s.rounds.hasSpecs = len(r.Order) > 0
+	if !hasGoal && r.Operations == 0 && !s.rounds.anySubject((*subject).hasRequests) {
+		s.rounds.units = unitsOf(r)
+	}
+}
+
+// dependsOnChance reports whether another seed may change a test: it draws a number or an order, or its place among the
+// other tests is drawn.
+func dependsOnChance(test *suite.TestRun) bool {
+	return test.Sync == nil || test.Sync.Draws || test.Sync.IsParallel || test.Kind == wire.Spec
+}
+
 // reference runs the selected tests without faults. A goal's spec that fails alone gets the earlier specs of its Ordered container.
 func (s *search) reference(t *loop.T) *suite.SuiteResult {
 	run := func(tests []string) *suite.SuiteResult {
 		s.rounds.tests = tests
-		return s.run(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{SearchSettings: wire.SearchSettings{Tests: tests}, KeepsPassed: true}))
+		return s.run(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{SearchSettings: wire.SearchSettings{Tests: tests, SurveysStalls: true}, KeepsPassed: true}))
 	}
 	g := s.options.Goal
 	if g == nil {
@@ -205,18 +231,19 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	r = withFailedAttempts(r)
 	followsFailure, dealt := of.isRest, len(of.covers)
 	for _, test := range r.Tests {
-		if !s.isSubject(test.Name) {
+		failsUnvaried := test.Failure != nil && slices.Contains(s.Unvaried, test.Name) // as after a stall in its parent
+		if !s.isSubject(test.Name) && !failsUnvaried {
 			isSetUp := test.Kind == wire.SuiteNode || test.HasSpecs
 			if isSetUp && test.Failure != nil && !slices.ContainsFunc(s.Broken, func(f Failed) bool { return f.Test == test.Test }) {
 				s.Excused = withFailed(s.Excused, failedOf(test, "the set-up and the clean-up of a suite are not searched"))
 			}
 			continue
 		}
-		if !slices.Contains(s.Searched, test.Name) {
+		if !failsUnvaried && !slices.Contains(s.Searched, test.Name) {
 			s.Searched = append(s.Searched, test.Name)
 		}
 		if of.covers[test.Name] {
-			s.Tried++
+			s.countTrial(of)
 			delete(of.covers, test.Name)
 		}
 		if test.Failure != nil {
@@ -229,6 +256,14 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 		if r := s.run(t, s.Suite.Case(rest.seed, rest.plan)); r != nil {
 			s.examine(t, rest, r)
 		}
+	}
+}
+
+func (s *search) countTrial(of round) {
+	if of.plan.Stalls != nil {
+		s.StallsTried++
+	} else {
+		s.Tried++
 	}
 }
 

@@ -20,6 +20,8 @@ type suspect struct {
 	followsFailure bool
 	// isUnprovoked reports that the round is the reference run.
 	isUnprovoked bool
+	// isNarrowed reports that the round has left out the tests in which it had nothing to vary.
+	isNarrowed bool
 	// line and symptom are keys of docket.analysed: the line that fails, and that line with its callers and its type of faults.
 	line, symptom string
 	// places holds the places of the faults, and isRejected reports that the test has failed at a write of its own.
@@ -36,6 +38,7 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 		}
 	}
 	s.schedule.Entries = append(s.schedule.Entries, FaultedTest{test.Name, test.Faults})
+	s.isNarrowed = of.isNarrowed
 	s.group = groupOf(test.Name, r.Order)
 	hasErrors := slices.ContainsFunc(test.Faults, suite.IsError)
 	s.line = fmt.Sprint(siteOf(test.Test, test.Failure), hasErrors)
@@ -46,6 +49,9 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 	}
 	for _, o := range filter(test.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) && !s.isRejected }) {
 		s.symptom += lineOf(o) // an error that is excused says nothing about that of another line
+	}
+	if s.schedule.hasStalls() { // stalls must not use up the analyses of the other faults
+		s.symptom += " stalled"
 	}
 	if s.passesLater() { // its excuse does not hold for a spec that has only one attempt
 		s.symptom += " retried"

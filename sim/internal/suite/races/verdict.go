@@ -34,6 +34,9 @@ const garbageCollector = "garbage-collector"
 
 // judge says whose race a failure is. A failed request is our doing, so it counts only if the cluster stays wrong.
 func (a *analysis) judge() verdict {
+	if a.schedule.hasStalls() {
+		return a.judgeStalls()
+	}
 	v := a.control()
 	if missing := a.result.Missing.Among(capability.CacheReads, capability.QueueTracing); missing != nil {
 		v.evidence = append(v.evidence, "the named operations may be the wrong ones: "+missing.Problem())
@@ -58,8 +61,14 @@ func (a *analysis) control() verdict {
 	if a.suspect.isUnprovoked && len(a.schedule.Entries) == len(a.failing.Parents)+1 {
 		return a.controlUnprovoked()
 	}
+	if a.failsAgain(passing) && a.suspect.isNarrowed {
+		return verdict{excuse: "it builds on a test that the search has left out, because that test has nothing to vary"}
+	}
 	if a.failsAgain(passing) {
 		return verdict{class: TestRace, evidence: []string{"it needs no delay, and passes in another order of the tests"}}
+	}
+	if len(a.operations()) == 0 && a.getsFurther(passing) {
+		return verdict{class: Undecided, evidence: []string{"it needs no delay, and passes with the usual seed and order of goroutines"}}
 	}
 	if w := rejectedWrite(a.failing); w != nil && !slices.ContainsFunc(passing.Operations, func(o *suite.Operation) bool { return o.Point == w.Point && o.Status == w.Status }) {
 		return a.blameTest(w, passing, "the API server rejects the test's own write, which the test does not repeat with a current object")
@@ -168,6 +177,9 @@ func (a *analysis) describeResync(resynced *suite.TestRun) string {
 
 // controlUnprovoked judges a test that fails alone and without any fault. That is a race only if waiting cures it.
 func (a *analysis) controlUnprovoked() verdict {
+	if len(a.operations()) == 0 {
+		return a.controlOrders()
+	}
 	if patient := a.testIn(a.run(a.paused(a.schedule, usualDelay))); a.getsFurther(patient) {
 		return a.blameTest(failedRead(a.failing), patient, curedBy(usualDelay))
 	}

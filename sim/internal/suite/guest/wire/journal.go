@@ -2,7 +2,7 @@ package wire
 
 import "time"
 
-// A JournalEntry is a line of the file BinarySettings.Journal, as JSON. Unlike a GuestEvent, an entry does not change which
+// A JournalEntry is a later line of the file EnvSettings, as JSON. Unlike a GuestEvent, an entry does not change which
 // goroutine runs next, and it survives a crash in the same instant. Exactly one of the pointers is set.
 type JournalEntry struct {
 	// Test is the test that the entry is about, and At the time since the start of the run.

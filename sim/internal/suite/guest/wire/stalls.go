@@ -80,6 +80,8 @@ type SyncPlace struct {
 	IsOwn bool `json:",omitempty"`
 	// Stack is as in Origin.
 	Stack []StackLine `json:",omitempty"`
+	// IsLeftover reports that a test which has ended has started the goroutine.
+	IsLeftover bool `json:",omitempty"`
 	// OnTest reports that the goroutine is the one that runs the test. Creator is the go statement of any other.
 	OnTest  bool      `json:",omitempty"`
 	Creator StackLine `json:",omitzero"`
@@ -132,7 +134,8 @@ type TimerUse struct {
 	// ByTest reports that the test's goroutine has set them, or a goroutine that a library has started from there.
 	// InTestFile reports that the innermost line of the user's module is in a test file.
 	ByTest, InTestFile bool `json:",omitempty"`
-	// FiredAt is the last time at which one of them has fired, or 0.
+	// Firings counts those that have fired, and FiredAt is the last time at which one has, or 0.
+	Firings int           `json:",omitempty"`
 	FiredAt time.Duration `json:",omitempty"`
 }
 
@@ -142,6 +145,8 @@ type SyncSummary struct {
 	Places []SurveyedPlace `json:",omitempty"`
 	// Points counts the operations, as a measure of the test's cost.
 	Points int
+	// IsParallel reports that the test, or one around it, has called Parallel.
+	IsParallel bool `json:",omitempty"`
 	// Draws reports that the test has drawn a random number or looped over a map.
 	Draws  bool       `json:",omitempty"`
 	Timers []TimerUse `json:",omitempty"`

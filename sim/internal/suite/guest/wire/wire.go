@@ -9,7 +9,8 @@ const (
 	EnvHost = "VMREPLAY_TEST_HOST"
 	// HostCommand is the hidden command that simulates a test binary. Its arguments are the binary and its flags.
 	HostCommand = "test-binary"
-	// EnvSettings holds the BinarySettings of a simulated test binary, as JSON.
+	// EnvSettings names the journal of a simulated test binary, a file that begins with the BinarySettings as JSON. The
+	// settings of a large suite would not fit into a variable.
 	EnvSettings = "VMREPLAY_TEST_SETTINGS"
 	// StandInAssets begins the name of the folder that vmreplay provides if KUBEBUILDER_ASSETS is not set.
 	StandInAssets = "vmreplay-assets"
@@ -40,8 +41,6 @@ type BinarySettings struct {
 	MapOrderPerInstant bool
 	// Seed is the seed of the run.
 	Seed uint64
-	// Journal is the file for values of JournalEntry.
-	Journal string
 	// Search is nil for a plain run.
 	Search *SearchSettings
 }

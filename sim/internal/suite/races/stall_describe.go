@@ -1,0 +1,77 @@
+package races
+
+import (
+	"fmt"
+	"path"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// syncActions says what a goroutine does at a point.
+var syncActions = map[wire.SyncVerb]string{
+	wire.SyncLock:    "takes a lock",
+	wire.SyncWait:    "waits for a WaitGroup or Cond",
+	wire.SyncSignal:  "signals a WaitGroup or Cond",
+	wire.SyncSend:    "sends on a channel",
+	wire.SyncReceive: "receives from a channel",
+	wire.SyncClose:   "closes a channel",
+	wire.SyncSelect:  "enters a select",
+	wire.SyncResume:  "goes on after its wait",
+	wire.SyncStart:   "begins to run",
+	wire.SyncSpawn:   "goes on after a go statement",
+	wire.SyncSleep:   "sleeps",
+}
+
+// goroutineAt names the goroutine that a stall at a place holds.
+func goroutineAt(p *wire.SyncPlace) string {
+	switch {
+	case p.Verb == wire.SyncStart:
+		return "a new goroutine"
+	case p.OnTest:
+		return "the test"
+	}
+	return "a goroutine"
+}
+
+// actionAt says what happens at a place. It has the line only if that is a library's, which no stack shows.
+func actionAt(p *wire.SyncPlace) string {
+	if p.IsOwn {
+		return syncActions[p.Verb]
+	}
+	return fmt.Sprintf("%s in %s (%s:%d)", syncActions[p.Verb], topFunction(p.Site), path.Base(p.Site.File), p.Site.Line)
+}
+
+func describeStall(s wire.AppliedStall) string {
+	text := fmt.Sprintf("%s stalls for %v before it %s", goroutineAt(&s.SyncPlace), s.Delay, actionAt(&s.SyncPlace))
+	return Contender{Text: text, Stack: s.Stack[:min(len(s.Stack), 1)]}.String()
+}
+
+func sideOfVisit(v *wire.SyncVisit) Contender {
+	return Contender{Text: goroutineAt(&v.SyncPlace) + " " + actionAt(&v.SyncPlace), Stack: v.Stack}
+}
+
+// explainStalls completes the race of a schedule with stalls. Many stalls lead to one wrong order, so the failed assertion
+// identifies the race.
+func (a *analysis) explainStalls(r *Race) {
+	f := a.failing.Failure
+	blamed := blame{lines: []wire.StackLine{f.Place}}
+	r.Cause = f.Place
+	r.ID = a.search.Suite.identify(r, blamed)
+
+	stalls := a.stalls()
+	stall := stalls[len(stalls)-1]
+	late := sideOfVisit(&stall.SyncVisit)
+	assertion := Contender{Text: "the test fails", Stack: f.Stack}
+	switch {
+	case stall.Overtaker != nil:
+		r.Sides = []Contender{sideOfVisit(stall.Overtaker), late}
+	case a.failing.End < stall.At+stall.Delay:
+		r.Sides = []Contender{assertion, late}
+	default:
+		r.Sides = []Contender{late, assertion}
+	}
+	isCuredByWaiting := r.Class == TestRace && !stallsOnlyTest(stalls)
+	if len(stall.Stack) > 0 && !isCuredByWaiting {
+		r.Cause = stall.Stack[0]
+	}
+}

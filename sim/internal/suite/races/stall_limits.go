@@ -1,0 +1,74 @@
+package races
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// briefStall lets all other goroutines run until they block, and lets hardly any timer fire.
+const briefStall = time.Millisecond
+
+// maxOutlasted is how many of the program's own timers get a stall that outlasts them.
+const maxOutlasted = 2
+
+// stallLimits are the lengths of a test's stalls.
+type stallLimits struct {
+	limits
+	// outlasting holds longer stalls, each of which lets one more timer of the program fire, such as that of a resync.
+	outlasting []time.Duration
+}
+
+// isTimeLimit reports whether a timer of a passing run is a limit of the test. Such a timer never fires, unlike one with
+// which the test polls or sleeps.
+func isTimeLimit(t wire.TimerUse) bool { return t.ByTest && !t.Repeats && t.FiredAt == 0 }
+
+// stallLimitsOf takes a surveyed test that has passed, and its run. The limits of the tests around it count too.
+func stallLimitsOf(test *suite.TestRun, r *suite.SuiteResult) stallLimits {
+	timers := test.Sync.Timers
+	for _, name := range test.Parents {
+		if parent := r.Test(name); parent != nil && parent.Sync != nil && !parent.HasSpecs {
+			timers = slices.Concat(timers, parent.Sync.Timers)
+		}
+	}
+	waits := test.Waits
+	for _, t := range timers {
+		if isTimeLimit(t) {
+			waits.ShortestLimit = min(cmp.Or(waits.ShortestLimit, t.Length), t.Length)
+		}
+	}
+	l := stallLimits{limits: limitsOf(waits)}
+	longest := maxDelay
+	if waits.ShortestLimit > 0 {
+		_, longest, _ = Room(waits)
+	}
+	for _, t := range timers {
+		if delay := rounded(t.Length * 6 / 5); !t.ByTest && delay > l.long && delay <= longest {
+			l.outlasting = append(l.outlasting, delay)
+		}
+	}
+	slices.Sort(l.outlasting)
+	l.outlasting = slices.Compact(l.outlasting)
+	l.outlasting = l.outlasting[:min(len(l.outlasting), maxOutlasted)]
+	return l
+}
+
+// expiredLimit returns the length of the test's time limit at whose end a test has failed, or 0. passing is the same test
+// without faults. A goroutine in a test file may have a limit of its own, which shows only now.
+func expiredLimit(failing, passing *suite.TestRun) time.Duration {
+	if failing.Sync == nil || passing.Sync == nil {
+		return 0
+	}
+	var shortest time.Duration
+	for _, t := range failing.Sync.Timers {
+		hasJustFired := t.FiredAt > 0 && failing.End-t.FiredAt <= briefStall
+		usuallyFires := slices.ContainsFunc(passing.Sync.Timers, func(usual wire.TimerUse) bool { return usual.Place == t.Place && usual.FiredAt > 0 })
+		if (t.ByTest || t.InTestFile) && !t.Repeats && t.Firings == 1 && hasJustFired && !usuallyFires {
+			shortest = min(cmp.Or(shortest, t.Length), t.Length)
+		}
+	}
+	return shortest
+}

@@ -1,0 +1,70 @@
+package races
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// similarStalls is similarSchedules for a schedule with stalls, whose run r has surveyed them.
+func similarStalls(saved Schedule, r *suite.SuiteResult, isUnapplied bool) (all []Schedule) {
+	moves := usualMoves
+	if isUnapplied {
+		moves = movesIfUnapplied
+	}
+	for i, e := range saved.Entries {
+		test := r.Test(e.Name)
+		if test == nil || test.Sync == nil {
+			continue
+		}
+		long := stallLimitsOf(test, r).long
+		for k, f := range e.Faults[:min(len(e.Faults), maxShortened)] {
+			point, isStall := wire.ParseSyncPoint(f.Point)
+			if !isStall {
+				continue
+			}
+			points := similarPoints(point, test, r)
+			for _, other := range points[:min(len(points), moves+1)] {
+				moved := slices.Clone(e.Faults)
+				moved[k].Point = other.String()
+				moved[k].Delay = max(f.Delay, long) // a sleep is no fix
+				all = append(all, saved.withFaults(i, moved))
+			}
+		}
+	}
+	if !isUnapplied { // an edit may have changed which case a select takes
+		for n := uint64(1); n <= otherSeeds; n++ {
+			all = append(all, saved.reseeded(n))
+		}
+	}
+	return all
+}
+
+// similarPoints returns the points of a test that have a saved point's name, the nearest first. If the name is gone, it returns
+// those that a search would try first.
+func similarPoints(saved wire.SyncPoint, test *suite.TestRun, r *suite.SuiteResult) (points []wire.SyncPoint) {
+	count := 0
+	for _, p := range test.Sync.Places {
+		if p.Name == saved.Name {
+			count += p.Count
+		}
+	}
+	nearest := min(saved.N, count)
+	for n := max(nearest-movesIfUnapplied, 1); n <= min(nearest+movesIfUnapplied, count); n++ {
+		points = append(points, wire.SyncPoint{Name: saved.Name, N: n})
+	}
+	distance := func(p wire.SyncPoint) int { return max(p.N-saved.N, saved.N-p.N) }
+	slices.SortStableFunc(points, func(a, b wire.SyncPoint) int { return distance(a) - distance(b) })
+	survey := stallSurveyOf(test, r)
+	if count > 0 || survey == nil {
+		return points
+	}
+	slices.SortStableFunc(survey.untried, func(a, b stallTrial) int { return a.rank - b.rank })
+	for _, t := range survey.untried {
+		if !slices.Contains(points, t.SyncPoint) {
+			points = append(points, t.SyncPoint)
+		}
+	}
+	return points
+}

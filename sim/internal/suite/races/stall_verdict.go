@@ -1,0 +1,146 @@
+package races
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+func (s Schedule) hasStalls() bool { return slices.ContainsFunc(s.Faults(), suite.IsStall) }
+
+// stalls returns those of all tests in the smallest failing run.
+func (a *analysis) stalls() (all []wire.AppliedStall) {
+	for _, t := range a.result.Tests {
+		all = append(all, t.Stalls...)
+	}
+	return all
+}
+
+// surveyed runs a schedule, and has each test report how its goroutines have synchronized.
+func (a *analysis) surveyed(s Schedule) *suite.SuiteResult {
+	return a.runChanged(s, func(c *suite.Invocation) { c.Plan.SurveysStalls = true })
+}
+
+// judgeStalls says whose race a failure is whose schedule has stalls.
+func (a *analysis) judgeStalls() verdict {
+	passing := a.testIn(a.surveyed(a.schedule.withoutFaults()))
+	limit := expiredLimit(a.failing, passing)
+	if limit > 0 {
+		needsTooLong := a.needsMostOf(limit)
+		if needsTooLong {
+			return verdict{excuse: fmt.Sprintf("it needs stalls that use up most of the test's own limit of %v", limit)}
+		}
+	}
+	stalls := a.stalls()
+	if len(stalls) == 0 {
+		return verdict{class: Undecided, evidence: []string{"it fails although no goroutine has come to the point of a stall"}}
+	}
+	if w := rejectedWrite(a.failing); w != nil && rejectedWrite(passing) == nil {
+		return a.blameTest(w, passing, "the API server rejects the test's own write, which the test does not repeat with a current object")
+	}
+	var over time.Duration
+	for _, s := range stalls {
+		over = max(over, s.At+s.Delay)
+	}
+	if limit == 0 && a.failing.End <= over+briefStall {
+		wait := a.curingWait(stalls)
+		if wait > 0 {
+			return verdict{class: TestRace, evidence: []string{fmt.Sprintf("the test goes on while the goroutine is still late, and passes if it waits %v first", wait)}}
+		}
+	}
+	return a.judgeLastingStall(stalls, over, limit)
+}
+
+// needsMostOf reports whether the failure goes away if the stalls leave the test a fair part of a time limit.
+func (a *analysis) needsMostOf(limit time.Duration) bool {
+	_, _, allowed := Room(wire.Waits{ShortestLimit: limit})
+	total := a.schedule.totalDelay()
+	if total <= allowed {
+		return false
+	}
+	factor := float64(allowed) / float64(total)
+	shorter := a.schedule.withDelays(func(d time.Duration) time.Duration {
+		return time.Duration(float64(d) * factor).Truncate(time.Millisecond)
+	})
+	return !a.adoptIfFails(shorter)
+}
+
+// curingWait returns a time for which the test's goroutine can wait at one of its last points so that the test passes, or 0.
+func (a *analysis) curingWait(stalls []wire.AppliedStall) time.Duration {
+	if a.failing.Sync == nil || stallsOnlyTest(stalls) {
+		return 0
+	}
+	wait := rounded(a.schedule.totalDelay() + shortDelay)
+	patient := []Schedule{a.paused(a.schedule, wait)}
+	for _, visit := range slices.Backward(a.failing.Sync.Latest) {
+		patient = append(patient, a.schedule.with(engine.Fault{Point: visit.Point().String(), Delay: wait}))
+	}
+	for _, s := range patient {
+		result := a.run(s)
+		keepsStalls := len(a.schedule.Unapplied(result)) == 0
+		if keepsStalls && a.getsFurther(a.testIn(result)) {
+			return wait
+		}
+	}
+	return 0
+}
+
+func stallsOnlyTest(stalls []wire.AppliedStall) bool {
+	return !slices.ContainsFunc(stalls, func(s wire.AppliedStall) bool { return !s.OnTest || s.Verb == wire.SyncStart })
+}
+
+// judgeLastingStall judges a failure that waiting does not cure. over is the end of the last stall, and limit is the
+// result of expiredLimit.
+func (a *analysis) judgeLastingStall(stalls []wire.AppliedStall, over, limit time.Duration) verdict {
+	var evidence []string
+	if limit > 0 && a.failing.End > over {
+		evidence = append(evidence, fmt.Sprintf("the test waits in vain for its whole limit of %v, although every goroutine goes on", limit))
+		if len(a.failing.Operations) > 0 {
+			resynced := a.resynced(a.schedule, (over+a.failing.End)/2)
+			if a.getsFurther(resynced) && !stallsOnlyTest(stalls) {
+				return verdict{class: ControllerBug, evidence: append(evidence, "the test passes if every key is enqueued again, so nothing makes the controller look again")}
+			}
+		}
+	}
+	isInTests := func(s wire.AppliedStall) bool { return !inCodeUnderTest(s.Stack) }
+	isBetweenWorkers := func(s wire.AppliedStall) bool {
+		return s.Overtaker != nil && !s.OnTest && !s.Overtaker.OnTest && inCodeUnderTest(s.Stack) && inCodeUnderTest(s.Overtaker.Stack)
+	}
+	switch {
+	case stallsOnlyTest(stalls) && holdsForAll(stalls, isInTests):
+		return verdict{class: TestRace, evidence: append(evidence, "only the test is late: it relies on being faster than a goroutine or a timer")}
+	case holdsForAll(stalls, isBetweenWorkers) && a.failing.End >= over:
+		return verdict{class: ControllerBug, evidence: append(evidence, "two goroutines of the code under test only change their order, and the test fails when both have gone on")}
+	}
+	return verdict{class: Undecided, evidence: append(evidence, "the test passes without the stall, and no run shows that waiting would cure it")}
+}
+
+// inCodeUnderTest reports whether the innermost line of a stack in the user's module is outside the test files.
+func inCodeUnderTest(stack []wire.StackLine) bool {
+	return len(stack) > 0 && !strings.HasSuffix(stack[0].File, "_test.go")
+}
+
+func holdsForAll[T any](all []T, holds func(T) bool) bool {
+	return !slices.ContainsFunc(all, func(one T) bool { return !holds(one) })
+}
+
+// otherOrders is how many other orders of goroutines a test gets that fails in the usual one.
+const otherOrders = 6
+
+// controlOrders judges a test without requests that fails alone and without any fault. Stock Go runs its goroutines in other
+// orders, so the test may well pass there.
+func (a *analysis) controlOrders() verdict {
+	for n := uint64(1); n <= otherOrders; n++ {
+		other := Schedule{Seed: a.schedule.Seed + n, Goroutines: n, Entries: a.schedule.Entries}
+		test := a.testIn(a.run(other))
+		if a.getsFurther(test) {
+			return verdict{class: Undecided, evidence: []string{"it needs no delay, and passes with another order of goroutines, selects and maps"}}
+		}
+	}
+	return verdict{excuse: "it fails whatever the timing"}
+}

@@ -1,0 +1,87 @@
+package races
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A unit holds tests that a round runs together or not at all: a Go test with its subtests, an Ordered container, or all
+// parallel tests. Only a suite without requests has units. Most of its tests have nothing to vary, and no cluster connects them.
+type unit struct {
+	// tests includes the Go tests around them.
+	tests []string
+	// points counts their synchronization points, as a measure of their cost.
+	points int
+	// credit grows with each round that wants the unit, which runs when the credit covers its points.
+	credit int
+}
+
+// pointsPerRound is about as much work as the start of a test binary. A unit with more, such as a stress test, runs in
+// fewer rounds, so that it does not slow the search of all others down.
+const pointsPerRound = 50_000
+
+// unitsOf returns the unit of each test of a reference run, by name.
+func unitsOf(r *suite.SuiteResult) map[string]*unit {
+	const parallel = "(parallel)"
+	topOf := func(t *suite.TestRun) string { return append(slices.Clip(t.Parents), t.Name)[0] }
+	keys := map[string]string{}
+	for _, group := range r.Order {
+		for _, spec := range group {
+			keys[spec] = group[0]
+		}
+	}
+	for _, t := range r.Tests {
+		if t.Sync != nil && t.Sync.IsParallel && len(t.Parents) == 0 {
+			keys[t.Name] = parallel
+		}
+	}
+	byKey := map[string]*unit{}
+	byName := map[string]*unit{}
+	for _, t := range r.Tests {
+		if t.Kind == wire.SuiteNode || t.State == wire.Running {
+			continue
+		}
+		key := cmp.Or(keys[t.Name], keys[topOf(t)], topOf(t))
+		if byKey[key] == nil {
+			byKey[key] = &unit{tests: slices.Clone(t.Parents)}
+		}
+		u := byKey[key]
+		u.tests = append(u.tests, t.Name)
+		if t.Sync != nil {
+			u.points += t.Sync.Points
+		}
+		byName[t.Name] = u
+	}
+	return byName
+}
+
+// narrow makes a round run only the units of the wanted subjects, and of those only the ones that are due. It returns the
+// wanted subjects that run. At least one subject must be wanted.
+func (all *rounds) narrow(r *round, isWanted func(*subject) bool) []*subject {
+	wanted := slices.DeleteFunc(slices.Clone(all.subjects), func(s *subject) bool { return !isWanted(s) })
+	if all.units == nil {
+		return wanted
+	}
+	var units []*unit
+	for _, s := range wanted {
+		if u := all.units[s.name]; !slices.Contains(units, u) {
+			units = append(units, u)
+		}
+	}
+	cheapest := slices.MinFunc(units, func(a, b *unit) int { return a.points - b.points })
+	isDue := map[*unit]bool{}
+	r.plan.Tests = nil
+	r.isNarrowed = true
+	for _, u := range units {
+		u.credit += max(pointsPerRound, cheapest.points)
+		if u.credit >= u.points {
+			u.credit = 0
+			isDue[u] = true
+			r.plan.Tests = append(r.plan.Tests, u.tests...)
+		}
+	}
+	return slices.DeleteFunc(wanted, func(s *subject) bool { return !isDue[all.units[s.name]] })
+}
