@@ -12,7 +12,7 @@ var memorySockets = &patch.Patch{
 			conn Conn`),
 		patch.Func("net/dial.go", "ListenConfig.Listen").Prepend(`
 			if vmreplayListen != nil {
-				return asTCPListener(vmreplayListen(network, address))
+				return asStandardListener(vmreplayListen(network, address))
 			}`),
 		patch.Func("net/dial.go", "Dialer.DialContext").Prepend(`
 			if vmreplayDial != nil {
@@ -86,8 +86,13 @@ var memorySockets = &patch.Patch{
 		inMemory("writeMsgInet6", `
 			n, err = fd.podSend(p, sa)
 			return`),
-		// A Unix listener in memory has no file to remove.
-		patch.Func("net/unixsock_posix.go", "UnixListener.close").Replace(`&& ln.unlink`, `&& ln.unlink && ln.fd.listener == nil`),
+		// Listen returns a *UnixListener too, for the sake of SetUnlinkOnClose.
+		patch.Struct("net/unixsock.go", "UnixListener").AddFields(`acceptsUnwrapped bool`),
+		patch.Func("net/unixsock.go", "UnixListener.Accept").Prepend(`
+			if l.ok() && l.acceptsUnwrapped {
+				return l.fd.listener.Accept()
+			}`),
+		patch.Func("net/unixsock_posix.go", "UnixListener.close").Replace(`syscall.Unlink(`, `ln.fd.unlink(`),
 		// A socket in memory supports both IP versions, and ignores options.
 		patch.Struct("internal/poll/fd_unix.go", "FD").AddFields(`InMemory bool`),
 		patch.Func("internal/poll/sockopt.go", "FD.SetsockoptInt").Prepend(`

@@ -10,15 +10,6 @@ var suiteMain = &patch.Patch{
 	Edits: []patch.SourceEdit{
 		patch.Func("runtime/proc.go", "main").Replace(`doInit(m.inittasks)`, `doEarlyInit(m.inittasks)`),
 		patch.Func("runtime/proc.go", "main").Replace(`fn := main_main`, `fn := mainOrHook()`),
-		// Finalizers and cleanups would run outside the bubble, at times that the garbage collector chooses.
-		patch.Func("runtime/mfinal.go", "SetFinalizer").Prepend(`
-			if inSuite() {
-				return
-			}`),
-		patch.Func("runtime/mcleanup.go", "AddCleanup").Prepend(`
-			if inSuite() {
-				return Cleanup{}
-			}`),
 	},
 	Adds: added("runtime/vmreplay_suite.go"),
 }

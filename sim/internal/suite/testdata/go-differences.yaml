@@ -13,7 +13,7 @@
   inside:
     internal/runtime/maps: [TestTombstoneGrow]
 
-- reason: Finalizers and cleanups do not run, because their time depends on the garbage collector.
+- reason: The standard library's finalizers and cleanups do not run, because their number depends on the garbage collector.
   inside:
     internal/poll: [TestSplicePipePool]
     internal/sync: [TestConcurrentCache]
