@@ -21,6 +21,7 @@ import (
 var Patches = []*patch.Patch{
 	simulatedMode,
 	suiteMain,
+	finalizers,
 	goroutineTurns,
 	lockWaits,
 	earlyChannels,

@@ -121,6 +121,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		l.Enter(env, s.Isolated, s.PrivateFiles)
 		entries.start = timerTime()
 		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}
+		installFinalizers()
 		installWorkload(entries.elapsed)
 		n := installNetwork(h, s.FirstPort)
 		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
