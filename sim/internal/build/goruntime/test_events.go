@@ -16,6 +16,7 @@ var testEvents = &patch.Patch{
 		patch.Func("testing/testing.go", "T.Parallel").Prepend(`
 			t.announce(testPauses)
 			defer t.announce(testRuns)`),
+		patch.Func("testing/testing.go", "T.Parallel").Replace(`t.tstate.waitParallel()`, `t.awaitSlot()`),
 		patch.Func("testing/testing.go", "M.startAlarm").Statement("m.timer = time.AfterFunc(").Prepend(`
 			if vmreplayTimeout != nil {
 				vmreplayTimeout()
