@@ -8,13 +8,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-type failureHook = func(message, file string, line int)
-
 //go:linkname onTestFailure testing.vmreplayFailure
-var onTestFailure failureHook
+var onTestFailure func(test string, isFatal bool, message, file string, line int)
 
 //go:linkname onSpecFailure github.com/onsi/ginkgo/v2/internal.vmreplayOnFailure
-var onSpecFailure failureHook
+var onSpecFailure func(message, file string, line int)
 
 //go:linkname onEventually github.com/onsi/gomega/internal.vmreplayOnWait
 var onEventually func(limit, interval time.Duration)
@@ -57,10 +55,10 @@ const maxMessage = 16 << 10
 
 // installFailures calls report for each failed assertion, on the goroutine that fails.
 func installFailures(report func(*wire.FailedAssertion)) {
-	onTestFailure = func(message, file string, line int) {
+	onSpecFailure = func(message, file string, line int) {
 		report(&wire.FailedAssertion{Message: message[:min(len(message), maxMessage)], Place: wire.StackLine{File: file, Line: line}, Stack: ownFrames(callers())})
 	}
-	onSpecFailure = onTestFailure
+	onTestFailure = func(_ string, _ bool, message, file string, line int) { onSpecFailure(message, file, line) }
 }
 
 // installResync implements wire.SearchSettings.ResyncAt. The goroutine exists in every run, so that runs are equal until the resync.
