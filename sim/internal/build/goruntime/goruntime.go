@@ -33,6 +33,8 @@ var Patches = []*patch.Patch{
 	pointerKeys,
 	syncPoints,
 	testScopes,
+	blockedGoroutines,
+	crashReports,
 	testEvents,
 	httpTransport,
 	pipeWaits,
