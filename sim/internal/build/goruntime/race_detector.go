@@ -1,0 +1,53 @@
+package goruntime
+
+import "github.com/vmreplay/vmreplay/sim/internal/build/patch"
+
+var raceDetector = &patch.Patch{
+	Name:      "race-detector",
+	Purpose:   "tells the simulator's goroutines from a suite's, and shows the race detector only the suite",
+	Necessity: patch.Required,
+	Edits: []patch.SourceEdit{
+		patch.Struct("runtime/runtime2.go", "g").AddFields(`
+			ofSimulator bool
+			firingTimer uintptr`),
+		patch.Func("runtime/proc.go", "newproc1").Statement("if raceenabled").After(`
+			inheritSimulator(newg, callergp)
+			orderAfterFunc(newg, callergp)`),
+		// The goroutine of time.AfterFunc is started on the system stack, and belongs to whoever has created the timer.
+		patch.Struct("runtime/time.go", "timer").AddFields(`simulatorDepth int32`),
+		patch.Func("runtime/time.go", "newTimer").Statement("t.modify(").Before(`t.simulatorDepth = getg().simulatorDepth`),
+		patch.Func("runtime/time.go", "timer.unlockAndRun").Prepend(`getg().simulatorDepth = t.simulatorDepth`),
+
+		patch.Func("runtime/time.go", "timer.unlockAndRun").Statement("raceacquirectx(").Before(`separateTimer(t, bubble)`),
+		patch.Func("runtime/chan.go", "racenotify").Prepend(`orderTimerChannel(c, sg)`),
+
+		// The detector asks for the names of functions only when it writes a report.
+		patch.Func("runtime/race.go", "raceSymbolizeCode").Prepend(`hasNewRace = true`),
+		patch.Func("runtime/proc.go", "goexit1").Prepend(`announceRace()`),
+		patch.Func("runtime/panic.go", "gopanic").Prepend(`announceRace()`),
+		patch.Func("runtime/race.go", "race_Errors").Prepend(`
+			if vmreplayOnRace != nil {
+				return 0
+			}`),
+
+		// With -race, the scheduler and sync.Pool draw random numbers, which must not be the program's.
+		patch.Func("runtime/proc.go", "runqput").Replace(`randn(`, `cheaprandn(`),
+		patch.Struct("sync/pool.go", "Pool").AddFields(`hookState unsafe.Pointer`),
+		patch.Func("sync/pool.go", "Pool.Put").Statement("if x == nil").After(`
+			if race.Enabled && vmreplayPut != nil {
+				vmreplayPut(&p.hookState, x)
+				return
+			}`),
+		patch.Func("sync/pool.go", "Pool.Get").Prepend(`
+			if race.Enabled && vmreplayGet != nil {
+				return p.getFromHook()
+			}`),
+	},
+	Adds: added(
+		"runtime/vmreplay_detector.go",
+		"runtime/vmreplay_race.go",
+		"runtime/vmreplay_norace.go",
+		"sync/vmreplay_pool.go",
+		"syscall/vmreplay_detector.go",
+	),
+}
