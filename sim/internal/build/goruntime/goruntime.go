@@ -32,6 +32,7 @@ var Patches = []*patch.Patch{
 	mapOrder,
 	pointerKeys,
 	syncPoints,
+	raceDetector,
 	testScopes,
 	blockedGoroutines,
 	crashReports,

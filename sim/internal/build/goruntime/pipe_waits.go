@@ -18,7 +18,7 @@ var pipeWaits = &patch.Patch{
 				used(fd)
 			}`),
 		patch.Func("os/exec.go", "Process.Wait").Prepend(`
-			defer vmreplayChanges.Add(1)
+			defer countChange()
 			if vmreplayWait != nil {
 				return vmreplayWait(p.Pid, p.wait)
 			}`),
