@@ -116,6 +116,7 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 		r.in.AnyText("message", "the suite's message", &race.Failure.Message),
 		r.frame("at", func(f wire.StackLine) { race.Failure.Place = f }),
 		r.stack(&race.Failure.Stack),
+		r.dataRace(&race.Failure),
 		r.frame("cause", func(f wire.StackLine) { race.Cause = f }),
 		r.in.Text("source", "the code in that line", causeText),
 		syntax.List(r.in, "operations", "the operations that race", &race.Sides, func(s *races.Contender) syntax.Mapping {

@@ -25,13 +25,19 @@ const (
 // A Row is one line of a timeline.
 type Row struct {
 	engine.Step
-	// Operation is nil for the beginning and the end of a test, for a late reply, and for the step of a fake.
+	// Operation is nil for the beginning and the end of a test, for a late reply, and for the step of a fake or a goroutine.
 	Operation *suite.Operation
+	// Stall is set for the row at which a goroutine begins to stall.
+	Stall *wire.AppliedStall
 	// Test is the test of Operation, or the one that begins or ends.
 	Test *suite.TestRun
 	// Side is the number, from 1, of the race's side that the row is, or 0.
 	Side int
 
+	// place is set for a stall and for its overtaker.
+	place *wire.SyncPlace
+	// access is 1 for the earlier access of a data race, 2 for the later one, and otherwise 0.
+	access int
 	// order is the position among the rows and notes of the same time.
 	order int
 	// repeats counts the equal rows that fold has removed after this one.
@@ -54,14 +60,20 @@ func (r *Row) Name() engine.Point {
 
 // Fault describes the row's fault, or returns "".
 func (r *Row) Fault() string {
+	if r.Stall != nil {
+		return "is held for " + r.Stall.Delay.String()
+	}
 	if r.Operation == nil {
 		return ""
 	}
 	return fault.Text(r.Operation.Fault)
 }
 
-// Stack returns the lines that make the row's request or read, innermost first.
+// Stack returns the lines that make the row's request, read or synchronization, innermost first.
 func (r *Row) Stack() []wire.StackLine {
+	if r.place != nil {
+		return r.place.Stack
+	}
 	if r.Operation == nil {
 		return nil
 	}
@@ -70,7 +82,7 @@ func (r *Row) Stack() []wire.StackLine {
 
 // isLocal reports whether the row never reaches the API server.
 func (r *Row) isLocal() bool {
-	return slices.Contains([]string{suite.VerbRead, verbBegin, verbEnd, verbHeld}, r.Point.Verb)
+	return r.Point.Process == wire.StallProcess || slices.Contains([]string{suite.VerbRead, verbBegin, verbEnd, verbHeld}, r.Point.Verb)
 }
 
 func (r *Row) isFailure() bool { return r.Point.Verb == verbEnd && r.Test.Failure != nil }
@@ -108,8 +120,8 @@ func rowsOf(r *suite.SuiteResult, last *suite.TestRun) ([]*Row, []note) {
 	c := collector{unplaced: map[stepKey][]*Row{}, repliesLate: map[stepKey]bool{}, ends: map[*suite.TestRun]time.Duration{}}
 	var traces []*engine.Trace
 	for _, t := range r.Tests {
-		if t == last || len(t.Operations) > 0 && !t.HasSpecs {
-			c.addTest(t, cmp.Or(t.End, r.Elapsed))
+		if t == last || len(t.Operations)+len(t.Stalls) > 0 && !t.HasSpecs {
+			c.addTest(t, endOf(t, r))
 			if t.Trace != nil && !slices.Contains(traces, t.Trace) {
 				traces = append(traces, t.Trace)
 			}
@@ -122,6 +134,14 @@ func rowsOf(r *suite.SuiteResult, last *suite.TestRun) ([]*Row, []note) {
 	slices.SortStableFunc(c.rows, func(a, b *Row) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.order, b.order)) })
 	slices.SortStableFunc(c.notes, func(a, b note) int { return cmp.Compare(a.At, b.At) })
 	return c.rows, c.notes
+}
+
+// endOf returns the time at which a test has failed or ended, or else the end of the run.
+func endOf(t *suite.TestRun, r *suite.SuiteResult) time.Duration {
+	if t.State == wire.Running && t.Failure == nil {
+		return r.Elapsed
+	}
+	return t.End
 }
 
 func (c *collector) addTest(t *suite.TestRun, end time.Duration) {
@@ -141,6 +161,7 @@ func (c *collector) addTest(t *suite.TestRun, end time.Duration) {
 		}
 		c.rows, c.unplaced[key] = append(c.rows, row), append(c.unplaced[key], row)
 	}
+	c.rows = slices.Concat(c.rows, stallRows(t, end), accessRows(t, end))
 	if t.Failure != nil {
 		boundary(verbEnd, end, wire.Failed)
 	} else if t.State != wire.Running {
@@ -161,13 +182,20 @@ func stepOf(o *suite.Operation) engine.Step {
 	case o.IsEvent():
 		s.Outcome = engine.OutcomeDelivered
 	}
-	if len(o.Stack) > 0 {
-		s.Exchange = &engine.Exchange{}
-		for _, f := range o.Stack {
-			s.Exchange.Callers = append(s.Exchange.Callers, f.String()+" "+f.Function)
-		}
-	}
+	s.Exchange = exchangeOf(o.Stack)
 	return s
+}
+
+// exchangeOf returns an exchange that has only callers, or nil for an empty stack.
+func exchangeOf(stack []wire.StackLine) *engine.Exchange {
+	if len(stack) == 0 {
+		return nil
+	}
+	x := &engine.Exchange{}
+	for _, f := range stack {
+		x.Callers = append(x.Callers, f.String()+" "+f.Function)
+	}
+	return x
 }
 
 func (c *collector) addTrace(t *engine.Trace) {

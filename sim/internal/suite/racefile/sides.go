@@ -11,15 +11,18 @@ import (
 // markSides numbers the rows of the race's sides. A side has no row if the test fails before it is even sent.
 func (v *View) markSides() {
 	for i, side := range v.race.Sides {
-		if k := slices.IndexFunc(v.unfolded, func(r *Row) bool { return v.isSide(r, side) }); k >= 0 {
+		if k := slices.IndexFunc(v.unfolded, func(r *Row) bool { return v.isSide(r, i+1, side) }); k >= 0 {
 			v.unfolded[k].Side = i + 1
 		}
 	}
 }
 
-func (v *View) isSide(r *Row, side races.Contender) bool {
+func (v *View) isSide(r *Row, number int, side races.Contender) bool {
+	if v.Test.Failure.DataRace != nil {
+		return r.access == number
+	}
 	if side.Point != "" {
-		return r.Operation != nil && r.Test.Name == side.Test && r.Operation.Point.String() == side.Point
+		return r.Test != nil && r.Test.Name == side.Test && r.Name().String() == side.Point
 	}
 	return r.Test == v.Test && r.isFailure() && len(side.Stack) > 0 && lines(side.Stack) == lines(r.Test.Failure.Stack)
 }

@@ -79,6 +79,8 @@ func (r *Row) remark() string {
 		return fmt.Sprintf("%d repetitions with the same result are left out", r.repeats)
 	case r.Point.Verb == verbBegin:
 		return r.Test.Name
+	case r.place != nil && r.Side == 0:
+		return "at " + lineOf(r.place).String()
 	case r.isFailure() && r.Side == 0 && r.Test.Failure.Place.File != "":
 		return "at " + r.Test.Failure.Place.String()
 	}

@@ -130,7 +130,7 @@ func (v *View) pageRun() page.Run {
 		run.Record.Checks = append(run.Record.Checks, record.Check{Name: c.Name, OK: c.OK, At: at, Message: c.Message, File: c.File, Line: c.Line})
 	}
 	if v.Test.Failure != nil {
-		run.Evidence = &overview.PageEvidence{Operators: []string{wire.ActorController}, FromSource: true, Failures: []overview.PageFailure{{Check: checkName}}}
+		run.Evidence = &overview.PageEvidence{Operators: []string{wire.ActorController, wire.StallProcess}, FromSource: true, Failures: []overview.PageFailure{{Check: checkName}}}
 	}
 	return run
 }

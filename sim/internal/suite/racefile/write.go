@@ -56,6 +56,7 @@ type observed struct {
 	Message    text          `yaml:"message,omitempty"`
 	At         text          `yaml:"at,omitempty"`
 	Stack      []text        `yaml:"stack,omitempty"`
+	DataRace   []access      `yaml:"dataRace,omitempty"`
 	Cause      text          `yaml:"cause,omitempty"`
 	Source     text          `yaml:"source,omitempty"`
 	Operations []operation   `yaml:"operations,omitempty"`
@@ -117,6 +118,7 @@ func observe(r *races.Race, moduleDir string) observed {
 		In: r.Test.Kind, Declared: clean(r.Test.Place), Trigger: each(r.Trigger, clean), Message: clean(Brief(r.Failure.Message)),
 		At: line(r.Failure.Place), Stack: each(r.Failure.Stack, line), Cause: line(r.Cause), Evidence: each(r.Evidence, clean), Unfinished: r.IsUnfinished,
 		OtherSpecs: r.OtherSpecs,
+		DataRace:   accessesOf(r.Failure.DataRace, line),
 	}
 	if len(o.Message) > maxMessage {
 		o.Message = text(strings.ToValidUTF8(string(o.Message[:maxMessage-len("…")]), "") + "…")

@@ -112,6 +112,10 @@ func (g *goTests) fail(name, pkg string) {
 	for _, m := range earlier {
 		f.note(m)
 	}
+	if g.races.unassigned != nil {
+		f.Shuffle = g.specs.shuffle // the data race may be that of a spec
+	}
+	g.assignDataRaces(f)
 	g.current, g.open = f, nil
 }
 
@@ -153,6 +157,8 @@ func (g *goTests) readPackage(text string) bool {
 	case m != nil && strings.HasPrefix(m[2], "["):
 		g.log.Unbuilt = cmp.Or(g.log.Unbuilt, m[1])
 	case m != nil:
+		g.log.HasTests = true
+		g.endDataRaces()
 		g.log.FailedPackage = cmp.Or(g.log.FailedPackage, m[1])
 		for _, f := range g.log.Failures[g.unassigned:] {
 			f.Package = cmp.Or(f.Package, m[1])

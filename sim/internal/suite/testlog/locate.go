@@ -27,6 +27,10 @@ var ErrNoSpec = errors.New("pass the part of the log that names a failed spec, o
 
 // Find returns a LocatedTest for each package that the failure may be in. dir, if not empty, is the user's choice.
 func (c *Modules) Find(failure *LoggedFailure, dir string) ([]*LocatedTest, error) {
+	failure, err := c.withRacingTest(failure)
+	if err != nil {
+		return nil, err
+	}
 	t := LocatedTest{LoggedFailure: *failure, Checkout: c}
 	if t.Name == "" {
 		if t.around = c.specAround(failure); t.around == nil {
@@ -112,6 +116,9 @@ func placesOf(f *LoggedFailure) []LogPlace {
 	all := []LogPlace{f.Declared}
 	for _, m := range f.Messages {
 		all = append(append(all, m.Stack...), m.Place)
+	}
+	for _, line := range f.racingLines() {
+		all = append(all, LogPlace{line.File, line.Line})
 	}
 	return all
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // A TestLog is what the files of a report say about tests.
@@ -34,6 +35,8 @@ type LoggedFailure struct {
 	Declared LogPlace
 	// Messages has one entry for each line. Those of a Go test include what it has only logged, since both look the same.
 	Messages []*Message
+	// DataRaces holds the reports of the race detector, with the paths of the log.
+	DataRaces []*wire.DataRace
 	// TimedOut reports that the time limit of the spec or of go test has ended the test.
 	TimedOut bool
 	Shuffle
@@ -144,6 +147,9 @@ func withoutParents(all []*LoggedFailure) []*LoggedFailure {
 		})
 		if i >= 0 && !slices.ContainsFunc(all[i].Messages, func(m *Message) bool { return m.Place.File != "testing.go" }) {
 			all[i].Messages = parent.Messages
+		}
+		if i >= 0 && all[i].DataRaces == nil {
+			all[i].DataRaces = parent.DataRaces
 		}
 		return i >= 0
 	})

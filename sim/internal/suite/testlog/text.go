@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
@@ -17,6 +19,7 @@ type stream struct {
 	pkg   string
 	tests goTests
 	specs specs
+	races dataRaces
 	// partial is the start of a line whose end is in the next event of go test -json.
 	partial string
 }
@@ -37,8 +40,15 @@ func (s *stream) read(line string) {
 		s.specs.endHeading()
 		s.log.HasOtherText, s.tests.open, s.specs.current, s.specs.state = true, nil, nil, idle
 	case text != "":
+		inReport := s.readDataRace(text)
+		if inReport {
+			return
+		}
 		s.specs.read(text)
 		s.tests.read(text, len(line)-len(strings.TrimLeft(line, " \t")))
+		if strings.HasSuffix(text, raceDetected) { // in a summary or a JUnit file, the verdict precedes the report
+			s.assignDataRaces(s.tests.current)
+		}
 	}
 }
 
@@ -49,7 +59,7 @@ func (l *TestLog) addText(name string, text io.Reader) error {
 	plain := l.newStream("")
 	defer plain.specs.endHeading()
 	packages := map[string]*stream{}
-	return bugreport.EachLine(text, func(n int, line string) {
+	err := bugreport.EachLine(text, func(n int, line string) {
 		line, plain.at = withoutPrefix(line), bugreport.ReportPosition{File: name, Line: n}
 		e, isEvent := parseEvent(line)
 		if !isEvent {
@@ -63,6 +73,11 @@ func (l *TestLog) addText(name string, text io.Reader) error {
 		s.at = plain.at
 		s.readEvent(e)
 	})
+	plain.endDataRaces()
+	for _, pkg := range slices.Sorted(maps.Keys(packages)) {
+		packages[pkg].endDataRaces()
+	}
+	return err
 }
 
 func parseEvent(line string) (event, bool) {
