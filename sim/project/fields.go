@@ -32,6 +32,7 @@ func (d *document) file(f *File) syntax.Mapping {
 		d.paths("scenarios", "the scenario files and folders that commands use if none are given on the command line", &f.Scenarios),
 		d.Name("findings", "the folder of saved findings, which run and try replay; it may be missing or empty", &f.Findings, func(n syntax.Name) { f.Findings = resolve(d.dir, n.Text) }),
 		d.packages("realEnvtest", "the packages whose suites vmreplay test runs on real envtest instead of the simulation, as folders such as ./test/upgrade or ./api/...", &f.RealEnvtest),
+		d.packages("simulate", "the packages without envtest that vmreplay test simulates too, as folders such as ./pkg/queue or ./pkg/...; their tests then have no network", &f.Simulate),
 		d.kubernetes(&f.Kubernetes),
 		d.Settings(&f.Settings),
 		operator.AnswersField(d.Reader, d.move.Path(d.dir), &f.Answers),

@@ -34,6 +34,8 @@ type File struct {
 	Settings  map[string]string
 	// RealEnvtest lists the folders of the packages that vmreplay test does not simulate. Each may end in "/...".
 	RealEnvtest []string
+	// Simulate lists, in the same way, the packages that vmreplay test simulates although they do not use envtest.
+	Simulate []string
 	// Kubernetes is the version that the API servers of suites emulate, such as "1.35", or "".
 	Kubernetes string
 	// Answers add to what vmreplay try discovers about the operator.

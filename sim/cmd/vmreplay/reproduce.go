@@ -37,9 +37,9 @@ histories and schedules that pass more of those lines. It starts from the report
 or the repository's samples, as try does, or from the scenarios of --scenario, as explore does.
 Arguments after "--" are passed to the operator. See docs/guides/reproduce.md.
 
-If REPORT is a CI log or a JUnit file in which a Go test or a Ginkgo spec of an envtest suite
-fails, reproduce searches that test for the same failure. Arguments after "--" are then flags
-of go test.
+If REPORT is a CI log or a JUnit file in which a Go test or a Ginkgo spec fails, reproduce
+simulates that test, with or without envtest, and searches it for the same failure. Arguments
+after "--" are then flags of go test.
 
 Exit codes: 0 not reproduced, or the run recovers, 1 reproduced, 2 bad input, 3 a run hung or
 was nondeterministic, the test cannot be searched, or a signal stopped the search.`

@@ -23,17 +23,19 @@ func (a *app) testCommand() *cobra.Command {
 	var flags suiteFlags
 	c := &cobra.Command{
 		Use:   "test [PACKAGES] [GO TEST FLAGS] [-- COMMAND...]",
-		Short: "run envtest suites unchanged, in virtual time",
+		Short: "run envtest suites and other Go tests unchanged, in virtual time",
 		Long: `Stands in for go test. Each package that uses envtest runs against a simulated API server
-in virtual time, without kube-apiserver, etcd or a network. Other packages run as usual.
+in virtual time, without kube-apiserver, etcd or a network. Other packages run as usual,
+unless --simulate or the key simulate of vmreplay.yaml makes them suites without a cluster.
 The flags of go test and of Ginkgo keep their meaning, and the flags below need two dashes.
 
 After --, a command such as make, ginkgo or gotestsum runs instead, and each go test that
 it starts is simulated in the same way.
 
-With --for or --budget, it searches the selected tests of the suites for delays, errors and
-orders that make them fail, and runs no other package. Every run also replays the findings
-that --save has kept. See docs/guides/test.md.
+With --for or --budget, it searches the selected tests of the suites for delays, errors,
+stalls and orders that make them fail, and runs no other package. If the packages have no
+suite, it simulates them. Every run also replays the findings that --save has kept.
+See docs/guides/test.md.
 
 Exit codes: 0 the tests passed, 1 one failed or a finding is not accepted, 2 a package does
 not build or a filter selects nothing, 3 no verdict because a suite got stuck, was
@@ -43,6 +45,7 @@ interrupted, or needs a longer search.`,
   vmreplay test --fakes cluster ./test/integration
   vmreplay test -- make test
   vmreplay test --for 1m ./internal/controller
+  vmreplay test --for 1m -race ./pkg/queue
   vmreplay test --replay 3f2a9c1e --save`,
 		DisableFlagParsing: true, // most flags are those of go test
 		RunE: func(c *cobra.Command, args []string) (err error) {
@@ -72,8 +75,8 @@ interrupted, or needs a longer search.`,
 	f.StringVar(&o.KubernetesFlag, "kubernetes", "", "the version that the API server emulates, from "+kubeversion.Range()+" (default: that of vmreplay.yaml, or what the suite asks envtest for)")
 	f.DurationVar(&o.Stuck, "stuck", gotest.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
 	f.BoolVar(&o.Simulate, "simulate", false, "also simulate the packages that do not use envtest, which then have no network")
-	f.BoolVar(&o.OnlySuites, "suites", false, "run only the simulated envtest suites, and count the other packages, such as end-to-end tests")
-	f.BoolVar(&o.Strict, "strict", false, "fail if no test of an envtest suite runs, or if a saved finding cannot be replayed")
+	f.BoolVar(&o.OnlySuites, "suites", false, "run only the simulated packages, and count the others, such as end-to-end tests")
+	f.BoolVar(&o.Strict, "strict", false, "fail if no test runs in the simulation, or if a saved finding cannot be replayed")
 	a.addSuiteFlags(c, &flags)
 	return c
 }

@@ -10,7 +10,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
+	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
@@ -35,7 +37,7 @@ func (b *Builder) overlayFor(t *target) (*overlay, error) {
 		if t.imports == nil && !p.IsOfGo() {
 			t.imports = b.listImports(t)
 		}
-		if !t.needs(p) {
+		if !t.needs(p) || t.hasNoUseFor(p) {
 			continue
 		}
 		if p.Necessity == patch.Required {
@@ -75,6 +77,12 @@ func (t *target) needs(p *patch.Patch) bool {
 		return false
 	}
 	return p.IsOfGo() || t.imports == nil || t.imports[p.ImportPath()]
+}
+
+// hasNoUseFor reports whether a patch's capability only serves a cluster, and none of the target's test binaries has one.
+func (t *target) hasNoUseFor(p *patch.Patch) bool {
+	hasNoCluster := t.isSuite && t.imports != nil && !t.imports[libraries.Envtest]
+	return hasNoCluster && p.Necessity == patch.AddsCapability && !slices.Contains(capability.UsedWithoutCluster(), p.Capability)
 }
 
 // listImports returns the import paths of a target's packages, or nil if they are unknown.

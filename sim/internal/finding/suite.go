@@ -4,7 +4,7 @@ import (
 	"slices"
 )
 
-// SuiteDetails are what only the report of an envtest suite has. The schedules of such a report are rounds, each of which runs
+// SuiteDetails are what only the report of a suite has. The schedules of such a report are rounds, each of which runs
 // all selected tests.
 type SuiteDetails struct {
 	// Command repeats the search, or is empty if there was none.
@@ -15,9 +15,14 @@ type SuiteDetails struct {
 	Tests int `json:"tests"`
 	Stuck int `json:"stuck"`
 	// Trials counts the schedules that cover each place of each test once, and Tried those of them that have run.
-	Trials int    `json:"trials"`
-	Tried  int    `json:"tried"`
-	Notes  []Note `json:"notes,omitempty"`
+	Trials int `json:"trials"`
+	Tried  int `json:"tried"`
+	// StallTrials and StallsTried count the same for the stalls of goroutines.
+	StallTrials int `json:"stallTrials,omitempty"`
+	StallsTried int `json:"stallsTried,omitempty"`
+	// Unvaried counts the passing tests that the search has skipped, because it has nothing to vary in them.
+	Unvaried int    `json:"unvaried,omitempty"`
+	Notes    []Note `json:"notes,omitempty"`
 }
 
 // A Note is a result of a suite that is not a finding.
@@ -53,6 +58,9 @@ func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 		return s
 	}
 	sum := &SuiteDetails{Command: s.Command, Tests: max(s.Tests, o.Tests), Stuck: s.Stuck + o.Stuck, Trials: max(s.Trials, o.Trials), Tried: s.Tried + o.Tried}
+	sum.StallTrials = max(s.StallTrials, o.StallTrials)
+	sum.StallsTried = s.StallsTried + o.StallsTried
+	sum.Unvaried = max(s.Unvaried, o.Unvaried)
 	sum.Kubernetes = WithVersions(nil, slices.Concat(s.Kubernetes, o.Kubernetes)...)
 	for _, n := range slices.Concat(s.Notes, o.Notes) {
 		if !slices.Contains(sum.Notes, n) {

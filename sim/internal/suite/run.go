@@ -25,6 +25,8 @@ type Options struct {
 	Fakes Fakes
 	// Kubernetes is the version of every API server. If it has no source, each server has the version that the suite asks envtest for.
 	Kubernetes kubeversion.VersionChoice
+	// NoCluster reports that the binary does not link envtest, so that it has no API server.
+	NoCluster bool
 	// Stuck is how much CPU time a suite may use without waiting for anything.
 	Stuck time.Duration
 }
@@ -156,6 +158,9 @@ func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) 
 	}
 	report := ensemble.Run(func(time.Time) lockstep.Engine { return d.lockstepEngine() }, o)
 	r := d.result()
+	if c.NoCluster {
+		r.Missing = r.Missing.Among(capability.UsedWithoutCluster()...)
+	}
 	r.Isolated = isolatedProcess() != nil
 	switch {
 	case report.Aborted:

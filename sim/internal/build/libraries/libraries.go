@@ -15,6 +15,9 @@ const (
 	gomega            = "github.com/onsi/gomega"
 )
 
+// Envtest is the import path of envtest.
+const Envtest = controllerRuntime + "/pkg/envtest"
+
 // EnvtestVersions names the releases that the required patch of envtest is known to fit.
 const EnvtestVersions = controllerRuntime + " 0.20 to 0.25"
 

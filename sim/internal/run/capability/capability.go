@@ -44,3 +44,9 @@ var losses = map[Capability]string{
 
 // Loss says what happens without the capability, as a clause that can follow "so".
 func (c Capability) Loss() string { return losses[c] }
+
+// UsedWithoutCluster returns the capabilities that matter to a test binary without envtest. The others serve the API server,
+// or the faults of its requests.
+func UsedWithoutCluster() []Capability {
+	return []Capability{FileWatchers, Profilers, Specs, SpecFailures, LeakChecks}
+}

@@ -22,7 +22,7 @@ func binariesFolder(g goArgs, packages []string) (dir string, release func()) {
 		return "", nil
 	}
 	here, _ := os.Getwd() // without it, checkouts merely share a folder
-	key := sha256.Sum256(fmt.Append(nil, here, packages, g.only(loadFlags...), g.measuresCoverage()))
+	key := sha256.Sum256(fmt.Append(nil, here, packages, g.only(loadFlags...), g.measuresCoverage(), g.hasAny("race")))
 	dir = filepath.Join(root, diskcache.Builds, diskcache.Programs, fmt.Sprintf("test-%x", key[:12]))
 	if os.MkdirAll(dir, 0o755) != nil {
 		return "", nil

@@ -27,11 +27,16 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	if err := cmp.Or(s.provideAssets(), s.forgetCluster()); err != nil {
 		return 0, err
 	}
+	s.NoCluster = takeSwitch(wire.EnvNoCluster)
+	isOnlyForReplays := takeSwitch(envOnlyForReplays)
+	if isOnlyForReplays {
+		return exitPassed, s.keep(replayBuilds, binary, args)
+	}
 	if s.Mode == buildsOnly {
-		return exitPassed, s.keep(binary, args)
+		return exitPassed, s.keep(suites, binary, args)
 	}
 	if hasSavedFindings(args) {
-		if err := s.keep(binary, args); err != nil {
+		if err := s.keep(suites, binary, args); err != nil {
 			return 0, err
 		}
 	}
@@ -50,8 +55,8 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		r.Ending, r.Detail = suite.Abandoned, "-timeout has passed in real time, because the simulation of this suite is slower than its clock"
 	}
 	here, _ := os.Getwd() // the binary could not have started without it
-	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args, Tags: buildSetting(binary, "-tags")}
-	if r.HasVerdict() && len(r.Failures) > 0 {
+	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args, Tags: buildSetting(binary, "-tags"), NoCluster: s.NoCluster}
+	if r.HasVerdict() && len(r.Failures) > 0 && !s.NoCluster { // the control runs delay requests
 		suite.CheckTiming(limited, t, c, r)
 	}
 	record.SuiteResult = *r
@@ -68,6 +73,13 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		return exitFailed, nil
 	}
 	return r.ExitCode, nil
+}
+
+// takeSwitch reports whether a variable is set, and unsets it, so that no other test binary inherits it.
+func takeSwitch(name string) bool {
+	_, isSet := os.LookupEnv(name)
+	os.Unsetenv(name)
+	return isSet
 }
 
 // silenceLibraries keeps the API server's libraries from writing into the output.

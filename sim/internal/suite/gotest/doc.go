@@ -5,7 +5,7 @@
 //
 //   - Run is the command itself. It starts go test or the user's command, and prints the summary.
 //   - Go is what the user's command finds as "go" on its PATH.
-//   - Binary takes the place of each test binary that links envtest, and runs that binary with package suite.
+//   - Binary takes the place of each simulated test binary, and runs that binary with package suite.
 //
 // Search and Replay let go test only build the binaries, and run them in the command's own process, as Run does for saved
 // findings. A ledger turns the results of package races into the finding.Report of one suite. A SearchOutcome derives the

@@ -90,6 +90,9 @@ func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
 	s := r.Suite
 	r.Schedules.Random, s.Command = found.Rounds, command
 	s.Tests, s.Stuck, s.Trials, s.Tried = len(found.Searched), found.Stuck, found.Trials, found.Tried
+	s.StallTrials = found.StallTrials
+	s.StallsTried = found.StallsTried
+	s.Unvaried = len(found.Unvaried)
 }
 
 // allTests is the variant of a suite that runs without a filter.

@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
-// ErrNoSuite means that the failed tests are ordinary or end-to-end tests, whose log may include that of an operator.
-var ErrNoSuite = errors.New("expected a test that uses envtest")
+// ErrNoSuite means that the failed tests are end-to-end tests, whose log may include that of an operator.
+var ErrNoSuite = errors.New("expected a test that can be simulated")
 
 var errNoFailure = errors.New("expected a failed test in the log")
 
@@ -28,7 +28,8 @@ type ChosenFailure struct {
 	others []string
 }
 
-// Choose returns the first failure of a log that is in an envtest suite of the checkout. It builds nothing.
+// Choose returns the first failure of a log that is in an envtest suite of the checkout, or else the first one in any
+// package but those of end-to-end tests. It builds nothing.
 func Choose(ctx context.Context, log *testlog.TestLog, o *FlakeOptions) (*ChosenFailure, error) {
 	if len(log.Failures) == 0 {
 		return nil, noFailure(log)
@@ -46,22 +47,34 @@ func Choose(ctx context.Context, log *testlog.TestLog, o *FlakeOptions) (*Chosen
 			return nil, fmt.Errorf("--package: expected a folder of %s that has tests, found %s", checkout.Root, o.Package)
 		}
 	}
+	chosen, err := c.first(ctx, log, c.usesEnvtest)
+	if err != nil {
+		return c.first(ctx, log, c.canSimulate)
+	}
+	return chosen, nil
+}
+
+// A testFilter reports whether a test may be chosen.
+type testFilter func(context.Context, *testlog.LocatedTest) (bool, error)
+
+// first returns the first failure of a log that a filter accepts.
+func (c *chooser) first(ctx context.Context, log *testlog.TestLog, accepts testFilter) (*ChosenFailure, error) {
 	var first error
 	for i, f := range log.Failures {
-		if !strings.Contains(f.Name, o.Name) {
+		if !strings.Contains(f.Name, c.Name) {
 			continue
 		}
-		t, err := c.find(ctx, f)
+		t, err := c.find(ctx, f, accepts)
 		if err == nil {
 			return &ChosenFailure{t, names(slices.Concat(log.Failures[:i], log.Failures[i+1:]))}, nil
 		} else if first == nil || errors.Is(first, ErrNoSuite) && !errors.Is(err, ErrNoSuite) {
 			first = err
 		}
 	}
-	if first != nil && len(log.Failures) > 1 && o.Name == "" {
+	if first != nil && len(log.Failures) > 1 && c.Name == "" {
 		first = fmt.Errorf("none of the log's %d failures can be searched. %w", len(log.Failures), first)
 	}
-	return nil, cmp.Or(first, fmt.Errorf("--test: expected a part of a failed test's name, found %q. The log has:\n  %s", o.Name, strings.Join(few(names(log.Failures)), "\n  ")))
+	return nil, cmp.Or(first, fmt.Errorf("--test: expected a part of a failed test's name, found %q. The log has:\n  %s", c.Name, strings.Join(few(names(log.Failures)), "\n  ")))
 }
 
 func noFailure(log *testlog.TestLog) error {
@@ -91,14 +104,14 @@ type chooser struct {
 	isSuite map[string]bool
 }
 
-func (c *chooser) find(ctx context.Context, f *testlog.LoggedFailure) (*testlog.LocatedTest, error) {
+func (c *chooser) find(ctx context.Context, f *testlog.LoggedFailure, accepts testFilter) (*testlog.LocatedTest, error) {
 	all, err := c.checkout.Find(f, c.dir)
 	if err != nil {
 		return nil, err
 	}
 	var found *testlog.LocatedTest
 	for _, t := range all {
-		switch isSuite, err := c.usesEnvtest(ctx, t); {
+		switch isSuite, err := accepts(ctx, t); {
 		case err != nil:
 			return nil, err
 		case isSuite && t.RunsSpecs():
@@ -110,10 +123,18 @@ func (c *chooser) find(ctx context.Context, f *testlog.LoggedFailure) (*testlog.
 		}
 	}
 	if found == nil {
-		return nil, fmt.Errorf(`%s: %w, found %q in %s, which does not import it: pass any missing -tags after "--", or repeat the test with go test -count`,
+		return nil, fmt.Errorf(`%s: %w, found %q in %s, which has end-to-end tests: if it needs no cluster, name it with --package`,
 			f.Origin, ErrNoSuite, all[0].Name, testlog.Pattern(all[0].Dir))
 	}
 	return found, nil
+}
+
+// canSimulate rejects an end-to-end test without envtest, unless the user has named its package.
+func (c *chooser) canSimulate(ctx context.Context, t *testlog.LocatedTest) (bool, error) {
+	if c.Package != "" || !isEndToEnd(c.checkout.Path(t.Dir), parseGoArgs(c.goTestFlags(t)).tags()) {
+		return true, nil
+	}
+	return c.usesEnvtest(ctx, t)
 }
 
 func (c *chooser) usesEnvtest(ctx context.Context, t *testlog.LocatedTest) (bool, error) {

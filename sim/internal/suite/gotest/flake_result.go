@@ -121,10 +121,15 @@ func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrup
 	r.Summary = finding.Summarize(r.Reports)
 	r.Summary.Nothing, r.Summary.Sections, r.Summary.Next = result.Text, []render.Section{result}, []string{next}
 	for _, version := range found.Kubernetes {
-		r.Summary.Sections = append(r.Summary.Sections, render.Section{Label: "server", Text: version.String()})
+		if !s.suite.NoCluster {
+			r.Summary.Sections = append(r.Summary.Sections, render.Section{Label: "server", Text: version.String()})
+		}
 	}
 	if found.Rounds > 0 && r.Outcome.Finding == "" {
-		text := fmt.Sprintf("%s, with %d of the %d that cover each request and event once", render.Plural(found.Rounds, "schedule"), found.Tried, found.Trials)
+		text := render.Plural(found.Rounds, "schedule")
+		if trials := describeTrials(r.Reports[0].Suite); trials != "" {
+			text += ", with " + trials
+		}
 		if found.Stuck > 0 {
 			text += fmt.Sprintf("; %d got stuck", found.Stuck)
 		}
@@ -139,8 +144,14 @@ func (s *search) isReported(f races.Failed) bool {
 
 // judge returns the verdict with its text, and the user's next step. id is that of the finding with the log's failure, or "".
 func (s *search) judge(found *races.SuiteReport, failures []races.Failed, id string, took time.Duration) (_ FlakeVerdict, text, next string) {
-	const longer = "search for longer with --for or with another --seed, in a checkout of the log's commit; vmreplay test --for also fails writes"
-	plain := "vmreplay test" + scenario.ShellArgs(append([]string{s.suite.Package()}, s.options.goTestFlags(s.choice.LocatedTest)...)) + " prints the output of a run without faults"
+	longer := "search for longer with --for or with another --seed, in a checkout of the log's commit"
+	command := "vmreplay test"
+	if s.suite.NoCluster {
+		command += " --simulate"
+	} else {
+		longer += "; vmreplay test --for also fails writes"
+	}
+	plain := command + scenario.ShellArgs(append([]string{s.suite.Package()}, s.options.goTestFlags(s.choice.LocatedTest)...)) + " prints the output of a run without faults"
 	switch isSearched := slices.Contains(found.Searched, s.name) && found.Stuck < found.Rounds; {
 	case id != "" && slices.ContainsFunc(found.Broken, s.isReported):
 		return FailsWithoutFaults, fmt.Sprintf("reproduced in %v: the test fails as in the log without any fault", took), "vmreplay show " + id + " prints every step"
@@ -154,7 +165,9 @@ func (s *search) judge(found *races.SuiteReport, failures []races.Failed, id str
 		return NoVerdict, "not searched: the run without faults has another failure", plain
 	case found.NoVerdict != "":
 		return NoVerdict, "not searched: " + found.NoVerdict, plain
-	case !isSearched && found.Trials+found.Rounds == 0:
+	case !isSearched && slices.Contains(found.Unvaried, s.name):
+		return NotReached, "not reproduced: the test passes, and has " + whyUnvaried, "look for a cause outside the test, such as a file, the date or an earlier test"
+	case !isSearched && !hasTrials(found) && found.Rounds == 0:
 		return NoVerdict, "not searched: the suite skips the test; set the variables and flags that CI sets", plain
 	case !isSearched:
 		return NoVerdict, "not searched: no run with faults has finished the test", longer

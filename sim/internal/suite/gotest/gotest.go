@@ -17,8 +17,7 @@ import (
 // envInvocation tells a test binary which call of goTest has started it.
 const envInvocation = "VMREPLAY_TEST_INVOCATION"
 
-// goTest does the work of one go test command, and returns its exit code. Suites need other build flags than ordinary tests,
-// so it may run go test twice.
+// goTest does the work of one go test command, and returns its exit code.
 func (p *process) goTest(ctx context.Context, args []string) (code int, err error) {
 	var record invocation
 	defer func() {
@@ -28,17 +27,36 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 		}
 	}()
 	g := parseGoArgs(args).withDefaults(goEnv(ctx, "GOFLAGS"))
-	all, err := p.list(ctx, g, append(g.only(loadFlags...), classifiedFields)...)
+	if p.session.NeedsDetector {
+		g.flags = append(g.flags, goFlag{"race", "true"})
+	}
+	all, err := p.list(ctx, g, slices.Concat(g.only(loadFlags...), g.only("race"), []string{classifiedFields})...)
 	if err != nil {
 		return 0, err
 	}
-	s := classify(all, p.session.Scope)
+	s := classify(all, p.session.Scope, g.tags())
 	record.Omissions = p.omissions(ctx, g, all, s)
+	if p.session.Scope.SkipsOthers && g.hasAny("c") {
+		for _, name := range slices.Concat(s.ordinary, s.onRealEnvtest, s.untested) {
+			// Without the words in brackets, the ginkgo command takes the missing binary for a build error, and stops.
+			fmt.Fprintf(p.Stdout, "?   \t%s\t[no test files] for the simulation\n", name)
+		}
+	}
+	code, err = p.testSelection(ctx, g, s, len(all) == 0, &record)
+	if err == nil && !record.Broken && p.session.ReplaysSaved {
+		record.Omissions.BuiltForReplays = p.buildForReplays(ctx, g, all, s)
+	}
+	return code, err
+}
+
+// testSelection tests the packages of a command. Suites need other build flags than ordinary tests, so it may run go test
+// twice. matchesNothing reports that go list has found no package.
+func (p *process) testSelection(ctx context.Context, g goArgs, s selection, matchesNothing bool, record *invocation) (code int, err error) {
 	if p.session.OnlySuites {
 		record.LeftOut = len(s.ordinary) + len(s.onRealEnvtest)
 		s = selection{suites: s.suites, suiteImports: s.suiteImports, broken: s.broken}
 		if g.packages = slices.Concat(s.suites, s.broken); len(g.packages) == 0 {
-			record.Broken = len(all) == 0 // go list has said that the patterns match nothing
+			record.Broken = matchesNothing
 			return 0, nil
 		}
 	}
@@ -58,18 +76,21 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 		if len(s.suites) == 0 {
 			return 0, nil
 		}
-		return p.testSuites(ctx, simulated, s, &record)
+		return p.testSuites(ctx, simulated, s, record)
+	}
+	if p.session.Mode == buildsOnly && len(others) > len(s.broken) { // go test explains those, and must run no other
+		plain.packages = s.broken
 	}
 	var coverage []byte
 	if len(others) > 0 || len(s.suites) == 0 {
-		if code, err = p.testOrdinary(ctx, plain, &record); err != nil {
+		if code, err = p.testOrdinary(ctx, plain, record); err != nil {
 			return 0, err
 		}
-		record.Broken = code > 1 || code == 1 && (len(all) == 0 || !p.compiles(ctx, plain))
+		record.Broken = code > 1 || code == 1 && (matchesNothing || !p.compiles(ctx, plain))
 		coverage, _ = os.ReadFile(coverProfile(g)) // there is none without the flag
 	}
 	if len(s.suites) > 0 && code < 2 && (code == 0 || !g.hasAny("failfast")) {
-		second, err := p.testSuites(ctx, simulated, s, &record)
+		second, err := p.testSuites(ctx, simulated, s, record)
 		if err != nil {
 			return 0, err
 		}
@@ -92,7 +113,7 @@ func checkSuiteFlags(g goArgs, example string) error {
 		{"overlay", "would replace the overlay with which vmreplay builds it"},
 	} {
 		if g.hasAny(f.name) {
-			return fmt.Errorf("%s is an envtest suite, for which -%s %s: remove the flag from the command or from GOFLAGS, or use go test", example, f.name, f.why)
+			return fmt.Errorf("%s runs in the simulation, where -%s %s: remove the flag from the command or from GOFLAGS, or use go test", example, f.name, f.why)
 		}
 	}
 	return nil

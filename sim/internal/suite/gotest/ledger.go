@@ -39,6 +39,8 @@ type ledger struct {
 	built  *races.BuiltSuite
 	kept   []*racefile.RaceFile
 	report *finding.Report
+	// withDetector is a build of the same tests with -race, or nil.
+	withDetector *races.BuiltSuite
 	// savesReplayed is set if the command writes the finding that it replays, so no note needs to suggest --save.
 	savesReplayed bool
 	// unsaved is the error that kept findings from being written.
@@ -53,18 +55,6 @@ type failingRun struct {
 
 func newLedger(o *Options, s *races.BuiltSuite) *ledger {
 	return &ledger{options: o, built: s, report: newReport(s)}
-}
-
-// openLedgers returns a ledger with the saved findings for each suite.
-func openLedgers(o *Options, built []*races.BuiltSuite) (all []*ledger, err error) {
-	for _, s := range built {
-		l := newLedger(o, s)
-		if l.kept, err = racefile.Saved(s.Dir); err != nil {
-			return nil, err
-		}
-		all = append(all, l)
-	}
-	return all, nil
 }
 
 func (l *ledger) note(kind string, exitCode int, format string, args ...any) {
@@ -100,7 +90,7 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 	r := l.report
 	l.addKubernetes(found.Kubernetes...)
 	r.Budget, r.Shards, r.Of = cmp.Or(limits.Budget, found.Rounds, 1), []int{max(limits.Shard, 1)}, max(limits.Shards, 1)
-	r.Interrupted = interrupted || found.Trials > 0 && found.Rounds < limits.rounds()
+	r.Interrupted = interrupted || hasTrials(found) && found.Rounds < limits.rounds()
 	countSearch(r, found, l.options.searchCommand(r.Budget))
 	for _, race := range found.Races {
 		l.addRace(race)
@@ -108,7 +98,7 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 	switch {
 	case found.NoVerdict != "":
 		l.note(noteNoVerdict, exitNoVerdict, "%s", found.NoVerdict)
-	case found.Rounds == 0 && found.Trials > 0:
+	case found.Rounds == 0 && hasTrials(found):
 		l.note(noteNoVerdict, exitNoVerdict, "no round with faults has finished: select fewer tests, or allow more time")
 	case found.Rounds > 0 && found.Stuck >= found.Rounds:
 		l.note(noteNoVerdict, exitNoVerdict, "every round with faults got stuck: select fewer tests")
@@ -136,6 +126,8 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 		l.note(noteAdvice, exitPassed, "%s", a.Text)
 	}
 }
+
+func hasTrials(found *races.SuiteReport) bool { return found.Trials+found.StallTrials > 0 }
 
 func afterError(f races.Failed) string {
 	if f.NeedsError {

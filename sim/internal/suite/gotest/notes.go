@@ -33,7 +33,7 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 			unchecked++
 		}
 	}
-	if unchecked > 0 && r.HasVerdict() {
+	if unchecked > 0 && r.HasVerdict() && !r.NoCluster {
 		add("the control runs did not reach %s, so timing may matter there: run each alone to find out", render.Plural(unchecked, "failure"))
 	}
 	for _, l := range r.Loops {
@@ -54,7 +54,7 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 	if suite.Subjects(r.Remarks, wire.SharedSetUp) != nil {
 		add("one process ran all specs, because separate simulations cannot share what SynchronizedBeforeSuite starts")
 	}
-	if suite.Subjects(r.Remarks, wire.LeakCheck) != nil {
+	if suite.Subjects(r.Remarks, wire.LeakCheck) != nil && !r.NoCluster {
 		add("goleak and gleak cannot see a leaked connection to the API server, because a simulated request opens none")
 	}
 	if suite.Subjects(r.Remarks, wire.DirectEtcd) != nil {
@@ -75,9 +75,16 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 		for _, doubt := range doubts {
 			add("the failure may come from vmreplay: %s", doubt)
 		}
-		add("to run this package on real envtest, list it under realEnvtest in vmreplay.yaml")
+		add("%s", r.howToLeaveSimulation())
 	}
 	return notes
+}
+
+func (r *binaryRun) howToLeaveSimulation() string {
+	if r.NoCluster {
+		return "to run this package as an ordinary test, leave it out of --simulate and of the key simulate in vmreplay.yaml"
+	}
+	return "to run this package on real envtest, list it under realEnvtest in vmreplay.yaml"
 }
 
 // doubts returns the ways in which the simulation may have caused a failure.

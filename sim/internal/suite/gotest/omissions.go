@@ -24,6 +24,8 @@ type omissions struct {
 	Tagged    []taggedFile
 	// WithFindings holds the folders that have a racefile.Folder. commonOmissions removes the simulated ones.
 	WithFindings []string
+	// BuiltForReplays is the result of process.buildForReplays.
+	BuiltForReplays []string
 }
 
 // A taggedFile is a test file of a suite that the build leaves out.
@@ -116,6 +118,7 @@ func commonOmissions(all []invocation) (common omissions) {
 		common.Simulated = append(common.Simulated, i.Omissions.Simulated...)
 		common.Tagged = append(common.Tagged, i.Omissions.Tagged...)
 		common.WithFindings = append(common.WithFindings, i.Omissions.WithFindings...)
+		common.BuiltForReplays = append(common.BuiltForReplays, i.Omissions.BuiltForReplays...)
 	}
 	for _, i := range all {
 		common.Tagged = slices.DeleteFunc(common.Tagged, i.Omissions.builds)

@@ -24,6 +24,8 @@ func Open(ctx context.Context, f *racefile.RaceFile, o Options) (_ *races.BuiltS
 	if extra := parseGoArgs(o.Args).packages; extra != nil {
 		return nil, nil, fmt.Errorf("expected only flags of go test, found %s: finding %s names its own package", strings.Join(extra, " "), f.Race.ID)
 	}
+	o.alsoSimulated = []string{userfile.Absolute(f.Dir)}
+	o.needsDetector = isDataRace(f)
 	if o.Command == nil {
 		here, module := userfile.Absolute("."), moduleOf(f.Dir).Dir
 		o.Args = slices.Concat([]string{"-C", module, relativeTo(module, f.Dir)}, f.BuildFlags, o.Args)

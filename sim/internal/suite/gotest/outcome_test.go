@@ -123,6 +123,6 @@ func TestSavedFindingsOutsideSuitesAreCounted(t *testing.T) {
 	saved := racefile.Of(s, sampleRace("aaaaaaaa", races.TestRace, time.Second)).Text()
 	const file = racefile.Folder + "/aaaaaaaa.yaml"
 	enterModule(t, map[string]string{"unit/p_test.go": plainFile, "gone/" + file: saved, "tagged/" + file: saved, "tagged/p_test.go": tagged("slow", suiteFile)})
-	expectRun(t, "./...", false, exitPassed, `has no envtest suite.* needs -tags slow.* 2 saved findings could not be replayed`)
+	expectRun(t, "./...", false, exitPassed, `has no tests in this build.* needs -tags slow.* 2 saved findings could not be replayed`)
 	expectRun(t, "./unit", false, exitPassed, `1 package of other tests$`)
 }

@@ -40,7 +40,7 @@ func hasPackage(listed []string, importPath string) bool {
 
 // A selection holds the import paths that the patterns of go test match.
 type selection struct {
-	// suites link envtest, and so do the packages in onRealEnvtest, which vmreplay.yaml keeps out of the simulation.
+	// suites are simulated. The packages in onRealEnvtest link envtest, but vmreplay.yaml keeps them out of the simulation.
 	suites, onRealEnvtest []string
 	ordinary, untested    []string
 	// broken packages cannot be loaded, so any of them may be a suite. go test says why.
@@ -75,7 +75,7 @@ func (p *process) goList(ctx context.Context, args []string) ([]listedPackage, e
 	if code, err := p.wait(ctx, cmd); err != nil {
 		return nil, err
 	} else if code != 0 {
-		return nil, fmt.Errorf("go list has failed with exit code %d: vmreplay test takes the packages of a Go module, as go test does", code)
+		return nil, fmt.Errorf("go list has failed with exit code %d, as go test would: correct the packages or the flags as its message above says", code)
 	}
 	var all []listedPackage
 	for decoder := json.NewDecoder(&out); decoder.More(); {
@@ -89,12 +89,12 @@ func (p *process) goList(ctx context.Context, args []string) ([]listedPackage, e
 }
 
 // classify sorts packages by how they run.
-func classify(all []listedPackage, simulated scope) (s selection) {
+func classify(all []listedPackage, simulated scope, tags []string) (s selection) {
 	for _, p := range all {
 		if p.Match == nil || p.ForTest != "" {
 			continue
 		}
-		binary := slices.IndexFunc(all, func(b listedPackage) bool { return b.ImportPath == p.ImportPath+".test" })
+		binary := indexOfBinary(all, p)
 		linksEnvtest := binary >= 0 && hasPackage(all[binary].Deps, inventory.EnvtestPackage)
 		switch {
 		case binary < 0 && !p.hasErrors():
@@ -103,7 +103,7 @@ func classify(all []listedPackage, simulated scope) (s selection) {
 			s.broken = append(s.broken, p.ImportPath)
 		case !linksEnvtest && (p.hasErrors() || all[binary].hasErrors()):
 			s.broken = append(s.broken, p.ImportPath)
-		case !linksEnvtest && !simulated.includes(p.Dir):
+		case !linksEnvtest && !simulated.includes(p, tags):
 			s.ordinary = append(s.ordinary, p.ImportPath)
 		case MatchesAny(simulated.RealEnvtest, p.Dir):
 			s.onRealEnvtest = append(s.onRealEnvtest, p.ImportPath)
@@ -114,6 +114,11 @@ func classify(all []listedPackage, simulated scope) (s selection) {
 		s.otherSpecs = s.otherSpecs || binary >= 0 && hasPackage(all[binary].Deps, ginkgoPackage)
 	}
 	return s
+}
+
+// indexOfBinary returns the index of a package's test binary, or -1.
+func indexOfBinary(all []listedPackage, p listedPackage) int {
+	return slices.IndexFunc(all, func(b listedPackage) bool { return b.ImportPath == p.ImportPath+".test" })
 }
 
 func matchesFolder(pattern, dir string) bool {

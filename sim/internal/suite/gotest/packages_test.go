@@ -45,7 +45,7 @@ func listPackages(t *testing.T, args string) (selection, invocation) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := classify(all, scope{})
+	s := classify(all, scope{}, nil)
 	return s, invocation{Omissions: p.omissions(t.Context(), g, all, s)}
 }
 

@@ -95,18 +95,18 @@ func onlyLists(args suite.Args) bool {
 
 // replayAfterTests replays the saved findings of the suites that go test has run, prints the result and returns its exit code.
 func (s *session) replayAfterTests(ctx context.Context, o *Options, left omissions) (int, error) {
-	built, err := s.keptSuites()
+	built, err := s.keptSuites(suites)
 	if err != nil {
 		return 0, err
 	}
-	all, err := openLedgers(o, built)
+	all, err := s.openLedgers(o, built)
 	if err != nil {
 		return 0, err
 	}
 	if len(all) == 0 {
 		all = append(all, newLedger(o, &races.BuiltSuite{Dir: s.WorkDir, Module: moduleOf(s.WorkDir)}))
 	}
-	if err := all[0].noteOutsideSuites(left, s); err != nil {
+	if err := s.noteOutsideSuites(all, left); err != nil {
 		return 0, err
 	}
 	if !slices.ContainsFunc(all, func(l *ledger) bool { return len(l.kept)+len(l.report.Suite.Notes) > 0 }) {

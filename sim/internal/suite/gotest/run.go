@@ -41,6 +41,12 @@ type Options struct {
 	OnlySuites bool
 	// Strict fails the command if no test of a suite runs, or if a saved finding cannot be replayed.
 	Strict bool
+
+	// alsoSimulated holds further folders for scope.Listed, and impliesSimulation is scope.Implied.
+	alsoSimulated     []string
+	impliesSimulation bool
+	// These are as in session.
+	replaysSaved, needsDetector bool
 }
 
 // begin creates the session of a command, which release removes.
@@ -49,7 +55,7 @@ func begin(ctx context.Context, o *Options, m mode) (_ *process, release func(),
 	if o.Args, err = ChangeDirectory(o.Args); err != nil {
 		return nil, nil, err
 	}
-	s := &session{Options: o.Options, Mode: m, OnlySuites: o.OnlySuites, UserTempDir: tempDirOf(o.Env)}
+	s := &session{Options: o.Options, Mode: m, OnlySuites: o.OnlySuites, UserTempDir: tempDirOf(o.Env), ReplaysSaved: o.replaysSaved, NeedsDetector: o.needsDetector}
 	if s.WorkDir, err = os.Getwd(); err != nil {
 		return nil, nil, err
 	}
@@ -57,7 +63,13 @@ func begin(ctx context.Context, o *Options, m mode) (_ *process, release func(),
 	if err != nil {
 		return nil, nil, err
 	}
-	s.Scope = scope{RealEnvtest: settings.realEnvtest, All: o.Simulate}
+	s.Scope = scope{
+		RealEnvtest: settings.realEnvtest,
+		Listed:      slices.Concat(settings.simulate, o.alsoSimulated),
+		All:         o.Simulate,
+		Implied:     o.impliesSimulation,
+		SkipsOthers: o.OnlySuites || m == buildsOnly,
+	}
 	s.Kubernetes = settings.kubernetes
 	end, err := s.create()
 	if err != nil {
@@ -87,6 +99,7 @@ func (p *process) start(ctx context.Context, o *Options) (int, error) {
 
 // Run runs the tests, prints the summary, replays the saved findings and returns the exit code.
 func Run(ctx context.Context, o Options) (code int, err error) {
+	o.replaysSaved = true
 	p, release, err := begin(ctx, &o, runsTests)
 	if err != nil {
 		return 0, err
@@ -110,10 +123,11 @@ func Run(ctx context.Context, o Options) (code int, err error) {
 	if code = sum.print(o.Stderr); code != exitPassed && code != exitFailed {
 		return code, nil
 	}
-	if sum.total().RunsNothing && len(sum.runs) == 0 {
+	total := sum.total()
+	if total.RunsNothing && len(sum.runs) == 0 && len(total.Omissions.BuiltForReplays) == 0 {
 		return code, nil
 	}
-	replayed, err := s.replayAfterTests(ctx, &o, sum.total().Omissions)
+	replayed, err := s.replayAfterTests(ctx, &o, total.Omissions)
 	return cmp.Or(code, replayed), err
 }
 

@@ -23,7 +23,7 @@ func replaySaved(ctx context.Context, all []*ledger) error {
 		later := slices.DeleteFunc(slices.Clone(all[i+1:]), func(other *ledger) bool { return other.built.Dir != l.built.Dir })
 		left := 0
 		for _, f := range l.kept {
-			hasItsTags := func(l *ledger) bool { return slices.Equal(l.built.BuildFlags, f.BuildFlags) }
+			hasItsTags := func(l *ledger) bool { return haveSameTests(l.built.BuildFlags, f.BuildFlags) }
 			if replayed[f.Path] || !hasItsTags(l) && slices.ContainsFunc(later, hasItsTags) {
 				continue
 			}
@@ -35,7 +35,7 @@ func replaySaved(ctx context.Context, all []*ledger) error {
 				left++
 			case r.Outcome != races.Absent || len(later) == 0: // a build with other tags may have the test
 				replayed[f.Path] = true
-				l.addReplayed(f.Configure(l.built), f, *r)
+				l.addReplayed(l.suiteFor(f), f, *r)
 			}
 		}
 		if left > 0 && len(later) == 0 {
@@ -47,10 +47,13 @@ func replaySaved(ctx context.Context, all []*ledger) error {
 
 // replayIfSelected returns nil if the user's arguments leave out the finding's test, under its saved name or a new one.
 func (l *ledger) replayIfSelected(ctx context.Context, f *racefile.RaceFile) (*races.Replayed, error) {
-	s := f.Configure(l.built)
+	s := l.suiteFor(f)
 	isLeftOut, err := l.leavesOut(ctx, s, f.Race.Schedule)
 	if err != nil || isLeftOut {
 		return nil, err
+	}
+	if isDataRace(f) && !hasDetector(s) {
+		return &races.Replayed{Outcome: races.Absent, Race: &f.Race}, nil
 	}
 	r, err := l.options.replay(ctx, s, f)
 	if err == nil && len(r.Renamed) > 0 {
@@ -98,21 +101,26 @@ func (l *ledger) noteUntested(text string) {
 	l.note(noteUntested, code, "%s", text)
 }
 
-// noteOutsideSuites enters the saved findings of the folders in which the session has built no suite.
-func (l *ledger) noteOutsideSuites(left omissions, s *session) error {
+// noteOutsideSuites enters the saved findings of the folders in which the session has built no suite into the first ledger.
+func (s *session) noteOutsideSuites(all []*ledger, left omissions) error {
 	for _, dir := range left.WithFindings {
+		if slices.ContainsFunc(all, func(l *ledger) bool { return len(l.kept) > 0 && userfile.RealPath(l.built.Dir) == dir }) {
+			continue
+		}
 		files, err := racefile.Saved(dir)
 		if err != nil {
 			return err
 		}
-		reason := "has no envtest suite in this build: move the file to its suite, or delete it"
+		reason := "has no tests in this build: pass their -tags, move the file to their package, or delete it"
 		if i := slices.IndexFunc(left.Tagged, func(f taggedFile) bool { return f.Dir == dir }); i >= 0 {
 			reason = "needs -tags " + left.Tagged[i].Tags
 		} else if MatchesAny(s.Scope.RealEnvtest, dir) {
 			reason = "is listed under realEnvtest in vmreplay.yaml: remove it there, or delete the file"
+		} else if slices.Contains(left.BuiltForReplays, dir) {
+			reason = "could not be built for the replay: see above"
 		}
 		for _, f := range files {
-			l.noteUntested(fmt.Sprintf("%s was not replayed, because its package %s", userfile.Relative(f.Path), reason))
+			all[0].noteUntested(fmt.Sprintf("%s was not replayed, because its package %s", userfile.Relative(f.Path), reason))
 		}
 	}
 	return nil
@@ -123,6 +131,9 @@ func absence(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) string
 	if r.Lacks != nil {
 		return fmt.Sprintf("%s could not be tested, because %s", f.Race.ID, r.Lacks.Explain())
 	}
+	if isDataRace(f) && !hasDetector(s) {
+		return f.Race.ID + " was not replayed, because a data race needs a binary with -race, and none could be built"
+	}
 	missing := r.Missing
 	file := userfile.Relative(f.Path)
 	reason := "is gone, and no other test is clearly the same: correct the name in " + file + ", or delete that file"
@@ -131,7 +142,7 @@ func absence(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) string
 		reason = "is skipped: let it run, or delete " + file
 	case missing.Reason == races.Unfocused:
 		reason = "is left out while other specs have the focus: " + removeFocus
-	case len(f.BuildFlags) > 0 && !slices.Equal(f.BuildFlags, s.BuildFlags):
+	case !haveSameTests(f.BuildFlags, nil) && !haveSameTests(f.BuildFlags, s.BuildFlags):
 		reason = "is not in this build: " + file + " was found with " + strings.Join(f.BuildFlags, " ")
 	case missing.Reason == races.NoSpecs:
 		reason = "is a spec, and the suite reports none: let the specs run, or delete " + file

@@ -1,12 +1,49 @@
 package gotest
 
+import (
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
+)
+
 // A scope says which packages run in the simulation. Its folders are absolute, and each may end in "/...".
 type scope struct {
-	// RealEnvtest lists the folders that are never simulated.
-	RealEnvtest []string
-	// All includes every package without envtest.
+	// RealEnvtest lists the folders that are never simulated, and Listed those that are simulated even without envtest.
+	RealEnvtest, Listed []string
+	// All is the value of --simulate.
 	All bool
+	// Implied is set for a search that has found no other suite. It includes all packages but end-to-end tests.
+	Implied bool
+	// SkipsOthers reports that the packages outside the simulation do not run at all.
+	SkipsOthers bool
 }
 
-// includes reports whether a package without envtest is simulated.
-func (s scope) includes(dir string) bool { return s.All && !MatchesAny(s.RealEnvtest, dir) }
+// includes reports whether a package without envtest is simulated in a build with some tags.
+func (s scope) includes(p listedPackage, tags []string) bool {
+	isRequested := s.All || MatchesAny(s.Listed, p.Dir)
+	switch {
+	case !isRequested && !s.Implied, MatchesAny(s.RealEnvtest, p.Dir):
+		return false
+	case s.SkipsOthers && isEndToEnd(p.Dir, tags):
+		// Such tests start programs like docker, which the simulation does not confine, so no wildcard makes them run.
+		return isRequested && p.isNamed()
+	}
+	return true
+}
+
+// isNamed reports whether a pattern without a wildcard matches the package.
+func (l listedPackage) isNamed() bool {
+	return slices.ContainsFunc(l.Match, func(pattern string) bool {
+		return !strings.Contains(pattern, "...") && pattern != "all" && pattern != "work"
+	})
+}
+
+// isEndToEnd reports whether a folder has end-to-end tests. The module's name counts, because they often have their own.
+func isEndToEnd(dir string, tags []string) bool {
+	module := moduleOf(dir)
+	binary := inventory.TestBinary{Dir: path.Join(module.Path, relativeTo(filepath.Dir(module.Dir), dir)), Tags: tags}
+	return binary.IsEndToEnd()
+}

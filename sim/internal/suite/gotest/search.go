@@ -23,22 +23,27 @@ type Limits struct {
 
 // Search builds the suites, replays their saved findings, and searches their tests. After a signal it returns what it has.
 func Search(ctx context.Context, o Options, l Limits) (*SearchOutcome, error) {
-	p, release, err := begin(ctx, &o, buildsOnly)
+	o.replaysSaved = l.Shard <= 1
+	s, built, release, err := buildInSession(ctx, &o)
+	if errors.Is(err, errOnlyOrdinary) && !o.Simulate {
+		// Only the end of the user's command shows that none of its go test commands has a suite.
+		if o.Command != nil {
+			say(o.Stderr, "the command runs again to build its ordinary tests for the search; --simulate saves the first run")
+		}
+		o.impliesSimulation = true
+		s, built, release, err = buildInSession(ctx, &o)
+	}
 	if err != nil {
 		return nil, err
 	}
 	defer release()
-	built, err := p.build(ctx, &o)
+	commands, err := load[invocation](s, invocations)
 	if err != nil {
 		return nil, err
 	}
-	commands, err := load[invocation](p.session, invocations)
-	if err != nil {
-		return nil, err
-	}
-	all, err := openLedgers(&o, built)
-	if err == nil && l.Shard <= 1 {
-		err = errors.Join(replaySaved(ctx, all), all[0].noteOutsideSuites(commonOmissions(commands), p.session))
+	all, err := s.openLedgers(&o, built)
+	if err == nil && o.replaysSaved {
+		err = errors.Join(replaySaved(ctx, all), s.noteOutsideSuites(all, commonOmissions(commands)))
 	}
 	if err != nil {
 		return nil, err
@@ -70,7 +75,7 @@ func searchFor(ctx context.Context, o *Options, l Limits, built []*races.BuiltSu
 }
 
 func selectsTests(r *races.SuiteReport) bool {
-	return r.NoVerdict != "" || r.Trials+r.Rounds+len(r.Broken)+len(r.Retried) > 0
+	return r.NoVerdict != "" || hasTrials(r) || r.Rounds+len(r.Races)+len(r.Broken)+len(r.Retried)+len(r.Unvaried) > 0
 }
 
 // rounds returns how many rounds of the budget belong to the shard.

@@ -19,9 +19,10 @@ const envSession = "VMREPLAY_TEST_SESSION"
 // The entries of a session's folder.
 const (
 	settingsFile = "settings.json"
-	invocations  = "invocations" // a file for each invocation
-	runs         = "runs"        // a file for each binaryRun
-	suites       = "suites"      // a file for each races.BuiltSuite
+	invocations  = "invocations"   // a file for each invocation
+	runs         = "runs"          // a file for each binaryRun
+	suites       = "suites"        // a file for each races.BuiltSuite
+	replayBuilds = "replay-builds" // the same for the binaries that only saved findings need
 )
 
 // A mode says what a session does with each test binary.
@@ -43,13 +44,17 @@ type session struct {
 	WorkDir    string
 	Mode       mode
 	OnlySuites bool
+	// ReplaysSaved is set if the command replays the saved findings of its packages.
+	ReplaysSaved bool
+	// NeedsDetector adds -race to every build.
+	NeedsDetector bool
 
 	dir string
 }
 
 // An invocation is the record of one go test command.
 type invocation struct {
-	// Ordinary counts the packages without envtest that have tests.
+	// Ordinary counts the packages with tests that neither use envtest nor are simulated.
 	Ordinary      int
 	OnRealEnvtest []string
 	// LeftOut counts the packages with tests that --suites has left out.
@@ -76,6 +81,8 @@ type binaryRun struct {
 	Args       suite.Args
 	// Tags are the build tags of the binary.
 	Tags string
+	// NoCluster is as in suite.Options.
+	NoCluster bool
 }
 
 // create writes the session's folder. The other processes stop when end is called, or when this process dies.
@@ -88,7 +95,8 @@ func (s *session) create() (end func(), err error) {
 		return nil, err
 	}
 	return func() { settings.Close() }, cmp.Or(json.NewEncoder(settings).Encode(s), syscall.Flock(int(settings.Fd()), syscall.LOCK_EX),
-		os.Mkdir(filepath.Join(s.dir, invocations), 0o700), os.Mkdir(filepath.Join(s.dir, runs), 0o700), os.Mkdir(filepath.Join(s.dir, suites), 0o700))
+		os.Mkdir(filepath.Join(s.dir, invocations), 0o700), os.Mkdir(filepath.Join(s.dir, runs), 0o700), os.Mkdir(filepath.Join(s.dir, suites), 0o700),
+		os.Mkdir(filepath.Join(s.dir, replayBuilds), 0o700))
 }
 
 // join opens the session that has started this process, and returns a context that ends with it.

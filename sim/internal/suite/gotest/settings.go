@@ -1,9 +1,8 @@
 package gotest
 
 import (
-	"path/filepath"
-
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
@@ -12,7 +11,9 @@ import (
 type projectSettings struct {
 	// realEnvtest holds the absolute patterns of the packages that stay out of the simulation.
 	realEnvtest []string
-	kubernetes  kubeversion.VersionChoice
+	// simulate holds those of the packages that are simulated although they use no envtest.
+	simulate   []string
+	kubernetes kubeversion.VersionChoice
 }
 
 // readSettings reads the vmreplay.yaml that applies to a folder. kubernetesFlag, if set, overrides the file's version.
@@ -22,11 +23,10 @@ func readSettings(dir, kubernetesFlag string) (s projectSettings, _ error) {
 		return s, err
 	}
 	for _, pattern := range file.RealEnvtest {
-		folder, err := filepath.Abs(pattern)
-		if err != nil {
-			return s, err
-		}
-		s.realEnvtest = append(s.realEnvtest, folder)
+		s.realEnvtest = append(s.realEnvtest, userfile.Absolute(pattern))
+	}
+	for _, pattern := range file.Simulate {
+		s.simulate = append(s.simulate, userfile.Absolute(pattern))
 	}
 	s.kubernetes, err = kubeversion.Explicit(kubernetesFlag, file.Kubernetes)
 	return s, err

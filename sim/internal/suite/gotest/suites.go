@@ -20,7 +20,7 @@ import (
 )
 
 // keep lets the command run a test binary again when go test has ended, in the same folder and with the same variables.
-func (s *session) keep(binary string, args suite.Args) error {
+func (s *session) keep(folder, binary string, args suite.Args) error {
 	here, err := os.Getwd()
 	if err != nil {
 		return err
@@ -34,12 +34,12 @@ func (s *session) keep(binary string, args suite.Args) error {
 	if err := linkOrCopy(binary, kept.Binary); err != nil {
 		return fmt.Errorf("cannot keep the test binary for further runs: %w", err)
 	}
-	return s.save(suites, kept)
+	return s.save(folder, kept)
 }
 
 // keptSuites returns one suite for each package and choice of tests, however many processes have run it.
-func (s *session) keptSuites() ([]*races.BuiltSuite, error) {
-	all, err := load[*races.BuiltSuite](s, suites)
+func (s *session) keptSuites(folder string) ([]*races.BuiltSuite, error) {
+	all, err := load[*races.BuiltSuite](s, folder)
 	if err != nil {
 		return nil, err
 	}
@@ -53,17 +53,26 @@ func (s *session) keptSuites() ([]*races.BuiltSuite, error) {
 // Build builds the suites that o.Args or o.Command select, and runs none of their tests. The output of go test is printed
 // only if it fails. The suites can be run until release is called.
 func Build(ctx context.Context, o Options) (_ []*races.BuiltSuite, release func(), _ error) {
-	p, release, err := begin(ctx, &o, buildsOnly)
+	_, all, release, err := buildInSession(ctx, &o)
+	return all, release, err
+}
+
+// buildInSession is Build, and also returns the session.
+func buildInSession(ctx context.Context, o *Options) (_ *session, _ []*races.BuiltSuite, release func(), _ error) {
+	p, release, err := begin(ctx, o, buildsOnly)
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, nil, err
 	}
-	all, err := p.build(ctx, &o)
+	all, err := p.build(ctx, o)
 	if err != nil {
 		release()
-		return nil, nil, err
+		return nil, nil, nil, err
 	}
-	return all, release, nil
+	return p.session, all, release, nil
 }
+
+// errOnlyOrdinary means that the packages have tests, but no envtest suite, not even behind a build tag.
+var errOnlyOrdinary = errors.New("expected a package to simulate, found none: a folder or tag named e2e needs --simulate and a pattern without a wildcard, and a folder under realEnvtest is never simulated")
 
 func (p *process) build(ctx context.Context, o *Options) ([]*races.BuiltSuite, error) {
 	var output bytes.Buffer
@@ -72,22 +81,25 @@ func (p *process) build(ctx context.Context, o *Options) ([]*races.BuiltSuite, e
 	if err != nil {
 		return nil, err
 	}
-	all, err := p.session.keptSuites()
+	all, err := p.session.keptSuites(suites)
 	commands, unread := load[invocation](p.session, invocations)
 	if len(all) == 0 {
 		for _, text := range commonOmissions(commands).describeTagged(p.session.WorkDir) {
 			say(o.Stderr, text)
 		}
 	}
-	isBroken := slices.ContainsFunc(commands, func(i invocation) bool { return i.Broken })
+	total := (&summary{invocations: commands}).total()
+	hasSuites := len(all)+len(total.OnRealEnvtest)+len(total.Omissions.Tagged)+len(total.Omissions.Simulated) > 0
 	switch err := cmp.Or(ctx.Err(), err, unread); {
 	case err != nil:
 		return nil, err
-	case isBroken || code != 0 && (o.Command == nil || len(all) == 0): // the ginkgo command misses the reports of the suites
+	case !total.Broken && !hasSuites && total.Ordinary > 0: // the command may have failed for lack of their output
+		return nil, errOnlyOrdinary
+	case total.Broken || code != 0 && (o.Command == nil || len(all) == 0): // the ginkgo command misses the reports of the suites
 		_, _ = output.WriteTo(o.Stderr) // the error below is the one that matters
 		return nil, errors.New("the tests do not build, or go test rejects an argument: see above")
 	case len(all) == 0:
-		return nil, errors.New("expected a package whose tests use envtest, found none: name one, with the -tags that it needs")
+		return nil, errors.New("expected a package to simulate, found none: name one with the -tags that it needs, and add --simulate if it uses no envtest")
 	case code != 0:
 		say(o.Stderr, fmt.Sprintf("the command has ended with exit code %d after %s, so any later suite is left out", code, render.Plural(len(all), "suite")))
 	}

@@ -45,6 +45,9 @@ func (s *summary) print(w io.Writer) int {
 		lines = append(lines, strings.Join(filter, " ")+" selects no spec of any suite")
 	}
 	lines = append(lines, s.describeKubernetes()...)
+	if !all.RunsNothing && !all.Broken && len(s.runs) == 0 && all.Ordinary+all.LeftOut > 0 && !s.options.Simulate {
+		lines = append(lines, "--simulate, or the key simulate in vmreplay.yaml, runs ordinary tests in virtual time and without a network")
+	}
 	if !all.RunsNothing || len(s.runs) > 0 {
 		lines = append(lines, s.headline(all))
 	}
@@ -110,7 +113,7 @@ func (s *summary) verdict(all invocation) (code int, reason string) {
 	case s.options.Strict && !anyRun(passesATest) && anyRun(hidesSpecs):
 		return exitNoVerdict, "no verdict: --strict expects a test to run, and the specs could not be counted: see above"
 	case s.options.Strict && !anyRun(passesATest):
-		return exitFailed, "--strict: expected a test of an envtest suite to run, found none: check the packages, their -tags, and why tests are skipped"
+		return exitFailed, "--strict: expected a test to run in the simulation, found none: check the packages, their -tags, and why tests are skipped"
 	}
 	return exitPassed, ""
 }
@@ -156,7 +159,7 @@ func (s *summary) headline(all invocation) string {
 			unfinished++
 		}
 	}
-	parts := []string{"no envtest suite ran in the simulation"}
+	parts := []string{"nothing ran in the simulation"}
 	if len(packages) > 0 {
 		parts[0] = fmt.Sprintf("%s in %v of virtual time: %d passed, %d failed, %d skipped", render.Plural(len(packages), "suite"), elapsed.Round(time.Second), counts.Passed, counts.Failed, counts.Skipped)
 	}
@@ -184,6 +187,9 @@ func (s *summary) headline(all invocation) string {
 // repeatFlags returns the flags of vmreplay on which a run depends.
 func (o *Options) repeatFlags() string {
 	flags := fmt.Sprintf("--seed %d --date %s", o.Seed, strings.TrimSuffix(o.Start.Format(time.RFC3339), "T00:00:00Z"))
+	if o.Simulate {
+		flags += " --simulate"
+	}
 	if o.KubernetesFlag != "" {
 		flags += " --kubernetes " + o.KubernetesFlag
 	}

@@ -19,7 +19,7 @@ func (p *process) suitesAmong(ctx context.Context, m *inventory.SourceModule, al
 	for _, b := range all {
 		switch {
 		case b.IsEndToEnd() || b.NeedsCluster() || MatchesAny(p.session.Scope.RealEnvtest, filepath.Join(m.Dir, b.Dir)):
-		case b.IsSuite():
+		case b.IsSuite() || MatchesAny(p.session.Scope.Listed, filepath.Join(m.Dir, b.Dir)):
 			found = append(found, b)
 		default:
 			tags := joinTags(g.tags(), b.Tags)
@@ -32,7 +32,7 @@ func (p *process) suitesAmong(ctx context.Context, m *inventory.SourceModule, al
 			args = append(args, b.String())
 		}
 		listed, _ := p.goList(ctx, args) // go test reports the error to a user who passes these tags
-		importPaths := classify(listed, scope{}).suites
+		importPaths := classify(listed, scope{}, nil).suites
 		for _, b := range unknown[tags] {
 			if slices.Contains(importPaths, path.Join(m.Path, b.Dir)) {
 				found = append(found, b)
@@ -51,7 +51,7 @@ func joinTags(lists ...[]string) string {
 // tags add no end-to-end suite. There is no command if there is no suite, and one unless tags conflict.
 func SelectSuites(ctx context.Context, dir string) [][]string {
 	settings, _ := readSettings(dir, "") // vmreplay test reports the error
-	p := &process{session: &session{Scope: scope{RealEnvtest: settings.realEnvtest}}, env: os.Environ()}
+	p := &process{session: &session{Scope: scope{RealEnvtest: settings.realEnvtest, Listed: settings.simulate}}, env: os.Environ()}
 	m := inventory.Read(dir, nil, inventory.IsOutsideWildcards)
 	all := m.Binaries()
 	found := p.suitesAmong(ctx, m, all, goArgs{})

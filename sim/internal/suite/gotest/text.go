@@ -89,8 +89,12 @@ func (out *SearchOutcome) notes(kind string) []string {
 // extent says how much of a suite was searched.
 func extent(r *finding.Report) string {
 	s, rounds := r.Suite, r.Schedules.Total()
+	skipped := ""
+	if s.Unvaried > 0 {
+		skipped = "; skipped " + render.Plural(s.Unvaried, "test") + " with nothing to vary"
+	}
 	if rounds == 0 {
-		return "no test"
+		return "no test" + skipped
 	}
 	text := render.Plural(s.Tests, "test") + " in " + render.Plural(rounds, "round")
 	if len(r.Shards) < r.Of {
@@ -99,10 +103,42 @@ func extent(r *finding.Report) string {
 	if s.Stuck > 0 {
 		text += fmt.Sprintf(", of which %d got stuck", s.Stuck)
 	}
-	return text + fmt.Sprintf("; tried %d of the %d schedules that cover each place once", s.Tried, s.Trials)
+	if trials := describeTrials(s); trials != "" {
+		text += "; tried " + trials
+	}
+	return text + skipped
 }
 
-func (out *SearchOutcome) hasSearched() bool { return out.Reports[0].Suite.Command != "" }
+// describeTrials says how many of the systematic schedules have run, or returns "" if there are none.
+func describeTrials(s *finding.SuiteDetails) string {
+	var parts []string
+	if s.Trials > 0 {
+		parts = append(parts, fmt.Sprintf("%d of the %d schedules that cover each place once", s.Tried, s.Trials))
+	}
+	if s.StallTrials > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s", s.StallsTried, render.Plural(s.StallTrials, "stall")))
+	}
+	return strings.Join(parts, ", and ")
+}
+
+// whyUnvaried explains races.SuiteReport.Unvaried.
+const whyUnvaried = "no request, no second goroutine and no random choice"
+
+// hasNothingToVary reports whether the search has skipped all its tests for that reason.
+func (out *SearchOutcome) hasNothingToVary() bool {
+	unvaried := 0
+	for _, r := range out.Reports {
+		if r.Suite.Tests+r.Suite.Trials+r.Suite.StallTrials > 0 {
+			return false
+		}
+		unvaried += r.Suite.Unvaried
+	}
+	return unvaried > 0
+}
+
+func (out *SearchOutcome) hasSearched() bool {
+	return slices.ContainsFunc(out.Reports, func(r *finding.Report) bool { return r.Suite.Command != "" })
+}
 
 // nothing is the headline if there is no finding.
 func (out *SearchOutcome) nothing() string {
@@ -111,6 +147,8 @@ func (out *SearchOutcome) nothing() string {
 		return "no race was found, but a test fails without any fault"
 	case out.hasNote(exitNoVerdict):
 		return "no verdict"
+	case out.hasNothingToVary():
+		return "nothing to vary: the tests pass, and have " + whyUnvaried
 	case out.hasSearched():
 		return render.NothingFound
 	}

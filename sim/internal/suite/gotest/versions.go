@@ -16,6 +16,9 @@ func serverVersions(choices []kubeversion.VersionChoice) (all []finding.ServerVe
 }
 
 func (l *ledger) addKubernetes(choices ...kubeversion.VersionChoice) {
+	if l.built.NoCluster {
+		return
+	}
 	l.report.Suite.Kubernetes = finding.WithVersions(l.report.Suite.Kubernetes, serverVersions(choices)...)
 }
 
@@ -46,7 +49,9 @@ func (all packagesByVersion) describe() (lines []string) {
 func (s *summary) describeKubernetes() []string {
 	all := packagesByVersion{}
 	for _, r := range s.runs {
-		all.add(r.Package, serverVersions(r.AllKubernetes()))
+		if !r.NoCluster {
+			all.add(r.Package, serverVersions(r.AllKubernetes()))
+		}
 	}
 	return all.describe()
 }

@@ -92,7 +92,11 @@ func becomeHost(host string) error {
 	if err != nil {
 		return err
 	}
-	err = syscall.Exec(host, append([]string{host, wire.HostCommand, self}, os.Args[1:]...), os.Environ())
+	env := os.Environ()
+	if !linksEnvtest {
+		env = append(env, wire.EnvNoCluster+"=1")
+	}
+	err = syscall.Exec(host, append([]string{host, wire.HostCommand, self}, os.Args[1:]...), env)
 	return fmt.Errorf("cannot start %s: %w", host, err)
 }
 

@@ -71,6 +71,9 @@ type streak struct {
 
 func installLoops(h *host) *loops {
 	l := &loops{host: h, working: map[uint64]*streak{}}
+	if testsAQueue() {
+		return l
+	}
 	onWorkQueue = func(name string) func(string, any, time.Duration) {
 		q := &queue{name: name, streaks: map[any]*streak{}, waiting: map[any]bool{}}
 		return func(op string, key any, delay time.Duration) {

@@ -9,6 +9,8 @@ const (
 	EnvHost = "VMREPLAY_TEST_HOST"
 	// HostCommand is the hidden command that simulates a test binary. Its arguments are the binary and its flags.
 	HostCommand = "test-binary"
+	// EnvNoCluster tells HostCommand that the binary does not link envtest.
+	EnvNoCluster = "VMREPLAY_TEST_NO_CLUSTER"
 	// EnvSettings names the journal of a simulated test binary, a file that begins with the BinarySettings as JSON. The
 	// settings of a large suite would not fit into a variable.
 	EnvSettings = "VMREPLAY_TEST_SETTINGS"
