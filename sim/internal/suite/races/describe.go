@@ -92,7 +92,8 @@ func (a *analysis) relocate(sides []Contender, before *suite.SuiteResult) {
 	for i := range sides {
 		side := &sides[i]
 		then, now := before.Test(side.Test), a.result.Test(side.Test)
-		if side.Point == "" || now == nil {
+		_, isStall := wire.ParseSyncPoint(side.Point)
+		if side.Point == "" || now == nil || isStall {
 			continue
 		}
 		old := first(then.Operations, func(o *suite.Operation) bool { return o.Point.String() == side.Point })

@@ -46,8 +46,8 @@ func describeStall(s wire.AppliedStall) string {
 	return Contender{Text: text, Stack: s.Stack[:min(len(s.Stack), 1)]}.String()
 }
 
-func sideOfVisit(v *wire.SyncVisit) Contender {
-	return Contender{Text: goroutineAt(&v.SyncPlace) + " " + actionAt(&v.SyncPlace), Stack: v.Stack}
+func sideOfVisit(test string, v *wire.SyncVisit) Contender {
+	return Contender{Text: goroutineAt(&v.SyncPlace) + " " + actionAt(&v.SyncPlace), Stack: v.Stack, Test: test, Point: v.Point().String()}
 }
 
 // explainStalls completes the race of a schedule with stalls. Many stalls lead to one wrong order, so the failed assertion
@@ -60,11 +60,17 @@ func (a *analysis) explainStalls(r *Race) {
 
 	stalls := a.stalls()
 	stall := stalls[len(stalls)-1]
-	late := sideOfVisit(&stall.SyncVisit)
+	var test string
+	for _, t := range a.result.Tests {
+		if len(t.Stalls) > 0 {
+			test = t.Name
+		}
+	}
+	late := sideOfVisit(test, &stall.SyncVisit)
 	assertion := Contender{Text: "the test fails", Stack: f.Stack}
 	switch {
 	case stall.Overtaker != nil:
-		r.Sides = []Contender{sideOfVisit(stall.Overtaker), late}
+		r.Sides = []Contender{sideOfVisit(test, stall.Overtaker), late}
 	case a.failing.End < stall.At+stall.Delay:
 		r.Sides = []Contender{assertion, late}
 	default:

@@ -24,7 +24,9 @@ type stallLimits struct {
 
 // isTimeLimit reports whether a timer of a passing run is a limit of the test. Such a timer never fires, unlike one with
 // which the test polls or sleeps.
-func isTimeLimit(t wire.TimerUse) bool { return t.ByTest && !t.Repeats && t.FiredAt == 0 }
+func isTimeLimit(t wire.TimerUse) bool { return isOfTest(t) && !t.Repeats && t.FiredAt == 0 }
+
+func isOfTest(t wire.TimerUse) bool { return t.ByTest || t.InTestFile }
 
 // stallLimitsOf takes a surveyed test that has passed, and its run. The limits of the tests around it count too.
 func stallLimitsOf(test *suite.TestRun, r *suite.SuiteResult) stallLimits {
@@ -46,7 +48,7 @@ func stallLimitsOf(test *suite.TestRun, r *suite.SuiteResult) stallLimits {
 		_, longest, _ = Room(waits)
 	}
 	for _, t := range timers {
-		if delay := rounded(t.Length * 6 / 5); !t.ByTest && delay > l.long && delay <= longest {
+		if delay := rounded(t.Length * 6 / 5); !isOfTest(t) && delay > l.long && delay <= longest {
 			l.outlasting = append(l.outlasting, delay)
 		}
 	}
@@ -57,7 +59,7 @@ func stallLimitsOf(test *suite.TestRun, r *suite.SuiteResult) stallLimits {
 }
 
 // expiredLimit returns the length of the test's time limit at whose end a test has failed, or 0. passing is the same test
-// without faults. A goroutine in a test file may have a limit of its own, which shows only now.
+// without faults. The limit may be new to the search, as when the stall is in a parallel test.
 func expiredLimit(failing, passing *suite.TestRun) time.Duration {
 	if failing.Sync == nil || passing.Sync == nil {
 		return 0
@@ -66,7 +68,7 @@ func expiredLimit(failing, passing *suite.TestRun) time.Duration {
 	for _, t := range failing.Sync.Timers {
 		hasJustFired := t.FiredAt > 0 && failing.End-t.FiredAt <= briefStall
 		usuallyFires := slices.ContainsFunc(passing.Sync.Timers, func(usual wire.TimerUse) bool { return usual.Place == t.Place && usual.FiredAt > 0 })
-		if (t.ByTest || t.InTestFile) && !t.Repeats && t.Firings == 1 && hasJustFired && !usuallyFires {
+		if isOfTest(t) && !t.Repeats && t.Firings == 1 && hasJustFired && !usuallyFires {
 			shortest = min(cmp.Or(shortest, t.Length), t.Length)
 		}
 	}

@@ -47,10 +47,10 @@ func (a *analysis) judgeStalls() verdict {
 	for _, s := range stalls {
 		over = max(over, s.At+s.Delay)
 	}
-	if limit == 0 && a.failing.End <= over+briefStall {
-		wait := a.curingWait(stalls)
-		if wait > 0 {
-			return verdict{class: TestRace, evidence: []string{fmt.Sprintf("the test goes on while the goroutine is still late, and passes if it waits %v first", wait)}}
+	if limit == 0 && a.failing.End < over {
+		isCured := a.isCuredByWaiting(stalls)
+		if isCured {
+			return verdict{class: TestRace, evidence: []string{"the test goes on while the goroutine is still late, and passes if it waits for that goroutine"}}
 		}
 	}
 	return a.judgeLastingStall(stalls, over, limit)
@@ -70,24 +70,28 @@ func (a *analysis) needsMostOf(limit time.Duration) bool {
 	return !a.adoptIfFails(shorter)
 }
 
-// curingWait returns a time for which the test's goroutine can wait at one of its last points so that the test passes, or 0.
-func (a *analysis) curingWait(stalls []wire.AppliedStall) time.Duration {
+// isCuredByWaiting reports whether the test passes if it outwaits the stalls, at its last point or in a sleep.
+func (a *analysis) isCuredByWaiting(stalls []wire.AppliedStall) bool {
 	if a.failing.Sync == nil || stallsOnlyTest(stalls) {
-		return 0
+		return false
 	}
 	wait := rounded(a.schedule.totalDelay() + shortDelay)
 	patient := []Schedule{a.paused(a.schedule, wait)}
-	for _, visit := range slices.Backward(a.failing.Sync.Latest) {
-		patient = append(patient, a.schedule.with(engine.Fault{Point: visit.Point().String(), Delay: wait}))
+	latest := a.failing.Sync.Latest
+	for i, visit := range slices.Backward(latest) {
+		// A wait at any other point may keep the test from causing the race at all.
+		if i == len(latest)-1 || visit.Verb == wire.SyncSleep {
+			patient = append(patient, a.schedule.with(engine.Fault{Point: visit.Point().String(), Delay: wait}))
+		}
 	}
 	for _, s := range patient {
 		result := a.run(s)
 		keepsStalls := len(a.schedule.Unapplied(result)) == 0
 		if keepsStalls && a.getsFurther(a.testIn(result)) {
-			return wait
+			return true
 		}
 	}
-	return 0
+	return false
 }
 
 func stallsOnlyTest(stalls []wire.AppliedStall) bool {
