@@ -27,9 +27,21 @@ type workload struct {
 	doneAt time.Duration
 }
 
-func installWorkload(elapsed func() time.Duration) {
+// progressInterval is the virtual time after which busy goroutines tell the watchdog that they have not stopped the clock.
+const progressInterval = 20 * time.Millisecond
+
+func installWorkload(elapsed func() time.Duration, reportProgress func()) {
 	var w workload
-	onBusy = func(points int) time.Duration { return w.add(points, elapsed()) }
+	var reported time.Duration
+	onBusy = func(points int) time.Duration {
+		now := elapsed()
+		sleep := w.add(points, now)
+		if sleep > 0 && now-reported > progressInterval {
+			reported = now
+			reportProgress()
+		}
+		return sleep
+	}
 }
 
 // add returns how long the goroutine that has passed some more points must sleep.

@@ -126,7 +126,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		entries.start = timerTime()
 		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}
 		installFinalizers()
-		installWorkload(entries.elapsed)
+		installWorkload(entries.elapsed, func() { l.ReportProgress(env) })
 		n := installNetwork(h, s.FirstPort)
 		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
 		queues := installLoops(h)
