@@ -126,3 +126,15 @@ func TestSavedFindingsOutsideSuitesAreCounted(t *testing.T) {
 	expectRun(t, "./...", false, exitPassed, `has no tests in this build.* needs -tags slow.* 2 saved findings could not be replayed`)
 	expectRun(t, "./unit", false, exitPassed, `1 package of other tests$`)
 }
+
+func TestOutcomeOfASearchWithoutRequests(t *testing.T) {
+	for pattern, found := range map[string]races.SuiteReport{
+		"no test; skipped 1 test with nothing to vary done nothing to vary": {},
+		"rounds; tried 2 of 7 stalls; skipped 1 test .* nothing was found$": {Rounds: 2, StallTrials: 7, StallsTried: 2, Searched: []string{"rings"}},
+	} {
+		l := sampleLedger(t, Judging{})
+		found.Unvaried = []string{"adds"}
+		l.addSearch(&found, Limits{Budget: 2}, false)
+		expectOutcome(t, l, exitPassed, pattern)
+	}
+}
