@@ -47,8 +47,8 @@ var syncPoints = &patch.Patch{
 		// The timers of a test show how long a stall may be.
 		patch.Struct("runtime/time.go", "timer").AddFields(`firedAt int64`),
 		patch.Func("runtime/time.go", "timer.unlockAndRun").Prepend(`t.firedAt = now`),
-		patch.Func("runtime/time.go", "newTimer").Statement("t.modify(").Before(`reportTimer(&t.timer, when, period)`),
-		patch.Func("runtime/time.go", "resetTimer").Prepend(`reportTimer(&t.timer, when, period)`),
+		patch.Func("runtime/time.go", "newTimer").Statement("t.modify(").Before(`when = reportTimer(&t.timer, when, period)`),
+		patch.Func("runtime/time.go", "resetTimer").Prepend(`when = reportTimer(&t.timer, when, period)`),
 	},
 	Adds: added(
 		"runtime/vmreplay_simulator.go",

@@ -12,7 +12,7 @@ import (
 var onSync func(operation syncOperation, object unsafe.Pointer) time.Duration
 
 //go:linkname onTimer runtime.vmreplayOnTimer
-var onTimer func(length time.Duration, repeats bool, firedAt *int64)
+var onTimer func(length time.Duration, repeats bool, firedAt *int64) (extension time.Duration)
 
 // choices counts the random numbers and the orders of maps that the suite has drawn.
 //
@@ -150,16 +150,17 @@ func (s *stalls) touch(test *scope, v visit, object unsafe.Pointer) {
 }
 
 // setTimer implements onTimer.
-func (s *stalls) setTimer(length time.Duration, repeats bool, firedAt *int64) {
+func (s *stalls) setTimer(length time.Duration, repeats bool, firedAt *int64) time.Duration {
 	test := s.scopes.current()
 	if test == nil || test.sync == nil || length < timerResolution/2 {
-		return
+		return 0
 	}
 	p := s.places.current(setsTimer, s.scopes.isLeftover())
 	if p == nil {
-		return
+		return 0
 	}
 	parent, _ := creator()
 	byTest := p.OnTest || s.helped[parent] && len(p.Stack) == 0
 	test.sync.timers.add(p, wire.TimerUse{Length: length.Round(timerResolution), Repeats: repeats, ByTest: byTest}, firedAt)
+	return s.settings.Stalls[test.Name].Extensions[p.key]
 }

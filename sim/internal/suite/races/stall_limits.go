@@ -45,10 +45,11 @@ func stallLimitsOf(test *suite.TestRun, r *suite.SuiteResult) stallLimits {
 	l := stallLimits{limits: limitsOf(waits)}
 	longest := maxDelay
 	if waits.ShortestLimit > 0 {
-		_, longest, _ = Room(waits)
+		_, _, total := Room(waits)
+		longest = min(total, maxDelay)
 	}
 	for _, t := range timers {
-		if delay := rounded(t.Length * 6 / 5); !isOfTest(t) && delay > l.long && delay <= longest {
+		if delay := (t.Length * 11 / 10).Round(time.Millisecond); !isOfTest(t) && delay > l.long && delay <= longest {
 			l.outlasting = append(l.outlasting, delay)
 		}
 	}
@@ -58,18 +59,17 @@ func stallLimitsOf(test *suite.TestRun, r *suite.SuiteResult) stallLimits {
 	return l
 }
 
-// expiredLimit returns the length of the test's time limit at whose end a test has failed, or 0. passing is the same test
+// expiredLimit returns the time limit at whose end a test has failed, or the zero value. passing is the same test
 // without faults. The limit may be new to the search, as when the stall is in a parallel test.
-func expiredLimit(failing, passing *suite.TestRun) time.Duration {
+func expiredLimit(failing, passing *suite.TestRun) (shortest wire.TimerUse) {
 	if failing.Sync == nil || passing.Sync == nil {
-		return 0
+		return shortest
 	}
-	var shortest time.Duration
 	for _, t := range failing.Sync.Timers {
 		hasJustFired := t.FiredAt > 0 && failing.End-t.FiredAt <= briefStall
 		usuallyFires := slices.ContainsFunc(passing.Sync.Timers, func(usual wire.TimerUse) bool { return usual.Place == t.Place && usual.FiredAt > 0 })
-		if isOfTest(t) && !t.Repeats && t.Firings == 1 && hasJustFired && !usuallyFires {
-			shortest = min(cmp.Or(shortest, t.Length), t.Length)
+		if isOfTest(t) && !t.Repeats && t.Firings == 1 && hasJustFired && !usuallyFires && t.Length <= cmp.Or(shortest.Length, t.Length) {
+			shortest = t
 		}
 	}
 	return shortest

@@ -30,10 +30,10 @@ func (a *analysis) surveyed(s Schedule) *suite.SuiteResult {
 func (a *analysis) judgeStalls() verdict {
 	passing := a.testIn(a.surveyed(a.schedule.withoutFaults()))
 	limit := expiredLimit(a.failing, passing)
-	if limit > 0 {
-		needsTooLong := a.needsMostOf(limit)
-		if needsTooLong {
-			return verdict{excuse: fmt.Sprintf("it needs stalls that use up most of the test's own limit of %v", limit)}
+	if limit.Length > 0 {
+		patient := a.withLongerLimit(limit)
+		if a.getsFurther(patient) {
+			return a.judgeTightLimit(limit.Length)
 		}
 	}
 	stalls := a.stalls()
@@ -47,27 +47,34 @@ func (a *analysis) judgeStalls() verdict {
 	for _, s := range stalls {
 		over = max(over, s.At+s.Delay)
 	}
-	if limit == 0 && a.failing.End < over {
+	if limit.Length == 0 && a.failing.End < over {
 		isCured := a.isCuredByWaiting(stalls)
 		if isCured {
 			return verdict{class: TestRace, evidence: []string{"the test goes on while the goroutine is still late, and passes if it waits for that goroutine"}}
 		}
 	}
-	return a.judgeLastingStall(stalls, over, limit)
+	return a.judgeLastingStall(stalls, over, limit.Length)
 }
 
-// needsMostOf reports whether the failure goes away if the stalls leave the test a fair part of a time limit.
-func (a *analysis) needsMostOf(limit time.Duration) bool {
-	_, _, allowed := Room(wire.Waits{ShortestLimit: limit})
-	total := a.schedule.totalDelay()
-	if total <= allowed {
-		return false
-	}
-	factor := float64(allowed) / float64(total)
-	shorter := a.schedule.withDelays(func(d time.Duration) time.Duration {
+// withLongerLimit runs the smallest schedule with a test that waits longer, by more than the stalls take.
+func (a *analysis) withLongerLimit(limit wire.TimerUse) *suite.TestRun {
+	extensions := map[string]time.Duration{limit.Place: limit.Length + 2*a.schedule.totalDelay()}
+	return a.testIn(a.runChanged(a.schedule, func(c *suite.Invocation) {
+		c.Plan.Stalls[a.failing.Name] = wire.StallPlan{Extensions: extensions}
+	}))
+}
+
+// judgeTightLimit judges a test that merely runs out of time. Any test does that on a machine that is slow enough, so it is
+// a finding only if stalls of a tenth of the limit suffice.
+func (a *analysis) judgeTightLimit(limit time.Duration) verdict {
+	factor := min(float64(limit/10)/float64(a.schedule.totalDelay()), 1)
+	stillFails := a.adoptIfFails(a.schedule.withDelays(func(d time.Duration) time.Duration {
 		return time.Duration(float64(d) * factor).Truncate(time.Millisecond)
-	})
-	return !a.adoptIfFails(shorter)
+	}))
+	if !stillFails {
+		return verdict{excuse: fmt.Sprintf("the stalls merely use up the test's own limit of %v", limit)}
+	}
+	return verdict{class: TestRace, evidence: []string{fmt.Sprintf("the test's limit of %v leaves too little room: the test passes with a longer one", limit)}}
 }
 
 // isCuredByWaiting reports whether the test passes if it outwaits the stalls, at its last point or in a sleep.
@@ -99,11 +106,11 @@ func stallsOnlyTest(stalls []wire.AppliedStall) bool {
 }
 
 // judgeLastingStall judges a failure that waiting does not cure. over is the end of the last stall, and limit is the
-// result of expiredLimit.
+// length of the expiredLimit.
 func (a *analysis) judgeLastingStall(stalls []wire.AppliedStall, over, limit time.Duration) verdict {
 	var evidence []string
 	if limit > 0 && a.failing.End > over {
-		evidence = append(evidence, fmt.Sprintf("the test waits in vain for its whole limit of %v, although every goroutine goes on", limit))
+		evidence = append(evidence, fmt.Sprintf("the test waits in vain for its limit of %v, and for a longer one", limit))
 		if len(a.failing.Operations) > 0 {
 			resynced := a.resynced(a.schedule, (over+a.failing.End)/2)
 			if a.getsFurther(resynced) && !stallsOnlyTest(stalls) {
@@ -121,7 +128,10 @@ func (a *analysis) judgeLastingStall(stalls []wire.AppliedStall, over, limit tim
 	case holdsForAll(stalls, isBetweenWorkers) && a.failing.End >= over:
 		return verdict{class: ControllerBug, evidence: append(evidence, "two goroutines of the code under test only change their order, and the test fails when both have gone on")}
 	}
-	return verdict{class: Undecided, evidence: append(evidence, "the test passes without the stall, and no run shows that waiting would cure it")}
+	if evidence == nil {
+		evidence = []string{"the test passes without the stall, and no run shows that waiting would cure it"}
+	}
+	return verdict{class: Undecided, evidence: evidence}
 }
 
 // inCodeUnderTest reports whether the innermost line of a stack in the user's module is outside the test files.

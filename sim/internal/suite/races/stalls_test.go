@@ -41,8 +41,8 @@ func TestStallsStayBelowTheTestsLimits(t *testing.T) {
 		"a limit":                  {[]wire.TimerUse{{Length: 100 * ms, ByTest: true}}, []time.Duration{30 * ms}},
 		"a limit of a goroutine":   {[]wire.TimerUse{{Length: 100 * ms, InTestFile: true}}, []time.Duration{30 * ms}},
 		"a polling interval":       {[]wire.TimerUse{{Length: 10 * ms, ByTest: true, FiredAt: ms}}, []time.Duration{usualDelay}},
-		"a resync within the room": {[]wire.TimerUse{resync, {Length: 30 * time.Second, ByTest: true}}, []time.Duration{usualDelay, 1200 * ms}},
-		"a resync beyond the room": {[]wire.TimerUse{resync, {Length: 2 * time.Second, ByTest: true}}, []time.Duration{usualDelay}},
+		"a resync within the room": {[]wire.TimerUse{resync, {Length: 30 * time.Second, ByTest: true}}, []time.Duration{usualDelay, 1100 * ms}},
+		"a resync beyond the room": {[]wire.TimerUse{resync, {Length: 1500 * ms, ByTest: true}}, []time.Duration{usualDelay}},
 	} {
 		test := surveyedTest("TestA")
 		test.Sync.Timers = c.timers

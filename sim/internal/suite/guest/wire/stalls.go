@@ -52,6 +52,8 @@ func ParseSyncPoint(text string) (_ SyncPoint, ok bool) {
 type StallPlan struct {
 	Stalls []PlannedStall `json:",omitempty"`
 	Noise  StallNoise     `json:",omitzero"`
+	// Extensions lengthens the timers of a TimerUse.Place, which makes the test of a control run more patient.
+	Extensions map[string]time.Duration `json:",omitempty"`
 }
 
 // A PlannedStall holds the goroutine that comes to a point.
