@@ -1,0 +1,5 @@
+//go:build !race
+
+package guest
+
+func raceReports() int { return 0 }
