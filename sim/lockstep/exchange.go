@@ -82,6 +82,17 @@ func (b *body) send(data []byte, end error) {
 }
 
 func (b *body) Read(p []byte) (int, error) {
+	n, err := b.read(p)
+	afterRead(p[:n])
+	if err != nil {
+		afterCancel(b.ctx)
+	}
+	return n, err
+}
+
+func (b *body) read(p []byte) (int, error) {
+	enterDescriptor(b)
+	defer leaveDescriptor(b)
 	for {
 		b.mu.Lock()
 		if len(b.buf) > 0 {
@@ -108,6 +119,8 @@ func (b *body) Read(p []byte) (int, error) {
 
 // Close ends the stream from the client's side.
 func (b *body) Close() error {
+	enterDescriptor(b)
+	defer leaveDescriptor(b)
 	b.send(nil, io.ErrClosedPipe)
 	b.exchange.cancel()
 	return nil

@@ -24,6 +24,8 @@ var panicHandlers []func()
 // reportRecoveredPanics adds a panic handler with the same signature as apimachinery's default one.
 // It does nothing if the program does not link apimachinery, or if the signature is unknown.
 func reportRecoveredPanics() {
+	enterSimulator()
+	defer leaveSimulator()
 	if len(panicHandlers) == 0 {
 		return
 	}
@@ -53,6 +55,8 @@ func argumentSize(function any) int32 {
 // http.ErrAbortHandler, an explicit panic on the goroutine of a main function, which exitOnPanic
 // treats as an exit, and a panic in the leftovers of a process that was killed.
 func recovered(value any) {
+	enterSimulator()
+	defer leaveSimulator()
 	_, isRuntimeError := value.(runtime.Error)
 	v, inRun := bubbles.Load(currentBubble())
 	if !inRun || value == any(http.ErrAbortHandler) || !isRuntimeError && mainStarted && calledBy(".Main.func") {

@@ -30,6 +30,8 @@ func init() { // only Linux has inotify
 }
 
 func (w *inotifyWaiters) wait(fd int) {
+	enterSimulator()
+	defer leaveSimulator()
 	name := make([]byte, len("anon_inode:inotify"))
 	if _, err := syscall.Readlink("/proc/self/fd/"+strconv.Itoa(fd), name); err != nil || string(name) != "anon_inode:inotify" {
 		return

@@ -208,6 +208,7 @@ type listener struct {
 
 // connect opens a connection to the listener.
 func (s *listener) connect(ctx context.Context) (net.Conn, error) {
+	raceRelease(s)
 	var here, there net.Conn
 	if servesSuite {
 		here, there = socketPair(s.network.clientAddress(s.address), s.address, &s.network.traffic)
@@ -226,6 +227,8 @@ func (s *listener) connect(ctx context.Context) (net.Conn, error) {
 
 // Accept implements net.Listener.
 func (s *listener) Accept() (net.Conn, error) {
+	enterDescriptor(s)
+	defer leaveDescriptor(s)
 	select {
 	case c := <-s.conns:
 		return c, nil
@@ -236,6 +239,8 @@ func (s *listener) Accept() (net.Conn, error) {
 
 // Close implements net.Listener.
 func (s *listener) Close() error {
+	enterDescriptor(s)
+	defer leaveDescriptor(s)
 	s.once.Do(func() {
 		close(s.closed)
 		for len(s.conns) > 0 {

@@ -40,6 +40,8 @@ type datagram struct {
 
 // openPacket opens a UDP or unixgram socket. Either address may be nil.
 func (n *network) openPacket(kind string, local, remote net.Addr) (net.Conn, error) {
+	enterSimulator()
+	defer leaveSimulator()
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	switch given, _ := local.(*net.UDPAddr); {
@@ -92,6 +94,16 @@ func (n *network) packetAt(address net.Addr) *packetConn {
 
 // ReadFrom implements net.PacketConn.
 func (c *packetConn) ReadFrom(p []byte) (int, net.Addr, error) {
+	n, from, err := c.receive(p)
+	if err == nil {
+		afterRead(p[:n])
+	}
+	return n, from, err
+}
+
+func (c *packetConn) receive(p []byte) (int, net.Addr, error) {
+	enterDescriptor(c)
+	defer leaveDescriptor(c)
 	for {
 		c.mu.Lock()
 		closed, deadline, changed := c.closed, c.deadline, c.changed
@@ -117,6 +129,9 @@ func (c *packetConn) ReadFrom(p []byte) (int, net.Addr, error) {
 
 // WriteTo implements net.PacketConn.
 func (c *packetConn) WriteTo(p []byte, to net.Addr) (int, error) {
+	beforeWrite(p)
+	enterDescriptor(c)
+	defer leaveDescriptor(c)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
@@ -152,6 +167,8 @@ func (c *packetConn) Close() error {
 
 // change changes an open socket, and wakes its readers.
 func (c *packetConn) change(do func()) error {
+	enterDescriptor(c)
+	defer leaveDescriptor(c)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {

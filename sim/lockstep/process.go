@@ -84,6 +84,8 @@ func (p *process) Transport() http.RoundTripper { return transport{p} }
 
 // Call implements Host. It blocks until the engine answers.
 func (p *process) Call(ctx context.Context, system, op string, args []string) ([]byte, error) {
+	enterSimulator()
+	defer leaveSimulator()
 	x := newExchange(p)
 	if err := p.post(Arrival{Kind: Call, System: system, Op: op, Args: args}, x); err != nil {
 		return nil, err
@@ -100,6 +102,8 @@ func (p *process) Call(ctx context.Context, system, op string, args []string) ([
 
 // Note implements Host.
 func (p *process) Note(source, op, key, text string) {
+	enterSimulator()
+	defer leaveSimulator()
 	switch op {
 	case QueueGet:
 		p.workers.begin(source, key)

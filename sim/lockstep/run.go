@@ -112,6 +112,7 @@ type run struct {
 	started   []*process          // every process that was started, including restarts
 	exchanges map[uint64]*exchange
 	last      uint64 // ID of the newest request or call
+	unsent    unsentRequests
 	mail      Mail
 	fakes     fakeCalls
 	timer     *time.Timer
@@ -326,6 +327,9 @@ func (r *run) number(p inboxEntry) Arrival {
 	r.last++
 	p.exchange.id, p.ID = r.last, r.last
 	r.exchanges[p.ID] = p.exchange
+	if p.Kind == Request {
+		r.unsent.add(p.exchange)
+	}
 	return p.Arrival
 }
 
@@ -359,6 +363,7 @@ const heartbeatInterval = time.Hour
 
 // do carries out one action. An error indicates a bug in the engine.
 func (r *run) do(a *Action) error {
+	r.unsent.sendDue()
 	switch a.Kind {
 	case Start:
 		return r.startProcess(a.Process, a.Program, a.Args)

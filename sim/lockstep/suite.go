@@ -34,7 +34,12 @@ func enterSuite(env *Env, isolated, privateFiles bool) {
 	hostPath := func(name string) string { return name }
 	if privateFiles {
 		files := &mounts{private: os.TempDir()}
-		pathUseHook, hostPath = files.path, func(name string) string { return files.path(useRead, name) }
+		pathUseHook = func(use int, name string) string {
+			enterSimulator()
+			defer leaveSimulator()
+			return files.path(use, name)
+		}
+		hostPath = func(name string) string { return pathUseHook(useRead, name) }
 	}
 	installWatchers(hostPath)
 }

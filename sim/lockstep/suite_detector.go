@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"context"
 	"time"
 	"unsafe"
 )
@@ -84,6 +85,13 @@ func afterRead(received []byte) {
 	if detectsRaces() {
 		raceAcquire(ioSync)
 		accessHook(received, true)
+	}
+}
+
+// afterCancel orders the caller after whoever may have canceled the context while the caller waited inside the simulator.
+func afterCancel(ctx context.Context) {
+	if detectsRaces() {
+		_ = ctx.Err() // only its synchronization matters
 	}
 }
 

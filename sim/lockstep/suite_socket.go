@@ -2,6 +2,7 @@ package lockstep
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"math"
 	"net"
@@ -75,6 +76,16 @@ func (s *socket) opError(op string, cause error) error {
 
 // Read implements net.Conn.
 func (s *socket) Read(b []byte) (int, error) {
+	n, err := s.read(b)
+	if n > 0 || errors.Is(err, io.EOF) {
+		afterRead(b[:n])
+	}
+	return n, err
+}
+
+func (s *socket) read(b []byte) (int, error) {
+	enterDescriptor(s)
+	defer leaveDescriptor(s)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for {
@@ -97,6 +108,9 @@ func (s *socket) Read(b []byte) (int, error) {
 
 // Write implements net.Conn.
 func (s *socket) Write(b []byte) (written int, _ error) {
+	beforeWrite(b)
+	enterDescriptor(s)
+	defer leaveDescriptor(s)
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	time.Sleep(s.traffic.delayOfWrite(time.Now()))
@@ -129,6 +143,8 @@ func (s *socket) Write(b []byte) (written int, _ error) {
 
 // change changes an open socket, and wakes the goroutines that wait on either end.
 func (s *socket) change(op string, do func()) error {
+	enterDescriptor(s)
+	defer leaveDescriptor(s)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
@@ -141,6 +157,7 @@ func (s *socket) change(op string, do func()) error {
 
 // Close implements net.Conn.
 func (s *socket) Close() error {
+	beforeWrite(nil) // the peer reads the end of the stream
 	return s.change("close", func() {
 		s.closed = true
 		s.writeClosed = true

@@ -35,13 +35,26 @@ func Count(id uint64) {
 		}
 		if held != 0 {
 			at += stride
-		} else if slot.CompareAndSwap(0, id) {
-			blocks.Lock()
-			blocks.used = append(blocks.used, at%blockSlots)
-			blocks.Unlock()
+			continue
+		}
+		claimed := claimSlot(at%blockSlots, id)
+		if claimed {
 			return
 		}
 	}
+}
+
+// claimSlot stores an ID, unless another goroutine has just taken the slot.
+func claimSlot(index, id uint64) bool {
+	enterSimulator()
+	defer leaveSimulator()
+	claimed := blocks.slots[index].CompareAndSwap(0, id)
+	if claimed {
+		blocks.Lock()
+		blocks.used = append(blocks.used, index)
+		blocks.Unlock()
+	}
+	return claimed
 }
 
 // takeBlocks returns the sorted IDs of the blocks that ran since its last call.

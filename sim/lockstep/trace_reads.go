@@ -42,6 +42,8 @@ func init() { onCacheRead = recordCacheRead }
 // recordCacheRead must not affect the run, so it wakes no goroutine and draws no random number, as
 // creating or ranging over a map would.
 func recordCacheRead(apiVersion, kind, namespace, name, labels, fields string, found bool) {
+	enterSimulator()
+	defer leaveSimulator()
 	read := CacheRead{apiVersion, kind, namespace, name, labels, fields, found}
 	recordRead(Read{Source: readCache, Cache: read, Found: found})
 	cacheReads.Lock()

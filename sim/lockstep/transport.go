@@ -84,16 +84,27 @@ func (t transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if answer, ok := t.process.run.discover(&a); ok {
 		return respond(r, answer, nil)
 	}
-	x := newExchange(t.process)
-	x.body = newBody(r.Context(), x)
-	if err := t.process.post(a, x); err != nil {
-		return nil, err
-	}
-	answer, err := x.wait(r.Context())
+	answer, x, err := t.send(r.Context(), a)
 	if err != nil {
+		afterCancel(r.Context())
 		return nil, err
 	}
+	afterRead(nil)
 	return respond(r, answer, x)
+}
+
+// send posts a request and waits for its answer.
+func (t transport) send(ctx context.Context, a Arrival) (Action, *exchange, error) {
+	enterSimulator()
+	defer leaveSimulator()
+	x := newExchange(t.process)
+	x.body = newBody(ctx, x)
+	raceRelease(x)
+	if err := t.process.post(a, x); err != nil {
+		return Action{}, nil, err
+	}
+	answer, err := x.wait(ctx)
+	return answer, x, err
 }
 
 // stripWatchTimeout removes the timeoutSeconds parameter, which client-go randomizes for watches.

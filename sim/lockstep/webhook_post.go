@@ -73,6 +73,7 @@ func (l *Letter) result() (*Letter, error) {
 
 // post implements Post for the programs in this synctest bubble. The run loop's goroutine calls it.
 func (r *run) post(request Letter) (*Letter, error) {
+	r.unsent.sendDue()
 	if request.Method == methodHandler {
 		return r.mail.handlers.post(&request)
 	}

@@ -34,6 +34,8 @@ func (j journal) addTo(r *SuiteResult, module Module) error {
 		}
 		test := r.testOf(&e)
 		switch {
+		case e.Detector != nil:
+			r.addDataRaces(*e.Detector, test, e.At, module)
 		case test == nil:
 		case e.Stall != nil:
 			test.addStall(*e.Stall, module)

@@ -55,8 +55,9 @@ func (c *Invocation) command(j journal) (*exec.Cmd, error) {
 	cmd.Dir, cmd.Env = c.Dir, c.Env
 	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = c.Stdout, c.Stderr, isolatedProcess()
 	s.Isolated = cmd.SysProcAttr != nil
+	s.Detector = c.detectorSettings(cmd.Environ(), j)
 	err := json.NewEncoder(j).Encode(s)
-	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+j.Name())
+	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+j.Name(), detectorVariable(s.Detector))
 	if c.Debugger != nil {
 		cmd.Env = append(cmd.Env, lockstep.EnvVisits+"=1")
 	}

@@ -93,7 +93,11 @@ type SuiteResult struct {
 	Storms     []wire.StackLine
 	// Listed holds the specs that have passed in the run of a FaultPlan. With -ginkgo.dry-run all do, and most never begin.
 	Listed []wire.Test `json:"-"`
+	// DataRaces holds all reports of the race detector in the run of a FaultPlan. They change neither ExitCode nor Failures.
+	DataRaces []DetectedRace `json:"-"`
 
+	// detectorOffset is how much of the detector's log DataRaces covers.
+	detectorOffset int64
 	// passed holds the tests of Invocation.Control that have passed.
 	passed []wire.Test
 }
@@ -174,6 +178,8 @@ func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) 
 		r.ExitCode = cmd.ProcessState.ExitCode()
 	}
 	err = entries.addTo(r, c.Module)
+	c.closeDetectorLog(r, cmd, entries)
+	r.failRacingTests()
 	if err != nil && r.HasVerdict() { // a binary that was killed may have been writing
 		return nil, err
 	}

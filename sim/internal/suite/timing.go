@@ -57,16 +57,21 @@ func CheckTiming(ctx context.Context, t *testing.T, c Invocation, r *SuiteResult
 	if os.Getenv("GOMAXPROCS") == "" {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
 	}
+	// A data race is a mistake, even if the detector misses it with another timing.
+	failures := slices.DeleteFunc(slices.Clone(r.Failures), FailedTest.HasDataRace)
 	timings := [...]Slowness{SlowTest, SlowController}
 	var controls [len(timings)]map[wire.Test]bool
 	var running sync.WaitGroup
 	for i, timing := range timings {
-		running.Go(func() { controls[i] = control(ctx, t, c, timing, r.Failures) })
+		running.Go(func() { controls[i] = control(ctx, t, c, timing, failures) })
 	}
 	running.Wait()
 	var sensitive []FailedTest
 	for i := range r.Failures {
 		f := &r.Failures[i]
+		if f.HasDataRace() {
+			continue
+		}
 		for k, timing := range timings {
 			if passes, reached := controls[k][f.Test]; passes && f.PassesWith == Usual {
 				f.PassesWith, sensitive = timing, append(sensitive, *f)

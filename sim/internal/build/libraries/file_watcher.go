@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 )
 
-//go:embed fsnotify/event.go fsnotify/snapshot.go fsnotify/watch.go fsnotify/watcher.go
+//go:embed fsnotify/event.go fsnotify/simulator.go fsnotify/snapshot.go fsnotify/watch.go fsnotify/watcher.go
 var watcherSource embed.FS
 
 // fileWatcher replaces a module of fsnotify with the package in the folder fsnotify.

@@ -29,7 +29,7 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 			add("sensitive to timing: %s passes if the requests of the %s take longer", describeTest(f.Test, workDir), f.PassesWith)
 		} else if f.PassesAgain {
 			add("%s passes when the run is repeated, so it depends on something outside the simulation, such as a file", describeTest(f.Test, workDir))
-		} else if len(f.FailsWith) < 2 {
+		} else if len(f.FailsWith) < 2 && !f.HasDataRace() {
 			unchecked++
 		}
 	}
@@ -89,7 +89,7 @@ func (r *binaryRun) howToLeaveSimulation() string {
 
 // doubts returns the ways in which the simulation may have caused a failure.
 func (r *binaryRun) doubts(workDir string) (doubts []string) {
-	if r.Passed() || r.FailsForFocus() || r.Ending == suite.Interrupted {
+	if r.Passed() || r.FailsForFocus() || r.FailsForDataRaces() || r.Ending == suite.Interrupted {
 		return nil
 	}
 	remarks := r.Remarks

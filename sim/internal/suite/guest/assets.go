@@ -31,8 +31,14 @@ func installAssets() *assets {
 	a := &assets{downloads: map[uint64]string{}}
 	assetHook = a.find
 	downloadHook = func(version string) func() {
+		enterSimulator()
+		defer leaveSimulator()
 		a.downloads[goroutine()] = cmp.Or(version, "latest")
-		return func() { delete(a.downloads, goroutine()) }
+		return func() {
+			enterSimulator()
+			defer leaveSimulator()
+			delete(a.downloads, goroutine())
+		}
 	}
 	return a
 }

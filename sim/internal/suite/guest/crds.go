@@ -16,12 +16,15 @@ var decodeHook func(document []byte, crd any, decode func() error) error
 type crdCache map[[sha256.Size]byte]reflect.Value
 
 func (c crdCache) decode(document []byte, crd any, decode func() error) error {
+	enterSimulator()
+	defer leaveSimulator()
 	key := sha256.Sum256(document)
 	if known, ok := c[key]; ok {
 		reflect.ValueOf(crd).Elem().Set(deepCopy(known).Elem())
 		return nil
 	}
-	err := decode()
+	var err error
+	asSuite(func() { err = decode() })
 	if err == nil {
 		c[key] = deepCopy(reflect.ValueOf(crd))
 	}

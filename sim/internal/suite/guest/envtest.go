@@ -91,6 +91,8 @@ func (c *controlPlane) serverAt(u *url.URL) *apiServer {
 }
 
 func (c *controlPlane) start(path string, address url.URL, args []string) (stop func(), err error) {
+	enterSimulator()
+	defer leaveSimulator()
 	flags := wire.NormalizeFlags(args)
 	cluster := flags.Value("etcd-servers")
 	if cluster == "" {
@@ -114,6 +116,8 @@ func (c *controlPlane) start(path string, address url.URL, args []string) (stop 
 	}
 	c.servers[address.Port()] = s
 	return func() {
+		enterSimulator()
+		defer leaveSimulator()
 		time.Sleep(stopTime)
 		delete(c.servers, address.Port())
 		s.server.Close()

@@ -42,12 +42,16 @@ func installFinalizers() {
 // postpone drops the functions of the standard library. Their number depends on the collector, because most serve caches
 // with weak pointers, and the queue would grow in a suite that never calls runtime.GC.
 func (f *finalizers) postpone(pkg string, function any) func(argument any) {
+	enterSimulator()
+	defer leaveSimulator()
 	if !isOutsideStandardLibrary(pkg) {
 		return nil
 	}
 	f.registered++
 	order := f.registered
 	return func(argument any) {
+		enterSimulator()
+		defer leaveSimulator()
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.due = append(f.due, finalizerCall{order, function, argument})
@@ -62,6 +66,8 @@ func (f *finalizers) runDue() {
 	if len(due) == 0 {
 		return
 	}
+	leaveSimulator() // which runtime.GC has entered
+	defer enterSimulator()
 	go func() { // a finalizer may wait for the goroutine that has called runtime.GC
 		beginFinalizers()
 		slices.SortFunc(due, func(a, b finalizerCall) int { return a.order - b.order })

@@ -101,6 +101,8 @@ func becomeHost(host string) error {
 }
 
 func serve(l Lockstep, settings string, initialize, main func()) error {
+	raceRelease(libraryInitialized)
+	enterSimulator() // for good, with all goroutines but the one that calls main
 	s, err := readSettings(settings)
 	if err != nil {
 		return fmt.Errorf("$%s: %w", wire.EnvSettings, err)
@@ -125,6 +127,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		l.Enter(env, s.Isolated, s.PrivateFiles)
 		entries.start = timerTime()
 		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}
+		installDetector(h, s.Detector)
 		installFinalizers()
 		installWorkload(entries.elapsed, func() { l.ReportProgress(env) })
 		n := installNetwork(h, s.FirstPort)
@@ -144,7 +147,9 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 			}
 			out.do(stopProfile)
 		})
+		leaveSimulator()
 		go func() { // not on this goroutine, whose panics lockstep recovers
+			raceAcquire(libraryInitialized)
 			initialize()
 			l.ReportPanics()
 			testing.Init()
@@ -153,6 +158,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 			}
 			main()
 		}()
+		enterSimulator()
 		<-ctx.Done()
 		syscall.Exit(0) // vmreplay has seen enough, and the tests must not go on without their clusters
 		return nil
@@ -176,12 +182,16 @@ type host struct {
 	journal *journal
 	waits   wire.Waits
 	crds    crdFolder
+	// remarkedRaces is the number of the race detector's reports at the last call of remarkRaces.
+	remarkedRaces int
 	// takeBlocks returns nothing unless the binary has counters.
 	takeBlocks func() []uint64
 }
 
 // tell returns when the host has handled the event. That takes no virtual time.
 func (h *host) tell(e wire.GuestEvent) error {
+	enterSimulator()
+	defer leaveSimulator()
 	if goroutine() == 0 {
 		return nil
 	}
@@ -208,6 +218,7 @@ func (h *host) progress(p wire.TestProgress) {
 	}
 	enterSimulator()
 	defer leaveSimulator()
+	h.remarkRaces()
 	test, begins := h.scopes.observe(p)
 	if begins {
 		h.stalls.begin(test)

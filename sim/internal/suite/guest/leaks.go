@@ -17,6 +17,8 @@ var gleakHook func(stack string) bool
 func installLeakChecks() (wereUsed func() bool) {
 	used := false
 	goleakHook = func(stack string) bool {
+		enterSimulator()
+		defer leaveSimulator()
 		used = true
 		return isOfSimulation(stack)
 	}

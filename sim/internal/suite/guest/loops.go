@@ -77,6 +77,8 @@ func installLoops(h *host) *loops {
 	onWorkQueue = func(name string) func(string, any, time.Duration) {
 		q := &queue{name: name, streaks: map[any]*streak{}, waiting: map[any]bool{}}
 		return func(op string, key any, delay time.Duration) {
+			enterSimulator()
+			defer leaveSimulator()
 			if goroutine() == 0 {
 				return
 			}
@@ -151,6 +153,8 @@ func (q *queue) endPauses() {
 
 // observeWrite is called on the goroutine whose request has changed an object.
 func (l *loops) observeWrite(r *http.Request, actor string) {
+	enterSimulator()
+	defer leaveSimulator()
 	if l.changed != nil && !strings.HasPrefix(r.URL.Path, "/apis/coordination.k8s.io/") {
 		l.changed()
 	}

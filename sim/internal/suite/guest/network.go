@@ -42,6 +42,8 @@ func installNetwork(h *host, firstPort int) *network {
 	lookupHook = n.lookup
 	// A real socket belongs to no bubble, so a test may open one inside synctest.Test whose other end is outside.
 	listenHook = func(kind, address string) (l net.Listener, err error) {
+		enterSimulator()
+		defer leaveSimulator()
 		unnested(func() { l, err = n.listen(kind, address) })
 		return l, err
 	}
@@ -99,6 +101,8 @@ func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, err
 	if err := ctx.Err(); err != nil {
 		return nil, &net.OpError{Op: "dial", Net: kind, Err: err}
 	}
+	enterSimulator()
+	defer leaveSimulator()
 	if !isTCP(kind) {
 		return n.dialInMemory(ctx, kind, address)
 	}
@@ -155,6 +159,8 @@ func (l *listener) Accept() (net.Conn, error) {
 }
 
 func (l *listener) Close() error {
+	enterSimulator()
+	defer leaveSimulator()
 	if !l.closed { // by the second call, another listener may have the port
 		l.closed = true
 		delete(l.network.open, l.port)

@@ -24,6 +24,8 @@ type originKey struct {
 
 // current returns the origin as JSON.
 func (all *origins) current() string {
+	enterSimulator()
+	defer leaveSimulator()
 	key := originKey{actor: all.actors.current()}
 	depth := runtime.Callers(2, key.stack[:])
 	if s := all.loops.working[goroutine()]; s != nil {

@@ -20,6 +20,8 @@ func installPolling() (changed func()) {
 	var lastChange time.Time
 	var slowed []func()
 	onPoll = func(began time.Time, limit, interval time.Duration) <-chan time.Time {
+		enterSimulator()
+		defer leaveSimulator()
 		if goroutine() == 0 {
 			return nil
 		}

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
-	_ "unsafe" // for go:linkname
+	"unsafe"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -66,6 +66,8 @@ func installPrograms(h *host, o *outside, b *bridge, progress func()) {
 		if goroutine() == 0 {
 			return guarded(path, args, attr, start)
 		}
+		enterSimulator()
+		defer leaveSimulator()
 		h.remark(wire.StartedProgram, filepath.Base(path))
 		b.open()
 		pid, err := guarded(path, args, attr, start)
@@ -81,7 +83,7 @@ func installPrograms(h *host, o *outside, b *bridge, progress func()) {
 	waitHook, blockedHook = p.wait, p.block
 	usedHook = func(fd int) {
 		if fd != fdFromHost && fd != fdToHost && goroutine() != 0 {
-			p.wake()
+			asSimulator(p.wake)
 		}
 	}
 }
@@ -91,6 +93,8 @@ func (p *programs) block() bool {
 	if goroutine() == 0 {
 		return false
 	}
+	enterSimulator()
+	defer leaveSimulator()
 	woken := make(chan struct{})
 	p.waiting = append(p.waiting, woken)
 	<-woken
@@ -112,11 +116,19 @@ func (p *programs) wait(pid int, wait func() (*os.ProcessState, error)) (state *
 	if _, runs := p.started[pid]; !runs {
 		return wait()
 	}
+	enterSimulator()
+	defer leaveSimulator()
 	p.awaited[pid] = true
 	defer delete(p.awaited, pid)
 	var ended atomic.Bool
+	// The race detector must see the wait as the caller's, because it synchronizes with Process.Signal.
+	order := unsafe.Pointer(&ended)
+	raceRelease(order)
+	defer raceAcquire(order)
 	p.outside.begin(func() {
-		state, err = wait()
+		raceAcquire(order)
+		asSuite(func() { state, err = wait() })
+		raceRelease(order)
 		ended.Store(true)
 	})
 	for !ended.Load() {

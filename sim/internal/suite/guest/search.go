@@ -39,11 +39,15 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	})
 	l.changed, h.crds = installPolling(), crdFolder(s.Folder)
 	onEventually = func(limit, interval time.Duration) {
+		enterSimulator()
+		defer leaveSimulator()
 		if goroutine() != 0 {
 			h.waits = wire.Waits{ShortestLimit: min(cmp.Or(h.waits.ShortestLimit, limit), limit), LongestInterval: max(h.waits.LongestInterval, interval)}
 		}
 	}
 	onCacheRead = func(_, kind, namespace, name, _, _ string, _ bool) {
+		enterSimulator()
+		defer leaveSimulator()
 		if goroutine() != 0 {
 			h.Note(wire.SourceCache, kind+" "+namespace+"/"+name, "", h.origins.current())
 		}
@@ -68,6 +72,8 @@ func installResync(at time.Duration) (count func() int) {
 	var keys []func()
 	seen := map[[2]any]bool{}
 	onReconcile = func(controller, key any, enqueue func()) {
+		enterSimulator()
+		defer leaveSimulator()
 		if id := [2]any{controller, key}; goroutine() != 0 && !seen[id] {
 			seen[id], keys = true, append(keys, enqueue)
 		}

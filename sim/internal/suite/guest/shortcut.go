@@ -73,6 +73,8 @@ func needsConnection(t *http.Transport) bool {
 // shortcut returns a RoundTripper that saves the cost of TLS and HTTP/2, and keeps a request on its sender's goroutine.
 // It returns nil if the handshake would fail.
 func (s *apiServer) shortcut(config *tls.Config, host string) http.RoundTripper {
+	enterSimulator()
+	defer leaveSimulator()
 	known, ok := s.clients[config]
 	if ok || config == nil {
 		return known
@@ -97,7 +99,8 @@ func (s *apiServer) handshake(config *tls.Config, host string) *client {
 	own := &tls.Certificate{}
 	if config.GetClientCertificate != nil {
 		var err error
-		if own, err = config.GetClientCertificate(&tls.CertificateRequestInfo{}); err != nil {
+		asSuite(func() { own, err = config.GetClientCertificate(&tls.CertificateRequestInfo{}) })
+		if err != nil {
 			return nil
 		}
 	} else if len(config.Certificates) > 0 {

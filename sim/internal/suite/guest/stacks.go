@@ -66,6 +66,8 @@ type actors map[uint64]string
 
 // current returns wire.ActorTest or wire.ActorController for the calling goroutine.
 func (known actors) current() string {
+	enterSimulator()
+	defer leaveSimulator()
 	id := goroutine()
 	if known[id] == "" {
 		if len(known) > maxCached {

@@ -36,8 +36,15 @@ var sharingHook func()
 func installTests(h *host, beforeExit func()) {
 	installProgress(h.progress)
 	sharingHook = func() { h.remark(wire.SharedSetUp, "") }
-	timeoutHook = func() { h.note(wire.GuestEvent{End: &wire.End{TimedOut: true, Places: waitingTests()}}) }
+	timeoutHook = func() {
+		enterSimulator()
+		defer leaveSimulator()
+		h.note(wire.GuestEvent{End: &wire.End{TimedOut: true, Places: waitingTests()}})
+	}
 	exitHook = func(int) {
+		enterSimulator()
+		defer leaveSimulator()
+		h.remarkRaces()
 		end := &wire.End{}
 		if place := ownPlace(callers()); place != "" {
 			end.Places = []string{place}
@@ -50,10 +57,14 @@ func installTests(h *host, beforeExit func()) {
 // installProgress calls report for each new state of a test or spec.
 func installProgress(report func(wire.TestProgress)) {
 	testHook = func(t *testing.T, change int) {
+		enterSimulator()
+		defer leaveSimulator()
 		report(wire.TestProgress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)})
 	}
 	var last wire.TestProgress
 	specHook = func(nodeType, text, place, state string) {
+		enterSimulator()
+		defer leaveSimulator()
 		spec := wire.TestProgress{Test: wire.Test{Kind: wire.Spec, Name: text, Place: place}, State: stateOfSpec(state)}
 		if nodeType != "It" {
 			spec.Kind, spec.Name = wire.SuiteNode, nodeType

@@ -20,10 +20,14 @@ const afterStart, beforeNextTest = 3 * time.Second, 2 * time.Second
 func installWarmUp() (beforeTest func()) {
 	var started atomic.Int64
 	onEnvironmentStarted = func() {
+		enterSimulator()
+		defer leaveSimulator()
 		time.Sleep(afterStart)
 		started.Store(time.Now().UnixNano())
 	}
 	return func() {
+		enterSimulator()
+		defer leaveSimulator()
 		if at := started.Swap(0); at != 0 {
 			time.Sleep(time.Until(time.Unix(0, at).Add(beforeNextTest)))
 		}

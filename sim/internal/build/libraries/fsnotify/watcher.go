@@ -59,9 +59,9 @@ func NewBufferedWatcher(size uint) (*Watcher, error) {
 		Events: make(chan Event, size), Errors: make(chan error), isOpen: true,
 		wake: make(chan struct{}, 1), closing: make(chan struct{}), closed: make(chan struct{}),
 	}
-	mu.Lock()
+	w.lock()
 	watchers = append(watchers, w)
-	mu.Unlock()
+	w.unlock()
 	go w.deliver(w.Events, w.Errors)
 	w.poll()
 	return w, nil
@@ -83,8 +83,8 @@ func (w *Watcher) Add(name string) error {
 	if onHost := hostPath.Load(); onHost != nil {
 		path = (*onHost)(name)
 	}
-	mu.Lock()
-	defer mu.Unlock()
+	w.lock()
+	defer w.unlock()
 	if !w.isOpen {
 		return ErrClosed
 	}
@@ -106,8 +106,8 @@ func (w *Watcher) Add(name string) error {
 
 // Remove ends a watch.
 func (w *Watcher) Remove(name string) error {
-	mu.Lock()
-	defer mu.Unlock()
+	w.lock()
+	defer w.unlock()
 	if i := w.index(filepath.Clean(name)); i >= 0 {
 		w.watches[i].release()
 		w.watches = slices.Delete(w.watches, i, i+1)
@@ -119,8 +119,8 @@ func (w *Watcher) Remove(name string) error {
 
 // WatchList returns the watched names, or nil after Close.
 func (w *Watcher) WatchList() (names []string) {
-	mu.Lock()
-	defer mu.Unlock()
+	w.lock()
+	defer w.unlock()
 	if w.isOpen {
 		names = []string{}
 	}
@@ -132,14 +132,14 @@ func (w *Watcher) WatchList() (names []string) {
 
 // Close ends all watches and closes the channels.
 func (w *Watcher) Close() error {
-	mu.Lock()
+	w.lock()
 	wasOpen := w.isOpen
 	for _, one := range w.watches {
 		one.release()
 	}
 	w.isOpen, w.watches, w.pending = false, nil, nil
 	watchers = slices.DeleteFunc(watchers, func(other *Watcher) bool { return other == w })
-	mu.Unlock()
+	w.unlock()
 	if wasOpen {
 		close(w.closing)
 		close(w.wake)
@@ -158,10 +158,11 @@ func (w *Watcher) deliver(events chan<- Event, errs chan<- error) {
 	defer close(events)
 	defer close(errs)
 	for range w.wake {
-		mu.Lock()
+		w.lock()
 		batch := w.pending
 		w.pending = nil
-		mu.Unlock()
+		w.unlock()
+		orderAfterWrites()
 		for _, e := range batch {
 			select {
 			case events <- e:
@@ -173,8 +174,8 @@ func (w *Watcher) deliver(events chan<- Event, errs chan<- error) {
 }
 
 func (w *Watcher) poll() {
-	mu.Lock()
-	defer mu.Unlock()
+	w.lock()
+	defer w.unlock()
 	if w.isOpen && hostPath.Load() == nil {
 		w.scan()
 		time.AfterFunc(pollInterval, w.poll)

@@ -9,6 +9,8 @@ type JournalEntry struct {
 	Test Test
 	At   time.Duration
 
+	// Detector has no Test if none was running.
+	Detector *DetectorOutput `json:",omitempty"`
 	// Stall is written when a stall begins, and again when it gets its Overtaker.
 	Stall   *AppliedStall `json:",omitempty"`
 	Summary *SyncSummary  `json:",omitempty"`

@@ -43,6 +43,8 @@ type BinarySettings struct {
 	MapOrderPerInstant bool
 	// Seed is the seed of the run.
 	Seed uint64
+	// Detector matters to a binary that was built with -race.
+	Detector DetectorSettings
 	// Search is nil for a plain run.
 	Search *SearchSettings
 }
@@ -169,6 +171,7 @@ const (
 	ExistingCluster RemarkKind = "existing-cluster" // no subject
 	SharedSetUp     RemarkKind = "shared-set-up"    // no subject: the first process of ginkgo -p must run all specs
 	LeakCheck       RemarkKind = "leak-check"       // no subject: the suite has looked for leaked goroutines
+	DetectorReport  RemarkKind = "data-race"        // no subject: the race detector has made a report in a plain run
 	DirectEtcd      RemarkKind = "etcd"             // no subject: the suite has tried to connect to etcd
 	IgnoredFlag     RemarkKind = "flag"             // a flag of kube-apiserver
 	Unsupported     RemarkKind = "unsupported"      // a request that the simulated server does not implement
