@@ -185,9 +185,9 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 			d.recorder.observe(*e.Progress, d.lastChange)
 		}
 	case e.Failure != nil:
-		d.recorder.fail(e.Failure, d.outer.Elapsed())
+		d.recorder.fail(e.Test, e.Failure, d.outer.Elapsed())
 	case e.Order != nil:
-		d.recorder.beginSpecs(e.Order)
+		d.recorder.beginSpecs(e.Test, e.Order)
 	case e.Server != nil:
 		return nil, d.changeServer(e.Server)
 	case e.Await != "":

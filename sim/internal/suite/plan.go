@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// A FaultPlan makes an Invocation a run of a search. In such a run one test runs at a time, so each operation belongs to one test.
+// A FaultPlan makes an Invocation a run of a search. In such a run each operation belongs to one test: see package naming.
 type FaultPlan struct {
 	wire.SearchSettings
 	// Goroutines, if not 0, seeds a random order of goroutines.
@@ -19,7 +19,7 @@ type FaultPlan struct {
 	Faults map[string]fault.Schedule
 	// Rules choose the faults at all other points.
 	Rules map[string]Rule
-	// Until, if set, ends the run when the test of this name has failed or ended.
+	// Until, if set, ends the run when the test of this name has failed, or when it and all parallel tests have ended.
 	Until string
 	// AwaitsRetries lets a spec that has failed run to its end in spite of Until. If a later attempt passes, the spec gets
 	// the operations and the blocks of all attempts.
@@ -39,13 +39,17 @@ type FaultPlan struct {
 // A Rule returns the fault of an operation that has just been raised, without its Point. It returns the zero value for none.
 type Rule func(*Operation) engine.Fault
 
-// A TestRun is what happened while a test was the innermost running one, until its first failure.
+// A TestRun is what happened in a test, outside its subtests and specs, until its first failure.
 type TestRun struct {
 	wire.Test
 	// Parents names the Go tests around the test, outermost first.
 	Parents []string
 	// HasSpecs reports that this is the Go test which runs Ginkgo.
 	HasSpecs bool
+	// IsParallel reports that the test has called Parallel in a run whose tests may overlap. Resumed is when that call has
+	// returned, or 0. Queued is as in wire.TestProgress.
+	IsParallel      bool
+	Resumed, Queued time.Duration
 	// State is wire.Running if the run has ended before the test has.
 	State wire.TestState
 	// End is the time of the failure, if there is one.

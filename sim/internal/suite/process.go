@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"cmp"
 	"debug/buildinfo"
 	"encoding/json"
 	"hash/fnv"
@@ -13,9 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// parallelTests is the default of -test.parallel. Go's default is the number of cores, with which a run would depend on
+// DefaultParallel is the default of -test.parallel. Go's default is the number of cores, with which a run would depend on
 // the machine.
-const parallelTests = "8"
+const DefaultParallel = 8
 
 // envProfile names a folder for the profiles of all processes: see docs/contributing/testing.md.
 const envProfile = "VMREPLAY_PROFILE"
@@ -27,14 +28,15 @@ func (c *Invocation) command(j journal) (*exec.Cmd, error) {
 		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.isFirstRun(), FirstPort: c.firstPort(),
 		Seed:               c.processSeed(),
 		MapOrderPerInstant: c.MapOrderPerInstant,
-		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": parallelTests},
+		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": strconv.Itoa(DefaultParallel)},
 		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
 	}
 	if c.Args.Value("test.shuffle") == "on" {
 		s.Args = Args(s.Args).with("test.shuffle", seed)
 	}
 	if c.Plan != nil {
-		s.Search, s.Defaults["test.parallel"] = c.Plan.settings(), "1"
+		s.Search = c.Plan.settings()
+		s.Defaults["test.parallel"] = strconv.Itoa(cmp.Or(c.Plan.Parallel, DefaultParallel))
 	}
 	if r := runnerOf(c.Args); r != nil {
 		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.

@@ -28,6 +28,9 @@ type recorder struct {
 	order      [][]string
 	untilEnded int
 	isDone     bool
+	// isUntilOver reports that all of those have ended, and parallelLeft counts the parallel tests that have not.
+	isUntilOver  bool
+	parallelLeft int
 	// listed is SuiteResult.Listed, and setUp holds the blocks that ran outside the tests.
 	listed []wire.Test
 	setUp  []uint64
@@ -37,7 +40,7 @@ func newRecorder(plan *FaultPlan, module Module) *recorder {
 	return &recorder{
 		FaultPlan: plan,
 		module:    module,
-		tracker:   naming.NewTracker[*testRecord](),
+		tracker:   naming.NewTracker[*testRecord](plan.Parallel),
 		origins:   map[string]*wire.Origin{},
 		storms:    storms{streaks: map[attempt]streak{}},
 	}
@@ -52,9 +55,10 @@ type testRecord struct {
 	afterFailure *testRecord
 }
 
-// current returns the test that operations belong to. It returns nil during set-up, and usually after the test's failure.
-func (r *recorder) current() *testRecord {
-	test := r.tracker.Current()
+type testScope = naming.TestScope[*testRecord]
+
+// recordOf returns the record that takes the operations of a test. It returns nil for nil.
+func recordOf(test *testScope) *testRecord {
 	if test == nil {
 		return nil
 	}
@@ -62,30 +66,43 @@ func (r *recorder) current() *testRecord {
 }
 
 func (r *recorder) observe(p wire.TestProgress, now time.Duration) {
-	if s := r.current(); s != nil && s.Waits == (wire.Waits{}) {
-		s.Waits = p.Waits
-	}
 	if p.Kind == wire.Spec && p.State == wire.Passed {
 		r.listed = append(r.listed, p.Test)
 	}
-	test := r.tracker.Observe(p, func() *testRecord { return r.begin(p.Test, now) })
-	if test != nil && p.State != wire.Running && p.State != wire.Paused {
-		r.end(test.Data, p.State, now)
+	test := r.tracker.Observe(p, func(parents []*testScope) *testRecord { return r.begin(p.Test, parents, now) })
+	if test == nil {
+		return
+	}
+	s := test.Data
+	s.Waits = p.Waits
+	switch p.State {
+	case wire.Paused:
+		s.IsParallel = r.Parallel != 1
+		if s.IsParallel {
+			r.parallelLeft++
+		}
+	case wire.Running:
+		if s.IsParallel {
+			s.Resumed = now
+			s.Queued = p.Queued
+		}
+	default:
+		r.end(test, p.State, now)
 	}
 }
 
 // beginSpecs takes Ginkgo's order of the specs. It marks the running Go test now, because the filters may let no spec begin.
-func (r *recorder) beginSpecs(order [][]string) {
+func (r *recorder) beginSpecs(runner string, order [][]string) {
 	r.order = order
-	if test := r.tracker.Current(); test != nil {
+	if test := r.tracker.Named(runner); test != nil && test.Kind == wire.GoTest {
 		test.Data.HasSpecs = true
 		test.Close()
 	}
 }
 
-func (r *recorder) begin(t wire.Test, now time.Duration) *testRecord {
+func (r *recorder) begin(t wire.Test, parents []*testScope, now time.Duration) *testRecord {
 	s := &testRecord{TestRun: &TestRun{Test: t, State: wire.Running, Start: now, Blocks: r.setUp}, schedule: map[string]engine.Fault{}}
-	for _, outer := range r.tracker.Parents(t) {
+	for _, outer := range parents {
 		s.Parents = append(s.Parents, outer.Name)
 		s.Blocks = union(s.Blocks, outer.Data.Blocks)
 		if t.Kind != wire.GoTest {
@@ -99,7 +116,8 @@ func (r *recorder) begin(t wire.Test, now time.Duration) *testRecord {
 	return s
 }
 
-func (r *recorder) end(s *testRecord, state wire.TestState, now time.Duration) {
+func (r *recorder) end(test *testScope, state wire.TestState, now time.Duration) {
+	s := test.Data
 	s.State = state
 	if s.Kind == wire.Spec && s.Failure != nil && state != wire.Failed && !r.isDone {
 		s.acceptRetry()
@@ -108,7 +126,7 @@ func (r *recorder) end(s *testRecord, state wire.TestState, now time.Duration) {
 		s.End = now
 	}
 	if state == wire.Failed {
-		for _, outer := range r.tracker.Parents(s.Test) {
+		for _, outer := range test.Parents() {
 			outer.Data.partFailed = true
 		}
 		if s.Failure == nil && !s.partFailed && !s.HasSpecs {
@@ -122,8 +140,13 @@ func (r *recorder) end(s *testRecord, state wire.TestState, now time.Duration) {
 	if s.Name == r.Until { // the entries of a table may share their text
 		r.untilEnded++
 		namesakes := slices.DeleteFunc(slices.Concat(r.order...), func(name string) bool { return name != s.Name })
-		r.isDone = r.isDone || r.untilEnded >= len(namesakes) || s.Failure != nil && r.AwaitsRetries
+		r.isUntilOver = r.untilEnded >= len(namesakes)
+		r.isDone = r.isDone || s.Failure != nil && (r.isUntilOver || r.AwaitsRetries)
 	}
+	if s.IsParallel {
+		r.parallelLeft--
+	}
+	r.isDone = r.isDone || r.isUntilOver && r.parallelLeft == 0
 }
 
 // acceptRetry withdraws the failure of a spec whose last attempt has not failed.
@@ -138,9 +161,9 @@ func (s *testRecord) acceptRetry() {
 	}
 }
 
-// fail records the first failure of the running test.
-func (r *recorder) fail(f *wire.FailedAssertion, now time.Duration) {
-	test := r.tracker.Innermost()
+// fail records the first failure of a test. name is as wire.GuestEvent.Test.
+func (r *recorder) fail(name string, f *wire.FailedAssertion, now time.Duration) {
+	test := r.tracker.Named(name)
 	if test == nil || test.Data.Failure != nil {
 		return
 	}
@@ -184,10 +207,12 @@ func (r *recorder) chooseFault(s *testRecord, o *Operation) {
 
 // read records a note of wire.SourceCache.
 func (r *recorder) read(object, origin string, now time.Duration) {
-	if s := r.current(); s != nil {
-		kind, key, _ := strings.Cut(object, " ")
-		o := &Operation{Object: engine.ParseKey(kind, key), Origin: r.decodeOrigin(origin), Raised: now, At: now}
-		point := r.tracker.Current().Number(apifault.Point{Process: o.Actor, Verb: VerbRead, Kind: kind})
+	kind, key, _ := strings.Cut(object, " ")
+	o := &Operation{Object: engine.ParseKey(kind, key), Origin: r.decodeOrigin(origin), Raised: now, At: now}
+	cached := naming.ClusterObject{Kind: kind, Namespace: o.Object.Namespace, Name: o.Object.Name}
+	test := r.tracker.Owner(naming.APIMessage{Object: cached, Origin: *o.Origin})
+	if s := recordOf(test); s != nil {
+		point := test.Number(apifault.Point{Process: o.Actor, Verb: VerbRead, Kind: kind})
 		o.Point = engine.Point(point)
 		s.Operations = append(s.Operations, o)
 	}
@@ -195,7 +220,7 @@ func (r *recorder) read(object, origin string, now time.Duration) {
 
 // count assigns blocks to the running test, or to the set-up. Those that follow a test's failure belong to neither.
 func (r *recorder) count(blocks []uint64) {
-	if s := r.current(); s != nil {
+	if s := recordOf(r.tracker.Current()); s != nil {
 		s.Blocks = union(s.Blocks, blocks)
 	} else if test := r.tracker.Innermost(); test == nil || test.Data.Failure == nil {
 		r.setUp = union(r.setUp, blocks)

@@ -51,6 +51,7 @@ func (r *recording) send(from wire.Origin, verb, kind, name string, status int) 
 	p := engine.Point{Process: from.Actor, Verb: verb, Kind: kind, Object: name, N: r.steps}
 	f := r.inject(p, &engine.Request{Header: map[string]string{wire.HeaderOrigin: string(origin)}})
 	if status == http.StatusCreated {
+		r.environment.server.origin = string(origin)
 		r.committed(engine.Change{Type: engine.Added, Ref: engine.Ref{Kind: kind, Name: name}})
 	}
 	r.executed(&engine.Step{Point: p, At: r.now, Outcome: fmt.Sprint(status)})
@@ -136,7 +137,7 @@ func TestSetUpAndCleanUpAfterAFailureTakeNoFaults(t *testing.T) {
 	expectDelay("between specs", 0)
 	r.report(wire.Spec, "spec", wire.Running)
 	expectDelay("in a spec", delayed.Delay)
-	r.fail(&wire.FailedAssertion{}, r.now)
+	r.fail("", &wire.FailedAssertion{}, r.now)
 	expectDelay("after its failure", 0)
 }
 
@@ -184,8 +185,8 @@ func TestTheFirstFailureCountsAndEndsTheRun(t *testing.T) {
 	r.report(wire.Spec, "other", wire.Running, wire.Failed)
 	r.report(wire.Spec, "last", wire.Running)
 	expectEqual(t, "done before the failure", r.isDone, false)
-	r.fail(&wire.FailedAssertion{Message: "first", Place: wire.StackLine{File: "/src/a_test.go"}, Stack: []wire.StackLine{{File: "example.com/web/b/b.go"}, {File: "/src2/c.go"}}}, time.Second)
-	r.fail(&wire.FailedAssertion{Message: "second"}, time.Minute)
+	r.fail("", &wire.FailedAssertion{Message: "first", Place: wire.StackLine{File: "/src/a_test.go"}, Stack: []wire.StackLine{{File: "example.com/web/b/b.go"}, {File: "/src2/c.go"}}}, time.Second)
+	r.fail("", &wire.FailedAssertion{Message: "second"}, time.Minute)
 	expectEqual(t, "done", r.isDone, true)
 	expectEqual(t, "failure", r.test("last").Failure, &wire.FailedAssertion{Message: "first", Place: wire.StackLine{File: "a_test.go"}, Stack: []wire.StackLine{{File: "b/b.go"}, {File: "/src2/c.go"}}})
 	expectEqual(t, "end", r.test("last").End, time.Second)
@@ -249,7 +250,7 @@ func TestTheLastAttemptDecidesASpec(t *testing.T) {
 		r := newRecording(c.plan)
 		r.report(wire.Spec, "spec", wire.Running)
 		r.send(fromTest, "get", "Pod", "web", 404)
-		r.fail(&wire.FailedAssertion{}, r.now)
+		r.fail("", &wire.FailedAssertion{}, r.now)
 		r.send(fromTest, "get", "Pod", "web", 200)
 		r.report(wire.Spec, "spec", c.last)
 		expectEqual(t, name+": has a failure", r.test("spec").Failure != nil, c.fails)

@@ -20,6 +20,8 @@ type Options struct {
 	// MapOrderPerInstant makes a map keep its order until virtual time advances, instead of drawing one for each loop. Saved
 	// races that were found with this order need it.
 	MapOrderPerInstant bool
+	// Parallel, if not 0, replaces DefaultParallel in the runs of a search.
+	Parallel int
 	// Start is the time that the clocks show when a test binary starts.
 	Start time.Time
 	Fakes Fakes

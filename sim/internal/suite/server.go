@@ -26,6 +26,8 @@ type server struct {
 	crds map[string]time.Duration
 	// described is the last result of Describe. The engine describes a request just before it raises it.
 	described engine.RequestInfo
+	// origin is the wire.HeaderOrigin of the request that is being served, or "".
+	origin string
 }
 
 func (s *server) start(args []string, gate engine.Gate, seed uint64, hasFakes bool) {
@@ -61,6 +63,8 @@ func (s *server) JSON(r *engine.Request) ([]byte, error) { return s.api.JSON(r) 
 func (s *server) Serve(r *engine.Request) *engine.Response {
 	s.webhooks.attempt(r)
 	defer s.webhooks.attempt(nil)
+	s.origin = r.Header[wire.HeaderOrigin]
+	defer func() { s.origin = "" }()
 	before := s.api.Version()
 	response := s.api.Serve(r)
 	switch {

@@ -21,8 +21,7 @@ type tap struct {
 // inject implements engine.Config.Inject. Only the operations of a test get a fault: see package naming.
 func (t *tap) inject(p engine.Point, request *engine.Request) engine.Fault {
 	t.operations++
-	s := t.current()
-	if s == nil || request == nil && p.Verb != engine.VerbDeliver {
+	if request == nil && p.Verb != engine.VerbDeliver {
 		return engine.Fault{}
 	}
 	object := engine.ParseKey(p.Kind, p.Object)
@@ -37,6 +36,7 @@ func (t *tap) inject(p engine.Point, request *engine.Request) engine.Fault {
 	if test == nil {
 		return engine.Fault{}
 	}
+	s := recordOf(test)
 	o := &Operation{Point: engine.Point(point), Step: p, Object: object, Origin: origin, Raised: t.environment.engine.Elapsed()}
 	s.Operations = append(s.Operations, o)
 	t.chooseFault(s, o)
@@ -58,11 +58,19 @@ func (t *tap) committed(c engine.Change) {
 	// Commits arrive in order, so the tracker needs no UIDs.
 	if c.Type == engine.Deleted {
 		t.tracker.Deleted(t.inCluster(c.Ref), "")
-	} else if test := t.tracker.Current(); test != nil && c.Type == engine.Added {
-		t.tracker.Created(test, t.inCluster(c.Ref), "")
+	} else if c.Type == engine.Added {
+		t.created(t.inCluster(c.Ref))
 	}
 	if t.KeepsTrace {
 		t.environment.engine.Committed(c)
+	}
+}
+
+// created gives a new object to the test whose request the server is executing.
+func (t *tap) created(object naming.ClusterObject) {
+	origin := t.decodeOrigin(t.environment.server.origin)
+	if test := t.tracker.Owner(naming.APIMessage{Object: object, Origin: *origin}); test != nil {
+		t.tracker.Created(test, object, "")
 	}
 }
 

@@ -65,7 +65,8 @@ func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []stri
 	}
 	dir = filepath.Join(dir, b.Dir)
 	return &races.BuiltSuite{
-		Options: suite.Options{Seed: b.Seed, Start: b.start, Stuck: gotest.DefaultStuck, Kubernetes: b.sandbox.Kubernetes},
+		// One test runs at a time, because the counters of the blocks do not say which test has run them.
+		Options: suite.Options{Seed: b.Seed, Parallel: 1, Start: b.start, Stuck: gotest.DefaultStuck, Kubernetes: b.sandbox.Kubernetes},
 		Binary:  built, Dir: dir, Env: append(slices.Clip(b.sandbox.Env), "PWD="+dir), Module: suite.Module{Path: b.module.Path, Dir: root},
 	}, os.MkdirAll(dir, 0o755)
 }

@@ -180,7 +180,6 @@ type host struct {
 	stalls  *stalls
 	scopes  *scopes
 	journal *journal
-	waits   wire.Waits
 	crds    crdFolder
 	// remarkedRaces is the number of the race detector's reports at the last call of remarkRaces.
 	remarkedRaces int
@@ -225,6 +224,12 @@ func (h *host) progress(p wire.TestProgress) {
 	} else if test != nil && test.hasEnded {
 		h.stalls.end(test)
 	}
-	p.Waits, h.waits = h.waits, wire.Waits{}
+	if test != nil {
+		p.Waits = test.waits
+		p.Queued = test.queued
+	}
+	if p.Kind != wire.GoTest {
+		p.Runner = h.scopes.goTest()
+	}
 	h.note(wire.GuestEvent{Progress: &p})
 }

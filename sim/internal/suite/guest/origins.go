@@ -13,12 +13,14 @@ import (
 type origins struct {
 	actors actors
 	loops  *loops
+	scopes *scopes
 	known  map[originKey]string
 }
 
 type originKey struct {
 	stack        [96]uintptr
 	actor, queue string
+	test, item   string
 	reconciles   bool
 }
 
@@ -26,10 +28,13 @@ type originKey struct {
 func (all *origins) current() string {
 	enterSimulator()
 	defer leaveSimulator()
-	key := originKey{actor: all.actors.current()}
+	key := originKey{actor: all.actors.current(), test: all.scopes.goTest()}
 	depth := runtime.Callers(2, key.stack[:])
 	if s := all.loops.working[goroutine()]; s != nil {
 		key.queue, key.reconciles = s.queue, true
+		if all.scopes.mayOverlap && all.scopes.hasParallel { // each key costs an entry of the cache
+			key.item = keyText(s.key)
+		}
 	}
 	if known, ok := all.known[key]; ok {
 		return known
@@ -37,6 +42,7 @@ func (all *origins) current() string {
 	stack := framesOf(slices.Clone(key.stack[:depth]))
 	text, _ := json.Marshal(wire.Origin{ // plain values always encode
 		Actor: key.actor, Queue: key.queue, Reconciles: key.reconciles, Stack: ownFrames(stack),
+		Test: key.test, Key: key.item,
 		SetUp: slices.ContainsFunc(stack, inEnvtest),
 	})
 	all.known[key] = string(text)

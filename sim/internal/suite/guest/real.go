@@ -25,8 +25,9 @@ type realRun struct {
 	injector *inject.Injector
 	// etcds maps the port of each kube-apiserver to the URL of its etcd.
 	etcds sync.Map
-	// workers holds the IDs of the goroutines that have taken a key from a work queue.
+	// workers holds the keys that goroutines have taken from work queues, by the IDs of the goroutines.
 	workers sync.Map
+	tests   realTests
 }
 
 // runOnRealEnvtest runs the tests as an ordinary binary would, with the faults of wire.EnvReal.
@@ -51,8 +52,8 @@ func runOnRealEnvtest(initialize, main func()) error {
 	onWorkQueue = func(string) func(string, any, time.Duration) { return r.observeQueue }
 	onPriorityQueue = onWorkQueue
 	installSelection(s.Tests, func([][]string) {})
-	installProgress(r.injector.Observe)
-	installFailures(r.injector.Fail)
+	installProgress(func(p wire.TestProgress) { r.injector.Observe(r.tests.observe(p)) })
+	installFailures(func(call failedCall, f *wire.FailedAssertion) { r.injector.Fail(call.testFor(r.tests.current()), f) })
 	initialize()
 	testing.Init()
 	for name, value := range s.Defaults {
@@ -99,19 +100,20 @@ func (r *realRun) route(t *http.Transport, request *http.Request) http.RoundTrip
 		return nil
 	}
 	stack := callers()
-	origin := wire.Origin{Actor: wire.ActorController, SetUp: slices.ContainsFunc(stack, inEnvtest)}
+	origin := wire.Origin{Actor: wire.ActorController, Test: r.tests.current(), SetUp: slices.ContainsFunc(stack, inEnvtest)}
 	if belongsToTest(stack) {
 		origin.Actor = wire.ActorTest
-	} else if request.Method != http.MethodGet {
-		_, origin.Reconciles = r.workers.Load(printedGoroutine())
+	} else if key, isWorker := r.workers.Load(printedGoroutine()); isWorker {
+		origin.Reconciles = true
+		origin.Key = keyText(key)
 	}
 	return r.injector.Transport(t, etcd, origin)
 }
 
-func (r *realRun) observeQueue(op string, _ any, _ time.Duration) {
+func (r *realRun) observeQueue(op string, key any, _ time.Duration) {
 	switch op {
 	case lockstep.QueueGet:
-		r.workers.Store(printedGoroutine(), true)
+		r.workers.Store(printedGoroutine(), key)
 	case lockstep.QueueDone:
 		r.workers.Delete(printedGoroutine())
 	}

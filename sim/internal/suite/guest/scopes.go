@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"slices"
+	"time"
 	_ "unsafe" // for go:linkname
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
@@ -27,10 +28,12 @@ type scopes struct {
 	// all holds nil, and then the tests in the order of their starts.
 	all        []*scope
 	unfinished map[wire.Test]*scope
-	// running holds the unfinished tests that are not paused, in the order in which they have begun or resumed.
+	// running holds the unfinished tests that are not paused, in the order in which they have begun, resumed or been activated.
 	running []*scope
 	// starts counts the tests of each name, because -count repeats them.
 	starts map[string]int
+	// mayOverlap reports that a search lets parallel tests overlap, and hasParallel that a test has called Parallel.
+	mayOverlap, hasParallel bool
 }
 
 // A scope is a test that has begun.
@@ -41,6 +44,9 @@ type scope struct {
 	hasEnded bool
 	// isParallel is as in wire.SyncSummary.
 	isParallel bool
+	// waits and queued are as in wire.TestProgress.
+	waits  wire.Waits
+	queued time.Duration
 	// sync is nil unless the run observes the goroutines of this test.
 	sync *syncRecord
 }
@@ -66,6 +72,7 @@ func (s *scopes) observe(p wire.TestProgress) (_ *scope, begins bool) {
 		s.running = append(s.running, test)
 	case wire.Paused:
 		test.isParallel = true
+		s.hasParallel = true
 	default:
 		test.hasEnded = true
 		delete(s.unfinished, p.Test)
@@ -94,13 +101,16 @@ func (s *scopes) begin(t wire.Test) *scope {
 }
 
 // current returns the test that the caller works for, or nil. That is the test which has started the goroutine, or else the
-// part of it that runs now. A goroutine from the set-up or from an ended test works for the test that has begun last.
+// part of it that runs now. A goroutine from the set-up or from an ended test works for the test that has run last.
 func (s *scopes) current() *scope {
 	owner := s.all[*testOfGoroutine()]
 	for owner != nil && owner.hasEnded {
 		owner = s.all[owner.outer]
 	}
-	for _, test := range slices.Backward(s.running) {
+	for i, test := range slices.Backward(s.running) {
+		if test == owner && s.mayOverlap {
+			s.activate(i)
+		}
 		if owner == nil || test == owner || naming.Contains(owner.Test, test.Test) {
 			return test
 		}

@@ -26,23 +26,29 @@ var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, f
 // installSearch sets the hooks that only the runs of a search need. All such runs report the same things, because a
 // report can change which goroutine runs next.
 func installSearch(h *host, s *wire.SearchSettings, l *loops) {
-	h.origins = &origins{actors: actors{}, loops: l, known: map[originKey]string{}}
-	installSelection(s.Tests, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups}) })
+	h.origins = &origins{actors: actors{}, loops: l, scopes: h.scopes, known: map[originKey]string{}}
+	installSelection(s.Tests, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.goTest()}) })
 	h.stalls = installStalls(h, s)
+	installParallel(h, s)
 	resyncedKeys := installResync(s.ResyncAt)
-	installFailures(func(f *wire.FailedAssertion) {
+	installFailures(func(call failedCall, f *wire.FailedAssertion) {
 		enterSimulator()
 		defer leaveSimulator()
-		h.stalls.end(h.scopes.current())
+		test, name := h.scopes.failing(call)
+		h.stalls.end(test)
 		f.ResyncedKeys = resyncedKeys()
-		h.note(wire.GuestEvent{Failure: f})
+		h.note(wire.GuestEvent{Failure: f, Test: name})
 	})
 	l.changed, h.crds = installPolling(), crdFolder(s.Folder)
 	onEventually = func(limit, interval time.Duration) {
+		if goroutine() == 0 {
+			return
+		}
 		enterSimulator()
 		defer leaveSimulator()
-		if goroutine() != 0 {
-			h.waits = wire.Waits{ShortestLimit: min(cmp.Or(h.waits.ShortestLimit, limit), limit), LongestInterval: max(h.waits.LongestInterval, interval)}
+		if test := h.scopes.current(); test != nil {
+			test.waits.ShortestLimit = min(cmp.Or(test.waits.ShortestLimit, limit), limit)
+			test.waits.LongestInterval = max(test.waits.LongestInterval, interval)
 		}
 	}
 	onCacheRead = func(_, kind, namespace, name, _, _ string, _ bool) {
@@ -58,11 +64,11 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 const maxMessage = 16 << 10
 
 // installFailures calls report for each failed assertion, on the goroutine that fails.
-func installFailures(report func(*wire.FailedAssertion)) {
-	onSpecFailure = func(message, file string, line int) {
-		report(&wire.FailedAssertion{Message: message[:min(len(message), maxMessage)], Place: wire.StackLine{File: file, Line: line}, Stack: ownFrames(callers())})
+func installFailures(report func(failedCall, *wire.FailedAssertion)) {
+	onTestFailure = func(test string, isFatal bool, message, file string, line int) {
+		report(failedCall{test, isFatal}, &wire.FailedAssertion{Message: message[:min(len(message), maxMessage)], Place: wire.StackLine{File: file, Line: line}, Stack: ownFrames(callers())})
 	}
-	onTestFailure = func(_ string, _ bool, message, file string, line int) { onSpecFailure(message, file, line) }
+	onSpecFailure = func(message, file string, line int) { onTestFailure("", true, message, file, line) }
 }
 
 // installResync implements wire.SearchSettings.ResyncAt. The goroutine exists in every run, so that runs are equal until the resync.

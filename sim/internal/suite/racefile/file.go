@@ -40,6 +40,8 @@ type RaceFile struct {
 	Fakes      suite.Fakes
 	// mapOrder is perInstant for a file that names none.
 	mapOrder string
+	// parallel is the value of -test.parallel. It is 1 for a file that names none.
+	parallel int
 
 	// causeText is the line of Race.Cause as the search has seen it, or "".
 	causeText string
@@ -49,6 +51,7 @@ type RaceFile struct {
 func Of(s *races.BuiltSuite, r *races.Race) *RaceFile {
 	f := &RaceFile{Race: *r, Dir: s.Dir, Package: s.Package(), BuildFlags: s.BuildFlags, Start: s.Start, Fakes: s.Fakes}
 	f.causeText = f.readCause()
+	f.parallel = s.ParallelLimit()
 	f.mapOrder = perLoop
 	if s.MapOrderPerInstant {
 		f.mapOrder = perInstant
@@ -71,6 +74,7 @@ func (f *RaceFile) Configure(built *races.BuiltSuite) *races.BuiltSuite {
 	s.Start = f.Start
 	s.Fakes = f.Fakes
 	s.Args = f.Args
+	s.Parallel = f.parallel
 	s.Kubernetes = kubeversion.VersionChoice{Version: f.Race.Kubernetes, Source: kubeversion.FromSavedRace}
 	s.MapOrderPerInstant = f.mapOrder == perInstant
 	return &s

@@ -30,7 +30,7 @@ const minorOfUnversionedFiles = 37
 
 // read reads a file, and leaves RaceFile.Dir empty.
 func read(fsys fs.FS, name string) (*RaceFile, error) {
-	f, scope := &RaceFile{mapOrder: perInstant}, syntax.NewScope(syntax.Catalog{})
+	f, scope := &RaceFile{parallel: 1, mapOrder: perInstant}, syntax.NewScope(syntax.Catalog{})
 	f.Race.Kubernetes = kubeversion.Nearest(minorOfUnversionedFiles)
 	if r := scope.Open(fsys, name); r != nil && r.IsA(story.APIVersion, kind) {
 		r.Read(r.Root, reader{r}.file(f))
@@ -84,6 +84,11 @@ func (r reader) file(f *RaceFile) syntax.Mapping {
 			return err == nil
 		}),
 		r.in.OneOf("mapOrder", "how often a map draws its order", &f.mapOrder, perLoop, perInstant),
+		r.scalar("parallel", "a whole number of at least 1", func(text string) bool {
+			n, err := strconv.Atoi(text)
+			f.parallel = n
+			return err == nil && n >= 1
+		}),
 		r.seed("seed", &s.Seed).Needed(),
 		r.seed("goroutines", &s.Goroutines),
 		syntax.List(r.in, "tests", "the tests that run; the last one fails", &s.Entries, r.entry).Then(func(n *yaml.Node) {

@@ -38,6 +38,7 @@ type document struct {
 	Date       time.Time       `yaml:"date"`
 	Kubernetes string          `yaml:"kubernetes"`
 	MapOrder   string          `yaml:"mapOrder"`
+	Parallel   int             `yaml:"parallel,omitempty"`
 	Seed       uint64          `yaml:"seed"`
 	Goroutines uint64          `yaml:"goroutines,omitempty"`
 	Tests      []scheduled     `yaml:"tests"`
@@ -90,7 +91,7 @@ func (f *RaceFile) Text() string {
 	d := document{
 		APIVersion: story.APIVersion, Kind: kind, ID: r.ID, Accepted: text(f.Accepted), Class: r.Class, Package: f.Package,
 		BuildFlags: f.BuildFlags, Args: f.Args, Fakes: f.Fakes.Names, Nodes: f.Fakes.HasObjects, Date: f.Start.UTC(),
-		Kubernetes: r.Kubernetes.String(), MapOrder: f.mapOrder,
+		Kubernetes: r.Kubernetes.String(), MapOrder: f.mapOrder, Parallel: f.parallel,
 		Seed: r.Schedule.Seed, Goroutines: r.Schedule.Goroutines, Observed: observe(r, f.moduleDir()),
 	}
 	d.Observed.Source = text(f.causeText)

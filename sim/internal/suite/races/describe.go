@@ -115,16 +115,21 @@ func (a *analysis) trigger() (lines []string) {
 	if steps > 1 {
 		lines = append(lines, fmt.Sprintf("%d earlier specs of its Ordered container run first", steps))
 	}
+	for _, name := range a.parallelRivals() {
+		lines = append(lines, fmt.Sprintf("%q runs in parallel", name))
+	}
+	tests := treeOf(a.result)
 	for _, t := range a.result.Tests {
+		isRival := tests.rivalAround(t.Name, a.failing.Name) != nil
 		isListed := t.Kind != wire.SuiteNode && (steps <= 1 || !slices.Contains(a.suspect.group, t.Name))
-		if isListed && t.Name != a.failing.Name && !slices.Contains(a.failing.Parents, t.Name) {
+		if isListed && !isRival && t.Name != a.failing.Name && !slices.Contains(a.failing.Parents, t.Name) {
 			lines = append(lines, fmt.Sprintf("%q runs first", t.Name))
 		}
 		for _, o := range filter(t.Operations, hasFault) {
 			lines = append(lines, describeFault(o))
 		}
 		for _, stall := range t.Stalls {
-			lines = append(lines, describeStall(stall))
+			lines = append(lines, describeStallIn(t, stall, isRival))
 		}
 	}
 	if a.schedule.Goroutines != 0 {

@@ -91,8 +91,9 @@ func (c *RealCase) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 	if cmd.SysProcAttr = suite.IsolatedProcessTree(); cmd.SysProcAttr == nil {
 		return nil, ErrNoNamespaces
 	}
-	defaults := map[string]string{"ginkgo.seed": strconv.FormatInt(int64(c.Seed), 10), "ginkgo.no-color": "true", "test.parallel": "1"}
-	settings, err := json.Marshal(wire.Real{Tests: c.Tests, Defaults: defaults, Faults: c.Faults, Kinds: c.Kinds})
+	parallel := c.Suite.ParallelLimit()
+	defaults := map[string]string{"ginkgo.seed": strconv.FormatInt(int64(c.Seed), 10), "ginkgo.no-color": "true", "test.parallel": strconv.Itoa(parallel)}
+	settings, err := json.Marshal(wire.Real{Tests: c.Tests, Defaults: defaults, Parallel: parallel, Faults: c.Faults, Kinds: c.Kinds})
 	if err != nil {
 		return nil, err
 	}

@@ -55,6 +55,7 @@ type search struct {
 	options Options
 	rounds  rounds
 	stint   int
+	rivals  parallelCompany
 	// cost is that of all rounds so far, and maxOperations is as in suite.FaultPlan.
 	cost, maxOperations int
 	// missing holds the capabilities that the search runs without.
@@ -85,6 +86,7 @@ func (s *search) explore(t *loop.T) {
 		cases := func(yield func(loop.Case) bool) {
 			for n := 0; n < s.stint && s.hasBudget(); {
 				r := s.rounds.next()
+				s.rivals.join(r)
 				if s.options.Shards > 0 && (r.number-1)%s.options.Shards != s.options.Shard-1 {
 					continue
 				}
@@ -147,6 +149,7 @@ func (s *search) prepare(t *loop.T) bool {
 		return false
 	}
 	if g := s.options.Goal; g != nil {
+		s.rivals = s.surveyRivals(t, r)
 		s.rounds.company = g.company(r.Order, s.Suite.Seed)
 		return s.isSubject(g.test())
 	}

@@ -35,13 +35,22 @@ func newTestShrinker(a *analysis) *testShrinker {
 	return t
 }
 
-// after returns the schedule in which the suspect follows only some of the earlier tests.
+// after returns the schedule in which the suspect follows only some of the earlier tests. A subtest brings its parents.
 func (t *testShrinker) after(some []FaultedTest) Schedule {
-	return t.whole.withEntries(t.parents, some, []FaultedTest{t.whole.Last()})
+	tests := t.analysis.suspect.tests
+	needed := slices.DeleteFunc(slices.Clone(t.earlier), func(e FaultedTest) bool {
+		isOwn := func(other FaultedTest) bool { return other.Name == e.Name }
+		isPart := func(other FaultedTest) bool { return tests.contains(e.Name, other.Name) }
+		return slices.ContainsFunc(some, isOwn) || !slices.ContainsFunc(some, isPart)
+	})
+	return t.whole.withEntries(t.parents, needed, some, []FaultedTest{t.whole.Last()})
 }
 
 // shrink returns a schedule without the tests that the failure does not need, or false if the failure does not repeat.
 func (t *testShrinker) shrink() (Schedule, bool) {
+	if overlapping := newOverlapShrinker(t.analysis); overlapping != nil {
+		return overlapping.shrink()
+	}
 	alone := t.after(nil)
 	aloneSuffices := t.sufficesAlone(alone)
 	if aloneSuffices || len(t.earlier) == 0 {

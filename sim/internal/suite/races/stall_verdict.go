@@ -36,6 +36,10 @@ func (a *analysis) judgeStalls() verdict {
 			return a.judgeTightLimit(limit.Length)
 		}
 	}
+	disturbed, isDisturbed := a.controlParallel()
+	if isDisturbed {
+		return disturbed
+	}
 	stalls := a.stalls()
 	if len(stalls) == 0 {
 		return verdict{class: Undecided, evidence: []string{"it fails although no goroutine has come to the point of a stall"}}

@@ -68,6 +68,7 @@ func (s *BuiltSuite) Case(seed uint64, p *suite.FaultPlan) suite.Invocation {
 	}
 	c := suite.Invocation{Options: s.Options, Binary: s.Binary, Dir: s.Dir, Env: s.Env, Module: s.Module, Plan: p, Stdout: io.Discard, Stderr: io.Discard}
 	c.Seed, c.Args, p.Folder = seed, args, filepath.Dir(s.Binary)
+	p.Parallel = s.ParallelLimit()
 	return c
 }
 

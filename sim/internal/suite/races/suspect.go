@@ -14,6 +14,8 @@ type suspect struct {
 	test  *suite.TestRun
 	// schedule has all tests of the round that began before the failure.
 	schedule Schedule
+	// tests holds all tests of the round.
+	tests testTree
 	// group holds the specs of the test's Ordered container.
 	group []string
 	// followsFailure reports that another test has failed earlier in the round, and may have left something behind.
@@ -31,9 +33,10 @@ type suspect struct {
 
 func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFailure bool) *suspect {
 	s := &suspect{round: of.number, test: test, followsFailure: followsFailure, isUnprovoked: of.number == 0, schedule: Schedule{Seed: of.seed, Goroutines: of.plan.Goroutines}}
+	s.tests = treeOf(r)
 	own := slices.Index(r.Tests, test)
 	for i, other := range r.Tests {
-		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || other.End <= test.End && other.Start < test.End) {
+		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || s.tests.beginsDuring(other, test)) {
 			s.schedule.Entries = append(s.schedule.Entries, FaultedTest{other.Name, other.Faults})
 		}
 	}

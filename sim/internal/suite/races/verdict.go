@@ -58,8 +58,12 @@ func (a *analysis) judge() verdict {
 func (a *analysis) control() verdict {
 	plain := a.plain(a.schedule)
 	passing := a.testIn(a.run(plain))
-	if a.suspect.isUnprovoked && len(a.schedule.Entries) == len(a.failing.Parents)+1 {
+	if a.suspect.isUnprovoked && a.runsAlone() {
 		return a.controlUnprovoked()
+	}
+	disturbed, isDisturbed := a.controlParallel()
+	if isDisturbed {
+		return disturbed
 	}
 	if a.failsAgain(passing) && a.suspect.isNarrowed {
 		return verdict{excuse: "it builds on a test that the search has left out, because that test has nothing to vary"}

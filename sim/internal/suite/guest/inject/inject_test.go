@@ -99,7 +99,7 @@ func TestPointsAreThoseOfTheSimulation(t *testing.T) {
 		expect(byWorker, "GET "+pods+"?fieldSelector=metadata.name%3Dweb", "controller: list Pod (left over) #1")
 		expect(byTest, "DELETE "+pods+"/web", "test: delete Pod #1")
 		expect(byWorker, "GET "+pods+"/web", "controller: get Pod #1")
-		b.Fail(&wire.FailedAssertion{})
+		b.Fail("", &wire.FailedAssertion{})
 		expect(byWorker, "GET "+pods, "")
 	})
 }

@@ -40,24 +40,24 @@ type operation struct {
 
 // New returns an Injector that makes one call of report at a time.
 func New(s *wire.Real, report func(wire.RealEvent)) *Injector {
-	return &Injector{settings: s, report: report, tracker: naming.NewTracker[testData]()}
+	return &Injector{settings: s, report: report, tracker: naming.NewTracker[testData](s.Parallel)}
 }
 
 // Observe takes the new state of a test.
 func (in *Injector) Observe(p wire.TestProgress) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	test := in.tracker.Observe(p, func() testData { return testData{began: time.Now()} })
+	test := in.tracker.Observe(p, func([]*naming.TestScope[testData]) testData { return testData{began: time.Now()} })
 	if test != nil {
 		in.reportIn(test, wire.RealEvent{State: p.State})
 	}
 }
 
-// Fail takes a failure of the running test, which gets no further faults.
-func (in *Injector) Fail(f *wire.FailedAssertion) {
+// Fail takes a failure of a test, which gets no further faults. name is as wire.GuestEvent.Test.
+func (in *Injector) Fail(name string, f *wire.FailedAssertion) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	test := in.tracker.Innermost()
+	test := in.tracker.Named(name)
 	if test == nil || test.Data.hasFailed {
 		return
 	}

@@ -19,6 +19,7 @@ type creation[T any] struct {
 // Created records that an object was created during a test. uid is only for Deleted, and may be empty.
 func (t *TestTracker[T]) Created(during *TestScope[T], object ClusterObject, uid string) {
 	t.created[object] = creation[T]{during: during, uid: uid}
+	t.own(during, object)
 }
 
 // Deleted records that an object is gone. Its UID, if known, keeps a late event from removing a successor of the same name.

@@ -19,6 +19,9 @@ func (t *TestTracker[T]) Owner(m APIMessage) *TestScope[T] {
 		m.Object.Cluster = t.clusters[m.Origin.Test]
 	}
 	s := t.choose(t.clues(m))
+	if creator := t.owners[m.Object]; creator != nil && creator.isPaused && m.Origin.Actor != wire.ActorTest {
+		s = creator
+	}
 	if s == nil || s.isClosed {
 		return nil
 	}

@@ -21,13 +21,14 @@ type APIMessage struct {
 	Origin wire.Origin
 }
 
-// Assign makes a message the next operation of the current test, and returns that test and the operation's point. The test
-// is nil if there is no current test, or if the message is no operation. Such a message gets no fault.
+// Assign makes a message the next operation of its Owner, and returns that test and the operation's point. The test
+// is nil if there is no owner, or if the message is no operation. Such a message gets no fault.
 func (t *TestTracker[T]) Assign(m APIMessage) (*TestScope[T], apifault.Point) {
-	s := t.Current()
+	s := t.Owner(m)
 	if s == nil || !m.isOperation() {
 		return nil, apifault.Point{}
 	}
+	t.learn(s, m)
 	p := apifault.Point{Process: m.Actor, Verb: m.Verb, Kind: m.Object.Kind, Detail: m.Detail}
 	// A test makes its own requests whether or not an earlier test has run.
 	if t.isLeftover(m.Object) && m.Origin.Actor != wire.ActorTest {

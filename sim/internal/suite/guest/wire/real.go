@@ -15,6 +15,8 @@ type Real struct {
 	Tests    []string
 	Defaults map[string]string
 	Faults   []Fault
+	// Parallel is as in SearchSettings.
+	Parallel int
 	// Kinds maps resources such as "deployments.apps" to their kinds in points. Requests for other resources get no fault.
 	Kinds map[string]string
 }

@@ -10,6 +10,8 @@ import (
 type SearchSettings struct {
 	// Tests names the only Go tests and specs that run, unless it is nil. The specs run in this order.
 	Tests []string
+	// Parallel is the value of -test.parallel, or 0 for the default. With 1, all that happens belongs to the innermost test.
+	Parallel int `json:",omitempty"`
 	// ResyncAt, if not 0, is the time since the start at which each controller of controller-runtime enqueues all its keys again.
 	ResyncAt time.Duration
 	// Stalls holds the stalls of each test, by name. Such a test reports a SyncSummary.
@@ -39,6 +41,10 @@ type Origin struct {
 	// Reconciles reports that the sender has taken a key from the work queue named Queue, which can retry that key.
 	Reconciles bool   `json:",omitempty"`
 	Queue      string `json:",omitempty"`
+	// Test names the Go test that has started the sender, and Key is the key that it reconciles. Either may be empty. They
+	// say whose the request is while several tests run.
+	Test string `json:",omitempty"`
+	Key  string `json:",omitempty"`
 	// SetUp reports that the sender is envtest itself, as when it installs CRDs.
 	SetUp bool `json:",omitempty"`
 	// Stack holds the frames in the user's module, innermost first.

@@ -69,7 +69,7 @@ const (
 	ActorController = "controller"
 )
 
-// A GuestEvent is the JSON argument of a lockstep call. Exactly one field is set, apart from Blocks.
+// A GuestEvent is the JSON argument of a lockstep call. Exactly one field is set, apart from Blocks and Test.
 type GuestEvent struct {
 	Progress *TestProgress    `json:",omitempty"`
 	Server   *Server          `json:",omitempty"`
@@ -83,6 +83,8 @@ type GuestEvent struct {
 	Await string `json:",omitempty"`
 	// Blocks accompanies a TestProgress or a FailedAssertion. It holds the blocks of statements that have run since the last of those.
 	Blocks []uint64 `json:",omitempty"`
+	// Test may accompany a FailedAssertion or an Order. It names the Go test that fails, or that runs the specs.
+	Test string `json:",omitempty"`
 }
 
 // A Test is a Go test, a Ginkgo spec, or a part of Ginkgo's set-up such as BeforeSuite.
@@ -99,8 +101,12 @@ type TestProgress struct {
 	State TestState
 	// HasSubtests reports that a Go test has called Run, even if the filters have let no subtest through.
 	HasSubtests bool `json:",omitempty"`
-	// Waits are those since the last TestProgress, in the run of a search.
+	// Waits are those of the test so far, in the run of a search.
 	Waits Waits `json:",omitzero"`
+	// Queued is how long a parallel test has waited for other tests, as the delay of a stall at ParallelResume.
+	Queued time.Duration `json:",omitempty"`
+	// Runner, if set, names the Go test that runs a spec or Ginkgo's set-up.
+	Runner string `json:",omitempty"`
 }
 
 // A TestKind says who runs a Test.
