@@ -28,12 +28,15 @@ func enterSuite(env *Env, isolated, privateFiles bool) {
 		s.raiseLoopback()
 	}
 	n := &network{env: env, clients: map[string]*http.Client{}, listeners: map[string]*listener{}}
-	podNetwork, listenHook, dialHook, packetHook, interfacesHook = n, n.listen, n.dial, n.openPacket, podInterfaces
+	podNetwork = n
+	packetHook = n.openPacket
+	interfacesHook = podInterfaces
 	noSignals = true
 	startHook = (&programs{uses: &useLog{}, started: map[int]bool{}}).start
 	hostPath := func(name string) string { return name }
+	var files *mounts
 	if privateFiles {
-		files := &mounts{private: os.TempDir()}
+		files = &mounts{private: os.TempDir()}
 		pathUseHook = func(use int, name string) string {
 			enterSimulator()
 			defer leaveSimulator()
@@ -41,6 +44,7 @@ func enterSuite(env *Env, isolated, privateFiles bool) {
 		}
 		hostPath = func(name string) string { return pathUseHook(useRead, name) }
 	}
+	installSuiteSockets(n, files)
 	installWatchers(hostPath)
 }
 

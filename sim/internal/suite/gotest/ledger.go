@@ -105,7 +105,11 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 	}
 	exitCodeOf := map[bool]int{true: exitPassed, false: exitNoVerdict}
 	for _, f := range found.Broken {
-		l.noteFailure(noteBroken, exitFailed, f, " without any fault, and was not searched")
+		remark := " without any fault, and was not searched"
+		if f.Reason != "" {
+			remark += " (" + f.Reason + ")"
+		}
+		l.noteFailure(noteBroken, exitFailed, f, remark)
 	}
 	for _, f := range found.Retried {
 		l.noteFailure(noteExcused, exitPassed, f, " without any fault but passes at a later attempt, and was not searched")

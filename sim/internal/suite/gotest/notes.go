@@ -66,7 +66,7 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 	if flags := listed(r.Remarks, wire.IgnoredFlag); flags != "" {
 		add("the simulated API server ignores %s", flags)
 	}
-	if addresses := listed(r.Remarks, wire.NoNetwork); addresses != "" && r.Counts.Skipped > 0 {
+	if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Counts.Skipped > 0 {
 		add("the suite has no network and could not reach %s, which may be why it skips %s", addresses, render.Plural(r.Counts.Skipped, "test"))
 	} else if addresses != "" && r.Passed() {
 		add("the suite passes, but it has no network and could not reach %s", addresses)
@@ -99,6 +99,9 @@ func (r *binaryRun) doubts(workDir string) (doubts []string) {
 			remarks = append(remarks, f.Remarks...)
 		}
 	}
+	if suite.Unreachable(remarks) != "" {
+		doubts = append(doubts, suite.OutsideNeeds(remarks))
+	}
 	for _, d := range []struct {
 		among  []wire.Remark
 		kind   wire.RemarkKind
@@ -106,8 +109,7 @@ func (r *binaryRun) doubts(workDir string) (doubts []string) {
 	}{
 		{r.Remarks, wire.IgnoredFlag, "the suite may need %s"},
 		{remarks, wire.Unsupported, "the simulated API server does not implement %s"},
-		{remarks, wire.NoNetwork, "a simulated suite has no network, so it cannot reach %s"},
-		{remarks, wire.StartedProgram, "started programs (%s) follow the real clock, and normally have no network"},
+		{remarks, wire.StartedProgram, "started programs (%s) follow the real clock, and normally have no network, container runtime or real cluster"},
 		{remarks, wire.PortTaken, "started programs cannot reach the suite's port %s"},
 	} {
 		if subjects := listed(d.among, d.kind); subjects != "" {

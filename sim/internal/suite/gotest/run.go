@@ -152,7 +152,7 @@ func ChangeDirectory(args []string) ([]string, error) {
 const nowhere = `apiVersion: v1
 kind: Config
 current-context: vmreplay-has-no-cluster
-clusters: [{name: none, cluster: {server: "https://127.0.0.1:0"}}]
+clusters: [{name: none, cluster: {server: "https://` + suite.NoClusterAddress + `"}}]
 users: [{name: none, user: {token: none}}]
 contexts: [{name: vmreplay-has-no-cluster, context: {cluster: none, user: none}}]
 `

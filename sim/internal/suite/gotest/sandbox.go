@@ -45,9 +45,9 @@ func NewSandbox(ctx context.Context, dir, module string, user []string) (s *Sand
 		}
 	}
 	s.Env, err = withoutCluster(user, dir)
-	noSocket := "unix://" + os.DevNull
 	assets := filepath.Join(dir, wire.StandInAssets)
-	s.Env = append(s.Env, envAssets+"="+assets, "DOCKER_HOST="+noSocket, "CONTAINER_HOST="+noSocket, "DOCKER_CONTEXT=")
+	s.Env = append(s.Env, envAssets+"="+assets)
+	s.Env = append(s.Env, suite.NoContainerRuntime...)
 	return s, cmp.Or(err, os.MkdirAll(assets, 0o700), writeAssets(assets))
 }
 

@@ -35,10 +35,13 @@ type network struct {
 	// closing it.
 	used     map[int]bool
 	nextPort int
+	// usedPaths holds the Unix sockets that ever had a listener.
+	usedPaths map[string]bool
 }
 
 func installNetwork(h *host, firstPort int) *network {
 	n := &network{host: h, listenInMemory: listenHook, dialInMemory: dialHook, open: map[int]bool{}, used: map[int]bool{}, nextPort: firstPort}
+	n.usedPaths = map[string]bool{}
 	lookupHook = n.lookup
 	// A real socket belongs to no bubble, so a test may open one inside synctest.Test whose other end is outside.
 	listenHook = func(kind, address string) (l net.Listener, err error) {
@@ -77,6 +80,9 @@ func splitAddress(op, kind, address string) (host string, port int, err error) {
 }
 
 func (n *network) listen(kind, address string) (net.Listener, error) {
+	if kind == "unix" {
+		return n.listenUnix(address)
+	}
 	if !isTCP(kind) {
 		return n.listenInMemory(kind, address)
 	}
@@ -103,8 +109,15 @@ func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, err
 	}
 	enterSimulator()
 	defer leaveSimulator()
+	if kind == "unix" {
+		return n.dialUnix(ctx, address)
+	}
 	if !isTCP(kind) {
-		return n.dialInMemory(ctx, kind, address)
+		c, err := n.dialInMemory(ctx, kind, address)
+		if err != nil {
+			n.reportUnreachable(address)
+		}
+		return c, err
 	}
 	host, port, err := splitAddress("dial", kind, address)
 	if err != nil {
@@ -146,14 +159,14 @@ func (n *network) lookup(host string) ([]net.IPAddr, error) {
 type listener struct {
 	net.Listener
 	network *network
-	port    int
+	port    int // 0 for a Unix socket
 	closed  bool
 }
 
 func (l *listener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
 	if err != nil {
-		return nil, &net.OpError{Op: "accept", Net: "tcp", Addr: l.Addr(), Err: err}
+		return nil, &net.OpError{Op: "accept", Net: l.Addr().Network(), Addr: l.Addr(), Err: err}
 	}
 	return c, nil
 }

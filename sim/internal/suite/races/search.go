@@ -141,11 +141,14 @@ func (s *search) prepare(t *loop.T) bool {
 			found := newSuspect(round{seed: s.Suite.Seed, plan: &suite.FaultPlan{}}, r, test, len(s.Broken) > 0)
 			t.Spawn(loop.UnprovokedSuspect, func(t *loop.T) { s.settleUnprovoked(t, found) })
 		}
-		s.Broken = append(s.Broken, failedOf(test, ""))
+		s.Broken = append(s.Broken, failedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test))))
 	}
 	s.chooseSubjects(r)
 	if r.Ending != suite.Finished || r.ExitCode != 0 && len(s.Broken) == 0 {
 		s.NoVerdict = fmt.Sprintf("the run without faults has failed outside its tests or ended early, with exit code %d: run vmreplay test without a search to see why", r.ExitCode)
+		if needs := suite.OutsideNeeds(r.Remarks); needs != "" {
+			s.NoVerdict += "; " + needs
+		}
 		return false
 	}
 	if g := s.options.Goal; g != nil {

@@ -108,7 +108,8 @@
       TestDualStack*Listener, TestInterfaceAddrs, TestInterfaceUnicastAddrs, TestListenError, TestProtocolDialError,
       TestProtocolListenError, TestTCPListener, TestUDPListener, TestUnixgramWrite, TestWriteToUDP]
 
-- reason: The network unixpacket is not simulated. A Unix socket has no file, no automatic name, and no local name from a Dialer.
+- reason: The network unixpacket is not simulated. A unixgram socket has no file and no automatic name. A Unix socket has no file
+    descriptor, and no local name from a Dialer.
   inside:
     net: [TestCloseWrite, TestConnAndListener, TestConnClose, TestListenerClose, TestReadUnixgramWithUnnamedSocket,
       TestUnix*ConnLocalAndRemoteNames, TestUnixAndUnixpacketServer, TestUnixAutobindClose, TestUnixUnlink, TestUnixgramAutobind,
