@@ -58,15 +58,19 @@ type driver struct {
 	// lastChange is when a test has last started or ended.
 	lastChange time.Duration
 	hasTimeout bool
-	done       bool
-	actions    []lockstep.Action
+	// silenceLimit is maxSilence, or more if the tests of a FaultPlan may take longer.
+	silenceLimit time.Duration
+	done         bool
+	actions      []lockstep.Action
 }
 
 func newDriver(c *Invocation, roles map[string]lockstep.Role) *driver {
 	d := &driver{Invocation: c, roles: roles, hash: fnv.New64a(), progress: progress{awaited: slices.Clone(c.Control)}}
 	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
 	d.hasTimeout = timeout > 0
+	d.silenceLimit = maxSilence
 	if c.Plan != nil {
+		d.silenceLimit = max(maxSilence, c.Plan.Timeout+checkInterval)
 		d.recorder = newRecorder(c.Plan, c.Module)
 	}
 	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}
@@ -93,8 +97,8 @@ func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 			rest = append(rest, a)
 		}
 	}
-	if !d.hasTimeout && now-d.lastChange > maxSilence {
-		d.fail(fmt.Sprintf("no test has started or ended for %v of virtual time, which suggests a deadlock: pass -timeout to see where the tests wait, or to allow more", maxSilence))
+	if !d.hasTimeout && now-d.lastChange > d.silenceLimit {
+		d.fail(fmt.Sprintf("no test has started or ended for %v of virtual time, which suggests a deadlock: pass -timeout to see where the tests wait, or to allow more", d.silenceLimit))
 	}
 	if r := d.recorder; r != nil && r.MaxOperations > 0 && r.operations > r.MaxOperations {
 		d.fail(fmt.Sprintf("the run has taken more than %d steps", r.MaxOperations))

@@ -37,6 +37,8 @@ func (j journal) addTo(r *SuiteResult, module Module) error {
 		case e.Detector != nil:
 			r.addDataRaces(*e.Detector, test, e.At, module)
 		case test == nil:
+		case e.LastFailure != nil:
+			r.addLastFailure(test, &e, module)
 		case e.Stall != nil:
 			test.addStall(*e.Stall, module)
 		case e.Summary != nil:

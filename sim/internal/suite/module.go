@@ -31,6 +31,7 @@ func (m Module) Absolute(file string) string {
 // Locate makes the files of a failure relative. If the suite's output names a line of a library, as for a nil pointer or an
 // assertion with too large an offset, the place becomes the innermost line of the module.
 func (m Module) Locate(f *wire.FailedAssertion) {
+	f.Deadlock = f.Deadlock.WithFiles(m.Relative)
 	f.Place.File, f.Stack = m.Relative(f.Place.File), m.own(f.Stack)
 	isOwn := !filepath.IsAbs(f.Place.File) && len(m.own([]wire.StackLine{f.Place})) > 0
 	if !isOwn && len(f.Stack) > 0 {

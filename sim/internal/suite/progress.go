@@ -162,6 +162,7 @@ func (p *progress) result() *SuiteResult {
 		r.Ending = Crashed
 	case p.end.TimedOut:
 		r.Ending, r.Places = TimedOut, p.end.Places
+		r.Hangs = p.end.Hangs
 	case len(p.active) > 0:
 		r.Ending, r.Places = Exited, p.end.Places
 	}

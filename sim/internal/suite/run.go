@@ -68,6 +68,8 @@ type SuiteResult struct {
 	Places     []string
 	Counts     Totals
 	Failures   []FailedTest
+	// Hangs says who waits for whom when -test.timeout has passed.
+	Hangs []wire.HungTest `json:",omitempty"`
 	// Successes holds the tests that have passed.
 	Successes []wire.Test
 	// Remarks are in the order of their first occurrences.
@@ -93,6 +95,8 @@ type SuiteResult struct {
 	Order      [][]string `json:"-"`
 	Operations int
 	Storms     []wire.StackLine
+	// EndedBy holds the tests whose crash or hang has ended the run of a FaultPlan.
+	EndedBy []*TestRun `json:"-"`
 	// Listed holds the specs that have passed in the run of a FaultPlan. With -ginkgo.dry-run all do, and most never begin.
 	Listed []wire.Test `json:"-"`
 	// DataRaces holds all reports of the race detector in the run of a FaultPlan. They change neither ExitCode nor Failures.
@@ -122,7 +126,7 @@ const (
 	Exited
 	// Crashed means a panic, or a fatal error of the Go runtime.
 	Crashed
-	// TimedOut means that -test.timeout has passed in virtual time.
+	// TimedOut means that -test.timeout has passed in virtual time, or that a test of a FaultPlan hangs.
 	TimedOut
 	// Hung means that virtual time could not advance, or that the binary was killed.
 	Hung

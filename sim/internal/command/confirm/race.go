@@ -60,6 +60,9 @@ func (o *Options) newTrial(ctx context.Context, s *races.BuiltSuite, race *races
 	if err != nil {
 		return nil, err
 	}
+	if f := simulated.Test(name).Failure; f != nil && f.IsHang() {
+		return nil, untriableError{fmt.Errorf("the test hangs at %s, and a real run cannot tell that from a long wait: give the wait a time limit", f.Place)}
+	}
 	plan := schedule.Plan()
 	plan.Faults = nil
 	reference, err := o.simulate(ctx, s, schedule.Seed, plan)

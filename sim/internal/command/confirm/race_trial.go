@@ -86,6 +86,9 @@ func (t *trial) try(o *Confirmation, name string, faults []wire.Fault) (*races.R
 // isExpected reports whether a run fails at the finding's line. That line may call a helper with several assertions, so
 // the innermost line must be the same too.
 func (t *trial) isExpected(r *races.RealResult) bool {
+	if t.expected.IsCrash { // a real run reports no place for it
+		return r.Crashed
+	}
 	if r.Failure == nil || r.Failure.Place.String() != t.expected.Place.String() || t.failsInSimulation && r.Crashed != t.crashes {
 		return false
 	}

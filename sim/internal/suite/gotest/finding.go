@@ -139,6 +139,7 @@ func conductOf(r *races.Race) (lines []string) {
 			lines = append(lines, "then "+side.String())
 		}
 	}
+	lines = append(lines, r.Waits...)
 	if len(r.Evidence) > 0 {
 		lines = append(lines, "control runs: "+strings.Join(r.Evidence, "; "))
 	}

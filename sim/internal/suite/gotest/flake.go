@@ -117,6 +117,9 @@ func (s *search) matches(f *wire.FailedAssertion) bool {
 			places = append(places, testlog.LogPlace{File: path.Join(s.choice.Module, frame.File), Line: frame.Line})
 		}
 	}
+	if f.IsCrash || f.IsHang() { // the log has the frames of deferred functions too, or those of all goroutines
+		places = nil
+	}
 	return len(s.assertions) == 0 || s.choice.TimedOut && places == nil ||
 		slices.ContainsFunc(s.assertions, func(a *testlog.Assertion) bool { return a.Matches(f.Message, places) })
 }

@@ -66,6 +66,9 @@ func (l *ledger) noteFailure(kind string, exitCode int, f races.Failed, remark s
 	if !l.options.Layout.Verbose {
 		message = Gist(racefile.Brief(message), maxNoteMessage)
 	}
+	for _, clause := range f.Failure.Deadlock.Clauses() {
+		message += "; " + clause
+	}
 	n := finding.Note{Kind: kind, ExitCode: exitCode, Text: fmt.Sprintf(`"%s" fails%s%s: %s`, f.Test.Name, at(f.Failure.Place), remark, message)}
 	if f.Failure.Place.File != "" {
 		n.FailsAt = f.Failure.Place.String()

@@ -23,6 +23,7 @@ func (r *binaryRun) notes(workDir string) (notes []string) {
 		cause, _, _ := strings.Cut(briefReason(&r.SuiteResult), "\n")
 		add("%s", strings.TrimSuffix(describeEnding(&r.SuiteResult, workDir)+": "+cause, ": "))
 	}
+	notes = append(notes, describeHangs(r.Hangs, workDir)...)
 	unchecked := 0
 	for _, f := range r.Failures {
 		if f.PassesWith != suite.Usual {

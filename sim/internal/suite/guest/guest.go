@@ -159,6 +159,9 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 			main()
 		}()
 		enterSimulator()
+		if s.Search != nil && s.Search.Timeout > 0 {
+			h.hangs = installHangWatch(h, s.Search.Timeout)
+		}
 		<-ctx.Done()
 		syscall.Exit(0) // vmreplay has seen enough, and the tests must not go on without their clusters
 		return nil
@@ -183,6 +186,9 @@ type host struct {
 	crds    crdFolder
 	// remarkedRaces is the number of the race detector's reports at the last call of remarkRaces.
 	remarkedRaces int
+	// hangs and resyncedKeys are nil unless the run belongs to a search.
+	hangs        *hangWatch
+	resyncedKeys func() int
 	// takeBlocks returns nothing unless the binary has counters.
 	takeBlocks func() []uint64
 }
@@ -218,6 +224,7 @@ func (h *host) progress(p wire.TestProgress) {
 	enterSimulator()
 	defer leaveSimulator()
 	h.remarkRaces()
+	h.hangs.restart()
 	test, begins := h.scopes.observe(p)
 	if begins {
 		h.stalls.begin(test)

@@ -42,6 +42,8 @@ type scope struct {
 	// outer is the index that the test's goroutine had before.
 	outer    int
 	hasEnded bool
+	// beganAt is a timerTime.
+	beganAt int64
 	// isParallel is as in wire.SyncSummary.
 	isParallel bool
 	// waits and queued are as in wire.TestProgress.
@@ -82,7 +84,7 @@ func (s *scopes) observe(p wire.TestProgress) (_ *scope, begins bool) {
 }
 
 func (s *scopes) begin(t wire.Test) *scope {
-	test := &scope{Test: t, outer: *testOfGoroutine()}
+	test := &scope{Test: t, outer: *testOfGoroutine(), beganAt: timerTime()}
 	if outer := s.all[test.outer]; outer != nil {
 		test.isParallel = outer.isParallel
 	}

@@ -27,16 +27,18 @@ var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, f
 // report can change which goroutine runs next.
 func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	h.origins = &origins{actors: actors{}, loops: l, scopes: h.scopes, known: map[originKey]string{}}
-	installSelection(s.Tests, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.goTest()}) })
+	installSelection(s.Tests, s.Skipped, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.goTest()}) })
 	h.stalls = installStalls(h, s)
 	installParallel(h, s)
-	resyncedKeys := installResync(s.ResyncAt)
+	h.resyncedKeys = installResync(s.ResyncAt)
+	installCrashes(h)
 	installFailures(func(call failedCall, f *wire.FailedAssertion) {
 		enterSimulator()
 		defer leaveSimulator()
 		test, name := h.scopes.failing(call)
 		h.stalls.end(test)
-		f.ResyncedKeys = resyncedKeys()
+		f.ResyncedKeys = h.resyncedKeys()
+		f.Deadlock = deadlockAtFailure(h.scopes.current(), h.scopes)
 		h.note(wire.GuestEvent{Failure: f, Test: name})
 	})
 	l.changed, h.crds = installPolling(), crdFolder(s.Folder)

@@ -17,13 +17,16 @@ var skipHook func(name string) bool
 //go:linkname orderHook github.com/onsi/ginkgo/v2/internal.vmreplayOnOrder
 var orderHook func(groups [][]int, text func(spec int) string) [][]int
 
-// installSelection implements wire.SearchSettings.Tests. It passes the texts of all specs to announce, in Ginkgo's order.
+// installSelection implements wire.SearchSettings.Tests and Skipped. It passes the texts of all specs to announce, in Ginkgo's order.
 //
 // Ginkgo's own filters would not do: its shuffle gives another order as soon as a container is added.
-func installSelection(tests []string, announce func(groups [][]string)) {
+func installSelection(tests, skipped []string, announce func(groups [][]string)) {
 	warmUp := installWarmUp()
 	skipHook = func(name string) bool {
 		warmUp()
+		if slices.Contains(skipped, name) {
+			return true
+		}
 		top, _, _ := strings.Cut(name, "/")
 		return tests != nil && !slices.Contains(tests, name) && !slices.Contains(tests, top+wire.WithSubtests)
 	}
@@ -36,11 +39,12 @@ func installSelection(tests []string, announce func(groups [][]string)) {
 				texts[i], rank[spec] = append(texts[i], name), slices.Index(tests, name)
 			}
 		}
-		if announce(texts); tests == nil {
+		announce(texts)
+		if tests == nil && skipped == nil {
 			return groups
 		}
 		for i := range groups {
-			groups[i] = slices.DeleteFunc(groups[i], func(spec int) bool { return rank[spec] < 0 })
+			groups[i] = slices.DeleteFunc(groups[i], func(spec int) bool { return tests != nil && rank[spec] < 0 || slices.Contains(skipped, text(spec)) })
 		}
 		groups = slices.DeleteFunc(groups, func(group []int) bool { return len(group) == 0 })
 		slices.SortStableFunc(groups, func(a, b []int) int { return rank[a[0]] - rank[b[0]] })

@@ -39,7 +39,7 @@ func installTests(h *host, beforeExit func()) {
 	timeoutHook = func() {
 		enterSimulator()
 		defer leaveSimulator()
-		h.note(wire.GuestEvent{End: &wire.End{TimedOut: true, Places: waitingTests()}})
+		h.note(wire.GuestEvent{End: &wire.End{TimedOut: true, Places: waitingTests(), Hangs: hungTests(h.scopes)}})
 	}
 	exitHook = func(int) {
 		enterSimulator()

@@ -132,6 +132,7 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 				r.stack(&s.Stack),
 			}}
 		}),
+		r.texts("waits", &race.Waits),
 		r.texts("evidence", &race.Evidence),
 		r.in.Bool("unfinished", "the search ended before the analysis did", &race.IsUnfinished),
 		r.in.AnyText("otherSpecs", "digests of the names of the suite's other specs", (*string)(&race.OtherSpecs)),

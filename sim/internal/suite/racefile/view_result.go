@@ -82,6 +82,7 @@ func (v *View) Result() report.Result {
 		for _, side := range race.Sides {
 			r.Why = append(r.Why, side.String())
 		}
+		r.Why = append(r.Why, race.Waits...)
 		if r.Why = append(r.Why, race.Evidence...); race.Cause.File != "" {
 			r.CodeFile, r.CodeLine = v.fileOf(race.Cause), race.Cause.Line
 		}

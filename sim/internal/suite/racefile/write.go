@@ -61,6 +61,7 @@ type observed struct {
 	Cause      text          `yaml:"cause,omitempty"`
 	Source     text          `yaml:"source,omitempty"`
 	Operations []operation   `yaml:"operations,omitempty"`
+	Waits      []text        `yaml:"waits,omitempty"`
 	Evidence   []text        `yaml:"evidence,omitempty"`
 	Unfinished bool          `yaml:"unfinished,omitempty"`
 	OtherSpecs races.SpecSet `yaml:"otherSpecs,omitempty"`
@@ -119,6 +120,7 @@ func observe(r *races.Race, moduleDir string) observed {
 		In: r.Test.Kind, Declared: clean(r.Test.Place), Trigger: each(r.Trigger, clean), Message: clean(Brief(r.Failure.Message)),
 		At: line(r.Failure.Place), Stack: each(r.Failure.Stack, line), Cause: line(r.Cause), Evidence: each(r.Evidence, clean), Unfinished: r.IsUnfinished,
 		OtherSpecs: r.OtherSpecs,
+		Waits:      each(r.Waits, clean),
 		DataRace:   accessesOf(r.Failure.DataRace, line),
 	}
 	if len(o.Message) > maxMessage {

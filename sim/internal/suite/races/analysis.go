@@ -85,7 +85,10 @@ func (a *analysis) failsAgain(t *suite.TestRun) bool {
 }
 
 // fails reports whether a schedule gives the suspect's failure. The first question about a schedule costs a run.
-func (a *analysis) fails(s Schedule) bool { return a.failsAgain(a.testIn(a.run(s))) }
+func (a *analysis) fails(s Schedule) bool {
+	test := a.testIn(a.run(s))
+	return a.failsAgain(test) && a.keepsDeadlock(s, test)
+}
 
 // adopt makes a schedule that fails the smallest one.
 func (a *analysis) adopt(s Schedule) {

@@ -16,6 +16,11 @@ func (a *analysis) race(v verdict) *Race {
 	r := &Race{Class: v.class, Test: a.failing.Test, Failure: *f, Evidence: v.evidence, First: a.suspect.round, Runs: 1, IsUnfinished: a.isCutShort}
 	versions := a.result.AllKubernetes()
 	r.Kubernetes = versions[len(versions)-1].Version // the failing test is the last of its run
+	r.Waits = f.Deadlock.Clauses()
+	if d := decisiveDeadlock(f, a.schedule); d != nil && v.hasty == nil {
+		a.explainDeadlock(r, d)
+		return r
+	}
 	if len(a.stalls()) > 0 && v.hasty == nil {
 		a.explainStalls(r)
 		return r
@@ -26,6 +31,7 @@ func (a *analysis) race(v verdict) *Race {
 	assertion := Contender{Text: "the test fails", Stack: f.Stack}
 	failing, passing := a.storyIn(a.result), a.storyIn(a.run(a.plain(a.schedule)))
 	surplus := surplusCreate(failing, passing)
+	f = forIdentity(f)
 	var blamed blame
 	switch {
 	case v.hasty != nil && v.rival == nil && hasFault(v.hasty) && slices.Contains(all, v.hasty):
@@ -55,7 +61,8 @@ func (a *analysis) race(v verdict) *Race {
 	if len(blamed.lines) == 0 {
 		blamed.lines = []wire.StackLine{f.Place}
 	}
-	r.Cause, blamed.isController = blamed.lines[0], v.class == ControllerBug
+	r.Cause = cmp.Or(blamed.lines[0], r.Failure.Place)
+	blamed.isController = v.class == ControllerBug
 	// Several triggers may lead to one wrong write, and not each of them decides the class.
 	if omitted := omittedWrite(failing, passing); surplus != nil && v.class != TestRace {
 		blamed = blame{lines: lineAndCaller(surplus.Stack), isController: true, detail: "duplicate"}

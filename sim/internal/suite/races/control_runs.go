@@ -46,6 +46,7 @@ func (a *analysis) resynced(s Schedule, at time.Duration) *suite.TestRun {
 // inStep runs a schedule with a test that waits after each of its writes.
 func (a *analysis) inStep(s Schedule, wait time.Duration) *suite.TestRun {
 	return a.testIn(a.runChanged(s, func(c *suite.Invocation) {
+		c.Plan.Timeout += wait * time.Duration(len(a.operations()))
 		c.Plan.Rules = map[string]suite.Rule{}
 		for _, e := range s.Entries {
 			c.Plan.Rules[e.Name] = answeredLate(isTestWrite, wait)

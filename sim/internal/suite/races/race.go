@@ -25,6 +25,8 @@ type Race struct {
 	Trigger, Evidence []string
 	// Sides are the operations that race, in the order in which the failing run has them.
 	Sides []Contender
+	// Waits says who waits for whom in a deadlock, with one clause for each goroutine.
+	Waits []string
 	// Cause is the line to look at.
 	Cause wire.StackLine
 	// Also names the other tests that have failed for the same cause.
@@ -155,7 +157,7 @@ func failedOf(t *suite.TestRun, reason string) Failed {
 	return Failed{t.Test, *t.Failure, slices.ContainsFunc(t.Faults, suite.IsError), reason}
 }
 
-// siteOf returns the line of a failure. A crash has none, so its test stands in.
+// siteOf returns the line of a failure. A call of os.Exit has none, so its test stands in.
 func siteOf(t wire.Test, f *wire.FailedAssertion) string {
 	if f.Place.File == "" {
 		return t.Name

@@ -120,7 +120,7 @@ func (f follower) successorOf(name string) *candidate {
 			c.compareOperations(&f.race, name, test)
 		}
 		if last := r.Test(trial.Last().Name); last != nil && last.Failure != nil {
-			c.sameFailure = last.Failure.Place.File == f.race.Failure.Place.File && f.passesWithoutFaults(last.Name, trial)
+			c.sameFailure = failsInSavedFile(last.Failure, &f.race.Failure) && f.passesWithoutFaults(last.Name, trial)
 		}
 	}
 	withObjects := 0

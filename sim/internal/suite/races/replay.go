@@ -164,7 +164,7 @@ func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
 		if result == nil {
 			return r
 		}
-		if !result.HasVerdict() || result.Ending == suite.TimedOut {
+		if !result.HasVerdict() || result.Ending == suite.TimedOut && len(result.EndedBy) == 0 {
 			r.AddNoVerdict()
 			continue
 		}
@@ -178,7 +178,7 @@ func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
 			case a.isCutShort:
 				return r
 			case v.excuse != "":
-			case a.race(v).ID == r.Race.ID || v.class == r.Race.Class && (len(r.Unapplied) > 0 || test.Failure.Place.File == r.Race.Failure.Place.File):
+			case a.race(v).ID == r.Race.ID || v.class == r.Race.Class && (len(r.Unapplied) > 0 || failsInSavedFile(test.Failure, &r.Race.Failure)):
 				// A fix that does not work may still have changed the lines that the ID digests.
 				r.AddFailure()
 				return r.failing(FailsNearby, near[i], test.Failure)

@@ -58,6 +58,8 @@ type search struct {
 	rivals  parallelCompany
 	// cost is that of all rounds so far, and maxOperations is as in suite.FaultPlan.
 	cost, maxOperations int
+	// hanging names the tests that hang without faults. The rounds leave them out.
+	hanging []string
 	// missing holds the capabilities that the search runs without.
 	missing capability.MissingSet
 	docket
@@ -114,7 +116,7 @@ const maxGrowth, extraOperations = 5, 100_000
 
 // prepare makes the reference run, and reports whether any test can be searched.
 func (s *search) prepare(t *loop.T) bool {
-	r := s.reference(t)
+	r := s.withoutHangs(t, s.reference(t))
 	if r == nil {
 		s.NoVerdict = "the search ended before the run without faults did: select fewer tests, or allow more time"
 		return false
@@ -134,14 +136,9 @@ func (s *search) prepare(t *loop.T) bool {
 		if test.FailedAttempt != nil {
 			s.Retried = append(s.Retried, failedOf(test.FailedAttempt, ""))
 		}
-		if test.Failure == nil {
-			continue
+		if test.Failure != nil {
+			s.noteBroken(t, r, test)
 		}
-		if test.Kind != wire.SuiteNode && !test.HasSpecs && len(s.Broken) < maxUnprovoked {
-			found := newSuspect(round{seed: s.Suite.Seed, plan: &suite.FaultPlan{}}, r, test, len(s.Broken) > 0)
-			t.Spawn(loop.UnprovokedSuspect, func(t *loop.T) { s.settleUnprovoked(t, found) })
-		}
-		s.Broken = append(s.Broken, failedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test))))
 	}
 	s.chooseSubjects(r)
 	if r.Ending != suite.Finished || r.ExitCode != 0 && len(s.Broken) == 0 {
@@ -157,6 +154,15 @@ func (s *search) prepare(t *loop.T) bool {
 		return s.isSubject(g.test())
 	}
 	return len(s.rounds.subjects) > 0
+}
+
+// noteBroken reports a test that has failed in the reference run.
+func (s *search) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.TestRun) {
+	if test.Kind != wire.SuiteNode && !test.HasSpecs && len(s.Broken) < maxUnprovoked {
+		found := newSuspect(round{seed: s.Suite.Seed, plan: &suite.FaultPlan{}}, r, test, len(s.Broken) > 0)
+		t.Spawn(loop.UnprovokedSuspect, func(t *loop.T) { s.settleUnprovoked(t, found) })
+	}
+	s.Broken = append(s.Broken, failedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test))))
 }
 
 // chooseSubjects surveys the tests that have passed in the reference run.

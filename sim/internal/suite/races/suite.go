@@ -68,6 +68,7 @@ func (s *BuiltSuite) Case(seed uint64, p *suite.FaultPlan) suite.Invocation {
 	}
 	c := suite.Invocation{Options: s.Options, Binary: s.Binary, Dir: s.Dir, Env: s.Env, Module: s.Module, Plan: p, Stdout: io.Discard, Stderr: io.Discard}
 	c.Seed, c.Args, p.Folder = seed, args, filepath.Dir(s.Binary)
+	p.Timeout = s.timeout()
 	p.Parallel = s.ParallelLimit()
 	return c
 }
@@ -84,6 +85,9 @@ func Simulate(t *testing.T) CaseRunner {
 		if err != nil || r.Ending != suite.Crashed && r.Ending != suite.Exited {
 			return r, err
 		}
+		if len(r.EndedBy) > 0 { // the binary has named the test
+			return r, nil
+		}
 		for _, unfinished := range r.Unfinished {
 			if test := r.Test(unfinished.Name); test != nil && test.Failure == nil {
 				test.End, test.Failure = r.Elapsed, &wire.FailedAssertion{Message: "the test binary ends with exit code " + strconv.Itoa(r.ExitCode) + ":\n" + last.String()}
@@ -96,6 +100,9 @@ func Simulate(t *testing.T) CaseRunner {
 // caseFor returns the case with which a task of the loop asks for a run. resultOf gives that run's result.
 func (s *search) caseFor(t *loop.T, c suite.Invocation) loop.Case {
 	c.Plan.MaxOperations = s.maxOperations
+	if c.Plan.Until == "" { // the run of a schedule may be about such a test
+		c.Plan.Skipped = s.hanging
+	}
 	return loop.Case{World: loop.FixedWorld(func(loop.Case) loop.CaseResult {
 		ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
 		defer cancel()

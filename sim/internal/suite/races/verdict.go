@@ -34,6 +34,10 @@ const garbageCollector = "garbage-collector"
 
 // judge says whose race a failure is. A failed request is our doing, so it counts only if the cluster stays wrong.
 func (a *analysis) judge() verdict {
+	deadlock, isDeadlock := a.judgeDeadlock()
+	if isDeadlock {
+		return deadlock
+	}
 	if a.schedule.hasStalls() {
 		return a.judgeStalls()
 	}
@@ -171,7 +175,7 @@ func (a *analysis) describeResync(resynced *suite.TestRun) string {
 	switch {
 	case missing != nil:
 		return unknown + ": " + missing.Problem()
-	case resynced.Failure == nil || resynced.Failure.Place.File == "": // only a failed assertion reports the count
+	case resynced.Failure == nil || resynced.Failure.Place.File == "": // only a failure with a place reports the count
 		return unknown
 	case resynced.Failure.ResyncedKeys == 0:
 		return unknown + ": no key was enqueued again, because no controller of controller-runtime had reconciled one"

@@ -11,6 +11,8 @@ type JournalEntry struct {
 
 	// Detector has no Test if none was running.
 	Detector *DetectorOutput `json:",omitempty"`
+	// LastFailure is a crash or a hang, with which the binary ends.
+	LastFailure *FailedAssertion `json:",omitempty"`
 	// Stall is written when a stall begins, and again when it gets its Overtaker.
 	Stall   *AppliedStall `json:",omitempty"`
 	Summary *SyncSummary  `json:",omitempty"`

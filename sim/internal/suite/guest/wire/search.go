@@ -12,6 +12,10 @@ type SearchSettings struct {
 	Tests []string
 	// Parallel is the value of -test.parallel, or 0 for the default. With 1, all that happens belongs to the innermost test.
 	Parallel int `json:",omitempty"`
+	// Skipped names Go tests and specs that do not run, whatever selects them.
+	Skipped []string `json:",omitempty"`
+	// Timeout, if not 0, is the time without the start or end of any test after which the running tests fail as hung.
+	Timeout time.Duration `json:",omitempty"`
 	// ResyncAt, if not 0, is the time since the start at which each controller of controller-runtime enqueues all its keys again.
 	ResyncAt time.Duration
 	// Stalls holds the stalls of each test, by name. Such a test reports a SyncSummary.
@@ -69,6 +73,10 @@ type FailedAssertion struct {
 	Stack []StackLine
 	// DataRace is set if the failure is a report of the race detector.
 	DataRace *DataRace `json:",omitempty"`
+	// Deadlock is set if the test hangs, or fails while goroutines wait in vain for a lock.
+	Deadlock *Deadlock `json:",omitempty"`
+	// IsCrash reports that the failure is a panic or a fatal error that ends the binary.
+	IsCrash bool `json:",omitempty"`
 	// ResyncedKeys counts the keys that SearchSettings.ResyncAt has enqueued before the failure. The count has no event of
 	// its own, because an event can change which goroutine runs next.
 	ResyncedKeys int `json:",omitempty"`

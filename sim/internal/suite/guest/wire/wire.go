@@ -197,4 +197,6 @@ type End struct {
 	TimedOut bool
 	// Places holds the line that calls os.Exit, or the lines at which the tests wait.
 	Places []string
+	// Hangs explains those waits.
+	Hangs []HungTest `json:",omitempty"`
 }
