@@ -1,0 +1,116 @@
+package races
+
+import (
+	"context"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// The detector reports each data race once in a process, so the test that fails for it depends on which other tests run.
+// A data race therefore belongs to a run. The runners of this file let it fail a test only where it is being looked for.
+
+// DetectsDataRaces reports whether the binary was built with the race detector.
+func (s *BuiltSuite) DetectsDataRaces() bool { return slices.Contains(s.BuildFlags, "-race") }
+
+// RunnerFor returns the runner for the schedules of a race. No data race other than that race fails a test in its runs.
+func (s *BuiltSuite) RunnerFor(race *Race, run CaseRunner) CaseRunner {
+	run = ignoringDataRaces(run)
+	saved := race.Failure.DataRace
+	if saved == nil {
+		return run
+	}
+	hasID := func(found *wire.DataRace) bool { return s.identifyDataRace(found) == race.ID }
+	// A fix that does not work may still have changed the lines that the ID digests.
+	hasFunctions := func(found *wire.DataRace) bool { return functionsOf(found) == functionsOf(saved) }
+	return seekingDataRace(run, hasID, hasFunctions)
+}
+
+func functionsOf(race *wire.DataRace) [2]string {
+	var both [2]string
+	for i, access := range race.Accesses {
+		both[i] = access.Line().File + " " + access.Line().Function
+	}
+	slices.Sort(both[:])
+	return both
+}
+
+// ignoringDataRaces returns a runner in whose results a test passes if it has failed only for a data race.
+func ignoringDataRaces(run CaseRunner) CaseRunner {
+	return func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		r, err := run(ctx, c)
+		if err != nil || len(r.DataRaces) == 0 {
+			return r, err
+		}
+		var failed []string
+		for _, test := range r.Tests {
+			if test.Failure != nil && test.Failure.DataRace != nil {
+				test.Failure = nil
+			}
+			if test.Failure != nil {
+				failed = slices.Concat(failed, test.Parents, []string{test.Name})
+			}
+		}
+		for _, test := range r.Tests {
+			if test.State == wire.Failed && !slices.Contains(failed, test.Name) {
+				test.State = wire.Passed
+			}
+		}
+		if failed == nil && r.Ending == suite.Finished {
+			r.ExitCode = 0
+		}
+		return r, nil
+	}
+}
+
+// seekingDataRace returns a runner in whose results the last test of the plan fails with a data race, wherever the run has
+// had that race. The first of the criteria that any race meets decides.
+func seekingDataRace(run CaseRunner, criteria ...func(*wire.DataRace) bool) CaseRunner {
+	return func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		plan := *c.Plan
+		last := plan.Until
+		plan.Until = "" // the race may be in the suite's clean-up
+		c.Plan = &plan
+		r, err := run(ctx, c)
+		if err != nil {
+			return nil, err
+		}
+		for _, isWanted := range criteria {
+			i := slices.IndexFunc(r.DataRaces, func(found suite.DetectedRace) bool { return isWanted(found.Failure.DataRace) })
+			if i < 0 {
+				continue
+			}
+			test := r.Test(last)
+			if last == "" {
+				test = testFor(r, r.DataRaces[i])
+			}
+			if test != nil && test.State != wire.Skipped {
+				failWith(test, r.DataRaces[i])
+			}
+			break
+		}
+		return r, nil
+	}
+}
+
+func failWith(test *suite.TestRun, found suite.DetectedRace) {
+	test.State = wire.Failed
+	test.Failure = found.Failure
+	test.End = max(test.Start, found.At)
+}
+
+// testFor returns the test with which a schedule for a data race ends, or nil if no test has run. For a race in the suite's
+// set-up or clean-up, that is the last test to begin before the report, or else the first.
+func testFor(r *suite.SuiteResult, found suite.DetectedRace) (nearest *suite.TestRun) {
+	for _, test := range r.Tests {
+		switch {
+		case test.Kind == wire.SuiteNode || test.HasSpecs || test.State == wire.Skipped:
+		case test == found.Test:
+			return test
+		case nearest == nil || test.Start <= found.At:
+			nearest = test
+		}
+	}
+	return nearest
+}
