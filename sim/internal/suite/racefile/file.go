@@ -42,6 +42,8 @@ type RaceFile struct {
 	mapOrder string
 	// parallel is the value of -test.parallel. It is 1 for a file that names none.
 	parallel int
+	// omitsVersion is set for a suite without a cluster, and for a file that names no version of Kubernetes.
+	omitsVersion bool
 
 	// causeText is the line of Race.Cause as the search has seen it, or "".
 	causeText string
@@ -52,6 +54,7 @@ func Of(s *races.BuiltSuite, r *races.Race) *RaceFile {
 	f := &RaceFile{Race: *r, Dir: s.Dir, Package: s.Package(), BuildFlags: s.BuildFlags, Start: s.Start, Fakes: s.Fakes}
 	f.causeText = f.readCause()
 	f.parallel = s.ParallelLimit()
+	f.omitsVersion = s.NoCluster
 	f.mapOrder = perLoop
 	if s.MapOrderPerInstant {
 		f.mapOrder = perInstant

@@ -30,7 +30,7 @@ const minorOfUnversionedFiles = 37
 
 // read reads a file, and leaves RaceFile.Dir empty.
 func read(fsys fs.FS, name string) (*RaceFile, error) {
-	f, scope := &RaceFile{parallel: 1, mapOrder: perInstant}, syntax.NewScope(syntax.Catalog{})
+	f, scope := &RaceFile{parallel: 1, mapOrder: perInstant, omitsVersion: true}, syntax.NewScope(syntax.Catalog{})
 	f.Race.Kubernetes = kubeversion.Nearest(minorOfUnversionedFiles)
 	if r := scope.Open(fsys, name); r != nil && r.IsA(story.APIVersion, kind) {
 		r.Read(r.Root, reader{r}.file(f))
@@ -80,6 +80,7 @@ func (r reader) file(f *RaceFile) syntax.Mapping {
 			return f.Start.UnmarshalText([]byte(date)) == nil && f.Start.Year()/100 == 20
 		}).Needed(),
 		r.scalar("kubernetes", "a version from "+kubeversion.Range(), func(version string) bool {
+			f.omitsVersion = false
 			err := f.Race.Kubernetes.UnmarshalText([]byte(version))
 			return err == nil
 		}),

@@ -36,7 +36,7 @@ type document struct {
 	Fakes      []string        `yaml:"fakes,flow,omitempty"`
 	Nodes      bool            `yaml:"nodes,omitempty"`
 	Date       time.Time       `yaml:"date"`
-	Kubernetes string          `yaml:"kubernetes"`
+	Kubernetes string          `yaml:"kubernetes,omitempty"`
 	MapOrder   string          `yaml:"mapOrder"`
 	Parallel   int             `yaml:"parallel,omitempty"`
 	Seed       uint64          `yaml:"seed"`
@@ -94,6 +94,9 @@ func (f *RaceFile) Text() string {
 		BuildFlags: f.BuildFlags, Args: f.Args, Fakes: f.Fakes.Names, Nodes: f.Fakes.HasObjects, Date: f.Start.UTC(),
 		Kubernetes: r.Kubernetes.String(), MapOrder: f.mapOrder, Parallel: f.parallel,
 		Seed: r.Schedule.Seed, Goroutines: r.Schedule.Goroutines, Observed: observe(r, f.moduleDir()),
+	}
+	if f.omitsVersion {
+		d.Kubernetes = ""
 	}
 	d.Observed.Source = text(f.causeText)
 	for _, e := range r.Schedule.Entries {

@@ -9,14 +9,13 @@ import (
 )
 
 // The detector reports each data race once in a process, so the test that fails for it depends on which other tests run.
-// A data race therefore belongs to a run. The runners of this file let it fail a test only where it is being looked for.
+// A data race therefore belongs to a run. It fails a test only where it is being looked for.
 
 // DetectsDataRaces reports whether the binary was built with the race detector.
 func (s *BuiltSuite) DetectsDataRaces() bool { return slices.Contains(s.BuildFlags, "-race") }
 
-// RunnerFor returns the runner for the schedules of a race. No data race other than that race fails a test in its runs.
+// RunnerFor returns the runner for the schedules of a race. If that is a data race, it fails their last test.
 func (s *BuiltSuite) RunnerFor(race *Race, run CaseRunner) CaseRunner {
-	run = ignoringDataRaces(run)
 	saved := race.Failure.DataRace
 	if saved == nil {
 		return run
@@ -34,34 +33,6 @@ func functionsOf(race *wire.DataRace) [2]string {
 	}
 	slices.Sort(both[:])
 	return both
-}
-
-// ignoringDataRaces returns a runner in whose results a test passes if it has failed only for a data race.
-func ignoringDataRaces(run CaseRunner) CaseRunner {
-	return func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
-		r, err := run(ctx, c)
-		if err != nil || len(r.DataRaces) == 0 {
-			return r, err
-		}
-		var failed []string
-		for _, test := range r.Tests {
-			if test.Failure != nil && test.Failure.DataRace != nil {
-				test.Failure = nil
-			}
-			if test.Failure != nil {
-				failed = slices.Concat(failed, test.Parents, []string{test.Name})
-			}
-		}
-		for _, test := range r.Tests {
-			if test.State == wire.Failed && !slices.Contains(failed, test.Name) {
-				test.State = wire.Passed
-			}
-		}
-		if failed == nil && r.Ending == suite.Finished {
-			r.ExitCode = 0
-		}
-		return r, nil
-	}
 }
 
 // seekingDataRace returns a runner in whose results the last test of the plan fails with a data race, wherever the run has

@@ -1,0 +1,22 @@
+package gotest
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+func TestEarlierTestsDoNotDisplaceTheFault(t *testing.T) {
+	var r races.Race
+	for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
+		r.Schedule.Entries = append(r.Schedule.Entries, races.FaultedTest{Name: name})
+		r.Trigger = append(r.Trigger, fmt.Sprintf("%q runs first", name))
+	}
+	r.Trigger = append(r.Trigger, "a goroutine stalls")
+	want := []string{`"a" runs first`, `"b" runs first`, "a goroutine stalls", "4 more conditions hold"}
+	if got := briefTrigger(&r); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
