@@ -55,7 +55,18 @@ func (a *app) confirmCommand() *cobra.Command {
 		if err := checkConfirmFlags(c, o, samples, ofSamples, argument); err != nil {
 			return err
 		}
-		if why := confirm.WhyNotOn(runtime.GOOS); why != "" {
+		var file *racefile.RaceFile
+		if !samples {
+			file, err = racefile.Find(argument)
+			if err != nil {
+				return err
+			}
+		}
+		why := confirm.WhyNotOn(runtime.GOOS)
+		if why == "" && file != nil {
+			why = confirm.WhyNotRace(&file.Race)
+		}
+		if why != "" {
 			a.printIndented(string(confirm.Untried), []string{why})
 			return exit(exitInconclusive)
 		}
@@ -69,9 +80,7 @@ func (a *app) confirmCommand() *cobra.Command {
 			discovery.Dir = argument
 			return a.confirmSamples(o, discovery, steps)
 		}
-		if file, err := racefile.Find(argument); err != nil {
-			return err
-		} else if file != nil {
+		if file != nil {
 			return a.confirmRace(c, o, file, steps)
 		}
 		s.CodeSource.Deprecations, s.DefaultVariant = &a.deprecations, !c.Flags().Changed("variant")

@@ -126,8 +126,11 @@ func (a *app) printRace(f namedRace, s *races.BuiltSuite, v *racefile.View, r re
 }
 
 func (a *app) showRace(f namedRace, o timeline.Options) error {
-	return a.withRace(f, false, func(_ context.Context, s *races.BuiltSuite, v *racefile.View) error {
+	return a.withRace(f, false, func(ctx context.Context, s *races.BuiltSuite, v *racefile.View) error {
 		result, err := v.Result(), v.Print(a.out, o)
+		if err == nil && o.Points {
+			err = v.PrintStallPoints(ctx, races.Simulate(a.t), a.out)
+		}
 		if result.Replay = ""; err == nil && !a.quiet {
 			fmt.Fprintln(a.out)
 			err = a.printRace(f, s, v, result)

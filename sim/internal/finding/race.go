@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,6 +14,8 @@ import (
 type RaceDetails struct {
 	// Class is "controller", "test" or "undecided". Cause.Check has it in words.
 	Class string `json:"class"`
+	// Label, if set, replaces those words, as for code that is no controller.
+	Label string `json:"label,omitempty"`
 	// Test is the name of the Go test, or the full text of the spec, that fails at FailsAt.
 	Test    string `json:"test"`
 	FailsAt string `json:"failsAt,omitempty"`
@@ -40,7 +43,10 @@ const maxOtherTests = 2
 
 // completeRace adds to the view of a finding what only a race has.
 func (f *Finding) completeRace(view *render.Description) {
-	view.Class, view.BadLuck, view.Faults, view.Elsewhere = f.Cause.Check, f.Race.BadLuck, 0, f.Replay
+	view.Class = cmp.Or(f.Race.Label, f.Cause.Check)
+	view.BadLuck = f.Race.BadLuck
+	view.Faults = 0
+	view.Elsewhere = f.Replay
 	if f.Account.Search != "" {
 		view.Elsewhere = f.Account.Search + "; vmreplay test --replay " + f.ID
 	}

@@ -78,17 +78,6 @@ func (c *Invocation) closeDetectorLog(r *SuiteResult, cmd *exec.Cmd, j journal) 
 	r.addDataRaces(rest, test, r.Elapsed, c.Module)
 }
 
-// failRacingTests gives each test without another failure its first data race.
-func (r *SuiteResult) failRacingTests() {
-	for _, race := range r.DataRaces {
-		if test := race.Test; test != nil && test.Failure == nil {
-			test.Failure = race.Failure
-			test.State = wire.Failed
-			test.End = race.At
-		}
-	}
-}
-
 // HasDataRace reports whether the race detector has made a report while the test of a plain run was running.
 func (f FailedTest) HasDataRace() bool { return Subjects(f.Remarks, wire.DetectorReport) != nil }
 

@@ -19,6 +19,7 @@ const (
 // A Debugger prepares the run of a FaultPlan for Delve. It serves one run.
 type Debugger struct {
 	// Pause, if set, is called once, shortly before the binary makes Call. The run stands still until it returns.
+	// With the zero Call, the pause precedes all of the suite's code.
 	Pause func(pid int)
 	Call  OriginCall
 
@@ -40,6 +41,13 @@ type OriginCall struct {
 // CallOf returns the call of an operation of the run. The operation must have a stack.
 func (d *Debugger) CallOf(o *Operation) OriginCall { return d.calls[o.Origin] }
 
+func (d *Debugger) pauseIfDue() {
+	if pause := d.Pause; pause != nil && d.pid != 0 && len(d.calls) == d.Call.before {
+		d.Pause = nil
+		pause(d.pid)
+	}
+}
+
 // A debugDriver is the lockstep.Engine of a case with a Debugger.
 type debugDriver struct{ *driver }
 
@@ -47,6 +55,7 @@ type debugDriver struct{ *driver }
 func (d debugDriver) Discover(a *lockstep.Arrival) lockstep.Action {
 	if v, ok := lockstep.VisitOf(a); ok {
 		d.Debugger.pid, d.Debugger.GoVersion = v.PID, v.GoVersion
+		d.Debugger.pauseIfDue()
 	}
 	return lockstep.Action{}
 }
@@ -76,10 +85,7 @@ func (d debugDriver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lo
 			a.Header[wire.HeaderOrigin] = distinct(text)
 		}
 	}
-	if pause := g.Pause; pause != nil && g.pid != 0 && len(g.calls) == g.Call.before {
-		g.Pause = nil
-		pause(g.pid)
-	}
+	g.pauseIfDue()
 	return d.driver.Quiesced(now, arrivals)
 }
 

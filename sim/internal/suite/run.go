@@ -185,7 +185,6 @@ func Run(ctx context.Context, t *testing.T, c Invocation) (*SuiteResult, error) 
 	}
 	err = entries.addTo(r, c.Module)
 	c.closeDetectorLog(r, cmd, entries)
-	r.failRacingTests()
 	if err != nil && r.HasVerdict() { // a binary that was killed may have been writing
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 // the writes that lead to them.
 func (s *selection) pickRace() {
 	byTest := s.where(func(step *record.Step) bool { return step.Process == s.Tester && step.Kind != "" })
-	racing := s.where(func(step *record.Step) bool { return step.Race != "" && step.Kind != "" })
+	racing := s.where(func(step *record.Step) bool { return step.Race != "" && step.Kind+step.Object != "" })
 	s.pick(essential, slices.Concat(ends(s.faults, maxEach), racing, last(byTest, 1))...)
 	for i := range s.picked {
 		for _, ref := range objectsOf(&s.Steps[i]) {

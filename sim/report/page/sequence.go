@@ -69,6 +69,8 @@ const (
 	laneTest     = "test"
 	laneCluster  = "cluster"
 	laneExternal = "external"
+	// laneGoroutine is the process of a suite's stalls and data races.
+	laneGoroutine = "goroutine"
 )
 
 // maxOperatorLanes bounds the lanes of operators. Further ones share the last of them.
@@ -138,6 +140,9 @@ func (d *sequence) Legend() []legendKey {
 	request, action := "request of the operator", "action of the user or the scenario"
 	if d.IsTest {
 		request, action = "request of a controller", "request of the test"
+	}
+	if d.IsTest && slices.Contains(d.Lanes, laneGoroutine) {
+		request = "step of a goroutine"
 	}
 	return slices.DeleteFunc([]legendKey{
 		{sortRequest, request}, {sortEvent, "watch event"}, {sortAction, action},

@@ -20,7 +20,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
-// Race runs the finding of a suite on real envtest. The error is about the input or the machine, not about the finding.
+// WhyNotRace says why no real run can confirm or refute a finding, or returns "".
+func WhyNotRace(race *races.Race) string {
+	switch {
+	case race.Failure.DataRace != nil:
+		return "the finding is a report of Go's race detector, which needs no real servers: to see it without the simulation, repeat the test with go test -race -count=100"
+	case slices.ContainsFunc(race.Schedule.Faults(), suite.IsStall):
+		return "the finding stalls a goroutine, and only the simulation can hold one: to see it with go test, add a time.Sleep at each stall that vmreplay show prints"
+	}
+	return ""
+}
+
+// Race runs the finding of a suite on real envtest, after WhyNotRace has accepted it. The error is about the input or the
+// machine, not about the finding.
 func Race(ctx context.Context, o *Options, s *races.BuiltSuite, race *races.Race) (*Confirmation, error) {
 	klog.SetLogger(logr.Discard()) // the libraries of the simulated API server log
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limit, untriableError{fmt.Errorf("the real runs did not end within %v: give a longer --for", o.Limit)})
@@ -76,6 +88,9 @@ func (o *Options) newTrial(ctx context.Context, s *races.BuiltSuite, race *races
 		}
 	}
 	t := &trial{Options: o, expected: race.Failure, faults: faults, waits: reference.Test(name).Waits, lacks: lacksOf(s, schedule)}
+	if !slices.ContainsFunc(reference.Tests, func(test *suite.TestRun) bool { return test.Trace != nil }) {
+		t.lacks = append(t.lacks, "the tests use no API server, and the timing of their goroutines cannot be imposed on a real run")
+	}
 	t.run = func(faults []wire.Fault) (*races.RealResult, error) {
 		c.Faults = faults
 		return races.RunReal(ctx, c)

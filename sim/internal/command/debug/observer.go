@@ -119,7 +119,9 @@ func (t *scenarioTarget) run(pause func(pid int), output io.Writer) (SessionEnd,
 	return SessionEnd{Finished: result.Status == run.Judged, Hash: result.Trace.Hash}, nil
 }
 
-func (t *scenarioTarget) locate(net.Conn, func()) (visit, error) { return t.at, nil }
+func (t *scenarioTarget) setStop(conn net.Conn, _ func()) error {
+	return setBreakpoint(conn, t.at)
+}
 
 // forever is a watchdog timeout that no session reaches.
 const forever = 1000 * 24 * time.Hour

@@ -22,6 +22,15 @@ type raceTarget struct {
 	// call is that operation, and line its innermost one.
 	call suite.OriginCall
 	line wire.StackLine
+	// lines, if set, replace that operation: see stopsAtLines.
+	lines []wire.StackLine
+}
+
+// A raceStop is either one operation, with the reason for it, or lines.
+type raceStop struct {
+	row   *racefile.Row
+	why   string
+	lines []wire.StackLine
 }
 
 // PrepareRace is like Prepare, for the finding of a suite. Of the options it uses T, At and Listen.
@@ -40,10 +49,11 @@ func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build got
 		return nil, err
 	}
 	normal, err := racefile.Replay(ctx, t.runner, t.suite, t.race)
+	t.runner = t.suite.RunnerFor(t.race, t.runner)
 	if err != nil {
 		return nil, err
 	}
-	if _, _, err := t.choose(normal, o.At); err != nil { // before the slow build
+	if _, err := t.choose(normal, o.At); err != nil { // before the slow build
 		return nil, err
 	}
 	r.target, r.Hash, r.Unapplied = t, normal.Run.Hash, normal.Unapplied()
@@ -63,15 +73,17 @@ func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build got
 	return nil, fmt.Errorf("finding %s: expected the test to end in the same way when it is built for a debugger, found that it does not: vmreplay run %[1]s --repeat 10 shows whether it is deterministic", t.race.ID)
 }
 
-// choose returns the operation at which a run stops.
-func (t *raceTarget) choose(v *racefile.View, at string) (_ *racefile.Row, why string, _ error) {
+// choose returns where a run stops.
+func (t *raceTarget) choose(v *racefile.View, at string) (raceStop, error) {
 	switch {
 	case !v.Run.HasVerdict():
-		return nil, "", fmt.Errorf("finding %s: expected a run that ends, found one that gets stuck: %s", t.race.ID, v.Run.Detail)
+		return raceStop{}, fmt.Errorf("finding %s: expected a run that ends, found one that gets stuck: %s", t.race.ID, v.Run.Detail)
 	case at != "":
 		return rowAt(v, at)
 	case v.Test.Failure == nil:
-		return nil, "", fmt.Errorf("finding %s: expected a run that fails, found that the test passes: the race may be fixed. To stop in this run anyway, name a step with --at", t.race.ID)
+		return raceStop{}, fmt.Errorf("finding %s: expected a run that fails, found that the test passes: the race may be fixed. To stop in this run anyway, name a step with --at", t.race.ID)
+	case stopsAtLines(v):
+		return racingLines(v)
 	}
 	return causeOf(v, t.race.Cause)
 }
@@ -94,12 +106,18 @@ func (t *raceTarget) rehearse(ctx context.Context, r *Replay, normal *racefile.V
 		}
 		r.Hash, r.Drift = result.Hash, "the test fails at the same line, but names or the order of steps differ from those of vmreplay show"
 	}
-	row, why, err := t.choose(v, r.options.At)
+	stop, err := t.choose(v, r.options.At)
 	if err != nil {
 		return false, err
 	}
-	t.call, t.line = c.Debugger.CallOf(row.Operation), row.Stack()[0]
-	r.Stop = Stop{Place: t.line.String() + " " + t.line.Function, At: row.At, Why: "right after " + rowText(v, row) + why}
+	if row := stop.row; row != nil {
+		t.call = c.Debugger.CallOf(row.Operation)
+		t.line = row.Stack()[0]
+		r.Stop = Stop{Place: t.line.String() + " " + t.line.Function, At: row.At, Why: "right after " + rowText(v, row) + stop.why}
+	} else {
+		t.lines = stop.lines
+		r.Stop = Stop{Place: describeLines(stop.lines), At: v.Test.Start, Why: "whenever a goroutine comes to this code"}
+	}
 	for _, row := range v.Rows {
 		if text := row.Fault(); text != "" {
 			r.Stop.Faults = append(r.Stop.Faults, rowText(v, row)+" "+text)
@@ -118,10 +136,17 @@ func (t *raceTarget) run(pause func(pid int), output io.Writer) (SessionEnd, err
 	return SessionEnd{Finished: result.HasVerdict(), Hash: result.Hash}, nil
 }
 
-func (t *raceTarget) locate(conn net.Conn, resume func()) (visit, error) {
+func (t *raceTarget) setStop(conn net.Conn, resume func()) error {
 	if err := call(conn, "State", fields{}, nil); err != nil { // Delve answers once it has attached
-		return visit{}, err
+		return err
+	}
+	if t.lines != nil {
+		return breakAtLines(conn, t.suite.Module, t.lines)
 	}
 	resume()
-	return approach(conn, t.suite.Module, t.line, t.call.Skip)
+	stop, err := approach(conn, t.suite.Module, t.line, t.call.Skip)
+	if err != nil {
+		return err
+	}
+	return setBreakpoint(conn, stop)
 }

@@ -16,7 +16,7 @@ import (
 
 // canStopAt reports whether a row is a request or read that returns to the suite's module before the run ends.
 func canStopAt(v *racefile.View, r *racefile.Row) bool {
-	if len(r.Stack()) == 0 || r.Operation.At == 0 {
+	if r.Operation == nil || len(r.Stack()) == 0 || r.Operation.At == 0 {
 		return false
 	}
 	late, _ := r.Operation.Fault.Effect.(fault.LateReply)
@@ -24,7 +24,7 @@ func canStopAt(v *racefile.View, r *racefile.Row) bool {
 }
 
 // causeOf chooses the operation at which a failing run stops, and says why.
-func causeOf(v *racefile.View, cause wire.StackLine) (_ *racefile.Row, why string, _ error) {
+func causeOf(v *racefile.View, cause wire.StackLine) (raceStop, error) {
 	for _, choice := range []struct {
 		why string
 		is  func(*racefile.Row) bool
@@ -37,16 +37,16 @@ func causeOf(v *racefile.View, cause wire.StackLine) (_ *racefile.Row, why strin
 	} {
 		for _, r := range slices.Backward(v.Rows) {
 			if canStopAt(v, r) && choice.is(r) {
-				return r, ", which is " + choice.why, nil
+				return raceStop{row: r, why: ", which is " + choice.why}, nil
 			}
 		}
 	}
-	return nil, "", errors.New("expected a request or a read from a cache to stop at, found that the test fails before the first: vmreplay show prints its message")
+	return raceStop{}, errors.New("expected a request or a read from a cache to stop at, found that the test fails before the first: vmreplay show prints its message")
 }
 
 // rowAt returns the operation that Options.At names or, if that does not return to the suite's code, the next one that does.
 // Each test counts its own decision points, so a name is one of the last test.
-func rowAt(v *racefile.View, at string) (_ *racefile.Row, why string, _ error) {
+func rowAt(v *racefile.View, at string) (raceStop, error) {
 	all, rows := v.Unfolded(), v.Rows
 	if _, err := strconv.Atoi(at); err != nil {
 		rows = slices.DeleteFunc(slices.Clone(all), func(r *racefile.Row) bool { return r.Test != nil && r.Test != v.Test })
@@ -57,15 +57,19 @@ func rowAt(v *racefile.View, at string) (_ *racefile.Row, why string, _ error) {
 	}
 	i, err := findStep(steps, at)
 	if err != nil {
-		return nil, "", err
+		return raceStop{}, err
 	}
+	if named := rows[i]; named.Operation == nil && len(named.Stack()) > 0 { // a stall or its overtaker
+		return raceStop{lines: named.Stack()[:1]}, nil
+	}
+	why := ""
 	for _, r := range all[slices.Index(all, rows[i]):] {
 		if canStopAt(v, r) {
-			return r, why, nil
+			return raceStop{row: r, why: why}, nil
 		}
 		why = ", which is the first operation of your code after " + rowText(v, rows[i])
 	}
-	return nil, "", fmt.Errorf("--at: expected a step that a request or a read of your code follows, found none after %s: name an earlier one", rowText(v, rows[i]))
+	return raceStop{}, fmt.Errorf("--at: expected a step that a request or a read of your code follows, found none after %s: name an earlier one", rowText(v, rows[i]))
 }
 
 func rowText(v *racefile.View, r *racefile.Row) string {

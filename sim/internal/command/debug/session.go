@@ -63,8 +63,8 @@ func (o *output) sendTo(w io.Writer) {
 type target interface {
 	// run makes the run, and calls pause at the stop or shortly before it. output receives the program's logs.
 	run(pause func(pid int), output io.Writer) (SessionEnd, error)
-	// locate returns the stop. If it needs to run the process for that, it calls resume, which ends the pause.
-	locate(delve net.Conn, resume func()) (visit, error)
+	// setStop sets the breakpoints. If it needs to run the process for that, it calls resume, which ends the pause.
+	setStop(delve net.Conn, resume func()) error
 }
 
 // A session is a run that waits at its stop, or has passed it.
@@ -192,10 +192,7 @@ func (s *session) connect(ctx context.Context, resume func()) (conn net.Conn, ad
 		return nil, "", err
 	}
 	defer context.AfterFunc(ctx, func() { conn.Close() })()
-	stop, err := s.target.locate(conn, resume)
-	if err == nil {
-		err = setBreakpoint(conn, stop)
-	}
+	err = s.target.setStop(conn, resume)
 	if err != nil {
 		conn.Close()
 		select { // a server that cannot attach closes its socket before it says why

@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -17,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// Without --verbose, a finding shows that much of its trigger, and that many characters of the suite's message.
-const maxTriggers, maxMessage = 4, 300
+// Without --verbose, a finding shows that many characters of the suite's message.
+const maxMessage = 300
 
 // Finding returns a race as the reports have it.
 func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
@@ -36,9 +35,8 @@ func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
 			stated.Code = append(stated.Code, cause.CodeAction{What: side.Text, At: positions(side.Stack...)})
 		}
 	}
-	e := &finding.Evidence{Stated: stated, Trigger: r.Trigger, Message: message, Replay: replayCommand(r.ID)}
-	if more := len(r.Trigger) - maxTriggers; more > 1 {
-		e.Trigger = append(slices.Clone(r.Trigger[:maxTriggers]), fmt.Sprintf("%d more conditions hold", more))
+	e := &finding.Evidence{Stated: stated, Trigger: briefTrigger(r), Message: message, Replay: replayCommand(r.ID)}
+	if len(e.Trigger) < len(r.Trigger) {
 		e.Why = "The whole trigger: " + strings.Join(r.Trigger, "; ") + "."
 	}
 	if r.IsUnfinished {
@@ -53,6 +51,9 @@ func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
 	}
 	f.Race = &finding.RaceDetails{
 		Class: string(r.Class), Test: r.Test.Name, OtherTests: slices.Sorted(slices.Values(r.Also)), BadLuck: r.Schedule.BadLuck().Seconds(), YAML: racefile.Of(s, r).Text(),
+	}
+	if label := r.ClassText(); label != r.Class.Text() {
+		f.Race.Label = label
 	}
 	if r.Failure.Place.File != "" {
 		f.Race.FailsAt = r.Failure.Place.String()
@@ -110,7 +111,13 @@ func replayCommand(idOrFile string) string { return "vmreplay test --replay " + 
 // maxTitle is how many characters of a test's name fit into the head of a finding.
 const maxTitle = 110
 
-func titleOf(r *races.Race) string { return `"` + Gist(r.Test.Name, maxTitle) + `" fails` }
+func titleOf(r *races.Race) string {
+	name := `"` + Gist(r.Test.Name, maxTitle) + `"`
+	if r.Failure.DataRace != nil {
+		return name + " has a data race"
+	}
+	return name + " fails"
+}
 
 // failureOf says where a test fails. It repeats the name if the title has only a part of it.
 func failureOf(t wire.Test, f *wire.FailedAssertion) string {

@@ -111,6 +111,12 @@ func (s *search) search(ctx context.Context) (*races.SuiteReport, error) {
 
 // matches reports whether a failure of the test is the log's.
 func (s *search) matches(f *wire.FailedAssertion) bool {
+	if f.DataRace != nil {
+		return s.choice.HasDataRace(f.DataRace) || s.choice.DataRaces == nil && len(s.assertions) == 0
+	}
+	if s.choice.DataRaces != nil && len(s.assertions) == 0 {
+		return false
+	}
 	var places []testlog.LogPlace
 	for _, frame := range append([]wire.StackLine{f.Place}, f.Stack...) {
 		if frame.File != "" {

@@ -90,7 +90,11 @@ func noFailure(log *testlog.TestLog) error {
 func names(failures []*testlog.LoggedFailure) []string {
 	all := []string{}
 	for _, f := range failures {
-		all = append(all, cmp.Or(f.Name, "the spec at "+f.Origin.String()))
+		unnamed := "the spec at "
+		if f.DataRaces != nil {
+			unnamed = "the data race at "
+		}
+		all = append(all, cmp.Or(f.Name, unnamed+f.Origin.String()))
 	}
 	return all
 }
@@ -171,6 +175,9 @@ func (o *FlakeOptions) goTestFlags(t *testlog.LocatedTest) (flags suite.Args) {
 	}
 	if t.Seed != "" && user.Value("ginkgo.seed") == "" {
 		flags = append(flags, "-ginkgo.seed="+t.Seed)
+	}
+	if t.DataRaces != nil && !slices.Contains(user, raceFlag) {
+		flags = append(flags, raceFlag)
 	}
 	if t.AllSpecs {
 		flags = append(flags, "-ginkgo.randomize-all=true")

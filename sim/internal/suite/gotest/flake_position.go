@@ -80,6 +80,11 @@ func (s *search) positionOfGoTest(ctx context.Context) (at position, _ error) {
 		}
 		names = append(names, t.Name)
 	}
+	for _, other := range s.choice.RacingTests() {
+		if other != top && !slices.Contains(at.needed, other) {
+			at.needed = append(at.needed, other, other+wire.WithSubtests)
+		}
+	}
 	if outer := r.Test(top); outer != nil && outer.State == wire.Passed { // otherwise the search says why the test does not run
 		_, err = s.choice.Among(names)
 	}

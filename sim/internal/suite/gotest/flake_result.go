@@ -76,6 +76,8 @@ func (s *search) announce() {
 		s.note("failure", text)
 	}
 	switch {
+	case c.DataRaces != nil:
+		s.note("failure", "a data race", c.RacingAccesses()...)
 	case a.Lines == nil && a.Text == "":
 		s.note("note", "the log names no line of this checkout, so any failure of the test counts")
 	case a.HasMoved && a.Text == "":
@@ -187,7 +189,7 @@ func (s *search) describe(f races.Failed) string {
 	switch {
 	case f.Test.Name != s.name:
 		return fmt.Sprintf("%q fails%s (%s): %s", f.Test.Name, at, f.Reason, message)
-	case s.isReported(f) && (hasText || s.assertions == nil):
+	case s.isReported(f) && (hasText || s.assertions == nil || f.Failure.DataRace != nil):
 		return fmt.Sprintf("the log's failure%s (%s)", at, f.Reason)
 	case s.isReported(f):
 		return fmt.Sprintf("the log's failure%s (%s), with another message: %s", at, f.Reason, message)

@@ -196,7 +196,8 @@ func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.
 // raceNow returns a saved race with the failure that its replay has shown.
 func raceNow(r races.Replayed) *races.Race {
 	race := *r.Race
-	if race.Failure, race.Schedule = *r.Failure, r.Schedule; r.Outcome == races.FailsNearby && len(r.Schedule.Faults()) > 0 {
+	race.Schedule = r.Schedule
+	if r.Outcome == races.FailsNearby && len(r.Schedule.Faults()) > 0 {
 		race.Trigger = cause.DescribeFaults(r.Schedule.Faults())
 	}
 	if !slices.EqualFunc(r.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {
@@ -205,6 +206,7 @@ func raceNow(r races.Replayed) *races.Race {
 			race.Sides = append(race.Sides, races.Contender{Text: side.Text, Stack: side.Stack})
 		}
 	}
+	race.SetFailure(r.Failure)
 	return &race
 }
 

@@ -134,6 +134,9 @@ func absence(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) string
 	if isDataRace(f) && !hasDetector(s) {
 		return f.Race.ID + " was not replayed, because a data race needs a binary with -race, and none could be built"
 	}
+	if r.NeedsDetector {
+		return fmt.Sprintf("%s was not replayed, because it is a data race: pass -race", f.Race.ID)
+	}
 	missing := r.Missing
 	file := userfile.Relative(f.Path)
 	reason := "is gone, and no other test is clearly the same: correct the name in " + file + ", or delete that file"

@@ -69,7 +69,7 @@ func searchFor(ctx context.Context, o *Options, l Limits, built []*races.BuiltSu
 	began := time.Now()
 	announce := func(s *races.BuiltSuite, r *races.Race) {
 		_ = racefile.Remember(s, r) // the ID works at once; ledger.addRace tries again and reports an error
-		say(o.Stderr, fmt.Sprintf("%.0fs: found %s, %s: %s%s", time.Since(began).Seconds(), r.ID, r.Class.Text(), titleOf(r), at(r.Failure.Place)))
+		say(o.Stderr, fmt.Sprintf("%.0fs: found %s, %s: %s%s", time.Since(began).Seconds(), r.ID, r.ClassText(), titleOf(r), at(r.Failure.Place)))
 	}
 	return races.Search(ctx, built, races.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Found: announce})
 }

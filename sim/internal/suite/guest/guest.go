@@ -108,6 +108,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		return fmt.Errorf("$%s: %w", wire.EnvSettings, err)
 	}
 	os.Args = append(os.Args[:1:1], s.Args...)
+	hasDebugger := os.Getenv(lockstep.EnvVisits) != ""
 	for _, name := range s.Unset {
 		os.Unsetenv(name)
 	}
@@ -124,6 +125,9 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
 		distinctKeys = true
 		orderPerLoop = !s.MapOrderPerInstant
+		if hasDebugger {
+			lockstep.Ran("main") // the visit lets the debugger attach, even to a suite that makes no request
+		}
 		l.Enter(env, s.Isolated, s.PrivateFiles)
 		entries.start = timerTime()
 		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}

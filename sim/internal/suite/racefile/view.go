@@ -38,7 +38,7 @@ func ViewInvocation(s *races.BuiltSuite, race *races.Race) suite.Invocation {
 
 // Replay runs the schedule of a race.
 func Replay(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *races.Race) (*View, error) {
-	r, err := run(ctx, ViewInvocation(s, race))
+	r, err := s.RunnerFor(race, run)(ctx, ViewInvocation(s, race))
 	if err != nil {
 		return nil, err
 	}
@@ -51,6 +51,9 @@ func NewView(s *races.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View
 	v := &View{Run: r, Test: r.Test(name), suite: s, race: race}
 	if r.Ending == suite.Interrupted {
 		return nil, context.Canceled
+	}
+	if race.Failure.DataRace != nil && !s.DetectsDataRaces() {
+		return nil, fmt.Errorf("finding %s is a data race: expected a build with -race, found one without: add -race to its buildFlags", race.ID)
 	}
 	if missing := race.Schedule.MissingForReplay(r); missing != nil {
 		return nil, fmt.Errorf("finding %s cannot be replayed, because %s", race.ID, missing.Explain())
@@ -72,7 +75,7 @@ func (v *View) Repeat(ctx context.Context, run races.CaseRunner, n int) error {
 		n = max(n, 2)
 	}
 	for i := 2; i <= n && v.deviation == "" && v.Run.HasVerdict(); i++ {
-		again, err := run(ctx, ViewInvocation(v.suite, v.race))
+		again, err := v.suite.RunnerFor(v.race, run)(ctx, ViewInvocation(v.suite, v.race))
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}

@@ -39,6 +39,7 @@ func (v *View) Runs(ctx context.Context, run races.CaseRunner) ([]page.Run, erro
 		return runs, nil
 	}
 	plain := races.Race{ID: v.race.ID, Schedule: v.race.Schedule}
+	plain.Failure.DataRace = v.race.Failure.DataRace
 	plain.Schedule.Entries = nil
 	for _, e := range v.race.Schedule.Entries {
 		plain.Schedule.Entries = append(plain.Schedule.Entries, races.FaultedTest{Name: e.Name})
@@ -78,7 +79,7 @@ func (v *View) Result() report.Result {
 		r.Status, r.Detail = report.Nondeterministic, v.deviation
 	}
 	if v.FailsAsFound() {
-		r.Unexpected = race.Class.Text()
+		r.Unexpected = race.ClassText()
 		for _, side := range race.Sides {
 			r.Why = append(r.Why, side.String())
 		}

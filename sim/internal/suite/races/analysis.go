@@ -77,6 +77,9 @@ func (a *analysis) storyIn(r *suite.SuiteResult) *suite.TestRun {
 func (a *analysis) operations() []*suite.Operation { return a.storyIn(a.result).Operations }
 
 func sameFailure(a, b *wire.FailedAssertion) bool {
+	if b.DataRace != nil {
+		return a != nil && a.DataRace != nil && a.DataRace.Lines() == b.DataRace.Lines()
+	}
 	return a != nil && a.Place == b.Place && slices.Equal(a.Stack, b.Stack)
 }
 

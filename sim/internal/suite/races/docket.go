@@ -194,7 +194,9 @@ func (s *search) add(a *analysis, race *Race) {
 	judged := a.result
 	a.shortenDelays()
 	a.relocate(race.Sides, judged)
-	race.Schedule, race.Failure, race.Trigger = a.schedule, *a.failing.Failure, a.trigger()
+	race.Schedule = a.schedule
+	race.Trigger = a.trigger()
+	race.SetFailure(a.failing.Failure)
 	race.OtherSpecs = otherSpecs(a.result.Order, a.schedule)
 	if s.options.Found != nil {
 		s.options.Found(s.Suite, race)

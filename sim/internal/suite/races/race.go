@@ -159,6 +159,10 @@ func failedOf(t *suite.TestRun, reason string) Failed {
 
 // siteOf returns the line of a failure. A call of os.Exit has none, so its test stands in.
 func siteOf(t wire.Test, f *wire.FailedAssertion) string {
+	if f.DataRace != nil {
+		lines := f.DataRace.Lines()
+		return lines[0] + " and " + lines[1]
+	}
 	if f.Place.File == "" {
 		return t.Name
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // A candidate is a test that may be a saved one under a new name.
@@ -62,12 +63,22 @@ func (c *candidate) compareOperations(saved *Race, name string, run *suite.TestR
 	}
 	found := 0
 	for _, point := range points {
-		if first(run.Operations, resembles(point)) != nil {
+		if first(run.Operations, resembles(point)) != nil || reachesStall(run, point) {
 			found++
 		}
 	}
 	c.hasPoints = len(points) > 0
 	c.sameOperations = c.sameOperations || found > 0 && 2*found >= len(points)
+	if run.Failure != nil && run.Failure.DataRace != nil { // only the saved data race fails a test
+		c.sameOperations = true
+	}
+}
+
+// reachesStall reports whether a test has had a stall, or has come to a place with the name of its point.
+func reachesStall(run *suite.TestRun, f engine.Fault) bool {
+	point, isStall := wire.ParseSyncPoint(f.Point)
+	hasName := func(p wire.SurveyedPlace) bool { return p.Name == point.Name }
+	return isStall && (hasPoint(run.Faults, f.Point) || run.Sync != nil && slices.ContainsFunc(run.Sync.Places, hasName))
 }
 
 // mentions reports whether the text of a Contender names an object, apart from a generated suffix. A file has no other

@@ -23,10 +23,12 @@ type Replayed struct {
 	// Race is the saved race with the present names of its tests. Renamed lists those that have changed.
 	Race    *Race
 	Renamed []RenamedTest
-	// Missing is set for the outcome Absent, unless Lacks is.
+	// Missing is set for the outcome Absent, unless Lacks or NeedsDetector is.
 	Missing MissingTest
 	// Lacks holds the missing capabilities that the replay would need.
 	Lacks capability.MissingSet
+	// NeedsDetector reports that the race is a data race, and that the binary was built without -race.
+	NeedsDetector bool
 }
 
 // A RaceStatus says whether a saved race is still there.
@@ -49,6 +51,10 @@ const (
 // Replay runs a saved schedule. If that passes, it runs similar ones, because any change to the code shifts times and
 // numbers. It uses the options Run and Jobs.
 func Replay(ctx context.Context, s *BuiltSuite, saved *Race, o Options) (r Replayed, err error) {
+	if saved.Failure.DataRace != nil && !s.DetectsDataRaces() {
+		return Replayed{Race: saved, Outcome: Absent, NeedsDetector: true}, nil
+	}
+	o.Run = s.RunnerFor(saved, o.Run)
 	r.Race = saved
 	err = (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) { r = newSearch(s, o).replay(t, saved) })
 	return r, err
@@ -77,6 +83,7 @@ func (s *search) replay(t *loop.T, race *Race) Replayed {
 		return s.judgeSaved(t, r, result)
 	}
 	whole := s.Suite.Case(race.Schedule.Seed, &suite.FaultPlan{KeepsPassed: true})
+	whole.Plan.SurveysStalls = race.Schedule.hasStalls()
 	whole.Args = s.Suite.ReplayArgs()
 	f := follower{task: t, search: s, race: *race, whole: s.run(t, whole)}
 	if f.whole == nil {
@@ -132,8 +139,11 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 	if failure := result.Test(saved.Last().Name).Failure; failure != nil {
 		a := s.analysisOf(t, saved, result)
 		switch {
+		case failure.DataRace != nil:
+			return r.failing(Fails, saved, failure)
 		case len(saved.Faults()) > 0 && a.testIn(a.run(saved.withoutFaults())).Failure != nil:
 			return r.failing(FailsAnyway, saved, failure)
+		case r.Race.Failure.DataRace != nil: // the data race is gone, and the failure is another one
 		case !saved.hasErrors() || !a.judge().clearsController() || a.isCutShort:
 			return r.failing(Fails, saved, failure)
 		}
@@ -172,7 +182,14 @@ func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
 		if test == nil || test.State == wire.Skipped { // an earlier test has failed
 			continue
 		}
-		if test.Failure != nil {
+		switch {
+		case test.Failure == nil:
+		case test.Failure.DataRace != nil:
+			r.AddFailure()
+			return r.failing(FailsNearby, near[i], test.Failure)
+		case r.Race.Failure.DataRace != nil:
+			r.Other = test.Failure
+		default:
 			a := s.analysisOf(t, near[i], result)
 			switch v := a.judge(); {
 			case a.isCutShort:

@@ -141,6 +141,7 @@ func (s *search) prepare(t *loop.T) bool {
 		}
 	}
 	s.chooseSubjects(r)
+	s.fileDataRaces(t, round{seed: s.Suite.Seed, plan: &suite.FaultPlan{}}, r)
 	if r.Ending != suite.Finished || r.ExitCode != 0 && len(s.Broken) == 0 {
 		s.NoVerdict = fmt.Sprintf("the run without faults has failed outside its tests or ended early, with exit code %d: run vmreplay test without a search to see why", r.ExitCode)
 		if needs := suite.OutsideNeeds(r.Remarks); needs != "" {
@@ -240,6 +241,7 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	if s.Advice = withAdvice(s.Advice, r, s.Suite.Module); !r.HasVerdict() {
 		s.noteStuck(of, r)
 	}
+	s.fileDataRaces(t, of, r)
 	r = withFailedAttempts(r)
 	followsFailure, dealt := of.isRest, len(of.covers)
 	for _, test := range r.Tests {

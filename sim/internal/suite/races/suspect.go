@@ -20,7 +20,7 @@ type suspect struct {
 	group []string
 	// followsFailure reports that another test has failed earlier in the round, and may have left something behind.
 	followsFailure bool
-	// isUnprovoked reports that the round is the reference run.
+	// isUnprovoked reports that the round is the reference run, or that the failure is a data race.
 	isUnprovoked bool
 	// isNarrowed reports that the round has left out the tests in which it had nothing to vary.
 	isNarrowed bool
