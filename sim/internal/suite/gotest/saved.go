@@ -52,9 +52,6 @@ func (l *ledger) replayIfSelected(ctx context.Context, f *racefile.RaceFile) (*r
 	if err != nil || isLeftOut {
 		return nil, err
 	}
-	if isDataRace(f) && !hasDetector(s) {
-		return &races.Replayed{Outcome: races.Absent, Race: &f.Race}, nil
-	}
 	r, err := l.options.replay(ctx, s, f)
 	if err == nil && len(r.Renamed) > 0 {
 		isLeftOut, err = l.leavesOut(ctx, s, r.Race.Schedule)
@@ -131,11 +128,8 @@ func absence(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) string
 	if r.Lacks != nil {
 		return fmt.Sprintf("%s could not be tested, because %s", f.Race.ID, r.Lacks.Explain())
 	}
-	if isDataRace(f) && !hasDetector(s) {
-		return f.Race.ID + " was not replayed, because a data race needs a binary with -race, and none could be built"
-	}
 	if r.NeedsDetector {
-		return fmt.Sprintf("%s was not replayed, because it is a data race: pass -race", f.Race.ID)
+		return fmt.Sprintf("%s was not replayed, because it is a data race, and no binary with the detector could be built: pass -race to see why", f.Race.ID)
 	}
 	missing := r.Missing
 	file := userfile.Relative(f.Path)

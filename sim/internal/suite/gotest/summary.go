@@ -45,7 +45,7 @@ func (s *summary) print(w io.Writer) int {
 		lines = append(lines, strings.Join(filter, " ")+" selects no spec of any suite")
 	}
 	lines = append(lines, s.describeKubernetes()...)
-	if !all.RunsNothing && !all.Broken && len(s.runs) == 0 && all.Ordinary+all.LeftOut > 0 && !s.options.Simulate {
+	if s.suggestsSimulation(all) {
 		lines = append(lines, "--simulate, or the key simulate in vmreplay.yaml, runs ordinary tests in virtual time and without a network")
 	}
 	if !all.RunsNothing || len(s.runs) > 0 {
@@ -61,6 +61,15 @@ func (s *summary) print(w io.Writer) int {
 		say(w, line)
 	}
 	return code
+}
+
+// suggestsSimulation reports whether the command has simulated nothing, and could have with --simulate.
+func (s *summary) suggestsSimulation(all invocation) bool {
+	mayStartBinaries := s.options.Command != nil && !isOtherGoCommand(s.options.Command) // as ginkgo does after go test -c
+	if all.Broken || all.RunsNothing && !mayStartBinaries {
+		return false
+	}
+	return len(s.runs) == 0 && all.Ordinary+all.LeftOut > 0 && !s.options.Simulate
 }
 
 // total merges the invocations. A filter is empty only if no invocation has run a test.
