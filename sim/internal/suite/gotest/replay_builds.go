@@ -26,8 +26,6 @@ const packageOfFiles = "command-line-arguments"
 
 func isDataRace(f *racefile.RaceFile) bool { return f.Race.Failure.DataRace != nil }
 
-func hasDetector(s *races.BuiltSuite) bool { return slices.Contains(s.BuildFlags, raceFlag) }
-
 // haveSameTests reports whether two lists of build flags differ at most in -race.
 func haveSameTests(a, b []string) bool {
 	isRace := func(flag string) bool { return flag == raceFlag }
@@ -104,12 +102,12 @@ func (s *session) openLedgers(o *Options, built []*races.BuiltSuite) (all []*led
 	binaries := slices.Concat(built, extra)
 	for i, binary := range binaries {
 		other := counterpart(binaries, binary)
-		if i >= len(built) && hasDetector(binary) && other != nil {
+		if i >= len(built) && binary.DetectsDataRaces() && other != nil {
 			continue // the ledger of the counterpart uses this binary
 		}
 		l := newLedger(o, binary)
 		l.withDetector = other
-		if hasDetector(binary) {
+		if binary.DetectsDataRaces() {
 			l.withDetector = binary
 		}
 		l.kept, err = racefile.Saved(binary.Dir)
@@ -125,7 +123,7 @@ func (s *session) openLedgers(o *Options, built []*races.BuiltSuite) (all []*led
 func counterpart(all []*races.BuiltSuite, s *races.BuiltSuite) *races.BuiltSuite {
 	for _, other := range all {
 		isSamePackage := userfile.RealPath(other.Dir) == userfile.RealPath(s.Dir)
-		if isSamePackage && hasDetector(other) != hasDetector(s) && haveSameTests(other.BuildFlags, s.BuildFlags) {
+		if isSamePackage && other.DetectsDataRaces() != s.DetectsDataRaces() && haveSameTests(other.BuildFlags, s.BuildFlags) {
 			return other
 		}
 	}
