@@ -17,6 +17,14 @@ var raceDetector = &patch.Patch{
 		patch.Struct("runtime/time.go", "timer").AddFields(`simulatorDepth int32`),
 		patch.Func("runtime/time.go", "newTimer").Statement("t.modify(").Before(`t.simulatorDepth = getg().simulatorDepth`),
 		patch.Func("runtime/time.go", "timer.unlockAndRun").Prepend(`getg().simulatorDepth = t.simulatorDepth`),
+		patch.Func("runtime/time.go", "timer.unlockAndRun").Statement("f(arg,").Before(`
+			if t.simulatorDepth > 0 {
+				hideFromDetector(getg().racectx)
+			}`),
+		patch.Func("runtime/time.go", "timer.unlockAndRun").Statement("f(arg,").After(`
+			if t.simulatorDepth > 0 {
+				showToDetector(getg().racectx)
+			}`),
 
 		patch.Func("runtime/time.go", "timer.unlockAndRun").Statement("raceacquirectx(").Before(`separateTimer(t, bubble)`),
 		patch.Func("runtime/chan.go", "racenotify").Prepend(`orderTimerChannel(c, sg)`),

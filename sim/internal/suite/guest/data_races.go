@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"syscall"
-	"unsafe"
+	_ "unsafe" // for go:linkname
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -19,7 +19,7 @@ var onRace func()
 
 // libraryInitialized orders the suite after the initialization of the standard library. The go statements between the two are
 // the simulator's, and order nothing.
-var libraryInitialized = unsafe.Pointer(new(int64))
+var libraryInitialized int64
 
 // installDetector prepares a binary that was built with -race.
 func installDetector(h *host, s wire.DetectorSettings) {

@@ -19,7 +19,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
-	_ "unsafe" // for go:linkname
+	"unsafe"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -101,7 +101,7 @@ func becomeHost(host string) error {
 }
 
 func serve(l Lockstep, settings string, initialize, main func()) error {
-	raceRelease(libraryInitialized)
+	raceRelease(unsafe.Pointer(&libraryInitialized))
 	enterSimulator() // for good, with all goroutines but the one that calls main
 	s, err := readSettings(settings)
 	if err != nil {
@@ -153,7 +153,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		})
 		leaveSimulator()
 		go func() { // not on this goroutine, whose panics lockstep recovers
-			raceAcquire(libraryInitialized)
+			raceAcquire(unsafe.Pointer(&libraryInitialized))
 			initialize()
 			l.ReportPanics()
 			testing.Init()

@@ -23,7 +23,10 @@ func (s *apiServer) route(t *http.Transport, r *http.Request) http.RoundTripper 
 		return nil
 	case usesProxy(t, r) || !isValidHeader(r.Header):
 		return nil
-	case needsConnection(t):
+	}
+	enterSimulator()
+	defer leaveSimulator()
+	if needsConnection(t) {
 		return &labeller{server: s, next: t}
 	}
 	return s.shortcut(t.TLSClientConfig, r.URL.Hostname())
@@ -73,8 +76,6 @@ func needsConnection(t *http.Transport) bool {
 // shortcut returns a RoundTripper that saves the cost of TLS and HTTP/2, and keeps a request on its sender's goroutine.
 // It returns nil if the handshake would fail.
 func (s *apiServer) shortcut(config *tls.Config, host string) http.RoundTripper {
-	enterSimulator()
-	defer leaveSimulator()
 	known, ok := s.clients[config]
 	if ok || config == nil {
 		return known
