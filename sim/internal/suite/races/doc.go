@@ -1,4 +1,4 @@
-// Package races searches the tests of an envtest suite for schedules that make them fail.
+// Package races searches the tests of a simulated test binary for schedules that make them fail.
 //
 // Suppose that a spec creates a Deployment, waits for its status, and then reads the ConfigMap that a second controller
 // creates.
@@ -10,6 +10,9 @@
 //  4. verdict.go repeats the failure with a test that waits before it reads. The spec then passes, so the race is the test's.
 //  5. cause.go names the two operations that race. The line of the read identifies the Race, so other specs that fail
 //     in the same helper join it.
+//
+// Other rounds stall goroutines instead of requests, and need no cluster. The files stall_*.go have their limits, trials,
+// rounds and control runs. The test binary carries out the stalls: see package guest.
 //
 // All of that are tasks of one loop.Loop. Replay runs the schedule of a saved Race again, and others near it. RunReal
 // runs a schedule on real envtest.
