@@ -155,6 +155,7 @@ func (p *progress) result() *SuiteResult {
 	for _, a := range p.active {
 		if !a.paused && !slices.ContainsFunc(p.active, func(inner *activeTest) bool { return !inner.paused && a.contains(inner.Test) }) {
 			r.Unfinished = append(r.Unfinished, a.Test)
+			r.unfinishedRemarks = append(r.unfinishedRemarks, a.Remarks...)
 		}
 	}
 	switch {

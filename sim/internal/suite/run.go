@@ -74,8 +74,10 @@ type SuiteResult struct {
 	Successes []wire.Test
 	// Remarks are in the order of their first occurrences.
 	Remarks []wire.Remark
-	Loops   []wire.HotKey
-	Panics  []RecoveredPanic
+	// unfinishedRemarks are those from the time during which the tests of Unfinished ran.
+	unfinishedRemarks []wire.Remark
+	Loops             []wire.HotKey
+	Panics            []RecoveredPanic
 	// Kubernetes is the version of the first API server, or the version that a server would have had. OtherKubernetes has
 	// the versions of later servers that differ from it.
 	Kubernetes      kubeversion.VersionChoice

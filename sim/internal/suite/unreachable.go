@@ -34,8 +34,7 @@ func Unreachable(remarks []wire.Remark) string {
 	return strings.Join(targets[:min(len(targets), maxRemarks)], ", ")
 }
 
-// RemarksOn returns the remarks from the time during which a failed test ran. A test that has not ended, as after a crash,
-// gets those of the whole run.
+// RemarksOn returns the remarks from the time during which a test ran that has failed, hung or crashed.
 func (r *SuiteResult) RemarksOn(test wire.Test) []wire.Remark {
 	for _, f := range r.Failures {
 		if f.Test == test {
@@ -43,7 +42,7 @@ func (r *SuiteResult) RemarksOn(test wire.Test) []wire.Remark {
 		}
 	}
 	if slices.Contains(r.Unfinished, test) {
-		return r.Remarks
+		return r.unfinishedRemarks
 	}
 	return nil
 }
