@@ -206,3 +206,14 @@ func (o *overlapShrinker) shortestWaitBeside(test *suite.TestRun, s Schedule) ti
 	}
 	return shortest
 }
+
+// dropIdleTests removes the overlapping tests that the smallest schedule has needed only for faults that are gone now.
+func (a *analysis) dropIdleTests() {
+	o := newOverlapShrinker(a)
+	if o == nil {
+		return
+	}
+	o.best = a.schedule
+	o.reduce(func(name string) bool { return o.isRival(name) || o.isStep(name) })
+	a.adopt(o.best)
+}

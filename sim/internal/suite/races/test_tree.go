@@ -77,3 +77,13 @@ func (tree testTree) beginsDuring(later, failed *suite.TestRun) bool {
 	}
 	return tree.contains(failed.Name, later.Name) || tree.rivalAround(later.Name, failed.Name) != nil
 }
+
+// innermostParallel names the last parallel test on the path of a test, or returns "".
+func (tree testTree) innermostParallel(name string) string {
+	for _, t := range slices.Backward(tree.path(name)) {
+		if t.IsParallel {
+			return t.Name
+		}
+	}
+	return ""
+}
