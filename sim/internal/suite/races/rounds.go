@@ -42,6 +42,8 @@ type rounds struct {
 type subject struct {
 	name    string
 	parents []string
+	// parallelTest is the result of testTree.innermostParallel.
+	parallelTest string
 	*survey
 	untried []trial
 	stalls  *stallSurvey

@@ -169,6 +169,7 @@ func (s *search) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.TestRun
 // chooseSubjects surveys the tests that have passed in the reference run.
 func (s *search) chooseSubjects(r *suite.SuiteResult) {
 	hasGoal := s.options.Goal != nil
+	tests := treeOf(r)
 	for _, test := range r.Tests {
 		passesAtOnce := test.State == wire.Passed && test.Failure == nil && test.FailedAttempt == nil
 		isParent := test.State == wire.Failed && test.Failure == nil // only a subtest has failed
@@ -176,6 +177,7 @@ func (s *search) chooseSubjects(r *suite.SuiteResult) {
 			continue
 		}
 		one := &subject{name: test.Name, parents: test.Parents, survey: surveyOf(test, !hasGoal), stalls: stallSurveyOf(test, r)}
+		one.parallelTest = tests.innermostParallel(test.Name)
 		one.untried = one.trials()
 		if !hasGoal && r.Operations == 0 && !one.canStall() && !dependsOnChance(test) {
 			s.Unvaried = append(s.Unvaried, test.Name)

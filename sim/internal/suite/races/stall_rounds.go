@@ -56,7 +56,11 @@ func (all *rounds) withStalls(r round) round {
 		wanted = (*subject).canStall
 	}
 	random := rand.New(rand.NewPCG(all.seed, uint64(r.number)))
-	for _, s := range all.narrow(&r, wanted) {
+	stalled := all.narrow(&r, wanted)
+	if all.stalls.dealt%2 == 1 {
+		stalled = fewParallel(stalled, random)
+	}
+	for _, s := range stalled {
 		if isRandom {
 			r.plan.Stalls[s.name] = s.stalls.randomPlan(random)
 		} else {
