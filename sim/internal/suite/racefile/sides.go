@@ -11,11 +11,8 @@ import (
 // markSides numbers the rows of the race's sides. A side has no row if the test fails before it is even sent.
 func (v *View) markSides() {
 	for i, side := range v.race.Sides {
-		for _, r := range slices.Backward(v.unfolded) { // an overtaker may have the stack of the stall before it
-			if r.Side == 0 && v.isSide(r, i+1, side) {
-				r.Side = i + 1
-				break
-			}
+		if k := slices.IndexFunc(v.unfolded, func(r *Row) bool { return v.isSide(r, i+1, side) }); k >= 0 {
+			v.unfolded[k].Side = i + 1
 		}
 	}
 }
@@ -26,8 +23,6 @@ func (v *View) isSide(r *Row, number int, side races.Contender) bool {
 		return r.access == number
 	case side.Point != "":
 		return r.Test != nil && r.Test.Name == side.Test && r.Name().String() == side.Point
-	case r.place != nil:
-		return lines(side.Stack) == lines(r.place.Stack)
 	}
 	return r.Test == v.Test && r.isFailure() && len(side.Stack) > 0 && lines(side.Stack) == lines(r.Test.Failure.Stack)
 }
