@@ -22,7 +22,7 @@ func atHangLines(t *testing.T, patterns ...string) (expanded []string) {
 	for _, file := range []string{"bank.go", "hangs_test.go"} {
 		for i, line := range strings.Split(contentOf(t, filepath.Join(hangsModule, hangsPackage, file)), "\n") {
 			if _, name, hasComment := strings.Cut(line, " // "); hasComment {
-				pairs = append(pairs, "<"+name+">", fmt.Sprintf(`testdata/hangs/%s:%d\b`, file, i+1))
+				pairs = append(pairs, "<"+name+">", fmt.Sprintf(`(\./)?testdata/hangs/%s:%d\b`, file, i+1))
 			}
 		}
 	}
@@ -34,7 +34,7 @@ func atHangLines(t *testing.T, patterns ...string) (expanded []string) {
 
 func TestAllWaysToADeadlockAreOneFinding(t *testing.T) {
 	const chain = `waits at <payee> for the lock that goroutine 1 has taken at <payer>`
-	want := atHangLines(t, chain, `bug of the controller`, `it also fails "TestRacy`, `1 new finding`)
+	want := atHangLines(t, chain, `bug of the code`, `it also fails "TestRacy`, `1 new finding`)
 	first, _ := simulateHangs(t, "-run=Racy|Sound", "--budget=16").expect(exitFailed, want...)
 	second, _ := simulateHangs(t, "-run=Racy|Sound", "--budget=16", "--jobs=1").expect(exitFailed)
 	if first != second || strings.Contains(first, "TestSound") {
@@ -45,7 +45,7 @@ func TestAllWaysToADeadlockAreOneFinding(t *testing.T) {
 }
 
 func TestASearchGoesOnAfterTestsThatAlwaysHang(t *testing.T) {
-	out, _ := simulateHangs(t, "-run=Stuck|CrashAfterStall", "--budget=12").expect(exitFailed, atHangLines(t,
+	out, _ := simulateHangs(t, "-run=Stuck|CrashAfterStall", "--budget=12", "--verbose").expect(exitFailed, atHangLines(t,
 		`the test waits at <second lock> for the lock that it has taken at <first lock>`,
 		`the test waits at <second read> to read under the lock that goroutine 1 has asked for at <clearing>`,
 		`goroutine 1 waits at <clearing> for the lock that the test has taken for reading at <first read>`,
@@ -55,7 +55,7 @@ func TestASearchGoesOnAfterTestsThatAlwaysHang(t *testing.T) {
 		`for a WaitGroup; goroutine 1 waits at <result> to send on a channel$`,
 		`the test fails at <publication>`, `panic: send on closed channel`,
 	)...)
-	if regexp.MustCompile(`TestStuckInParallel(/sound)?" fails|got stuck`).MatchString(out) {
+	if regexp.MustCompile(`TestStuckInParallel(/sound)?" fails|got stuck|before the timeout`).MatchString(out) {
 		t.Errorf("want only the tests that hang to fail:\n%s", out)
 	}
 }
