@@ -4,11 +4,14 @@ import (
 	"cmp"
 	"debug/buildinfo"
 	"encoding/json"
+	"go/token"
 	"hash/fnv"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -37,6 +40,9 @@ func (c *Invocation) command(j journal) (*exec.Cmd, error) {
 	if c.Plan != nil {
 		s.Search = c.Plan.settings()
 		s.Defaults["test.parallel"] = strconv.Itoa(cmp.Or(c.Plan.Parallel, DefaultParallel))
+	}
+	if c.Plan != nil && c.Plan.Tests != nil {
+		s.Defaults["test.run"] = topLevelPattern(c.Plan.Tests)
 	}
 	if r := runnerOf(c.Args); r != nil {
 		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.
@@ -86,4 +92,16 @@ func (c *Invocation) processSeed() uint64 {
 		return c.Seed + uint64(r.next)<<48
 	}
 	return c.Seed
+}
+
+// topLevelPattern returns the value of -test.run for wire.SearchSettings.Tests. Examples and fuzz tests follow only that flag.
+func topLevelPattern(tests []string) string {
+	names := []string{"Test.*"}
+	for _, test := range tests {
+		top, _, _ := strings.Cut(test, "/")
+		if token.IsIdentifier(top) && !strings.HasPrefix(top, "Test") && !slices.Contains(names, top) {
+			names = append(names, top)
+		}
+	}
+	return "^(" + strings.Join(names, "|") + ")$"
 }
