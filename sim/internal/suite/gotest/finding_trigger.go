@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
@@ -15,6 +16,9 @@ const maxTestClauses, maxFaultClauses = 2, 10
 
 // briefTrigger shortens the trigger of a race. Clauses about other tests never displace those about faults.
 func briefTrigger(r *races.Race) []string {
+	if len(r.Trigger) == 0 { // a file need not describe its schedule
+		return cause.DescribeFaults(r.Schedule.Faults())
+	}
 	var brief []string
 	var tests, faults int
 	for _, clause := range r.Trigger {

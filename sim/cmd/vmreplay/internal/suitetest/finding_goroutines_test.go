@@ -53,7 +53,7 @@ func temporaryInput(t *testing.T, name, content string) string {
 func TestCommandsTakeAFindingWithAStall(t *testing.T) {
 	file := temporaryInput(t, "sale.yaml", lostSale)
 	inTickets(t, "show", file, "--points").expect(exitFailed, `Office.Sell #1\n +! fault: is held for 2ms\n +! race: \(2 of 2\)`,
-		`^goroutine: start in twice from the test #2 `, `bug of the code +4567abcd`)
+		`^goroutine: start in twice from the test #2 `, `bug of the code +4567abcd`, `Trigger +goroutine: lock`)
 	inTickets(t, "confirm", file).expect(exitInconclusive, `cannot be tried`, `only the simulation can hold`)
 
 	html := filepath.Join(t.TempDir(), "race.html")
