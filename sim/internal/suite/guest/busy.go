@@ -30,8 +30,8 @@ type workload struct {
 // progressInterval is the virtual time after which busy goroutines tell the watchdog that they have not stopped the clock.
 const progressInterval = 20 * time.Millisecond
 
-func installWorkload(elapsed func() time.Duration, reportProgress func()) {
-	var w workload
+func installWorkload(elapsed func() time.Duration, reportProgress func()) *workload {
+	w := &workload{}
 	var reported time.Duration
 	onBusy = func(points int) time.Duration {
 		now := elapsed()
@@ -42,7 +42,11 @@ func installWorkload(elapsed func() time.Duration, reportProgress func()) {
 		}
 		return sleep
 	}
+	return w
 }
+
+// restart returns to the lowest cost, because a suite that goes on to another test is not in an endless loop.
+func (w *workload) restart() { w.points = 0 }
 
 // add returns how long the goroutine that has passed some more points must sleep.
 func (w *workload) add(points int, now time.Duration) time.Duration {

@@ -133,7 +133,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}
 		installDetector(h, s.Detector)
 		installFinalizers()
-		installWorkload(entries.elapsed, func() { l.ReportProgress(env) })
+		h.workload = installWorkload(entries.elapsed, func() { l.ReportProgress(env) })
 		n := installNetwork(h, s.FirstPort)
 		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
 		queues := installLoops(h)
@@ -183,11 +183,12 @@ func setDefault(name, value string) {
 type host struct {
 	*lockstep.Env
 	// origins is nil unless the run belongs to a search.
-	origins *origins
-	stalls  *stalls
-	scopes  *scopes
-	journal *journal
-	crds    crdFolder
+	origins  *origins
+	stalls   *stalls
+	scopes   *scopes
+	journal  *journal
+	workload *workload
+	crds     crdFolder
 	// remarkedRaces is the number of the race detector's reports at the last call of remarkRaces.
 	remarkedRaces int
 	// hangs and resyncedKeys are nil unless the run belongs to a search.
@@ -229,6 +230,7 @@ func (h *host) progress(p wire.TestProgress) {
 	defer leaveSimulator()
 	h.remarkRaces()
 	h.hangs.restart()
+	h.workload.restart()
 	test, begins := h.scopes.observe(p)
 	if begins {
 		h.stalls.begin(test)

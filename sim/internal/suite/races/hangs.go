@@ -27,15 +27,15 @@ func (s *BuiltSuite) timeout() time.Duration {
 	return max(given, usualTimeout) + timeForFaults
 }
 
-// withoutHangs reports the tests that hang in the reference run, and repeats that run without them, so that the later tests
-// are searched too. r and the result are nil if the search has ended.
-func (s *search) withoutHangs(t *loop.T, r *suite.SuiteResult) *suite.SuiteResult {
+// withoutFatalTests reports the tests that hang or crash in the reference run, and repeats that run without them, so that
+// the later tests are searched too. r and the result are nil if the search has ended.
+func (s *search) withoutFatalTests(t *loop.T, r *suite.SuiteResult) *suite.SuiteResult {
 	cannotSkip := func(test *suite.TestRun) bool {
-		return test.Kind == wire.SuiteNode || test.HasSpecs || slices.Contains(s.hanging, test.Name)
+		return test.Kind == wire.SuiteNode || test.HasSpecs || slices.Contains(s.fatal, test.Name)
 	}
-	for r != nil && r.Ending == suite.TimedOut && len(r.EndedBy) > 0 && !slices.ContainsFunc(r.EndedBy, cannotSkip) {
+	for r != nil && len(r.EndedBy) > 0 && !slices.ContainsFunc(r.EndedBy, cannotSkip) {
 		for _, test := range r.EndedBy {
-			s.hanging = append(s.hanging, test.Name)
+			s.fatal = append(s.fatal, test.Name)
 			s.noteBroken(t, r, test)
 		}
 		r = s.reference(t)

@@ -58,8 +58,10 @@ type search struct {
 	rivals  parallelCompany
 	// cost is that of all rounds so far, and maxOperations is as in suite.FaultPlan.
 	cost, maxOperations int
-	// hanging names the tests that hang without faults. The rounds leave them out.
-	hanging []string
+	// fatal names the tests that hang or crash without faults. The rounds leave them out.
+	fatal []string
+	// isUnvaried holds SuiteReport.Unvaried, and the parents of subtests that have nothing to vary themselves.
+	isUnvaried map[string]bool
 	// missing holds the capabilities that the search runs without.
 	missing capability.MissingSet
 	docket
@@ -67,8 +69,12 @@ type search struct {
 
 func newSearch(s *BuiltSuite, o Options) *search {
 	return &search{
-		SuiteReport: SuiteReport{Suite: s}, options: o, stint: math.MaxInt, rounds: rounds{seed: s.Seed, uses: map[string]int{}, stalls: stallRounds{uses: map[wire.StackLine]int{}}},
-		docket: docket{analysed: map[string]int{}, explained: map[string]*Race{}},
+		SuiteReport: SuiteReport{Suite: s},
+		options:     o,
+		stint:       math.MaxInt,
+		isUnvaried:  map[string]bool{},
+		rounds:      rounds{seed: s.Seed, uses: map[string]int{}, stalls: stallRounds{uses: map[wire.StackLine]int{}}},
+		docket:      docket{analysed: map[string]int{}, explained: map[string]*Race{}},
 	}
 }
 
@@ -116,7 +122,7 @@ const maxGrowth, extraOperations = 5, 100_000
 
 // prepare makes the reference run, and reports whether any test can be searched.
 func (s *search) prepare(t *loop.T) bool {
-	r := s.withoutHangs(t, s.reference(t))
+	r := s.withoutFatalTests(t, s.reference(t))
 	if r == nil {
 		s.NoVerdict = "the search ended before the run without faults did: select fewer tests, or allow more time"
 		return false
@@ -180,7 +186,10 @@ func (s *search) chooseSubjects(r *suite.SuiteResult) {
 		one.parallelTest = tests.innermostParallel(test.Name)
 		one.untried = one.trials()
 		if !hasGoal && r.Operations == 0 && !one.canStall() && !dependsOnChance(test) {
-			s.Unvaried = append(s.Unvaried, test.Name)
+			s.isUnvaried[test.Name] = true
+			if !slices.ContainsFunc(r.Tests, func(other *suite.TestRun) bool { return slices.Contains(other.Parents, test.Name) }) {
+				s.Unvaried = append(s.Unvaried, test.Name) // a parent counts through its subtests
+			}
 			continue
 		}
 		s.rounds.subjects = append(s.rounds.subjects, one)
@@ -247,7 +256,7 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	r = withFailedAttempts(r)
 	followsFailure, dealt := of.isRest, len(of.covers)
 	for _, test := range r.Tests {
-		failsUnvaried := test.Failure != nil && slices.Contains(s.Unvaried, test.Name) // as after a stall in its parent
+		failsUnvaried := test.Failure != nil && s.isUnvaried[test.Name] // as after a stall in its parent
 		if !s.isSubject(test.Name) && !failsUnvaried {
 			isSetUp := test.Kind == wire.SuiteNode || test.HasSpecs
 			if isSetUp && test.Failure != nil && !slices.ContainsFunc(s.Broken, func(f Failed) bool { return f.Test == test.Test }) {

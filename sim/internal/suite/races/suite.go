@@ -101,7 +101,7 @@ func Simulate(t *testing.T) CaseRunner {
 func (s *search) caseFor(t *loop.T, c suite.Invocation) loop.Case {
 	c.Plan.MaxOperations = s.maxOperations
 	if c.Plan.Until == "" { // the run of a schedule may be about such a test
-		c.Plan.Skipped = s.hanging
+		c.Plan.Skipped = s.fatal
 	}
 	return loop.Case{World: loop.FixedWorld(func(loop.Case) loop.CaseResult {
 		ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
