@@ -68,6 +68,7 @@ func (o *overlapShrinker) shrink() (Schedule, bool) {
 	if !repeats {
 		return Schedule{}, false
 	}
+	o.tryOneStall()
 	for _, isRemovable := range []func(string) bool{o.isEarlier, o.isRival, o.isStep} {
 		o.reduce(isRemovable)
 	}
