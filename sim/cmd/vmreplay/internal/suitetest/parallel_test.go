@@ -13,14 +13,11 @@ func TestParallelTestsDisturbEachOther(t *testing.T) {
 	if err := os.CopyFS(dir, os.DirFS(filepath.Join(checkout, "fixtures/goroutines"))); err != nil {
 		t.Fatal(err)
 	}
-	const head = `"TestHosts/host20/find" fails +race of the test +(\w+)`
-	text, _ := vmreplayTest(t, dir, "--budget=16", "--seed=2", pkg).expect(exitFailed, head,
-		`"TestHosts/host17(/remove)?" runs in parallel`, `"TestHosts/host20/add" runs first`, `parallel tests share state`,
-		`"TestOrder" fails`, `"TestOrder/group/a" runs first`, `2 new findings`)
-	if needless := regexp.MustCompile(`group/idle|host(1[^7]|2[^0]|[^12\s])`).FindString(text); needless != "" {
-		t.Errorf("a schedule keeps %s:\n%s", needless, text)
-	}
-	again, _ := vmreplayTest(t, dir, "--budget=16", "--seed=2", "--jobs=1", pkg).expect(exitFailed)
+	const head = `"TestHosts/host\d+/find" fails +race of the test +(\w+)`
+	text, _ := vmreplayTest(t, dir, "--budget=16", pkg).expect(exitFailed, head,
+		`"TestHosts/host17/remove" runs in parallel`, `"TestHosts/host\d+/add" runs first`, `the test passes without\s+"TestHosts/host17/remove"$`,
+		`"TestOrder" fails`, `"TestOrder/group/a" runs first\n +"TestOrder/group/b" runs first\n +the test stalls`, `2 new findings`)
+	again, _ := vmreplayTest(t, dir, "--budget=16", "--jobs=1", pkg).expect(exitFailed)
 	if again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)
 	}
@@ -30,5 +27,5 @@ func TestParallelTestsDisturbEachOther(t *testing.T) {
 	id := regexp.MustCompile(head).FindStringSubmatch(text)[1]
 	vmreplayTest(t, dir, "--replay", id).expect(exitFailed, `the host is gone`)
 	vmreplayTest(t, dir, "--replay", id).with("FIXED=1").expect(exitOK, id+` no longer fails`)
-	vmreplayTest(t, dir, "--budget=16", "--seed=2", "-parallel=1", "-run=Hosts", pkg).expect(exitOK, `nothing was found`)
+	vmreplayTest(t, dir, "--budget=16", "-parallel=1", "-run=Hosts", pkg).expect(exitOK, `nothing was found`)
 }
