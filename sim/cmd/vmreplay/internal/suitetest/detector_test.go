@@ -53,7 +53,7 @@ func TestDetectorWithEnvtest(t *testing.T) {
 		t.Skip("nightly: compiles the libraries of Kubernetes with -race")
 	}
 	run := func() []string {
-		out, _ := vmreplayTest(t, suiteFixture, "-race", "-v", "./testdata/dataraces").expect(exitFailed, `^--- PASS: TestSound`, `1 passed, 4 failed`)
+		out, _ := vmreplayTest(t, suiteFixture, "-race", "-v", "./testdata/dataraces").expect(exitFailed, `^--- PASS: TestSound `, `^--- PASS: TestSoundThroughTheServer`, `2 passed, 4 failed`)
 		return reportedAccesses(out)
 	}
 	first := run()
