@@ -73,7 +73,7 @@ func (c *Invocation) closeDetectorLog(r *SuiteResult, cmd *exec.Cmd, j journal) 
 	}
 	var test *TestRun
 	if len(r.Unfinished) > 0 {
-		test = r.testOf(&wire.JournalEntry{Test: r.Unfinished[0], At: r.Elapsed})
+		test = indexOf(r).testOf(&wire.JournalEntry{Test: r.Unfinished[0], At: r.Elapsed})
 	}
 	r.addDataRaces(rest, test, r.Elapsed, c.Module)
 }

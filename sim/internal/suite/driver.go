@@ -147,6 +147,7 @@ func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 	case a.Process != wire.Process:
 	case a.Source == capability.NoteSource:
 		d.progress.Missing = d.progress.Missing.With(capability.Capability(a.Text))
+	case a.Source == lockstep.SourceRecovered && d.NoCluster: // unit tests provoke panics on purpose
 	case a.Source == lockstep.SourceRecovered:
 		if d.progress.recovered(a.Text, a.Callers); !onTestGoroutine(a.Callers) && d.Plan != nil && d.Plan.KeepsPanics {
 			d.trace(a)

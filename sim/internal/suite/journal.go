@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -27,12 +26,13 @@ func (j journal) remove() {
 
 // addTo completes the result of a binary that has ended.
 func (j journal) addTo(r *SuiteResult, module Module) error {
+	tests := indexOf(r)
 	for decoder := json.NewDecoder(j); decoder.More(); {
 		var e wire.JournalEntry
 		if err := decoder.Decode(&e); err != nil {
 			return fmt.Errorf("the test binary could not write %s, perhaps because the disk is full: %w", j.Name(), err)
 		}
-		test := r.testOf(&e)
+		test := tests.testOf(&e)
 		switch {
 		case e.Detector != nil:
 			r.addDataRaces(*e.Detector, test, e.At, module)
@@ -48,10 +48,21 @@ func (j journal) addTo(r *SuiteResult, module Module) error {
 	return nil
 }
 
+// A testIndex holds the runs of each test, in the order of their starts.
+type testIndex map[wire.Test][]*TestRun
+
+func indexOf(r *SuiteResult) testIndex {
+	index := testIndex{}
+	for _, t := range r.Tests {
+		index[t.Test] = append(index[t.Test], t)
+	}
+	return index
+}
+
 // testOf returns the test that an entry is about, or nil. Of namesakes, that is the first without a summary that had not
 // ended before the entry, or else the last.
-func (r *SuiteResult) testOf(e *wire.JournalEntry) *TestRun {
-	namesakes := slices.DeleteFunc(slices.Clone(r.Tests), func(t *TestRun) bool { return t.Test != e.Test })
+func (index testIndex) testOf(e *wire.JournalEntry) *TestRun {
+	namesakes := index[e.Test]
 	for i, t := range namesakes {
 		if t.Sync == nil && t.End >= e.At || i == len(namesakes)-1 {
 			return t

@@ -34,11 +34,13 @@ func (s *snapshot) chainFrom(g *seenGoroutine) lockChain {
 func (s *snapshot) extend(links []chainLink, holder *seenGoroutine, visited map[uint64]bool) lockChain {
 	last := len(links) - 1
 	isLong := last >= 0 && links[last].waiter.hasWaited(longWait)
+	// Go lets any goroutine unlock, and a stalled one may be about to.
+	staysLocked := isLong && !slices.ContainsFunc(s.all, (*seenGoroutine).isStalled)
 	repeated := slices.IndexFunc(links, func(l chainLink) bool { return l.waiter == holder })
 	switch {
-	case holder == nil && isLong:
+	case holder == nil && staysLocked:
 		return lockChain{links, wire.ExitedHolder, last}
-	case repeated >= 0 && (repeated < last || isLong): // a goroutine may lock twice to wait for another one's unlock
+	case repeated >= 0 && (repeated < last || staysLocked): // a goroutine may lock twice to wait for another one's unlock
 		return lockChain{links, wire.LockCycle, repeated}
 	case holder == nil || visited[holder.id]:
 		return lockChain{links: links}

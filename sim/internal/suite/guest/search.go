@@ -38,7 +38,7 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 		test, name := h.scopes.failing(call)
 		h.stalls.end(test)
 		f.ResyncedKeys = h.resyncedKeys()
-		f.Deadlock = deadlockAtFailure(h.scopes.current(), h.scopes)
+		f.Deadlock = deadlockAtFailure(test, h.scopes)
 		h.note(wire.GuestEvent{Failure: f, Test: name})
 	})
 	l.changed, h.crds = installPolling(), crdFolder(s.Folder)

@@ -2,7 +2,6 @@ package guest
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -29,7 +28,7 @@ func (r *timerRecord) add(p *place, use wire.TimerUse, firedAt *int64) {
 	known := r.byID[p.id]
 	if known == nil {
 		use.Place = p.key
-		use.InTestFile = len(p.Stack) > 0 && strings.HasSuffix(p.Stack[0].File, "_test.go")
+		use.InTestFile = len(p.Stack) > 0 && p.Stack[0].InTestFile()
 		known = &timerUse{TimerUse: use}
 		r.byID[p.id] = known
 		r.uses = append(r.uses, known)

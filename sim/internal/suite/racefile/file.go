@@ -77,6 +77,9 @@ func (f *RaceFile) Configure(built *races.BuiltSuite) *races.BuiltSuite {
 	s.Start = f.Start
 	s.Fakes = f.Fakes
 	s.Args = f.Args
+	if timeout := built.Args.Value("test.timeout"); timeout != "" { // it decides when a test counts as hung
+		s.Args = append(suite.Args{"-test.timeout=" + timeout}, f.Args...)
+	}
 	s.Parallel = f.parallel
 	s.Kubernetes = kubeversion.VersionChoice{Version: f.Race.Kubernetes, Source: kubeversion.FromSavedRace}
 	s.MapOrderPerInstant = f.mapOrder == perInstant

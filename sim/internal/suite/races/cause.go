@@ -18,11 +18,11 @@ func (a *analysis) race(v verdict) *Race {
 	r.Kubernetes = versions[len(versions)-1].Version // the failing test is the last of its run
 	r.Waits = f.Deadlock.Clauses()
 	if d := decisiveDeadlock(f, a.schedule); d != nil && v.hasty == nil {
-		a.explainDeadlock(r, d)
+		explainDeadlock(a, r, d)
 		return r
 	}
-	if len(a.stalls()) > 0 && v.hasty == nil {
-		a.explainStalls(r)
+	if a.schedule.hasOnlyStalls() && len(a.stalls()) > 0 && v.hasty == nil {
+		explainStalls(a, r)
 		return r
 	}
 	all := a.operations()

@@ -97,7 +97,7 @@ func (a *analysis) dataRace() *Race {
 	}
 	r.SetFailure(a.failing.Failure)
 	for _, access := range r.Failure.DataRace.Accesses {
-		if strings.HasSuffix(access.Line().File, "_test.go") {
+		if access.Line().InTestFile() {
 			r.Class = TestRace
 		}
 	}

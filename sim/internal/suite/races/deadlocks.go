@@ -37,7 +37,7 @@ func (a *analysis) keepsDeadlock(s Schedule, t *suite.TestRun) bool {
 }
 
 // judgeDeadlock says whose race a deadlock is. It returns false for a failure that other runs must judge.
-func (a *analysis) judgeDeadlock() (verdict, bool) {
+func judgeDeadlock(a *analysis) (verdict, bool) {
 	d := decisiveDeadlock(a.failing.Failure, a.schedule)
 	if d == nil {
 		return verdict{}, false
@@ -48,7 +48,7 @@ func (a *analysis) judgeDeadlock() (verdict, bool) {
 	case passes && a.schedule.hasStalls():
 		v.evidence = []string{"the test passes without the stall"}
 	case passes:
-		v.evidence = []string{"it needs no delay, and passes with the usual seed and order of goroutines"}
+		v.evidence = []string{needsOnlyChance}
 	case d.Shape == wire.NoLock || d.Shape == wire.BlockedHolder && !d.IsHang: // it may wait for something that the run lacks
 		return verdict{}, false
 	}
@@ -114,9 +114,9 @@ func blameForDeadlock(d *wire.Deadlock) blame {
 }
 
 // explainDeadlock completes the race of a decisive deadlock.
-func (a *analysis) explainDeadlock(r *Race, d *wire.Deadlock) {
+func explainDeadlock(a *analysis, r *Race, d *wire.Deadlock) {
 	if len(a.stalls()) > 0 {
-		a.explainStalls(r) // for the operations whose order leads to the deadlock
+		explainStalls(a, r) // for the operations whose order leads to the deadlock
 	}
 	r.ID = a.search.Suite.identify(r, blameForDeadlock(d))
 	r.Cause = r.Failure.Place

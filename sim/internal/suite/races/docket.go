@@ -74,7 +74,8 @@ func (s *search) file(t *loop.T, found *suspect) {
 // most likely another way to the same order.
 func (s *search) deservesAnalysis(found *suspect) bool {
 	isExplained := s.explained[siteOf(found.test.Test, found.test.Failure)] != nil
-	if isExplained && (found.schedule.hasStalls() || found.isNarrowed) {
+	isNewDeadlock := found.test.Failure.Deadlock != nil && s.analysed[found.symptom] == 0
+	if isExplained && !isNewDeadlock && (found.schedule.hasStalls() || found.isNarrowed) {
 		return s.meetsGoal(found)
 	}
 	return s.analysed[found.symptom] < maxAnalyses || s.meetsGoal(found)

@@ -31,13 +31,16 @@ func (s *BuiltSuite) timeout() time.Duration {
 // the later tests are searched too. r and the result are nil if the search has ended.
 func (s *search) withoutFatalTests(t *loop.T, r *suite.SuiteResult) *suite.SuiteResult {
 	cannotSkip := func(test *suite.TestRun) bool {
-		return test.Kind == wire.SuiteNode || test.HasSpecs || slices.Contains(s.fatal, test.Name)
+		// A goroutine that an earlier test has left behind would crash during each following test in turn.
+		crashesAgain := slices.ContainsFunc(s.Broken, func(f Failed) bool { return f.Failure.IsCrash && sameFailure(test.Failure, &f.Failure) })
+		return crashesAgain || test.Kind == wire.SuiteNode || test.HasSpecs || slices.Contains(s.fatal, test.Name)
 	}
 	for r != nil && len(r.EndedBy) > 0 && !slices.ContainsFunc(r.EndedBy, cannotSkip) {
 		for _, test := range r.EndedBy {
 			s.fatal = append(s.fatal, test.Name)
 			s.noteBroken(t, r, test)
 		}
+		s.fileDataRaces(t, s.referenceRound(), r)
 		r = s.reference(t)
 	}
 	return r

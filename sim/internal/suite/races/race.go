@@ -3,7 +3,6 @@ package races
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
@@ -83,8 +82,7 @@ func (s Contender) String() string {
 // lineAndCaller returns the frames of a stack that tell most: the innermost, and its first caller in another file or else in
 // another function, because many requests go through one wrapper. A test's interceptor in a controller's client is left out.
 func lineAndCaller(stack []wire.StackLine) []wire.StackLine {
-	inTest := func(f wire.StackLine) bool { return strings.HasSuffix(f.File, "_test.go") }
-	for len(stack) > 1 && inTest(stack[0]) && !inTest(stack[len(stack)-1]) {
+	for len(stack) > 1 && stack[0].InTestFile() && !stack[len(stack)-1].InTestFile() {
 		stack = stack[1:]
 	}
 	i := slices.IndexFunc(stack, func(f wire.StackLine) bool { return f.File != stack[0].File })

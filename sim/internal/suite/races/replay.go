@@ -141,7 +141,7 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 		switch {
 		case failure.DataRace != nil:
 			return r.failing(Fails, saved, failure)
-		case len(saved.Faults()) > 0 && a.testIn(a.run(saved.withoutFaults())).Failure != nil:
+		case (len(saved.Faults()) > 0 || r.Race.Failure.DataRace != nil) && a.testIn(a.run(saved.withoutFaults())).Failure != nil:
 			return r.failing(FailsAnyway, saved, failure)
 		case r.Race.Failure.DataRace != nil: // the data race is gone, and the failure is another one
 		case !saved.hasErrors() || !a.judge().clearsController() || a.isCutShort:
@@ -153,7 +153,7 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 		return r.lacking(missing)
 	}
 	r.Unapplied = saved.Unapplied(result)
-	if saved.hasStalls() {
+	if saved.hasOnlyStalls() {
 		surveyed := s.analysisOf(t, saved, result).surveyed(saved)
 		if !isConclusive(surveyed, saved) || surveyed.Tests == nil {
 			return r

@@ -101,12 +101,17 @@ func (all *rounds) rest(of round, order [][]string) round {
 		of.plan.Stalls = maps.Clone(stalls)
 		maps.DeleteFunc(of.plan.Stalls, func(name string, _ wire.StallPlan) bool { return !of.covers[name] })
 	}
+	isListed := map[*unit]bool{}
 	for _, s := range all.subjects {
 		if slices.ContainsFunc(append(groupOf(s.name, order), s.name), func(name string) bool { return of.covers[name] }) {
 			of.plan.Tests = append(append(of.plan.Tests, s.parents...), s.name)
 		}
 		if of.covers[s.name] {
 			of.plan.Rules[s.name] = rules[s.name]
+		}
+		if u := all.units[s.name]; u != nil && of.covers[s.name] && !isListed[u] {
+			isListed[u] = true
+			of.plan.Tests = append(of.plan.Tests, u.tests...)
 		}
 	}
 	return of

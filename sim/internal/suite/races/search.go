@@ -147,7 +147,7 @@ func (s *search) prepare(t *loop.T) bool {
 		}
 	}
 	s.chooseSubjects(r)
-	s.fileDataRaces(t, round{seed: s.Suite.Seed, plan: &suite.FaultPlan{}}, r)
+	s.fileDataRaces(t, s.referenceRound(), r)
 	if r.Ending != suite.Finished || r.ExitCode != 0 && len(s.Broken) == 0 {
 		s.NoVerdict = fmt.Sprintf("the run without faults has failed outside its tests or ended early, with exit code %d: run vmreplay test without a search to see why", r.ExitCode)
 		if needs := suite.OutsideNeeds(r.Remarks); needs != "" {
@@ -160,13 +160,16 @@ func (s *search) prepare(t *loop.T) bool {
 		s.rounds.company = g.company(r.Order, s.Suite.Seed)
 		return s.isSubject(g.test())
 	}
+	s.checkUnits(t)
 	return len(s.rounds.subjects) > 0
 }
+
+func (s *search) referenceRound() round { return round{seed: s.Suite.Seed, plan: &suite.FaultPlan{}} }
 
 // noteBroken reports a test that has failed in the reference run.
 func (s *search) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.TestRun) {
 	if test.Kind != wire.SuiteNode && !test.HasSpecs && len(s.Broken) < maxUnprovoked {
-		found := newSuspect(round{seed: s.Suite.Seed, plan: &suite.FaultPlan{}}, r, test, len(s.Broken) > 0)
+		found := newSuspect(s.referenceRound(), r, test, len(s.Broken) > 0)
 		t.Spawn(loop.UnprovokedSuspect, func(t *loop.T) { s.settleUnprovoked(t, found) })
 	}
 	s.Broken = append(s.Broken, failedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test))))

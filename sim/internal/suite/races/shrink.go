@@ -26,7 +26,7 @@ func (a *analysis) shrink() bool {
 		return a.adoptIfFails(a.schedule.withOnly(some))
 	})
 	a.resetSeeds()
-	a.dropIdleTests()
+	dropIdleTests(a)
 	return true
 }
 

@@ -131,7 +131,8 @@ func (o *overlapShrinker) acceptFirst(candidates ...Schedule) bool {
 func (o *overlapShrinker) suffices(s Schedule) bool {
 	a := o.analysis
 	result := a.run(s)
-	if !a.failsAgain(a.testIn(result)) || slices.ContainsFunc(result.Tests, o.spoilsRun) {
+	fails := a.fails(s)
+	if !fails || slices.ContainsFunc(result.Tests, o.spoilsRun) {
 		return false
 	}
 	failsAnyway := o.failsUndisturbed(s)
@@ -209,7 +210,7 @@ func (o *overlapShrinker) shortestWaitBeside(test *suite.TestRun, s Schedule) ti
 }
 
 // dropIdleTests removes the overlapping tests that the smallest schedule has needed only for faults that are gone now.
-func (a *analysis) dropIdleTests() {
+func dropIdleTests(a *analysis) {
 	o := newOverlapShrinker(a)
 	if o == nil {
 		return

@@ -154,7 +154,8 @@ func (t *testShrinker) suffices(some []FaultedTest) bool {
 	a := t.analysis
 	s := t.after(some)
 	result := a.run(s)
-	if a.hasOtherFailure(result) || !a.failsAgain(a.testIn(result)) {
+	fails := a.fails(s)
+	if !fails || a.hasOtherFailure(result) {
 		return false
 	}
 	failsAnyway := t.failsInPlainRun(s)

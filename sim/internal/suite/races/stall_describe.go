@@ -52,7 +52,7 @@ func sideOfVisit(test string, v *wire.SyncVisit) Contender {
 
 // explainStalls completes the race of a schedule with stalls. Many stalls lead to one wrong order, so the failed assertion
 // identifies the race.
-func (a *analysis) explainStalls(r *Race) {
+func explainStalls(a *analysis, r *Race) {
 	f := a.failing.Failure
 	blamed := blame{lines: []wire.StackLine{f.Place}}
 	r.Cause = f.Place

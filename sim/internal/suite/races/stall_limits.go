@@ -33,7 +33,7 @@ func stallLimitsOf(test *suite.TestRun, r *suite.SuiteResult) stallLimits {
 	timers := test.Sync.Timers
 	for _, name := range test.Parents {
 		if parent := r.Test(name); parent != nil && parent.Sync != nil && !parent.HasSpecs {
-			timers = slices.Concat(timers, parent.Sync.Timers)
+			timers = slices.Concat(timers, sharedTimers(parent, r))
 		}
 	}
 	waits := test.Waits
@@ -57,6 +57,26 @@ func stallLimitsOf(test *suite.TestRun, r *suite.SuiteResult) stallLimits {
 	l.outlasting = slices.Compact(l.outlasting)
 	l.outlasting = l.outlasting[:min(len(l.outlasting), maxOutlasted)]
 	return l
+}
+
+// sharedTimers returns the timers of a parent, with each limit divided among the tests that a round stalls within it.
+func sharedTimers(parent *suite.TestRun, r *suite.SuiteResult) []wire.TimerUse {
+	if !slices.ContainsFunc(parent.Sync.Timers, isTimeLimit) {
+		return parent.Sync.Timers
+	}
+	sharers := 1
+	for _, test := range r.Tests {
+		if slices.Contains(test.Parents, parent.Name) {
+			sharers++
+		}
+	}
+	timers := slices.Clone(parent.Sync.Timers)
+	for i, t := range timers {
+		if isTimeLimit(t) {
+			timers[i].Length /= time.Duration(sharers)
+		}
+	}
+	return timers
 }
 
 // expiredLimit returns the time limit at whose end a test has failed, or the zero value. passing is the same test

@@ -3,7 +3,6 @@ package races
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -12,6 +11,11 @@ import (
 )
 
 func (s Schedule) hasStalls() bool { return slices.ContainsFunc(s.Faults(), suite.IsStall) }
+
+// hasOnlyStalls is false for a schedule that needs a late or failed request too, which the control runs for requests judge.
+func (s Schedule) hasOnlyStalls() bool {
+	return s.hasStalls() && holdsForAll(s.Faults(), suite.IsStall)
+}
 
 // stalls returns those of all tests in the smallest failing run.
 func (a *analysis) stalls() (all []wire.AppliedStall) {
@@ -27,13 +31,13 @@ func (a *analysis) surveyed(s Schedule) *suite.SuiteResult {
 }
 
 // judgeStalls says whose race a failure is whose schedule has stalls.
-func (a *analysis) judgeStalls() verdict {
+func judgeStalls(a *analysis) verdict {
 	passing := a.testIn(a.surveyed(a.schedule.withoutFaults()))
 	limit := expiredLimit(a.failing, passing)
 	if limit.Length > 0 {
-		patient := a.withLongerLimit(limit)
+		patient := withLongerLimit(a, limit)
 		if a.getsFurther(patient) {
-			return a.judgeTightLimit(limit.Length)
+			return judgeTightLimit(a, limit.Length)
 		}
 	}
 	disturbed, isDisturbed := a.controlParallel()
@@ -52,16 +56,16 @@ func (a *analysis) judgeStalls() verdict {
 		over = max(over, s.At+s.Delay)
 	}
 	if limit.Length == 0 && a.failing.End < over {
-		isCured := a.isCuredByWaiting(stalls)
+		isCured := isCuredByWaiting(a, stalls)
 		if isCured {
 			return verdict{class: TestRace, evidence: []string{"the test goes on while the goroutine is still late, and passes if it waits for that goroutine"}}
 		}
 	}
-	return a.judgeLastingStall(stalls, over, limit.Length)
+	return judgeLastingStall(a, stalls, over, limit.Length)
 }
 
 // withLongerLimit runs the smallest schedule with a test that waits longer, by more than the stalls take.
-func (a *analysis) withLongerLimit(limit wire.TimerUse) *suite.TestRun {
+func withLongerLimit(a *analysis, limit wire.TimerUse) *suite.TestRun {
 	extensions := map[string]time.Duration{limit.Place: limit.Length + 2*a.schedule.totalDelay()}
 	return a.testIn(a.runChanged(a.schedule, func(c *suite.Invocation) {
 		c.Plan.Stalls[a.failing.Name] = wire.StallPlan{Extensions: extensions}
@@ -70,7 +74,7 @@ func (a *analysis) withLongerLimit(limit wire.TimerUse) *suite.TestRun {
 
 // judgeTightLimit judges a test that merely runs out of time. Any test does that on a machine that is slow enough, so it is
 // a finding only if stalls of a tenth of the limit suffice.
-func (a *analysis) judgeTightLimit(limit time.Duration) verdict {
+func judgeTightLimit(a *analysis, limit time.Duration) verdict {
 	factor := min(float64(limit/10)/float64(a.schedule.totalDelay()), 1)
 	stillFails := a.adoptIfFails(a.schedule.withDelays(func(d time.Duration) time.Duration {
 		return time.Duration(float64(d) * factor).Truncate(time.Millisecond)
@@ -82,7 +86,7 @@ func (a *analysis) judgeTightLimit(limit time.Duration) verdict {
 }
 
 // isCuredByWaiting reports whether the test passes if it outwaits the stalls, at its last point or in a sleep.
-func (a *analysis) isCuredByWaiting(stalls []wire.AppliedStall) bool {
+func isCuredByWaiting(a *analysis, stalls []wire.AppliedStall) bool {
 	if a.failing.Sync == nil || stallsOnlyTest(stalls) {
 		return false
 	}
@@ -111,7 +115,7 @@ func stallsOnlyTest(stalls []wire.AppliedStall) bool {
 
 // judgeLastingStall judges a failure that waiting does not cure. over is the end of the last stall, and limit is the
 // length of the expiredLimit.
-func (a *analysis) judgeLastingStall(stalls []wire.AppliedStall, over, limit time.Duration) verdict {
+func judgeLastingStall(a *analysis, stalls []wire.AppliedStall, over, limit time.Duration) verdict {
 	var evidence []string
 	if limit > 0 && a.failing.End > over {
 		evidence = append(evidence, fmt.Sprintf("the test waits in vain for its limit of %v, and for a longer one", limit))
@@ -140,7 +144,7 @@ func (a *analysis) judgeLastingStall(stalls []wire.AppliedStall, over, limit tim
 
 // inCodeUnderTest reports whether the innermost line of a stack in the user's module is outside the test files.
 func inCodeUnderTest(stack []wire.StackLine) bool {
-	return len(stack) > 0 && !strings.HasSuffix(stack[0].File, "_test.go")
+	return len(stack) > 0 && !stack[0].InTestFile()
 }
 
 func holdsForAll[T any](all []T, holds func(T) bool) bool {
@@ -152,7 +156,7 @@ const otherOrders = 6
 
 // controlOrders judges a test without requests that fails alone and without any fault. Stock Go runs its goroutines in other
 // orders, so the test may well pass there.
-func (a *analysis) controlOrders() verdict {
+func controlOrders(a *analysis) verdict {
 	for n := uint64(1); n <= otherOrders; n++ {
 		other := Schedule{Seed: a.schedule.Seed + n, Goroutines: n, Entries: a.schedule.Entries}
 		test := a.testIn(a.run(other))

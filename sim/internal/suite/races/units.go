@@ -2,8 +2,10 @@ package races
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -84,4 +86,24 @@ func (all *rounds) narrow(r *round, isWanted func(*subject) bool) []*subject {
 		}
 	}
 	return slices.DeleteFunc(wanted, func(s *subject) bool { return !isDue[all.units[s.name]] })
+}
+
+// checkUnits makes every round run all tests if one that can stall fails without the others, because it builds on them.
+func (s *search) checkUnits(t *loop.T) {
+	plan := &suite.FaultPlan{}
+	isListed := map[*unit]bool{nil: true}
+	for _, one := range s.rounds.subjects {
+		if u := s.rounds.units[one.name]; one.canStall() && !isListed[u] && u.points <= pointsPerRound {
+			isListed[u] = true
+			plan.Tests = append(plan.Tests, u.tests...)
+		}
+	}
+	leavesOut := slices.ContainsFunc(slices.Collect(maps.Values(s.rounds.units)), func(u *unit) bool { return !isListed[u] })
+	if plan.Tests == nil || !leavesOut {
+		return
+	}
+	r := s.run(t, s.Suite.Case(s.Suite.Seed, plan))
+	if r != nil && slices.ContainsFunc(r.Tests, func(test *suite.TestRun) bool { return test.Failure != nil && s.isSubject(test.Name) }) {
+		s.rounds.units = nil
+	}
 }

@@ -30,16 +30,18 @@ func (v verdict) clearsController() bool { return v.class == TestRace || v.endsR
 // patience is how long a test waits in a control run before a state counts as staying wrong.
 const patience = 30 * time.Second
 
+const needsOnlyChance = "it needs no delay, and passes with the usual seed and order of goroutines"
+
 const garbageCollector = "garbage-collector"
 
 // judge says whose race a failure is. A failed request is our doing, so it counts only if the cluster stays wrong.
 func (a *analysis) judge() verdict {
-	deadlock, isDeadlock := a.judgeDeadlock()
+	deadlock, isDeadlock := judgeDeadlock(a)
 	if isDeadlock {
 		return deadlock
 	}
-	if a.schedule.hasStalls() {
-		return a.judgeStalls()
+	if a.schedule.hasOnlyStalls() {
+		return judgeStalls(a)
 	}
 	v := a.control()
 	if missing := a.result.Missing.Among(capability.CacheReads, capability.QueueTracing); missing != nil {
@@ -76,7 +78,7 @@ func (a *analysis) control() verdict {
 		return verdict{class: TestRace, evidence: []string{"it needs no delay, and passes in another order of the tests"}}
 	}
 	if len(a.operations()) == 0 && a.getsFurther(passing) {
-		return verdict{class: Undecided, evidence: []string{"it needs no delay, and passes with the usual seed and order of goroutines"}}
+		return verdict{class: Undecided, evidence: []string{needsOnlyChance}}
 	}
 	if w := rejectedWrite(a.failing); w != nil && !slices.ContainsFunc(passing.Operations, func(o *suite.Operation) bool { return o.Point == w.Point && o.Status == w.Status }) {
 		return a.blameTest(w, passing, "the API server rejects the test's own write, which the test does not repeat with a current object")
@@ -186,7 +188,7 @@ func (a *analysis) describeResync(resynced *suite.TestRun) string {
 // controlUnprovoked judges a test that fails alone and without any fault. That is a race only if waiting cures it.
 func (a *analysis) controlUnprovoked() verdict {
 	if len(a.operations()) == 0 {
-		return a.controlOrders()
+		return controlOrders(a)
 	}
 	if patient := a.testIn(a.run(a.paused(a.schedule, usualDelay))); a.getsFurther(patient) {
 		return a.blameTest(failedRead(a.failing), patient, curedBy(usualDelay))

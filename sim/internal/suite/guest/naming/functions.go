@@ -44,7 +44,7 @@ func declaredFunction(line wire.StackLine) string {
 	}
 	last := declared[len(declared)-1]
 	switch {
-	case strings.HasSuffix(line.File, "_test.go") && (last == "init" || strings.HasPrefix(last, "Test")):
+	case line.InTestFile() && (last == "init" || strings.HasPrefix(last, "Test")):
 		return theTest // the specs of a package are literals in its initializer
 	case isLiteral:
 		return last

@@ -2,6 +2,7 @@ package wire
 
 import (
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -64,6 +65,9 @@ type StackLine struct {
 }
 
 func (f StackLine) String() string { return f.File + ":" + strconv.Itoa(f.Line) }
+
+// InTestFile reports whether the line is in a file of tests.
+func (f StackLine) InTestFile() bool { return strings.HasSuffix(f.File, "_test.go") }
 
 // A FailedAssertion is a failed assertion, or a panic that Ginkgo has recovered.
 type FailedAssertion struct {
