@@ -163,7 +163,7 @@ test-bats: programs build $(BATS) $(BROWSER) ## bats tests of the command line a
 
 .PHONY: programs
 programs:
-	@hack/programs.sh tests
+	@hack/programs.sh tests $(C_COMPILER)
 
 # prepare does what `make test` and `make conformance` cannot do at the same time: build the
 # programs and libraries that both use, and call apt-get.

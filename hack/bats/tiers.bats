@@ -70,7 +70,7 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
 @test "make test checks the programs before it compiles anything" {
   run make --no-print-directory -C "$checkout" --dry-run --always-make test JOBS=1
   assert_success
-  assert_line --index 0 'hack/programs.sh tests'
+  assert_line --index 0 --regexp '^hack/programs.sh tests [^ ]+:build-essential$'
 }
 
 @test "a target runs at the same time as a command, prints after it, and fails if either does" {

@@ -185,6 +185,9 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	case e.Progress != nil:
 		d.progress.observe(*e.Progress)
 		d.hash.Write([]byte(e.Progress.State))
+		if d.NoCluster { // no trace tells such runs apart
+			fmt.Fprint(d.hash, e.Progress.Name, d.outer.Elapsed())
+		}
 		d.lastChange, d.done = d.outer.Elapsed(), d.Control != nil && len(d.progress.awaited) == 0
 		if d.recorder != nil {
 			d.recorder.observe(*e.Progress, d.lastChange)

@@ -66,7 +66,9 @@ func (c *Invocation) command(j journal) (*exec.Cmd, error) {
 	s.Detector = c.detectorSettings(cmd.Environ(), j)
 	err := json.NewEncoder(j).Encode(s)
 	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+j.Name(), detectorVariable(s.Detector))
-	cmd.Env = append(cmd.Env, NoContainerRuntime...)
+	if c.NoCluster { // a search takes such tests unasked, and must not start their containers in every round
+		cmd.Env = append(cmd.Env, NoContainerRuntime...)
+	}
 	if c.Debugger != nil {
 		cmd.Env = append(cmd.Env, lockstep.EnvVisits+"=1")
 	}

@@ -126,6 +126,6 @@ func (s *search) matches(f *wire.FailedAssertion) bool {
 	if f.IsCrash || f.IsHang() { // the log has the frames of deferred functions too, or those of all goroutines
 		places = nil
 	}
-	return len(s.assertions) == 0 || s.choice.TimedOut && places == nil ||
+	return len(s.assertions) == 0 || s.choice.TimedOut && places == nil && !f.IsCrash ||
 		slices.ContainsFunc(s.assertions, func(a *testlog.Assertion) bool { return a.Matches(f.Message, places) })
 }

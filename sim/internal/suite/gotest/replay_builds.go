@@ -19,7 +19,7 @@ import (
 const envOnlyForReplays = "VMREPLAY_TEST_ONLY_FOR_REPLAYS"
 
 // replayBuildFlags are the user's flags that such a build keeps. They select code or tests, and write no file.
-var replayBuildFlags = append(strings.Fields("p asmflags pgo toolexec trimpath overlay run skip short"), loadFlags...)
+var replayBuildFlags = append(strings.Fields("p asmflags pgo toolexec trimpath overlay run skip short timeout"), loadFlags...)
 
 // packageOfFiles is the import path of the files that a command names in place of a package.
 const packageOfFiles = "command-line-arguments"

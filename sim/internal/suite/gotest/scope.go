@@ -28,7 +28,7 @@ func (s scope) includes(p listedPackage, tags []string) bool {
 	case !isRequested && !s.Implied, MatchesAny(s.RealEnvtest, p.Dir):
 		return false
 	case s.SkipsOthers && isEndToEnd(p.Dir, tags):
-		// Such tests start programs like docker, which the simulation does not confine, so no wildcard makes them run.
+		// Such tests start programs like docker, which the simulation does not fully confine, so no wildcard makes them run.
 		return isRequested && p.isNamed()
 	}
 	return true

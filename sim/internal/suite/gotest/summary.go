@@ -122,7 +122,7 @@ func (s *summary) verdict(all invocation) (code int, reason string) {
 	case s.options.Strict && !anyRun(passesATest) && anyRun(hidesSpecs):
 		return exitNoVerdict, "no verdict: --strict expects a test to run, and the specs could not be counted: see above"
 	case s.options.Strict && !anyRun(passesATest):
-		return exitFailed, "--strict: expected a test to run in the simulation, found none: check the packages, their -tags, and why tests are skipped"
+		return exitFailed, "--strict: expected a test to run in the simulation, found none: check the packages, their -tags, and why tests are skipped; tests without envtest need --simulate"
 	}
 	return exitPassed, ""
 }

@@ -21,6 +21,8 @@ var beginFinalizers func()
 // collections in the background, that call has the same place in every run.
 type finalizers struct {
 	registered int
+	// collected is the value of registered at the last call of runtime.GC.
+	collected int
 	// mu guards due, to which the runtime's goroutines add from outside the bubble.
 	mu  sync.Mutex
 	due []finalizerCall
@@ -39,12 +41,15 @@ func installFinalizers() {
 	onCollected = f.runDue
 }
 
+// maxPostponed bounds the objects that stay alive for the next call of runtime.GC, which may never come.
+const maxPostponed = 10_000
+
 // postpone drops the functions of the standard library. Their number depends on the collector, because most serve caches
 // with weak pointers, and the queue would grow in a suite that never calls runtime.GC.
 func (f *finalizers) postpone(pkg string, function any) func(argument any) {
 	enterSimulator()
 	defer leaveSimulator()
-	if !isOutsideStandardLibrary(pkg) {
+	if !isOutsideStandardLibrary(pkg) || f.registered-f.collected >= maxPostponed {
 		return nil
 	}
 	f.registered++
@@ -59,6 +64,7 @@ func (f *finalizers) postpone(pkg string, function any) func(argument any) {
 }
 
 func (f *finalizers) runDue() {
+	f.collected = f.registered
 	f.mu.Lock()
 	due := f.due
 	f.due = nil

@@ -1,7 +1,6 @@
 package guest
 
 import (
-	"slices"
 	"time"
 	"unsafe"
 
@@ -39,16 +38,9 @@ type stalls struct {
 	places   *places
 	// lastSelect is the visit to which the next selectCase belongs, if it is of the same goroutine.
 	lastSelect visit
-	// held holds the stalls at a lock or channel that no goroutine has overtaken.
-	held []heldGoroutine
+	held       heldGoroutines
 	// helped holds the goroutines of tests whose last go statement was in a library, as in wait.Poll.
 	helped map[uint64]bool
-}
-
-type heldGoroutine struct {
-	wire.AppliedStall
-	test   wire.Test
-	object unsafe.Pointer
 }
 
 // installStalls returns nil for a run that neither surveys nor stalls, which then pays nothing.
@@ -57,6 +49,7 @@ func installStalls(h *host, settings *wire.SearchSettings) *stalls {
 		return nil
 	}
 	s := &stalls{settings: settings, scopes: h.scopes, journal: h.journal, places: newPlaces(), helped: map[uint64]bool{}}
+	s.held.journal = h.journal
 	onSync = s.synchronize
 	onTimer = s.setTimer
 	return s
@@ -102,12 +95,14 @@ func (s *stalls) synchronize(operation syncOperation, object unsafe.Pointer) tim
 	}
 	verb := verbsOfOperations[operation]
 	if verb == selectCase {
+		s.held.observeCase(object)
 		if s.lastSelect.goroutine == goroutine() {
 			s.touch(test, s.lastSelect, object)
 		}
 		return 0
 	}
 	s.lastSelect = visit{}
+	s.held.forgetCaller()
 	test.sync.points++
 	p := s.places.current(verb, s.scopes.isLeftover())
 	if p == nil {
@@ -125,10 +120,7 @@ func (s *stalls) synchronize(operation syncOperation, object unsafe.Pointer) tim
 		s.touch(test, v, object)
 		return 0
 	}
-	applied := wire.AppliedStall{SyncVisit: v.described(), Delay: delay}
-	s.journal.write(wire.JournalEntry{Test: test.Test, Stall: &applied})
-	s.held = slices.DeleteFunc(s.held, func(h heldGoroutine) bool { return h.At+h.Delay < v.at })
-	s.held = append(s.held, heldGoroutine{applied, test.Test, object})
+	s.held.add(test.Test, v, delay, object)
 	return delay
 }
 
@@ -138,15 +130,7 @@ func (s *stalls) touch(test *scope, v visit, object unsafe.Pointer) {
 		return
 	}
 	test.sync.touch(v, object)
-	i := slices.IndexFunc(s.held, func(h heldGoroutine) bool { return h.object == object && v.at < h.At+h.Delay })
-	if i < 0 {
-		return
-	}
-	overtaken := s.held[i]
-	overtaker := v.described()
-	overtaken.Overtaker = &overtaker
-	s.journal.write(wire.JournalEntry{Test: overtaken.test, Stall: &overtaken.AppliedStall})
-	s.held = slices.Delete(s.held, i, i+1)
+	s.held.observeUse(objectUse{v, object})
 }
 
 // setTimer implements onTimer.

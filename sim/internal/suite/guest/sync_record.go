@@ -10,7 +10,7 @@ import (
 
 const (
 	// keptVisits bounds the lists of a wire.SurveyedPlace, and keptLatest bounds wire.SyncSummary.Latest.
-	keptVisits, keptLatest = 3, 4
+	keptVisits, keptLatest = 3, 8
 	// maxObjects bounds the locks and channels that a record keeps alive.
 	maxObjects = 50_000
 )

@@ -44,12 +44,7 @@ func similarStalls(saved Schedule, r *suite.SuiteResult, isUnapplied bool) (all 
 // similarPoints returns the points of a test that have a saved point's name, the nearest first. If the name is gone, it returns
 // those that a search would try first.
 func similarPoints(saved wire.SyncPoint, test *suite.TestRun, r *suite.SuiteResult) (points []wire.SyncPoint) {
-	count := 0
-	for _, p := range test.Sync.Places {
-		if p.Name == saved.Name {
-			count += p.Count
-		}
-	}
+	count := visitsOf(saved.Name, test)
 	nearest := min(saved.N, count)
 	for n := max(nearest-movesIfUnapplied, 1); n <= min(nearest+movesIfUnapplied, count); n++ {
 		points = append(points, wire.SyncPoint{Name: saved.Name, N: n})

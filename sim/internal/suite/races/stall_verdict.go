@@ -56,6 +56,9 @@ func judgeStalls(a *analysis) verdict {
 		over = max(over, s.At+s.Delay)
 	}
 	if limit.Length == 0 && a.failing.End < over {
+		if pollsLonger(a.failing, passing) {
+			return verdict{excuse: "the test polls, and the stalls merely use up its own deadline"}
+		}
 		isCured := isCuredByWaiting(a, stalls)
 		if isCured {
 			return verdict{class: TestRace, evidence: []string{"the test goes on while the goroutine is still late, and passes if it waits for that goroutine"}}
@@ -107,6 +110,24 @@ func isCuredByWaiting(a *analysis, stalls []wire.AppliedStall) bool {
 		}
 	}
 	return false
+}
+
+// pollsLonger reports whether a test has failed in a loop with a sleep that it leaves much sooner in a surveyed run. Such
+// a loop has a limit without a timer.
+func pollsLonger(failing, passing *suite.TestRun) bool {
+	return failing.Sync != nil && passing.Sync != nil && slices.ContainsFunc(failing.Sync.Latest, func(v wire.SyncVisit) bool {
+		return v.Verb == wire.SyncSleep && v.N > visitsOf(v.Name, passing)+1
+	})
+}
+
+// visitsOf counts the points with a name in a surveyed test.
+func visitsOf(name string, test *suite.TestRun) (count int) {
+	for _, p := range test.Sync.Places {
+		if p.Name == name {
+			count += p.Count
+		}
+	}
+	return count
 }
 
 func stallsOnlyTest(stalls []wire.AppliedStall) bool {

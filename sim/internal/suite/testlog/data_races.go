@@ -52,13 +52,11 @@ func (s *stream) assignDataRaces(f *LoggedFailure) {
 // a report counts only if it has a test file, because an operator's log may have reports too.
 func (s *stream) endDataRaces() {
 	f := &LoggedFailure{Origin: s.races.origin, Package: s.pkg, DataRaces: s.races.unassigned, Shuffle: s.specs.shuffle}
-	if f.DataRaces != nil && s.log.HasTests || slices.ContainsFunc(f.racingLines(), inTestFile) {
+	if f.DataRaces != nil && s.log.HasTests && len(s.log.Failures) == 0 || slices.ContainsFunc(f.racingLines(), wire.StackLine.InTestFile) {
 		s.log.add(f)
 	}
 	s.races = dataRaces{}
 }
-
-func inTestFile(line wire.StackLine) bool { return strings.HasSuffix(line.File, "_test.go") }
 
 // racingLines returns the lines of all stacks of the failure's data races, beginning with the later access of the first.
 func (f *LoggedFailure) racingLines() (all []wire.StackLine) {
@@ -74,7 +72,7 @@ func (f *LoggedFailure) racingLines() (all []wire.StackLine) {
 func (f *LoggedFailure) RacingTests() (names []string) {
 	for _, line := range f.racingLines() {
 		name, _, _ := strings.Cut(line.Function, ".")
-		if inTestFile(line) && strings.HasPrefix(name, "Test") && name != "TestMain" && !slices.Contains(names, name) {
+		if line.InTestFile() && strings.HasPrefix(name, "Test") && name != "TestMain" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}

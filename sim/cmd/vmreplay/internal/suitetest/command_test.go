@@ -57,7 +57,7 @@ func TestMain(m *testing.M) {
 // and would otherwise reuse a result after an edit.
 var dependOnSources = sync.OnceValue(func() error {
 	_, err := os.Stat(filepath.Join(checkout, "go.mod"))
-	for _, dir := range []string{"sim", "fixtures/suite"} {
+	for _, dir := range []string{"sim", "fixtures/suite", "fixtures/goroutines"} {
 		err = errors.Join(err, filepath.WalkDir(filepath.Join(checkout, dir), func(_ string, _ fs.DirEntry, err error) error { return err }))
 	}
 	return err

@@ -56,3 +56,8 @@ func TestBusyGoroutinesLetTimePass(t *testing.T) {
 		t.Errorf("want the same four counts in both runs, got %q and %q", first, second)
 	}
 }
+
+func TestALostWakeUpIsAFindingAndAMissedDeadlineIsNot(t *testing.T) {
+	vmreplayTest(t, filepath.Join(checkout, "fixtures/goroutines"), "--budget=12", "./testdata/signals").expect(exitFailed,
+		`^1\. "TestLostWakeUp" fails`, `^excused +"TestPollsUntilADeadline" .*the test polls`, `1 new finding`)
+}
