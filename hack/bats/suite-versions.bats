@@ -60,6 +60,13 @@ check_search() {
   assert_equal "$(grep -c 'no longer fails' <<<"$stderr")" 3
 }
 
+# check_goroutines finds a race that needs a stall, and a data race.
+check_goroutines() {
+  fully_patched_test 1 -C "$checkout/fixtures/goroutines" -race --budget 12 ./testdata/tickets
+  assert_output --partial 'stalls for'
+  assert_output --partial 'has a data race'
+}
+
 # cross_compile OS ARCHITECTURE builds a suite. Even a stripped binary has the names of its functions, so they show that
 # the runtime and each library are patched.
 cross_compile() {
@@ -78,12 +85,14 @@ bytes_at() { od -An -tx1 -j "$1" -N "$2" "$binary" | tr -d ' '; }
   use_versions oldest
   check_suite
   check_search
+  check_goroutines
 }
 
 @test "a suite and its search work with the newest Go and libraries" {
   use_versions newest
   check_suite
   check_search
+  check_goroutines
 }
 
 @test "a patched suite compiles for linux/arm64" {

@@ -27,6 +27,9 @@ const (
 // checkout is absolute, because tests change the working directory.
 var checkout, _ = filepath.Abs("../../../../..")
 
+// goroutinesFixture needs only the standard library, so it builds quickly.
+var goroutinesFixture = filepath.Join(checkout, "fixtures/goroutines")
+
 // binary is the path of the command. TestMain builds the command unless make has.
 var binary = os.Getenv("VMREPLAY_UNDER_TEST")
 

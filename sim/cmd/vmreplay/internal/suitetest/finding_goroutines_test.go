@@ -40,7 +40,7 @@ Goroutine 9 (running) created at:
 `
 
 func inTickets(t *testing.T, args ...string) testRun {
-	return vmreplay(t, filepath.Join(checkout, "fixtures/goroutines"), args...)
+	return vmreplay(t, goroutinesFixture, args...)
 }
 
 // temporaryInput returns the path of a new file.

@@ -10,17 +10,15 @@ import (
 
 const hangsPackage = "./testdata/hangs"
 
-var hangsModule = filepath.Join(checkout, "fixtures/goroutines")
-
 func simulateHangs(t *testing.T, args ...string) testRun {
-	return vmreplayTest(t, hangsModule, append([]string{"--simulate", hangsPackage}, args...)...)
+	return vmreplayTest(t, goroutinesFixture, append([]string{"--simulate", hangsPackage}, args...)...)
 }
 
 // atHangLines replaces each <name> by the line of the fixture that has that comment, and lets the output wrap at each space.
 func atHangLines(t *testing.T, patterns ...string) (expanded []string) {
 	pairs := []string{" ", `\s+`}
 	for _, file := range []string{"bank.go", "hangs_test.go"} {
-		for i, line := range strings.Split(contentOf(t, filepath.Join(hangsModule, hangsPackage, file)), "\n") {
+		for i, line := range strings.Split(contentOf(t, filepath.Join(goroutinesFixture, hangsPackage, file)), "\n") {
 			if _, name, hasComment := strings.Cut(line, " // "); hasComment {
 				pairs = append(pairs, "<"+name+">", fmt.Sprintf(`(\./)?testdata/hangs/%s:%d\b`, file, i+1))
 			}
@@ -41,7 +39,7 @@ func TestAllWaysToADeadlockAreOneFinding(t *testing.T) {
 		t.Errorf("want two equal searches in which no sound test fails:\n%s%s", first, second)
 	}
 	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(first)[1]
-	vmreplayTest(t, hangsModule, "--replay", id).expect(exitFailed, atHangLines(t, chain)...)
+	vmreplayTest(t, goroutinesFixture, "--replay", id).expect(exitFailed, atHangLines(t, chain)...)
 }
 
 func TestASearchGoesOnAfterTestsThatAlwaysHang(t *testing.T) {

@@ -2,7 +2,6 @@ package suitetest
 
 import (
 	"os"
-	"path/filepath"
 	"regexp"
 	"testing"
 )
@@ -10,7 +9,7 @@ import (
 func TestParallelTestsDisturbEachOther(t *testing.T) {
 	const pkg = "./testdata/parallel"
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join(checkout, "fixtures/goroutines"))); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(goroutinesFixture)); err != nil {
 		t.Fatal(err)
 	}
 	const head = `"TestHosts/host\d+/find" fails +race of the test +(\w+)`

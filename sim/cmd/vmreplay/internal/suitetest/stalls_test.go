@@ -12,7 +12,7 @@ import (
 func TestStallsAreFoundSavedAndFixed(t *testing.T) {
 	const pkg = "./testdata/stalls"
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join(checkout, "fixtures/goroutines"))); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(goroutinesFixture)); err != nil {
 		t.Fatal(err)
 	}
 	text, _ := vmreplayTest(t, dir, "--budget=40", pkg).expect(exitFailed,
@@ -47,7 +47,7 @@ func TestStallsAreFoundSavedAndFixed(t *testing.T) {
 
 func TestBusyGoroutinesLetTimePass(t *testing.T) {
 	steps := func() []string {
-		out, _ := vmreplayTest(t, filepath.Join(checkout, "fixtures/goroutines"), "--simulate", "-v", "./busy").expect(exitOK, `4 passed`)
+		out, _ := vmreplayTest(t, goroutinesFixture, "--simulate", "-v", "./busy").expect(exitOK, `4 passed`)
 		return regexp.MustCompile(`steps: .*`).FindAllString(out, -1)
 	}
 	first := steps()
@@ -58,6 +58,6 @@ func TestBusyGoroutinesLetTimePass(t *testing.T) {
 }
 
 func TestALostWakeUpIsAFindingAndAMissedDeadlineIsNot(t *testing.T) {
-	vmreplayTest(t, filepath.Join(checkout, "fixtures/goroutines"), "--budget=12", "./testdata/signals").expect(exitFailed,
+	vmreplayTest(t, goroutinesFixture, "--budget=12", "./testdata/signals").expect(exitFailed,
 		`^1\. "TestLostWakeUp" fails`, `^excused +"TestPollsUntilADeadline" .*the test polls`, `1 new finding`)
 }

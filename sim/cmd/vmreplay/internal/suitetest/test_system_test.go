@@ -10,7 +10,7 @@ import (
 
 // simulatedPackage runs a package of the fixture that needs only the standard library.
 func simulatedPackage(t *testing.T, args ...string) testRun {
-	return vmreplayTest(t, filepath.Join(checkout, "fixtures/goroutines"), append([]string{"--simulate", "-vet=off"}, args...)...)
+	return vmreplayTest(t, goroutinesFixture, append([]string{"--simulate", "-vet=off"}, args...)...)
 }
 
 // socketFolder is shorter than t.TempDir, because the address of a socket holds only about 100 bytes.
