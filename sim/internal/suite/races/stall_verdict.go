@@ -57,12 +57,16 @@ func judgeStalls(a *analysis) verdict {
 	}
 	if limit.Length == 0 && a.failing.End < over {
 		if pollsLonger(a.failing, passing) {
-			return verdict{excuse: "the test polls, and the stalls merely use up its own deadline"}
+			return verdict{excuse: missesDeadline}
 		}
 		isCured := isCuredByWaiting(a, stalls)
 		if isCured {
 			return verdict{class: TestRace, evidence: []string{"the test goes on while the goroutine is still late, and passes if it waits for that goroutine"}}
 		}
+	}
+	missesOwnDeadline := oversleeps(a, stalls)
+	if missesOwnDeadline {
+		return verdict{excuse: missesDeadline}
 	}
 	return judgeLastingStall(a, stalls, over, limit.Length)
 }
@@ -110,6 +114,20 @@ func isCuredByWaiting(a *analysis, stalls []wire.AppliedStall) bool {
 		}
 	}
 	return false
+}
+
+const missesDeadline = "the test polls, and the stalls merely use up its own deadline"
+
+// oversleeps reports whether the test fails after a sleep, and only if that sleep takes several times its length. A loop
+// that polls until a deadline then ends without a last look.
+func oversleeps(a *analysis, stalls []wire.AppliedStall) bool {
+	const factor = 3
+	stall := stalls[len(stalls)-1]
+	if !stall.OnTest || stall.Verb != wire.SyncSleep {
+		return false
+	}
+	sleep := max(a.failing.End-stall.At-stall.Delay, briefStall)
+	return !a.fails(a.schedule.withDelays(func(d time.Duration) time.Duration { return min(d, factor*sleep) }))
 }
 
 // pollsLonger reports whether a test has failed in a loop with a sleep that it leaves much sooner in a surveyed run. Such
