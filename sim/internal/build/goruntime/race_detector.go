@@ -26,6 +26,17 @@ var raceDetector = &patch.Patch{
 				showToDetector(getg().racectx)
 			}`),
 
+		// A suite's timers need a race context of their own. Only some releases, such as 1.26.8, give one to each bubble.
+		firesTimersWith(`tsLocal = &bubble.timers`).Or(
+			patch.Func("runtime/time.go", "timer.unlockAndRun").Statement("tsLocal :=").After(`
+				if bubble != nil && bubble == suiteBubble {
+					tsLocal = &bubble.timers
+				}`)),
+		firesTimersWith(`gp.racectx = bubble.timers.raceCtx`).Or(
+			patch.Func("runtime/time.go", "timer.unlockAndRun").Statement("gp.racectx = gp.m.p").After(`
+				if bubble != nil && bubble == suiteBubble {
+					gp.racectx = bubble.timers.raceCtx
+				}`)),
 		patch.Func("runtime/time.go", "timer.unlockAndRun").Statement("raceacquirectx(").Before(`separateTimer(t, bubble)`),
 		patch.Func("runtime/chan.go", "racenotify").Prepend(`orderTimerChannel(c, sg)`),
 
@@ -58,4 +69,9 @@ var raceDetector = &patch.Patch{
 		"sync/vmreplay_pool.go",
 		"syscall/vmreplay_detector.go",
 	),
+}
+
+// firesTimersWith matches if the function that fires a timer has some code, and changes nothing.
+func firesTimersWith(code string) patch.SourceEdit {
+	return patch.Func("runtime/time.go", "timer.unlockAndRun").Replace(code, code)
 }
