@@ -3,6 +3,8 @@ package guest
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -10,20 +12,28 @@ import (
 
 // A staller carries out the wire.StallPlan of one test.
 type staller struct {
-	planned []wire.PlannedStall
+	// planned holds the stalls that have not begun.
+	planned    []wire.PlannedStall
+	onlyStalls bool
 	// noise has what is left of its Total and Most.
 	noise  wire.StallNoise
 	random *rand.Rand
 }
 
 func newStaller(p wire.StallPlan) staller {
-	return staller{planned: p.Stalls, noise: p.Noise, random: rand.New(rand.NewPCG(p.Noise.Seed, 0))}
+	return staller{planned: slices.Clone(p.Stalls), onlyStalls: p.OnlyStalls, noise: p.Noise, random: rand.New(rand.NewPCG(p.Noise.Seed, 0))}
+}
+
+// needs reports whether the operations with a verb must be observed.
+func (s *staller) needs(verb wire.SyncVerb) bool {
+	return !s.onlyStalls || slices.ContainsFunc(s.planned, func(p wire.PlannedStall) bool { return strings.HasPrefix(p.Name, string(verb)) })
 }
 
 // delayAt returns how long the goroutine of a visit stalls, which is usually 0.
 func (s *staller) delayAt(v visit) time.Duration {
-	for _, planned := range s.planned {
+	for i, planned := range s.planned {
 		if planned.N == v.n && planned.Name == v.use.Name {
+			s.planned = slices.Delete(s.planned, i, i+1)
 			return planned.Delay
 		}
 	}

@@ -94,6 +94,9 @@ func (s *stalls) synchronize(operation syncOperation, object unsafe.Pointer) tim
 		return 0
 	}
 	verb := verbsOfOperations[operation]
+	if !test.sync.needs(verb) {
+		return 0
+	}
 	if verb == selectCase {
 		s.held.observeCase(object)
 		if s.lastSelect.goroutine == goroutine() {
@@ -136,7 +139,7 @@ func (s *stalls) touch(test *scope, v visit, object unsafe.Pointer) {
 // setTimer implements onTimer.
 func (s *stalls) setTimer(length time.Duration, repeats bool, firedAt *int64) time.Duration {
 	test := s.scopes.current()
-	if test == nil || test.sync == nil || length < timerResolution/2 {
+	if test == nil || test.sync == nil || !test.sync.needs(setsTimer) || length < timerResolution/2 {
 		return 0
 	}
 	p := s.places.current(setsTimer, s.scopes.isLeftover())

@@ -51,7 +51,9 @@ func (o *overlapShrinker) ownStalls(s Schedule) (all []placedFault) {
 		}
 	}
 	if summary := o.analysis.testIn(o.analysis.run(o.best)).Sync; summary != nil {
-		for _, visit := range summary.Latest[:min(len(summary.Latest), maxSingleStalls/2)] {
+		const window = 4 // the very last point often follows the look that has failed
+		latest := summary.Latest[max(len(summary.Latest)-window, 0):]
+		for _, visit := range latest[:min(len(latest), window-1)] {
 			add(visit.Point().String(), len(s.Entries)-1)
 		}
 	}

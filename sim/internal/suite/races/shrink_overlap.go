@@ -81,7 +81,14 @@ func (o *overlapShrinker) beginnings() []Schedule {
 	withSteps := o.whole.withoutTests(o.isEarlier).withoutTests(o.isRival)
 	timed := o.withResumeDelays(o.whole)
 	withRivals := timed.withoutTests(o.isEarlier)
-	all := []Schedule{o.whole.withoutTests(o.isOther), withSteps, withRivals.withoutTests(o.isApart)}
+	all := []Schedule{o.whole.withoutTests(o.isOther), withSteps}
+	for _, parent := range slices.Backward(o.analysis.suspect.test.Parents) { // the nearest rivals share the most
+		family := o.whole.withoutTests(func(name string) bool { return o.isOther(name) && !o.tests.contains(parent, name) })
+		if len(family.Entries) < len(withRivals.Entries)/2 {
+			all = append(all, family.withoutFaults(), family)
+		}
+	}
+	all = append(all, withRivals.withoutTests(o.isApart))
 	for n := uint64(1); n <= otherSeeds; n++ { // the order of goroutines depends on all tests that run
 		all = append(all, withSteps.reseeded(n))
 	}

@@ -81,5 +81,5 @@ func (all *stallRounds) deal(s *stallSurvey) wire.StallPlan {
 	best := slices.MinFunc(s.untried, func(a, b stallTrial) int { return score(a) - score(b) })
 	all.uses[best.site]++
 	s.untried = slices.DeleteFunc(s.untried, func(t stallTrial) bool { return t == best })
-	return wire.StallPlan{Stalls: []wire.PlannedStall{best.PlannedStall}}
+	return wire.StallPlan{Stalls: []wire.PlannedStall{best.PlannedStall}, OnlyStalls: true}
 }

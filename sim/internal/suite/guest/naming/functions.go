@@ -22,12 +22,14 @@ func SyncName(p *wire.SyncPlace) string {
 	return name
 }
 
+var punctuation = strings.NewReplacer("[...]", "", "(", "", "*", "", ")", "")
+
 // declaredFunction returns the name of the declared function that contains a line.
 //
 // The compiler numbers function literals, and names them after each function into which it has inlined their parent:
 // "Start.(*Queue).Run.func2.1". Only the last declared name is the same after an edit, or with -race.
 func declaredFunction(line wire.StackLine) string {
-	plain := strings.NewReplacer("[...]", "", "(", "", "*", "", ")", "").Replace(line.Function)
+	plain := punctuation.Replace(line.Function)
 	var declared []string
 	isLiteral := false
 	for part := range strings.SplitSeq(plain, ".") {

@@ -52,6 +52,9 @@ func ParseSyncPoint(text string) (_ SyncPoint, ok bool) {
 type StallPlan struct {
 	Stalls []PlannedStall `json:",omitempty"`
 	Noise  StallNoise     `json:",omitzero"`
+	// OnlyStalls saves the cost of observing anything but the operations that lead to Stalls. The run is the same, but
+	// its SyncSummary is incomplete.
+	OnlyStalls bool `json:",omitempty"`
 	// Extensions lengthens the timers of a TimerUse.Place, which makes the test of a control run more patient.
 	Extensions map[string]time.Duration `json:",omitempty"`
 }
