@@ -30,5 +30,5 @@ func GoTestBinary(t Tree, library, files map[string][]byte, title, out string) e
 	if err != nil {
 		return err
 	}
-	return builder.Suite(build.SuiteTests{Packages: []string{"."}, Library: library, Files: files, Title: title}, out)
+	return builder.Suite(build.SuiteTests{Packages: []string{"."}, Flags: []string{"-race=false"}, Library: library, Files: files, Title: title}, out)
 }

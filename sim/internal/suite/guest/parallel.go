@@ -104,9 +104,7 @@ func (s *scopes) failing(call failedCall) (*scope, string) {
 
 // activate makes a running test the last one, for which shared goroutines work: a server answers the test that has just run.
 func (s *scopes) activate(i int) {
-	for ; i < len(s.running)-1; i++ {
-		next := s.running[i+1]
-		s.running[i+1] = s.running[i]
-		s.running[i] = next
-	}
+	test := s.running[i]
+	copy(s.running[i:], s.running[i+1:])
+	s.running[len(s.running)-1] = test
 }

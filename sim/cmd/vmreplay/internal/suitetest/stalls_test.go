@@ -36,8 +36,8 @@ func TestStallsAreFoundSavedAndFixed(t *testing.T) {
 	}
 
 	source := contentOf(t, filepath.Join(dir, pkg, "store.go"))
-	edit := func(old, new string) {
-		write(t, dir, map[string]string{pkg + "/store.go": strings.Replace(source, old, new, 1)})
+	edit := func(old, fixed string) {
+		write(t, dir, map[string]string{pkg + "/store.go": strings.Replace(source, old, fixed, 1)})
 	}
 	edit("\tclose(synced)\n", "\ts.List()\n\ts.List()\n\tclose(synced)\n")
 	vmreplayTest(t, dir, "--simulate", pkg).expect(exitFailed, `1 finding failed again`)
