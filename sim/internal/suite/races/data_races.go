@@ -57,9 +57,9 @@ func suspectOfDataRace(of round, r *suite.SuiteResult, test *suite.TestRun, dete
 
 // settleDataRace shrinks the schedule of a data race, and adds the race to the report.
 func (s *search) settleDataRace(t *loop.T, found *suspect) {
+	s.urgent++
+	defer func() { s.urgent-- }()
 	if s.meetsGoal(found) {
-		s.atGoal++
-		defer func() { s.atGoal-- }()
 		t.Reorder(loop.WantedSuspect)
 	}
 	lines := found.test.Failure.DataRace.Lines()

@@ -22,8 +22,8 @@ type docket struct {
 	explained map[string]*Race
 	// triggers holds the faultPlaces of each shrunk failure.
 	triggers [][]string
-	// atGoal counts the analyses of the reported failure that are in progress.
-	atGoal int
+	// urgent counts the analyses in progress that the rounds wait for: those of the reported failure, and of data races.
+	urgent int
 }
 
 const (
@@ -37,7 +37,7 @@ const (
 
 // isBehind reports whether the rounds should wait for the analysts.
 func (d *docket) isBehind() bool {
-	return d.atGoal > 0 || slices.ContainsFunc(d.waiting, func(s *suspect) bool { return d.familiarity(s) == 0 })
+	return d.urgent > 0 || slices.ContainsFunc(d.waiting, func(s *suspect) bool { return d.familiarity(s) == 0 })
 }
 
 // familiarity is 0 for a suspect that probably has a new cause: it fails at a new line, and has no known trigger.
@@ -108,8 +108,8 @@ func (s *search) settle(t *loop.T, found *suspect) {
 	s.analysed[found.line]++
 	s.analysed[found.symptom]++
 	if s.meetsGoal(found) {
-		s.atGoal++
-		defer func() { s.atGoal-- }()
+		s.urgent++
+		defer func() { s.urgent-- }()
 		t.Reorder(loop.WantedSuspect)
 	}
 	a := newAnalysis(t, s, found)

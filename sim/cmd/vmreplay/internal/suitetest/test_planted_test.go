@@ -135,7 +135,10 @@ func expectPlantedNotes(t *testing.T, r *finding.Report, want ...string) {
 }
 
 func TestSoundSpecsRaiseNoAlarm(t *testing.T) {
-	r := vmreplayTest(t, suiteFixture, lookalikeSuite, "-run=Specs", "-ginkgo.label-filter=sound", "--budget=12").searched(exitOK)
+	r := vmreplayTest(t, suiteFixture, lookalikeSuite, "-run=Specs", "-ginkgo.label-filter=sound", "--budget=50").searched(exitOK)
+	if r.Suite.StallsTried == 0 {
+		t.Error("want rounds with stalls among these, got none")
+	}
 	expectPlanted(t, r)
 	expectPlantedNotes(t, r, "excused: count", "excused: leak")
 }
