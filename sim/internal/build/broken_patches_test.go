@@ -156,6 +156,7 @@ func TestASuiteCommandLacksTheBrokenPatch(t *testing.T) {
 		b, warnings := openIn(t, dir)
 		b.Cache = first.Cache
 		broken := withLibraryPatches(b)["capable"]
+		broken.Capability = capability.Specs // a suite without envtest has no use for cache-reads, and would get no warning
 		broken.Edits = append(broken.Edits, notCompiling)
 		trial := filepath.Join(t.TempDir(), "trial")
 		cmd, done, err := b.SuiteCommand(SuiteTests{Packages: []string{"."}, Flags: []string{"-cover"}}, trial)
