@@ -23,7 +23,7 @@ type Builder struct {
 	progress progress
 	// patches lists those of Go, and then those of libraries. It is nil for stock Go.
 	patches []*patch.Patch
-	// found holds the packages that the patches of libraries are for, if the checkout's modules provide them. It is nil
+	// found holds apiPackage and the packages that the patches of libraries are for, if the checkout's modules provide them. It is nil
 	// before the first build.
 	found map[string]*gocmd.ListedPackage
 	// broken holds the optional patches that match but do not compile.
@@ -155,7 +155,7 @@ func (b *Builder) flagsFor(t *target, files *overlay) ([]string, error) {
 	if t.isOrdinary {
 		return flags, nil
 	}
-	return append(flags, b.Go.CompilerFlags()...), nil
+	return append(flags, b.Go.CompilerFlags(t.moduleDirs(files, b.found))...), nil
 }
 
 // cachedBinary returns the binary for a key, and whether create had to make it. source and variant describe it to the user.

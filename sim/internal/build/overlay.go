@@ -20,16 +20,18 @@ type overlay struct {
 	replace map[string]string
 	// names maps the base name of a file in the cache to the name that messages show.
 	names map[string]string
+	// patchedModules holds the folder in which the build sees each patched module, by module path.
+	patchedModules map[string]string
 	// err is the first failure to store a file. flag returns it, so no build uses an incomplete overlay.
 	err error
 }
 
 func (b *Builder) newOverlay() *overlay {
-	return &overlay{cache: b.Cache, replace: map[string]string{}, names: map[string]string{}}
+	return &overlay{cache: b.Cache, replace: map[string]string{}, names: map[string]string{}, patchedModules: map[string]string{}}
 }
 
 func (o *overlay) clone() *overlay {
-	return &overlay{cache: o.cache, replace: maps.Clone(o.replace), names: maps.Clone(o.names), err: o.err}
+	return &overlay{cache: o.cache, replace: maps.Clone(o.replace), names: maps.Clone(o.names), patchedModules: maps.Clone(o.patchedModules), err: o.err}
 }
 
 // put gives a path a content. Compiler messages about that content will show name.

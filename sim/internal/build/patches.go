@@ -1,9 +1,9 @@
 package build
 
 import (
+	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -56,19 +56,15 @@ func (b *Builder) overlayFor(t *target) (*overlay, error) {
 // CheckUntestedGo reports, before any build, a required patch that does not match a Go with which vmreplay is not tested.
 // For a tested Go it checks nothing, so that a command whose binary is in the cache parses none of Go's files.
 func (b *Builder) CheckUntestedGo() *PatchError {
-	if goruntime.IsTested(b.Go.Version()) {
+	if !b.IsPatched() || goruntime.IsTested(b.Go.Version()) {
 		return nil
 	}
-	patcher := patch.NewPatcher(filepath.Join(b.Go.Goroot(), "src"), os.ReadFile)
-	for _, p := range b.patches {
-		if !p.IsOfGo() || p.Necessity != patch.Required {
-			continue
-		}
-		if err := patcher.Apply(p); err != nil {
-			return &PatchError{Patches: []*patch.Patch{p}, Version: b.versionOf(p), Misfit: Misfit{Detail: err.Error()}}
-		}
+	_, err := goruntime.Files(b.Go.Goroot())
+	mismatch, isMismatch := errors.AsType[*goruntime.UnpatchableError](err)
+	if !isMismatch {
+		return nil
 	}
-	return nil
+	return &PatchError{Patches: []*patch.Patch{mismatch.Patch}, Version: b.Go.Version(), Misfit: Misfit{Detail: mismatch.Err.Error()}}
 }
 
 // needs reports whether the binary would use a patch. If its imports are unknown, it may use any.
@@ -108,7 +104,7 @@ func (b *Builder) patchesFor(t *target) []*patch.Patch {
 	if t.isOrdinary {
 		return nil
 	}
-	b.findLibraries()
+	b.findLibraries(t)
 	var all []*patch.Patch
 	for _, p := range b.patches {
 		isProvided := p.IsOfGo() || b.found[p.ImportPath()] != nil
@@ -120,7 +116,7 @@ func (b *Builder) patchesFor(t *target) []*patch.Patch {
 }
 
 // findLibraries sets b.found, unless it is set.
-func (b *Builder) findLibraries() {
+func (b *Builder) findLibraries(t *target) {
 	if b.found != nil {
 		return
 	}
@@ -130,6 +126,9 @@ func (b *Builder) findLibraries() {
 			importPaths = append(importPaths, p.ImportPath())
 		}
 	}
+	if t.imports[apiPackage] {
+		importPaths = append(importPaths, apiPackage)
+	}
 	b.found = b.Go.Find(importPaths...)
 }
 
@@ -137,7 +136,7 @@ func (b *Builder) findLibraries() {
 func (b *Builder) applyPatches(t *target, excluded misfits) (files *overlay, leftOut misfits, _ error) {
 	files = t.files.clone()
 	leftOut = maps.Clone(excluded)
-	patchers := map[string]*patch.Patcher{} // by module
+	patchers := map[string]*cachedPatcher{} // by module
 	var firstOfModule []*patch.Patch
 	applied := map[string]bool{}
 	for _, p := range b.patchesFor(t) {
@@ -149,7 +148,7 @@ func (b *Builder) applyPatches(t *target, excluded misfits) (files *overlay, lef
 			continue
 		}
 		if patchers[p.Module] == nil {
-			patchers[p.Module] = patch.NewPatcher(b.rootOf(p), t.files.read)
+			patchers[p.Module] = openPatcher(b.rootOf(p), t.files)
 			firstOfModule = append(firstOfModule, p)
 		}
 		if err := patchers[p.Module].Apply(p); err != nil {
@@ -159,6 +158,7 @@ func (b *Builder) applyPatches(t *target, excluded misfits) (files *overlay, lef
 		applied[p.Name] = true
 	}
 	for _, p := range firstOfModule {
+		patchers[p.Module].save()
 		if err := b.addPatchedFiles(files, p, patchers[p.Module].Files()); err != nil {
 			return nil, nil, err
 		}
@@ -177,6 +177,7 @@ func (b *Builder) addPatchedFiles(files *overlay, p *patch.Patch, changed map[st
 			return err
 		}
 	}
+	files.patchedModules[p.Module] = dir
 	for name, text := range changed {
 		files.putOrRemove(filepath.Join(dir, name), text, filepath.Join(root, name)+" (patched by vmreplay)")
 	}

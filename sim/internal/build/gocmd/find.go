@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
@@ -24,6 +25,17 @@ func (t *GoTool) OwnPackage() (*ListedPackage, error) {
 
 // Find returns the folders and the modules of those packages that the checkout's modules provide, by import path.
 func (t *GoTool) Find(importPaths ...string) map[string]*ListedPackage {
+	cached := openFindCache(t, importPaths)
+	found := cached.load()
+	unknown := slices.DeleteFunc(slices.Clone(importPaths), func(importPath string) bool { return found[importPath] != nil })
+	maps.Copy(found, findUncached(t, unknown...))
+	if len(unknown) == 0 || openFindCache(t, importPaths) == cached { // go.mod may have changed while the go command ran
+		cached.save(found)
+	}
+	return found
+}
+
+func findUncached(t *GoTool, importPaths ...string) map[string]*ListedPackage {
 	found := map[string]*ListedPackage{}
 	if len(importPaths) == 0 {
 		return found
@@ -32,7 +44,7 @@ func (t *GoTool) Find(importPaths ...string) map[string]*ListedPackage {
 	// One package fails the whole command if only a dependency's go.mod names its module.
 	if err != nil && len(importPaths) > 1 {
 		for _, importPath := range importPaths {
-			maps.Copy(found, t.Find(importPath))
+			maps.Copy(found, findUncached(t, importPath))
 		}
 	}
 	for i := range listed {

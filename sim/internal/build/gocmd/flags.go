@@ -11,9 +11,28 @@ const noDWARF = "-gcflags=all=-dwarf=false"
 
 // rarelyRun are the patterns of generated packages that nearly every operator links, and in which a run spends next to no
 // time. They take half of a first build, and compile a third faster without optimizations.
-var rarelyRun = []string{
-	"k8s.io/client-go/applyconfigurations/...", "k8s.io/client-go/informers/...", "k8s.io/client-go/kubernetes/typed/...",
-	"k8s.io/client-go/listers/...", "k8s.io/api/.../v1alpha...", "k8s.io/api/.../v1beta...",
+var rarelyRun = []modulePattern{
+	{clientModule, "applyconfigurations/..."}, {clientModule, "informers/..."}, {clientModule, "kubernetes/typed/..."},
+	{clientModule, "listers/..."}, {APIModule, ".../v1alpha..."}, {APIModule, ".../v1beta..."},
+}
+
+// The modules of which some packages get their own compiler flags.
+const (
+	APIModule    = "k8s.io/api"
+	clientModule = "k8s.io/client-go"
+)
+
+// A modulePattern matches some packages of one module.
+type modulePattern struct{ module, packages string }
+
+// format writes the pattern for a go command in workDir. It names the module by its folder if it can, because since Go 1.26
+// a pattern of import paths is compiled again for every package. That takes a fifth of the time of an unchanged build.
+func (p modulePattern) format(workDir, moduleDir string) string {
+	relative, err := filepath.Rel(workDir, moduleDir)
+	if moduleDir == "" || err != nil || strings.Contains(relative, "=") || strings.Contains(relative, "...") {
+		return p.module + "/" + p.packages
+	}
+	return "./" + relative + "/" + p.packages
 }
 
 // LinkerFlags returns the flags that make linking faster, unless the user passes other flags to the linker.
@@ -25,14 +44,15 @@ func (t *GoTool) LinkerFlags() []string {
 }
 
 // CompilerFlags returns the flags that make compiling faster, unless the user passes other flags to the compiler.
-func (t *GoTool) CompilerFlags() []string {
+// moduleDirs holds the folders in which the build sees modules, by module path, as far as the caller knows them.
+func (t *GoTool) CompilerFlags(moduleDirs map[string]string) []string {
 	if t.userSetsFlag("-gcflags") {
 		return nil
 	}
 	flags := []string{noDWARF}
-	if t.MayRequire("k8s.io/api") { // each pattern slows down the go command, which compiles it again for every package
+	if t.MayRequire(APIModule) { // each pattern slows down the go command
 		for _, pattern := range rarelyRun {
-			flags = append(flags, "-gcflags="+pattern+"=-dwarf=false -N -l")
+			flags = append(flags, "-gcflags="+pattern.format(t.PackageDir(), moduleDirs[pattern.module])+"=-dwarf=false -N -l")
 		}
 	}
 	return flags

@@ -67,14 +67,27 @@ func added(names ...string) map[string]string {
 	return files
 }
 
+// An UnpatchableError says that a required patch does not match a Go installation.
+type UnpatchableError struct {
+	Patch *patch.Patch
+	Err   error
+}
+
+func (e *UnpatchableError) Error() string {
+	return fmt.Sprintf("cannot patch this Go (supported: %s): the patch %s does not match: %v", TestedVersions, e.Patch.Name, e.Err)
+}
+
+func (e *UnpatchableError) Unwrap() error { return e.Err }
+
 // Files returns the patched and added files for a Go installation, by path. It leaves out the optional patches that do not match.
+// Any error is an *UnpatchableError.
 func Files(goroot string) (map[string][]byte, error) {
 	src := filepath.Join(goroot, "src")
 	patcher := patch.NewPatcher(src, os.ReadFile)
 	for _, p := range Patches {
 		err := patcher.Apply(p)
 		if err != nil && p.Necessity == patch.Required {
-			return nil, fmt.Errorf("cannot patch this Go (supported: %s): the patch %s does not match: %w", TestedVersions, p.Name, err)
+			return nil, &UnpatchableError{Patch: p, Err: err}
 		}
 	}
 	files := map[string][]byte{}

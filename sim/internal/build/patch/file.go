@@ -2,17 +2,20 @@ package patch
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"slices"
 )
 
-// A file is a parsed source file. All edits refer to its original text, so no edit can match the code of another.
+// A file is a source file. All edits refer to its original text, so no edit can match the code of another.
 type file struct {
 	// name is relative to the root of the Patcher.
-	name    string
-	text    []byte
+	name   string
+	text   []byte
+	digest [sha256.Size]byte
+	// syntax is nil until parse is called.
 	syntax  *ast.File
 	splices []splice
 }
@@ -28,14 +31,18 @@ type splice struct {
 	text string
 }
 
-// parseFile tolerates errors after the package clause. The file may use the syntax of a newer Go than the one that has
+// parse sets f.syntax. It tolerates errors after the package clause. The file may use the syntax of a newer Go than the one that has
 // built vmreplay, such as a generic method.
-func parseFile(name string, text []byte) (*file, error) {
-	syntax, err := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution|parser.AllErrors)
-	if err != nil && !syntax.Package.IsValid() {
-		return nil, err
+func (f *file) parse() error {
+	if f.syntax != nil {
+		return nil
 	}
-	return &file{name: name, text: text, syntax: syntax}, nil
+	syntax, err := parser.ParseFile(token.NewFileSet(), f.name, f.text, parser.SkipObjectResolution|parser.AllErrors)
+	if err != nil && !syntax.Package.IsValid() {
+		return err
+	}
+	f.syntax = syntax
+	return nil
 }
 
 func (f *file) offset(at token.Pos) int { return int(at - f.syntax.FileStart) }

@@ -3,9 +3,9 @@ package patch
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
-	"go/ast"
 	"go/build"
 	"io/fs"
 	"maps"
@@ -20,14 +20,15 @@ import (
 type Patcher struct {
 	root   string
 	read   func(path string) ([]byte, error)
-	parsed map[string]*file
+	opened map[string]*file
 	// whole holds the added files, and nil for the removed ones.
-	whole map[string][]byte
+	whole   map[string][]byte
+	matches matchCache
 }
 
 // NewPatcher returns a Patcher for the code in the folder root. read is os.ReadFile, or its equivalent for an overlay.
 func NewPatcher(root string, read func(path string) ([]byte, error)) *Patcher {
-	return &Patcher{root: root, read: read, parsed: map[string]*file{}, whole: map[string][]byte{}}
+	return &Patcher{root: root, read: read, opened: map[string]*file{}, whole: map[string][]byte{}, matches: matchCache{used: map[string]match{}}}
 }
 
 // Apply applies a patch. If no form of the patch matches, Apply changes nothing, and returns the mismatches of the
@@ -59,7 +60,7 @@ func (p *Patcher) Apply(patch *Patch) error {
 // Files returns the content of each changed file, by its path relative to the root. That of a removed file is nil.
 func (p *Patcher) Files() map[string][]byte {
 	all := maps.Clone(p.whole)
-	for name, f := range p.parsed {
+	for name, f := range p.opened {
 		if len(f.splices) > 0 {
 			all[name] = f.edited()
 		}
@@ -101,43 +102,38 @@ func (p *Patcher) locateEither(e SourceEdit) (*file, []splice, error) {
 }
 
 func (p *Patcher) locateOne(e SourceEdit) (*file, []splice, error) {
-	f, declaration, err := p.declaration(e.anchor)
-	if err != nil {
+	a := e.anchor
+	f, m, err := p.matchAmong(e, a.files)
+	if err == nil && !m.IsDeclared && a.name != "" {
+		f, m, err = p.matchAmong(e, p.portableFilesNaming(a))
+	}
+	switch {
+	case err != nil:
 		return nil, nil, err
+	case !m.IsDeclared:
+		return nil, nil, fmt.Errorf("%s: expected %s, found none", p.path(a.files[0]), a.describe())
+	case m.Mismatch != "":
+		return nil, nil, fmt.Errorf("%s: in %s, %s", p.path(f.name), a.describe(), m.Mismatch)
 	}
-	splices, err := e.splices(f, declaration)
-	if err != nil {
-		return nil, nil, fmt.Errorf("%s: in %s, %w", p.path(f.name), e.anchor.describe(), err)
-	}
-	return f, splices, nil
+	return f, m.splices(), nil
 }
 
-// declaration returns the declaration of an anchor, and the file that has it.
-func (p *Patcher) declaration(a Anchor) (*file, ast.Node, error) {
-	f, node, err := p.declarationAmong(a, a.files)
-	if err == nil && node == nil && a.name != "" {
-		f, node, err = p.declarationAmong(a, p.portableFilesNaming(a))
-	}
-	if err == nil && node == nil {
-		err = fmt.Errorf("%s: expected %s, found none", p.path(a.files[0]), a.describe())
-	}
-	return f, node, err
-}
-
-func (p *Patcher) declarationAmong(a Anchor, names []string) (*file, ast.Node, error) {
+// matchAmong returns the first of some files that has the declaration of an edit's anchor, and the match in that file.
+func (p *Patcher) matchAmong(e SourceEdit, names []string) (*file, match, error) {
 	for _, name := range names {
-		f, err := p.parse(name)
+		f, err := p.open(name)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
 		if err != nil {
-			return nil, nil, err
+			return nil, match{}, err
 		}
-		if node := a.declarationIn(f); node != nil {
-			return f, node, nil
+		m, err := p.matches.get(f, e)
+		if err != nil || m.IsDeclared {
+			return f, m, err
 		}
 	}
-	return nil, nil, nil
+	return nil, match{}, nil
 }
 
 // portableFilesNaming returns the files to which an anchor's declaration may have moved. A file for another system does not
@@ -180,19 +176,16 @@ func (p *Patcher) goFiles(dir string) []string {
 	return names
 }
 
-func (p *Patcher) parse(name string) (*file, error) {
-	if f := p.parsed[name]; f != nil {
+func (p *Patcher) open(name string) (*file, error) {
+	if f := p.opened[name]; f != nil {
 		return f, nil
 	}
 	text, err := p.read(p.path(name))
 	if err != nil {
 		return nil, err
 	}
-	f, err := parseFile(name, text)
-	if err != nil {
-		return nil, err
-	}
-	p.parsed[name] = f
+	f := &file{name: name, text: text, digest: sha256.Sum256(text)}
+	p.opened[name] = f
 	return f, nil
 }
 

@@ -83,7 +83,11 @@ func (p part) entries() (all []entry, _ error) {
 	for _, f := range files {
 		if info, err := f.Info(); err == nil { // another process may have removed it
 			path := filepath.Join(p.dir, f.Name())
-			all = append(all, entry{path, SizeOf(path), info.ModTime()})
+			size := Size(info.Size())
+			if !info.Mode().IsRegular() {
+				size = SizeOf(path)
+			}
+			all = append(all, entry{path, size, info.ModTime()})
 		}
 	}
 	return all, err
