@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"go/build"
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -51,11 +52,36 @@ func (p *process) omissions(ctx context.Context, g goArgs, all []listedPackage, 
 		if listed.Dir == "" { // the command names files outside any module
 			continue
 		}
-		m := inventory.Read(userfile.RealPath(listed.Dir), g.tags(), nil)
-		o.Tagged = append(o.Tagged, quiet.taggedFiles(ctx, m, g)...)
-		o.WithFindings = append(o.WithFindings, foldersWithFindings(m, g.packages)...)
+		dir := userfile.RealPath(listed.Dir)
+		unread := &inventory.SourceModule{Path: source.ModulePath(dir), Dir: dir}
+		files, _ := source.List(dir, nil) // go cannot read the rest either
+		if leavesOutTests(unread, files, g) {
+			o.Tagged = append(o.Tagged, quiet.taggedFiles(ctx, inventory.Read(dir, g.tags(), nil), g)...)
+		}
+		o.WithFindings = append(o.WithFindings, foldersWithFindings(unread, files, g.packages)...)
 	}
 	return o
+}
+
+// leavesOutTests reports whether a build constraint excludes a test file within the patterns. Most commands exclude none, and
+// need not read the whole module.
+func leavesOutTests(m *inventory.SourceModule, files []string, g goArgs) bool {
+	excluded := map[string]bool{}
+	for _, file := range files {
+		if !source.IsTest(file) {
+			continue
+		}
+		text, _ := os.ReadFile(file) // go test reports the error
+		if !m.Builds(&source.ModuleFile{Name: file, Text: text}, g.tags()) {
+			excluded[filepath.Dir(file)] = true
+		}
+	}
+	for dir := range excluded {
+		if matchesPatterns(g.packages, m, relativeTo(m.Dir, dir)) {
+			return true
+		}
+	}
+	return false
 }
 
 func (p *process) taggedFiles(ctx context.Context, m *inventory.SourceModule, g goArgs) (files []taggedFile) {
@@ -70,8 +96,7 @@ func (p *process) taggedFiles(ctx context.Context, m *inventory.SourceModule, g 
 	return files
 }
 
-func foldersWithFindings(m *inventory.SourceModule, patterns []string) (dirs []string) {
-	files, _ := source.List(m.Dir, nil) // go cannot read the rest either
+func foldersWithFindings(m *inventory.SourceModule, files, patterns []string) (dirs []string) {
 	for _, file := range files {
 		dir, isSaved := strings.CutSuffix(filepath.Dir(file), "/"+racefile.Folder)
 		if isSaved && source.ModuleOf(dir) == m.Dir && matchesPatterns(patterns, m, relativeTo(m.Dir, dir)) {

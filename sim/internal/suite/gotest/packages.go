@@ -22,13 +22,11 @@ const ginkgoPackage = "github.com/onsi/ginkgo/v2"
 // A listedPackage is an entry of go list -test.
 type listedPackage struct {
 	ImportPath, Dir, ForTest string
-	Match, Deps              []string
+	Match, Imports, Deps     []string
+	DepOnly                  bool
 	Error                    *struct{}
 	DepsErrors               []struct{}
 }
-
-// classifiedFields is the flag of go list for the fields that classify reads.
-const classifiedFields = "-json=ImportPath,Dir,ForTest,Match,Deps,Error,DepsErrors"
 
 func (l listedPackage) hasErrors() bool { return l.Error != nil || l.DepsErrors != nil }
 

@@ -41,7 +41,7 @@ func enterModule(t *testing.T, files map[string]string) string {
 func listPackages(t *testing.T, args string) (selection, invocation) {
 	p := &process{session: &session{}}
 	g := parseGoArgs(strings.Fields(args))
-	all, err := p.list(t.Context(), g, append(g.only(loadFlags...), classifiedFields)...)
+	all, err := p.listWithDeps(t.Context(), g.only(loadFlags...), g.packages)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,11 +27,12 @@ func (p *process) suitesAmong(ctx context.Context, m *inventory.SourceModule, al
 		}
 	}
 	for _, tags := range slices.Sorted(maps.Keys(unknown)) { // a helper in another module may import envtest
-		args := append([]string{"-C", m.Dir, "-e", "-test", "-tags=" + tags, classifiedFields}, g.only("mod", "modfile")...)
+		flags := append([]string{"-C", m.Dir, "-tags=" + tags}, g.only("mod", "modfile")...)
+		var folders []string
 		for _, b := range unknown[tags] {
-			args = append(args, b.String())
+			folders = append(folders, b.String())
 		}
-		listed, _ := p.goList(ctx, args) // go test reports the error to a user who passes these tags
+		listed, _ := p.listWithDeps(ctx, flags, folders) // go test reports the error to a user who passes these tags
 		importPaths := classify(listed, scope{}, nil).suites
 		for _, b := range unknown[tags] {
 			if slices.Contains(importPaths, path.Join(m.Path, b.Dir)) {
