@@ -30,7 +30,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	if p.session.NeedsDetector {
 		g.flags = append(g.flags, goFlag{"race", "true"})
 	}
-	all, err := p.list(ctx, g, slices.Concat(g.only(loadFlags...), g.only("race"), []string{classifiedFields})...)
+	all, err := p.listWithDeps(ctx, slices.Concat(g.only(loadFlags...), g.only("race")), g.packages)
 	if err != nil {
 		return 0, err
 	}
