@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -43,22 +44,21 @@ func (s *Server) list(to *route, q *query, ago time.Duration) (page, error) {
 		return page{}, apierrors.NewResourceExpired("The resourceVersion for the provided list is too old.")
 	}
 	p.version = version
-	for _, o := range within(objects, sel.namespace) {
-		if o.key < start || !sel.matches(o) {
+	first, _ := slices.BinarySearchFunc(objects, start, compareKey)
+	objects = within(objects[first:], sel.namespace)
+	for i, o := range objects {
+		if !sel.matches(o) {
 			continue
 		}
 		if q.list.Limit <= 0 || int64(len(p.objects)) < q.list.Limit {
 			p.objects = append(p.objects, o)
 			continue
 		}
-		if p.next == "" {
-			p.next = continueAt(o.key, int64(version))
-			p.remaining = 0
+		p.next = continueAt(o.key, int64(version))
+		if sel.everything() { // the real server reports no count if there is a selector
+			p.remaining = len(objects) - i
 		}
-		p.remaining++
-	}
-	if !sel.everything() {
-		p.remaining = -1 // the real server reports no count if there is a selector
+		break
 	}
 	return p, nil
 }

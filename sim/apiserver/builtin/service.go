@@ -3,11 +3,11 @@ package builtin
 import (
 	"context"
 	"net"
-	"slices"
 	"strconv"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/registry/generic"
 	"k8s.io/apiserver/pkg/storage"
 	"k8s.io/apiserver/pkg/storage/storagebackend"
@@ -21,8 +21,8 @@ import (
 // allocate assigns a Service's cluster IPs and node ports with Kubernetes' Service registry code.
 // That code gets no storage; taken lists the values in use, after the service ranges if the server has any.
 func allocate(ctx context.Context, service, old runtime.Object, taken []string) error {
-	given := &allocations{taken: slices.Clone(taken)}
-	primary, addresses, ranged := given.ipAllocators()
+	given := &allocations{taken: sets.New(taken...)}
+	primary, addresses, ranged := given.ipAllocators(taken)
 	rest, _, _, err := services.NewREST(restOptions(nil), primary, addresses, portAllocator{allocations: given, downwards: ranged}, nil, nil, nil)
 	if err != nil {
 		return err
@@ -44,13 +44,13 @@ func restOptions(store storage.Interface) generic.RESTOptions {
 }
 
 // allocations holds the IPs and ports that Services use.
-type allocations struct{ taken []string }
+type allocations struct{ taken sets.Set[string] }
 
 func (h *allocations) take(what string) bool {
-	if slices.Contains(h.taken, what) {
+	if h.taken.Has(what) {
 		return false
 	}
-	h.taken = append(h.taken, what)
+	h.taken.Insert(what)
 	return true
 }
 

@@ -11,9 +11,9 @@ import (
 
 // ipAllocators returns the primary IP family, and an allocator for each family. ranged reports whether the
 // list of taken values starts with service ranges.
-func (h *allocations) ipAllocators() (primary api.IPFamily, byFamily map[api.IPFamily]ipallocator.Interface, ranged bool) {
+func (h *allocations) ipAllocators(taken []string) (primary api.IPFamily, byFamily map[api.IPFamily]ipallocator.Interface, ranged bool) {
 	byFamily = map[api.IPFamily]ipallocator.Interface{}
-	for _, value := range h.taken {
+	for _, value := range taken {
 		if !strings.Contains(value, "/") {
 			break
 		}
