@@ -44,6 +44,9 @@ func init() { onCacheRead = recordCacheRead }
 func recordCacheRead(apiVersion, kind, namespace, name, labels, fields string, found bool) {
 	enterSimulator()
 	defer leaveSimulator()
+	if servesSuite { // the record serves to guess missing inputs, and a suite brings its own
+		return
+	}
 	read := CacheRead{apiVersion, kind, namespace, name, labels, fields, found}
 	recordRead(Read{Source: readCache, Cache: read, Found: found})
 	cacheReads.Lock()

@@ -4,7 +4,20 @@ import (
 	"slices"
 	"sync"
 	"weak"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
 )
+
+// singleRunSize is large enough for the objects that one test works on.
+const singleRunSize = 256
+
+// memoSize returns the number of entries in one generation of a Memo.
+func memoSize() int {
+	if singlerun.IsActive() {
+		return singleRunSize
+	}
+	return size
+}
 
 // A Memo caches the recent results of a function, including its errors. It is safe for concurrent
 // use. Besides the limit of a Map, Age evicts its entries.
@@ -23,7 +36,7 @@ type outcome[V any] struct {
 // key. Concurrent callers do not wait for each other's compute.
 func (m *Memo[K, V]) Get(key K, compute func() (V, error)) (V, error) {
 	m.mu.Lock()
-	o, known := m.known.Get(key)
+	o, known := m.known.get(key, memoSize())
 	m.mu.Unlock()
 	if !known {
 		o.value, o.err = compute()
@@ -34,7 +47,7 @@ func (m *Memo[K, V]) Get(key K, compute func() (V, error)) (V, error) {
 
 func (m *Memo[K, V]) put(key K, o outcome[V]) {
 	m.mu.Lock()
-	m.known.Put(key, o)
+	m.known.put(key, o, memoSize())
 	first := !m.aging
 	m.aging = true
 	m.mu.Unlock()

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"io"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
 )
 
 func TestMemo(t *testing.T) {
@@ -38,5 +40,20 @@ func TestAgeEvictsWhatIsNotUsed(t *testing.T) {
 		if Age(); m.known.Len() != 0 {
 			t.Errorf("%d entries are left, want none", m.known.Len())
 		}
+	}
+}
+
+func TestMemoStaysSmallInASingleRun(t *testing.T) {
+	defer singlerun.Begin()()
+	var m Memo[int, int]
+	for i := range size {
+		compute := func() (int, error) { return i, nil }
+		m.Get(i, compute)
+		if first, _ := m.Get(0, compute); first != 0 {
+			t.Fatalf("an entry in use was evicted after %d others", i)
+		}
+	}
+	if got := m.known.Len(); got > 2*singleRunSize {
+		t.Errorf("%d entries are kept, want at most %d", got, 2*singleRunSize)
 	}
 }

@@ -10,19 +10,23 @@ const size = 4096
 type Map[K comparable, V any] struct{ now, old map[K]V }
 
 // Get returns the value for a key, and marks it as recently used.
-func (m *Map[K, V]) Get(key K) (value V, ok bool) {
+func (m *Map[K, V]) Get(key K) (value V, ok bool) { return m.get(key, size) }
+
+func (m *Map[K, V]) get(key K, generationSize int) (value V, ok bool) {
 	if value, ok = m.now[key]; ok {
 		return value, true
 	}
 	if value, ok = m.old[key]; ok {
-		m.Put(key, value)
+		m.put(key, value, generationSize)
 	}
 	return value, ok
 }
 
 // Put sets the value of a key.
-func (m *Map[K, V]) Put(key K, value V) {
-	if m.now == nil || len(m.now) >= size {
+func (m *Map[K, V]) Put(key K, value V) { m.put(key, value, size) }
+
+func (m *Map[K, V]) put(key K, value V, generationSize int) {
+	if m.now == nil || len(m.now) >= generationSize {
 		m.now, m.old = make(map[K]V), m.now
 	}
 	m.now[key] = value

@@ -15,6 +15,7 @@
 //   - proctree ends or stops a process together with its descendants.
 //   - protobuf converts the bodies of the Kubernetes API between JSON and protobuf.
 //   - quietstart keeps the garbage collector from running during initialization.
+//   - singlerun tells caches that no later run will use them.
 //   - userfile names and finds files in the user's repository.
 //   - wildcard matches patterns with "*".
 //   - yamledit changes a YAML document and keeps its comments.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
 )
 
 // Binary runs a test binary in the simulation, in place of that binary, and returns its exit code.
@@ -47,7 +48,9 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		defer cancel()
 	}
 	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
+	endSingleRun := singlerun.Begin()
 	r, err := suite.Run(limited, t, c)
+	endSingleRun() // the control runs can share their work
 	if err != nil {
 		return 0, err
 	}
