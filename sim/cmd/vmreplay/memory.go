@@ -7,6 +7,7 @@ import (
 	"runtime/metrics"
 
 	_ "github.com/vmreplay/vmreplay/sim/internal/util/quietstart" // until limitMemory takes over
+	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -23,6 +24,8 @@ const (
 	// minGCPercent keeps a live heap that is near or above heapTarget from being collected all the time.
 	minGCPercent = 100
 	maxGCPercent = 800
+	// singleRunGCPercent is the limit for a single run, whose small caches make a collection cheap.
+	singleRunGCPercent = 400
 	// Above heapCeiling, memory counts more than time, and the heap may grow by only tightGCPercent.
 	heapCeiling    = 500 << 20
 	tightGCPercent = 20
@@ -59,5 +62,8 @@ func nextFloor(floor, live uint64) (_ uint64, evict bool) {
 func gcPercent(live uint64) int {
 	growthTo := func(size uint64) int { return int(100*size/max(live, 1<<20)) - 100 }
 	usual := min(max(growthTo(heapTarget), minGCPercent), maxGCPercent)
+	if singlerun.IsActive() {
+		usual = min(usual, singleRunGCPercent)
+	}
 	return min(usual, max(growthTo(heapCeiling), tightGCPercent))
 }

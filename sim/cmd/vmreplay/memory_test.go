@@ -1,6 +1,10 @@
 package main
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
+)
 
 func TestGCPercentKeepsTheHeapNearItsTarget(t *testing.T) {
 	for live, want := range map[uint64]int{0: maxGCPercent, heapTarget / 4: 300, heapTarget / 2: 100, heapTarget: minGCPercent, heapCeiling * 4 / 5: 25, 10 * heapTarget: tightGCPercent} {
@@ -27,5 +31,12 @@ func TestCachesEvictByTheirGrowthAndStayBounded(t *testing.T) {
 		if evictions > collections/9 {
 			t.Errorf("beside %d bytes, %d of %d collections evicted", fixed, evictions, collections)
 		}
+	}
+}
+
+func TestHeapOfASingleRunStaysBelowTheTarget(t *testing.T) {
+	defer singlerun.Begin()()
+	if got := gcPercent(heapTarget / 10); got != singleRunGCPercent {
+		t.Errorf("GOGC is %d, want %d", got, singleRunGCPercent)
 	}
 }
