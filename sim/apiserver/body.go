@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -37,6 +39,9 @@ func decodeBody(res *resource, contentType string, text []byte) (map[string]any,
 func decodeUncached(res *resource, contentType string, body []byte) (map[string]any, error) {
 	switch mediaType(contentType) {
 	case "", runtime.ContentTypeJSON:
+		if object := jsonconv.ParseShared(body); object != nil {
+			return object, nil
+		}
 		return decodeObject(body)
 	case runtime.ContentTypeYAML:
 		return decodeYAML(body)
@@ -75,6 +80,9 @@ func mediaType(contentType string) string {
 }
 
 func decodeObject(body []byte) (map[string]any, error) {
+	if object := jsonconv.Parse(body); object != nil {
+		return object, nil
+	}
 	var object map[string]any
 	if err := utiljson.Unmarshal(body, &object); err != nil {
 		return nil, badRequest("error decoding the body as JSON: %v", err)
@@ -95,10 +103,29 @@ func decodeProtobuf(res *resource, body []byte) (map[string]any, error) {
 		return nil, badRequest("%s in version %q cannot be handled as a %s", got.Kind, gvk.Version, gvk.Kind)
 	}
 	typed.GetObjectKind().SetGroupVersionKind(gvk)
-	content, err := toContent(typed)
+	content, err := toSharedContent(typed)
 	if err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())
 	}
+	return content, nil
+}
+
+// toSharedContent is like toContent, but the result shares its field sets with other objects. It modifies typed.
+func toSharedContent(typed runtime.Object) (map[string]any, error) {
+	meta, ok := typed.(metav1.Object)
+	if !ok || len(meta.GetManagedFields()) == 0 {
+		return toContent(typed)
+	}
+	entries, err := encodeManagedEntries(meta.GetManagedFields())
+	if err != nil {
+		return toContent(typed) // it words the error
+	}
+	meta.SetManagedFields(nil)
+	content, err := toContent(typed)
+	if err != nil {
+		return nil, err
+	}
+	set(content, "metadata", with(child(content, "metadata"), "managedFields", entries))
 	return content, nil
 }
 

@@ -31,7 +31,7 @@ func (builtinVersions) ConvertToVersion(in runtime.Object, target runtime.GroupV
 	if to == from {
 		return in, nil
 	}
-	object, err := kind.Typed(in.(*unstructured.Unstructured).Object, func() runtime.Object { return builtin.New(from) })
+	object, err := kind.Typed(in.(runtime.Unstructured).UnstructuredContent(), func() runtime.Object { return builtin.New(from) })
 	if err != nil {
 		return nil, err
 	}

@@ -79,7 +79,7 @@ func (s *Server) manageFields(res *resource, this managedWrite, live, next map[s
 	if err != nil {
 		return nil, err
 	}
-	return this.run(fields, live, next)
+	return this.run(fields, unstructuredCopy(live), unstructuredCopy(next))
 }
 
 // customVersions lets the field manager compare fields that were written in different versions of a CRD.

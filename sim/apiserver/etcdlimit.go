@@ -56,12 +56,44 @@ func (c *bareConfig) isClearlySmall(o *Object) bool {
 		roomForKeys    = 4096
 		protobufGrowth = 4 // protobuf also encodes the empty fields that JSON omits
 	)
-	c.sizeBuffer = kind.AppendJSON(c.sizeBuffer[:0], o.content)
-	size := len(c.sizeBuffer)
-	if o.res.isStoredAsProtobuf() {
-		size *= protobufGrowth
+	fits := func(size int) bool {
+		if o.res.isStoredAsProtobuf() {
+			size *= protobufGrowth
+		}
+		return size+roomForKeys < min(c.etcdLimit, etcdClientLimit)
 	}
-	return size+roomForKeys < min(c.etcdLimit, etcdClientLimit)
+	if o.res.gk != crdKind && fits(maxJSONSize(o.content)) { // the encoding of a CRD's schemas is cached
+		return true
+	}
+	c.sizeBuffer = kind.AppendJSON(c.sizeBuffer[:0], o.content)
+	return fits(len(c.sizeBuffer))
+}
+
+// maxJSONSize returns an upper bound for the length of a value's JSON, without sorting keys or reading strings.
+func maxJSONSize(v any) int {
+	const (
+		escape   = len(`\u0000`)
+		overhead = 32 // covers the longest number, or the punctuation of a key and its value
+	)
+	size := overhead
+	switch x := v.(type) {
+	case string:
+		size += escape * len(x)
+	case []any:
+		for _, item := range x {
+			size += maxJSONSize(item)
+		}
+	case map[string]any:
+		for key, value := range x {
+			size += escape * len(key)
+			if key == "fieldsV1" && asMap(value) != nil {
+				size += overhead + len(fieldSetText(asMap(value)))
+			} else {
+				size += maxJSONSize(value)
+			}
+		}
+	}
+	return size
 }
 
 func (r *resource) isStoredAsProtobuf() bool {

@@ -15,6 +15,7 @@ type fieldManagers struct {
 	res      *resource
 	byTarget recent.Memo[managerID, *managedfields.FieldManager] // one field manager per subresource and version, created on demand because each holds the whole schema
 	results  recent.Memo[managedWrite, map[string]any]
+	changes  recent.Memo[fieldChange, []any] // the undated managedFields after an update
 }
 
 // A managedWrite identifies one write: an apply if intent is set, otherwise an update.
@@ -67,24 +68,28 @@ func (m *fieldManagers) cached(this managedWrite, live, next map[string]any) (ma
 	return m.results.Get(this, func() (map[string]any, error) {
 		target := managerID{subresource: this.by.subresource, version: this.by.version}
 		fields, err := m.byTarget.Get(target, func() (*managedfields.FieldManager, error) {
-			return m.res.newFieldManager(target, m.res.Rules.Code().Types(), m.res.versionConverter())
+			return m.res.newFieldManager(target, managedTypes{m.res.Rules.Code().Types()}, m.res.versionConverter())
 		})
 		if err != nil {
 			return nil, err
 		}
-		return this.run(fields, live, next)
+		if this.intent { // the field manager only reads an applied configuration
+			return this.run(fields, newManagedObject(live), &unstructured.Unstructured{Object: next})
+		}
+		return this.run(fields, newManagedObject(live), newManagedObject(next))
 	})
 }
 
-func (w managedWrite) run(fields *managedfields.FieldManager, live, next map[string]any) (map[string]any, error) {
+// run calls the field manager, which may modify the two objects.
+func (w managedWrite) run(fields *managedfields.FieldManager, live, next runtime.Object) (map[string]any, error) {
 	if !w.intent {
-		return fields.UpdateNoErrors(unstructuredCopy(live), unstructuredCopy(next), w.by.manager).(*unstructured.Unstructured).Object, nil
+		return managedContent(fields.UpdateNoErrors(live, next, w.by.manager))
 	}
-	object, err := fields.Apply(unstructuredCopy(live), unstructuredCopy(next), w.by.manager, w.force)
+	object, err := fields.Apply(live, next, w.by.manager, w.force)
 	if err != nil {
 		return nil, err
 	}
-	return object.(*unstructured.Unstructured).Object, nil
+	return managedContent(object)
 }
 
 func unstructuredCopy(content map[string]any) *unstructured.Unstructured {

@@ -26,10 +26,8 @@ func (s *Server) trackFields(res *resource, object map[string]any, old *Object, 
 	if s.bare == nil && isReset(given) {
 		return nil
 	}
-	for _, e := range given {
-		if _, err := decodeManagedEntry(e); err != nil {
-			return badRequest("%s in version %q cannot be handled as a %s: metadata.managedFields: %v", res.Kind, res.Version, res.Kind, err)
-		}
+	if _, err := decodeManagedEntries(given); err != nil {
+		return badRequest("%s in version %q cannot be handled as a %s: metadata.managedFields: %v", res.Kind, res.Version, res.Kind, err)
 	}
 	if given != nil && isReset(given) {
 		given, entries = nil, nil
@@ -67,11 +65,21 @@ func (s *Server) entriesAfterUpdate(res *resource, by managerID, old *Object, ob
 		return entries
 	}
 	inOtherVersion := func(e any) bool { return asMap(e)["apiVersion"] != res.apiVersion }
-	if by.version.Empty() && !slices.ContainsFunc(entries, inOtherVersion) && !slices.ContainsFunc(given, inOtherVersion) {
+	oneVersion := by.version.Empty() && !slices.ContainsFunc(entries, inOtherVersion) && !slices.ContainsFunc(given, inOtherVersion)
+	if oneVersion {
 		dropIrrelevant(live, next) // a conversion would need the whole objects
 	}
-	managed, _ := s.manageFields(res, managedWrite{by: by}, withUndatedEntries(live, entries), withUndatedEntries(next, given)) // only an apply can fail
-	return datedEntries(managedEntriesOf(managed), slices.Concat(given, entries), s.now())
+	update := func() ([]any, error) {
+		managed, err := s.manageFields(res, managedWrite{by: by}, withUndatedEntries(live, entries), withUndatedEntries(next, given))
+		return managedEntriesOf(managed), err
+	}
+	var after []any // only an apply can fail
+	if oneVersion && given == nil && !inOtherVersion(live) && !inOtherVersion(next) {
+		after, _ = res.managers.changes.Get(fieldChange{by: by, entries: hashEntries(entries), change: hashChange(live, next)}, update)
+	} else {
+		after, _ = update()
+	}
+	return datedEntries(after, slices.Concat(given, entries), s.now())
 }
 
 // ownable returns a copy of content without run-specific metadata. The versions of a CRD have one owner and

@@ -12,8 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/json"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
 
 // strict reports whether the request's fieldValidation option asks about unknown and duplicate
@@ -66,9 +66,9 @@ func (q *query) checkPatched(res *resource, pt types.PatchType, patch []byte, co
 		return nil
 	}
 	if q.write.FieldValidation == metav1.FieldValidationWarn { // managedFields are long, and only an error quotes the object
-		content = with(content, "metadata", with(child(content, "metadata"), "managedFields", nil))
+		content = withManagedFields(content, nil)
 	}
-	text := kind.AppendJSON(nil, content)
+	text := encodeJSON(content)
 	if problems := q.strictError(append(strictPatchErrors(pt, patch), res.Rules.Code().Codec.Odd(text)...)); problems != "" {
 		return apierrors.NewInvalid(schema.GroupKind{}, "", field.ErrorList{field.Invalid(field.NewPath("patch"), string(text), problems)})
 	}
@@ -76,6 +76,9 @@ func (q *query) checkPatched(res *resource, pt types.PatchType, patch []byte, co
 }
 
 func strictPatchErrors(pt types.PatchType, patch []byte) (all []string) {
+	if jsonconv.Parse(patch) != nil { // an object that repeats no key
+		return nil
+	}
 	var operations []struct {
 		Op    string `json:"op"`
 		From  string `json:"from"`

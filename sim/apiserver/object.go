@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
 
 // An Object is one immutable revision of an object. Its encodings and typed view are computed on
@@ -74,9 +74,19 @@ func (o *Object) Content() map[string]any { return o.content }
 // JSON returns the wire encoding, with sorted keys. It is shared and must not be modified.
 func (o *Object) JSON() []byte {
 	if o.wire == nil {
-		o.wire = kind.AppendJSON(make([]byte, 0, 1024), o.content)
+		o.wire = encodeJSON(withFieldSetTexts(o.content))
 	}
 	return o.wire
+}
+
+var encodeBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
+// encodeJSON allocates only the result, and none of the smaller buffers that appending would leave behind.
+func encodeJSON(content map[string]any) []byte {
+	buffer := encodeBuffers.Get().(*[]byte)
+	defer encodeBuffers.Put(buffer)
+	*buffer = kind.AppendJSON((*buffer)[:0], content)
+	return bytes.Clone(*buffer)
 }
 
 // itemJSON returns the object as a list item. Items of built-in kinds omit apiVersion and kind, so
@@ -172,27 +182,9 @@ func (o *Object) setRunMetadata(view metav1.Object) error {
 	if entries == nil {
 		return nil
 	}
-	managed := make([]metav1.ManagedFieldsEntry, len(entries))
-	for i, e := range entries {
-		var err error
-		if managed[i], err = decodeManagedEntry(e); err != nil {
-			return err
-		}
-	}
+	managed, err := decodeManagedEntries(entries)
 	view.SetManagedFields(managed)
-	return nil
-}
-
-// managedEntries caches the decoded entries of managedFields across all runs of the process. They are
-// often larger than the rest of an object, and a write changes only one of them.
-var managedEntries recent.Memo[recent.Hash, metav1.ManagedFieldsEntry]
-
-func decodeManagedEntry(content any) (metav1.ManagedFieldsEntry, error) {
-	return managedEntries.Get(recent.Content(content), func() (entry metav1.ManagedFieldsEntry, err error) {
-		fields, _ := content.(map[string]any)
-		err = runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &entry)
-		return entry, err
-	})
+	return err
 }
 
 // As returns an object revision decoded into its Go type, as in As[corev1.Pod](r). The result is
@@ -237,7 +229,7 @@ func toContent(obj runtime.Object) (map[string]any, error) {
 		}
 		gvk = known
 	}
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(obj)
+	content, err := jsonconv.ToContent(obj)
 	if err != nil {
 		return nil, fmt.Errorf("converting a %T: %w", obj, err)
 	}

@@ -106,7 +106,7 @@ func mergeScale(live *autoscalingv1.Scale, intent map[string]any, w write) (*aut
 		return nil, err
 	}
 	apply := managedWrite{by: w.managerID(), intent: true, force: w.force}
-	merged, err := apply.run(fields, ToContent(live), intent)
+	merged, err := apply.run(fields, unstructuredCopy(ToContent(live)), unstructuredCopy(intent))
 	if err != nil {
 		return nil, err
 	}

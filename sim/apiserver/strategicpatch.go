@@ -35,12 +35,16 @@ func applyStrategicPatch(old *Object, data []byte) (map[string]any, error) {
 	return nil, apierrors.NewGenericServerResponse(http.StatusInternalServerError, "", old.res.gr, old.ref.Name, err.Error(), 0, false)
 }
 
-// copyForPatch returns a deep copy of an object's content. The copy of a CRD shares the entries of spec.versions,
-// which hold the schemas: that list has no merge key, so a patch can only replace it.
+// copyForPatch returns a deep copy of an object's content. The copy shares the entries of managedFields, and those of
+// a CRD's spec.versions, which hold the schemas: these lists have no merge key, so a patch can only replace them.
 func copyForPatch(o *Object) map[string]any {
-	if o.res.gk != crdKind {
-		return runtime.DeepCopyJSON(o.content)
+	content := withManagedFields(o.content, nil)
+	if o.res.gk == crdKind {
+		rest := runtime.DeepCopyJSON(outline.WithVersions(content, nil))
+		content = outline.WithVersions(rest, slices.Clone(outline.Versions(content)))
+	} else {
+		content = runtime.DeepCopyJSON(content)
 	}
-	rest := runtime.DeepCopyJSON(outline.WithVersions(o.content, nil))
-	return outline.WithVersions(rest, slices.Clone(outline.Versions(o.content)))
+	setEntries(child(content, "metadata"), slices.Clone(managedEntriesOf(o.content)))
+	return content
 }

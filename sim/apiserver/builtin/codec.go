@@ -6,6 +6,7 @@ import (
 	"sigs.k8s.io/json"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
 
 // A codec translates between decoded JSON of one version and the internal Go types
@@ -42,7 +43,7 @@ func (c codec) Encode(object runtime.Object) (map[string]any, error) {
 		return nil, err
 	}
 	Scheme.Default(versioned) // apply defaults, as kube-apiserver does when it reads from etcd
-	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(versioned)
+	content, err := jsonconv.ToContent(versioned)
 	if err != nil {
 		return nil, err
 	}

@@ -14,15 +14,23 @@ import (
 	"sigs.k8s.io/json"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
+	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // A codec defaults and prunes content with the schema of its version, if there is one.
 type codec struct {
 	gvk       schema.GroupVersionKind
 	schema    *structuralschema.Structural
-	storage   bool                  // this is the storage version
-	goType    func() runtime.Object // the Go type that content must fit, if any
-	schemaErr error                 // if set, every Decode fails with it
+	defaults  *structuralschema.Structural // the part of schema that has defaults
+	embedded  *structuralschema.Structural // the part of schema that has embedded resources
+	storage   bool                         // this is the storage version
+	goType    func() runtime.Object        // the Go type that content must fit, if any
+	schemaErr error                        // if set, every Decode fails with it
+}
+
+func newCodec(gvk schema.GroupVersionKind, s *structuralschema.Structural, storage bool) codec {
+	return codec{gvk: gvk, schema: s, defaults: subschema(s, hasDefault), embedded: subschema(s, isEmbeddedResource), storage: storage}
 }
 
 func (c codec) decodeError(err error) error {
@@ -48,24 +56,40 @@ func (c codec) Decode(content map[string]any) (runtime.Object, error) {
 
 // conform prunes content in place, and applies the defaults if asked to.
 func (c codec) conform(content map[string]any, defaults bool) error {
-	meta, found, err := objectmeta.GetObjectMeta(content, false)
+	given, found := content["metadata"]
+	meta, err := coerceMetadata(given)
 	if err != nil {
 		return c.decodeError(err)
 	}
+	delete(content, "metadata") // otherwise Coerce would repeat that work
 	if c.schema != nil {
 		defaulting.PruneNonNullableNullsWithoutDefaults(content, c.schema)
 		if defaults {
-			defaulting.Default(content, c.schema)
+			defaulting.Default(content, c.defaults)
 		}
 		pruning.Prune(content, c.schema, true)
-		if err := objectmeta.Coerce(nil, content, c.schema, true, false); err != nil {
+		if err := objectmeta.Coerce(nil, content, c.embedded, true, false); err != nil {
 			return c.decodeError(err)
 		}
 	}
 	if found {
-		return objectmeta.SetObjectMeta(content, meta)
+		content["metadata"] = runtime.DeepCopyJSON(meta)
 	}
 	return nil
+}
+
+// coercedMetadata spares most writes a round trip through JSON, because they leave the metadata as it is.
+var coercedMetadata recent.Memo[recent.Hash, map[string]any]
+
+// coerceMetadata returns what an ObjectMeta keeps of the given metadata. The result is shared and must not be modified.
+func coerceMetadata(given any) (map[string]any, error) {
+	return coercedMetadata.Get(recent.Content(given), func() (map[string]any, error) {
+		meta, _, err := objectmeta.GetObjectMeta(map[string]any{"metadata": given}, false)
+		if err != nil {
+			return nil, err
+		}
+		return jsonconv.ToContent(meta)
+	})
 }
 
 // Encode implements kind.Codec. A real server applies the defaults of the storage version whenever it
@@ -73,15 +97,14 @@ func (c codec) conform(content map[string]any, defaults bool) error {
 func (c codec) Encode(object runtime.Object) (map[string]any, error) {
 	content := object.(*unstructured.Unstructured).Object
 	if c.storage {
-		defaulting.Default(content, c.schema)
+		defaulting.Default(content, c.defaults)
 	}
 	return content, nil
 }
 
 // Odd implements kind.Codec.
 func (c codec) Odd(text []byte) []string {
-	var content map[string]any
-	problems, err := json.UnmarshalStrict(text, &content)
+	content, problems, err := decodeStrictly(text)
 	if err != nil || c.schema == nil {
 		return nil
 	}
@@ -94,4 +117,13 @@ func (c codec) Odd(text []byte) []string {
 		all = append(all, fmt.Sprintf("unknown field %q", path))
 	}
 	return all
+}
+
+// decodeStrictly also reports repeated keys. Parts of the metadata are shared, which pruning never enters.
+func decodeStrictly(text []byte) (content map[string]any, problems []error, err error) {
+	content = jsonconv.ParseShared(text)
+	if content == nil {
+		problems, err = json.UnmarshalStrict(text, &content)
+	}
+	return content, problems, err
 }

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
 
 // AppendJSON encodes decoded JSON (maps, slices, strings, booleans, int64, float64 and nil) and
@@ -34,6 +35,8 @@ func AppendJSON(dst []byte, v any) []byte {
 			return append(dst, frozen.Derive(x, func(m map[string]any) encoding { return appendMap(nil, m) })...)
 		}
 		return appendMap(dst, x)
+	case jsonconv.Raw:
+		return append(dst, x...)
 	case []any:
 		dst = append(dst, '[')
 		for i, e := range x {

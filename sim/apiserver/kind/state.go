@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/json"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -45,7 +46,7 @@ func (s *State) Typed(empty func() runtime.Object) (runtime.Object, error) {
 // that does not fit.
 func Typed(content map[string]any, empty func() runtime.Object) (runtime.Object, error) {
 	object := empty()
-	err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, object)
+	err := jsonconv.FromContent(content, object)
 	if err == nil {
 		return object, nil
 	}

@@ -1,0 +1,103 @@
+package apiserver
+
+import (
+	"reflect"
+	"unsafe"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
+	"github.com/vmreplay/vmreplay/sim/recent"
+)
+
+// The field sets in managedFields are often larger than the rest of an object, but they rarely change, and similar
+// objects have equal ones. Each set is therefore decoded once and encoded once.
+
+// fieldSetTexts is keyed by the address of a map. The key keeps the map alive, so no other map can get its address.
+var fieldSetTexts recent.Memo[unsafe.Pointer, []byte]
+
+// fieldSetText returns the JSON of a fieldsV1. Neither the set nor the result may be modified afterwards.
+func fieldSetText(set map[string]any) []byte {
+	encoded, _ := fieldSetTexts.Get(reflect.ValueOf(set).UnsafePointer(), func() ([]byte, error) { return kind.AppendJSON(nil, set), nil })
+	return encoded
+}
+
+// withFieldSetTexts returns a stand-in for content that kind.AppendJSON encodes faster.
+func withFieldSetTexts(content map[string]any) map[string]any {
+	entries := managedEntriesOf(content)
+	if len(entries) == 0 {
+		return content
+	}
+	encoded := make([]any, len(entries))
+	for i, e := range entries {
+		encoded[i] = e
+		if set := child(asMap(e), "fieldsV1"); set != nil {
+			encoded[i] = with(asMap(e), "fieldsV1", jsonconv.Raw(fieldSetText(set)))
+		}
+	}
+	return withManagedFields(content, encoded)
+}
+
+// withManagedFields returns content with other managedFields, or without any for nil. It copies only the top-level
+// map and the metadata.
+func withManagedFields(content map[string]any, entries any) map[string]any {
+	return with(content, "metadata", with(child(content, "metadata"), "managedFields", entries))
+}
+
+// hashEntries returns a hash of managedFields that ignores their times.
+func hashEntries(entries []any) recent.Hash {
+	var all recent.Hash
+	for _, e := range entries {
+		var sum recent.Hash
+		for key, value := range asMap(e) {
+			if set := asMap(value); set != nil {
+				sum += hashMember(key, recent.Text(fieldSetText(set)))
+			} else if key != "time" {
+				sum += hashMember(key, recent.Content(value))
+			}
+		}
+		all = hashPair(all, sum)
+	}
+	return all
+}
+
+// decodeManagedEntries converts managedFields to their Go type.
+func decodeManagedEntries(entries []any) ([]metav1.ManagedFieldsEntry, error) {
+	decoded := make([]metav1.ManagedFieldsEntry, len(entries))
+	for i, e := range entries {
+		entry := asMap(e)
+		set := child(entry, "fieldsV1")
+		if set != nil {
+			entry = with(entry, "fieldsV1", nil)
+		}
+		if err := jsonconv.FromContent(entry, &decoded[i]); err != nil {
+			return nil, err
+		}
+		if set != nil {
+			decoded[i].FieldsV1 = &metav1.FieldsV1{}
+			decoded[i].FieldsV1.SetRawBytes(fieldSetText(set))
+		}
+	}
+	return decoded, nil
+}
+
+// encodeManagedEntries converts managedFields to content. The field sets are shared and must not be modified.
+func encodeManagedEntries(entries []metav1.ManagedFieldsEntry) ([]any, error) {
+	encoded := make([]any, len(entries))
+	for i, entry := range entries {
+		set := jsonconv.FieldSet(entry.FieldsV1.GetRawBytes())
+		if set != nil {
+			entry.FieldsV1 = nil
+		}
+		content, err := jsonconv.ToContent(&entry)
+		if err != nil {
+			return nil, err
+		}
+		if set != nil {
+			content["fieldsV1"] = set
+		}
+		encoded[i] = content
+	}
+	return encoded, nil
+}
