@@ -91,7 +91,7 @@ func parseSchema(whole func() (*definition, error), gvk schema.GroupVersionKind,
 	if err := defaulting.PruneDefaults(structural); err != nil {
 		return nil, fmt.Errorf("pruning the defaults: %w", err)
 	}
-	s.codec = codec{gvk: gvk, schema: structural, storage: storage}
+	s.codec = newCodec(gvk, structural, storage)
 	return s, nil
 }
 
