@@ -22,9 +22,9 @@ type catalog struct {
 	byType         map[schema.GroupVersionKind]*resource
 	byPath         map[schema.GroupVersionResource]endpoint
 	served         []endpoint
-	converts       bool              // some kind has a conversion webhook
-	policyBindings []*resource       // the served policyBindingKinds
-	discovery      map[string][]byte // encoded discovery responses by URL path, without leading and trailing slashes
+	converts       bool                     // some kind has a conversion webhook
+	policyBindings []*resource              // the served policyBindingKinds
+	discovery      func() map[string][]byte // encoded discovery responses by URL path, without leading and trailing slashes
 	openAPI        func() map[string][]byte
 	swagger        func() swagger
 	bootstrap      sync.Map // bootstrapVariant -> *bootstrapCache
@@ -104,7 +104,8 @@ func newCatalog(release emulation.Release, given []Resource) *catalog {
 			c.serve(newResource(r, -1))
 		}
 	}
-	c.discovery = discoveryDocuments(c)
+	// Each new CRD makes a new catalog, and a client usually asks only after the last one.
+	c.discovery = sync.OnceValue(func() map[string][]byte { return discoveryDocuments(c) })
 	c.openAPI, c.swagger = sync.OnceValue(c.buildOpenAPIV3), sync.OnceValue(c.buildOpenAPIV2)
 	return c
 }

@@ -4,7 +4,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // Create stores a new object. The server keeps references into content, so the caller must not
@@ -98,7 +101,7 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if res.graceful {
 		s.addTopologyLabels(meta, text(child(object, "spec"), "nodeName"))
 	}
-	state, err := res.Rules.Create(object, s.allocated(res, ref))
+	state, err := s.applyCreateRules(res, object, ref)
 	if err != nil {
 		return nil, err
 	}
@@ -130,6 +133,15 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	}
 	o.writer = w.managerID()
 	return s.serveIfCRD(o)
+}
+
+// applyCreateRules defaults and validates a new object.
+func (s *Server) applyCreateRules(res *resource, object map[string]any, ref engine.Ref) (kind.Result, error) {
+	if res.gk == crdKind {
+		frozen.Freeze(object) // other runs send the same request, and share its decoded body
+		return outline.Create(res.Rules, object)
+	}
+	return res.Rules.Create(object, s.allocated(res, ref))
 }
 
 // createOnUpdate creates the missing object of a PUT, for the few kinds that allow it.

@@ -104,11 +104,11 @@ const maxBody = 3 << 20
 // serveOther serves requests that are not for a resource: discovery, OpenAPI and health checks.
 func (s *Server) serveOther(to *route, r *engine.Request) (*engine.Response, error) {
 	path := strings.Trim(to.info.Path, "/")
-	if found := s.catalog.discovery[path]; found != nil {
+	if found := s.catalog.discovery()[path]; found != nil {
 		if r.Method != http.MethodGet {
 			return nil, noSuchPath()
 		}
-		if all := s.catalog.discovery[aggregatedType+path]; all != nil && wantsAggregated(r.Header["Accept"]) {
+		if all := s.catalog.discovery()[aggregatedType+path]; all != nil && wantsAggregated(r.Header["Accept"]) {
 			return &engine.Response{Status: http.StatusOK, Header: aggregatedHeader, Body: all}, nil
 		}
 		return jsonResponse(http.StatusOK, found), nil

@@ -70,8 +70,8 @@ func validate(content map[string]any) (kind.Result, error) {
 			known[part] = meta[part]
 		}
 	}
-	return crdRules().Create(map[string]any{"apiVersion": content["apiVersion"], "kind": content["kind"],
-		"metadata": known, "spec": content["spec"]}, nil)
+	return outline.Create(crdRules(), map[string]any{"apiVersion": content["apiVersion"], "kind": content["kind"],
+		"metadata": known, "spec": content["spec"]})
 }
 
 // define validates a whole CRD. It returns the kind, and the CRD with its defaults.
