@@ -35,6 +35,8 @@ var Patches = []*patch.Patch{
 	envtestPorts,
 	envtestCertificates,
 	envtestCRDFiles,
+	envtestCRDProtobuf,
+	envtestConvertibles,
 	ginkgoSpecs,
 	ginkgoFailures,
 	gomegaWaits,

@@ -1,7 +1,6 @@
 package guest
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"iter"
 	"reflect"
@@ -22,13 +21,13 @@ type message interface {
 const crdKind, crdVersion = "CustomResourceDefinition", "apiextensions.k8s.io/v1"
 
 // decode has a goroutine of its own, so that the caller's random choices do not depend on what the folder holds.
-func (dir crdFolder) decode(document []byte, crd any, decode func() error) error {
+func (dir crdFolder) decode(document documentHash, crd any, decode func() error) error {
 	m, ok := crd.(message)
 	if !ok || dir == "" {
 		return decode()
 	}
 	done := make(chan error)
-	go func() { done <- loadCRD(fmt.Sprintf("%s/%x.crd", dir, sha256.Sum256(document)), m, decode) }()
+	go func() { done <- loadCRD(fmt.Sprintf("%s/%x.crd", dir, document), m, decode) }()
 	return <-done
 }
 

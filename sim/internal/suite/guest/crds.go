@@ -11,11 +11,21 @@ import (
 //go:linkname decodeHook sigs.k8s.io/controller-runtime/pkg/envtest.vmreplayDecode
 var decodeHook func(document []byte, crd any, decode func() error) error
 
+// crdsAsProtobuf makes envtest install CRDs as protobuf. That pays only in a search, whose runs share the API server's
+// conversions.
+//
+//go:linkname crdsAsProtobuf sigs.k8s.io/controller-runtime/pkg/envtest.vmreplayCRDsAsProtobuf
+var crdsAsProtobuf bool
+
+// A documentHash identifies the YAML of a CRD.
+type documentHash [sha256.Size]byte
+
 // A crdCache holds decoded CRDs by the hash of their YAML. A suite with an Environment for each test would otherwise spend
 // much of its time on decoding the same files.
-type crdCache map[[sha256.Size]byte]reflect.Value
+type crdCache map[documentHash]reflect.Value
 
-func (c crdCache) decode(document []byte, crd any, decode func() error) error {
+// decode asks the folder for a document that the cache lacks.
+func (c crdCache) decode(folder crdFolder, document []byte, crd any, decode func() error) error {
 	enterSimulator()
 	defer leaveSimulator()
 	key := sha256.Sum256(document)
@@ -24,7 +34,7 @@ func (c crdCache) decode(document []byte, crd any, decode func() error) error {
 		return nil
 	}
 	var err error
-	asSuite(func() { err = decode() })
+	asSuite(func() { err = folder.decode(key, crd, decode) })
 	if err == nil {
 		c[key] = deepCopy(reflect.ValueOf(crd))
 	}

@@ -64,7 +64,7 @@ func installEnvtest(h *host, l *loops, runner string) {
 	validityMargin = 4 * 365 * 24 * time.Hour // started programs check certificates against the real clock
 	decoded := crdCache{}
 	decodeHook = func(document []byte, crd any, decode func() error) error {
-		return decoded.decode(document, crd, func() error { return h.crds.decode(document, crd, decode) })
+		return decoded.decode(h.crds, document, crd, decode)
 	}
 	routeHook = func(t *http.Transport, r *http.Request) http.RoundTripper {
 		if goroutine() == 0 || r.URL == nil {

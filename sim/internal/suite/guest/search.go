@@ -41,7 +41,9 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 		f.Deadlock = deadlockAtFailure(test, h.scopes)
 		h.note(wire.GuestEvent{Failure: f, Test: name})
 	})
-	l.changed, h.crds = installPolling(), crdFolder(s.Folder)
+	l.changed = installPolling()
+	h.crds = crdFolder(s.Folder)
+	crdsAsProtobuf = true
 	onEventually = func(limit, interval time.Duration) {
 		if goroutine() == 0 {
 			return

@@ -77,7 +77,7 @@ type FailedAssertion struct {
 	Stack []StackLine
 	// DataRace is set if the failure is a report of the race detector.
 	DataRace *DataRace `json:",omitempty"`
-	// Deadlock is set if the test hangs, or fails while goroutines wait in vain for a lock.
+	// Deadlock is set if the test hangs, or fails while goroutines wait for a lock that they never get.
 	Deadlock *Deadlock `json:",omitempty"`
 	// IsCrash reports that the failure is a panic or a fatal error that ends the binary.
 	IsCrash bool `json:",omitempty"`
