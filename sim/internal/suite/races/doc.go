@@ -5,7 +5,8 @@
 //
 //  1. A reference run records the operations of each test. trials.go derives from them what is worth trying, such as
 //     "the controller's create of a ConfigMap is late".
-//  2. Each round of the search runs all tests, and gives each its next trial (rounds.go). The spec fails.
+//  2. Each round of the search gives each test its next trial (rounds.go). Later rounds leave out the tests that have none
+//     left (shortlist.go). The spec fails.
 //  3. shrink_specs.go runs the spec without the others, and shrink.go removes the faults that the failure does not need.
 //  4. verdict.go repeats the failure with a test that waits before it reads. The spec then passes, so the race is the test's.
 //  5. cause.go names the two operations that race. The line of the read identifies the Race, so other specs that fail

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A round is one run of all selected tests.
+// A round is one run of the selected tests, or of those in which it has something to vary.
 type round struct {
 	number int
 	seed   uint64
@@ -21,7 +21,7 @@ type round struct {
 	isNarrowed bool // see rounds.narrow
 }
 
-// rounds generates the rounds of a suite. They depend only on the reference run, so shards can divide them by number.
+// rounds generates the rounds of a suite. They depend only on runs without faults, so shards can divide them by number.
 type rounds struct {
 	seed     uint64
 	subjects []*subject
@@ -32,8 +32,9 @@ type rounds struct {
 	company func(number int) []string
 	tests   []string // suite.FaultPlan.Tests
 	stalls  stallRounds
-	// units is nil if every round runs all selected tests.
-	units map[string]*unit
+	// units is nil unless the suite has no requests. Most tests of such a suite have nothing to vary, and no cluster connects them.
+	units     map[string]*unit
+	shortlist shortlist
 	// hasSpecs reports that the seed shuffles the tests, which a round that names its tests would prevent.
 	hasSpecs bool
 }
@@ -67,11 +68,16 @@ func (all *rounds) next() round {
 	if !all.hasSpecs {
 		all.narrow(&r, func(*subject) bool { return true })
 	}
+	isChance := r.number%all.wholeInterval() == 0
+	if !isChance && all.usesShortlist() {
+		r.plan.Tests = all.shortlist.tests
+	}
 	for i, s := range all.subjects {
 		switch {
-		case r.number%chanceInterval == 0:
+		case isChance:
 		case len(s.untried) > 0 && company == nil:
-			r.plan.Rules[s.name], r.covers[s.name] = all.deal(s), true
+			r.plan.Rules[s.name] = all.deal(s).rule
+			r.covers[s.name] = true
 		default:
 			r.plan.Rules[s.name] = s.randomRule(rand.New(rand.NewPCG(all.seed+uint64(i)<<32, uint64(r.number))))
 		}
@@ -85,11 +91,22 @@ func (all *rounds) next() round {
 }
 
 // deal takes a test's next trial. Within a rank, that is the one whose place the other tests have covered least.
-func (all *rounds) deal(s *subject) suite.Rule {
-	best := slices.MinFunc(s.untried, func(a, b trial) int { return cmp.Or(a.rank-b.rank, all.uses[a.place]-all.uses[b.place]) })
+func (all *rounds) deal(s *subject) trial {
+	best := slices.MinFunc(s.untried, func(a, b trial) int {
+		return cmp.Or(all.currentRank(a)-all.currentRank(b), all.uses[a.place]-all.uses[b.place])
+	})
 	all.uses[best.place]++
 	s.untried = slices.DeleteFunc(s.untried, func(t trial) bool { return t.place == best.place })
-	return best.rule
+	return best
+}
+
+// currentRank puts a trial last once another test has covered its place. A broad trial keeps its rank, because it is about
+// the test's own steps.
+func (all *rounds) currentRank(t trial) int {
+	if t.rank == rankBroad || all.uses[t.place] == 0 {
+		return t.rank
+	}
+	return t.rank + rankSecond
 }
 
 // rest returns a round with the trials that another one has not reached, as after a failure in an Ordered container.

@@ -73,7 +73,7 @@ func newSearch(s *BuiltSuite, o Options) *search {
 		options:     o,
 		stint:       math.MaxInt,
 		isUnvaried:  map[string]bool{},
-		rounds:      rounds{seed: s.Seed, uses: map[string]int{}, stalls: stallRounds{uses: map[wire.StackLine]int{}}},
+		rounds:      rounds{seed: s.Seed, uses: map[string]int{}, stalls: newStallRounds()},
 		docket:      docket{analysed: map[string]int{}, explained: map[string]*Race{}},
 	}
 }
@@ -90,9 +90,12 @@ func (s *search) explore(t *loop.T) {
 	}
 	for !t.Stopped() && s.hasBudget() {
 		t.Reorder(loop.SuiteRound.InTurn(s.cost))
+		if s.rounds.isShortlistDue() {
+			s.updateShortlist(t)
+		}
 		var asked []round
 		cases := func(yield func(loop.Case) bool) {
-			for n := 0; n < s.stint && s.hasBudget(); {
+			for n := 0; n < s.stint && s.hasBudget() && !s.rounds.isShortlistDue(); {
 				r := s.rounds.next()
 				s.rivals.join(r)
 				if s.options.Shards > 0 && (r.number-1)%s.options.Shards != s.options.Shard-1 {
@@ -179,6 +182,12 @@ func (s *search) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.TestRun
 func (s *search) chooseSubjects(r *suite.SuiteResult) {
 	hasGoal := s.options.Goal != nil
 	tests := treeOf(r)
+	hasSubtests := map[string]bool{}
+	for _, test := range r.Tests {
+		for _, parent := range test.Parents {
+			hasSubtests[parent] = true
+		}
+	}
 	for _, test := range r.Tests {
 		passesAtOnce := test.State == wire.Passed && test.Failure == nil && test.FailedAttempt == nil
 		isParent := test.State == wire.Failed && test.Failure == nil // only a subtest has failed
@@ -190,7 +199,7 @@ func (s *search) chooseSubjects(r *suite.SuiteResult) {
 		one.untried = one.trials()
 		if !hasGoal && r.Operations == 0 && !one.canStall() && !dependsOnChance(test) {
 			s.isUnvaried[test.Name] = true
-			if !slices.ContainsFunc(r.Tests, func(other *suite.TestRun) bool { return slices.Contains(other.Parents, test.Name) }) {
+			if !hasSubtests[test.Name] {
 				s.Unvaried = append(s.Unvaried, test.Name) // a parent counts through its subtests
 			}
 			continue
@@ -202,8 +211,12 @@ func (s *search) chooseSubjects(r *suite.SuiteResult) {
 		}
 	}
 	s.rounds.hasSpecs = len(r.Order) > 0
-	if !hasGoal && r.Operations == 0 && !s.rounds.anySubject((*subject).hasRequests) {
-		s.rounds.units = unitsOf(r)
+	switch {
+	case hasGoal:
+	case r.Operations == 0 && !s.rounds.anySubject((*subject).hasRequests):
+		s.rounds.units = unitsOf(r, syncPointsOf)
+	default:
+		s.rounds.shortlist = shortlistOf(r)
 	}
 }
 

@@ -12,20 +12,34 @@ type stallRounds struct {
 	dealt int
 	// uses counts the trials at each line that have been dealt, in all tests.
 	uses map[wire.StackLine]int
+	// tests counts the tests that have had each trial.
+	tests map[stallTrial]int
+}
+
+func newStallRounds() stallRounds {
+	return stallRounds{uses: map[wire.StackLine]int{}, tests: map[stallTrial]int{}}
 }
 
 const (
 	// Late and failed requests find more in a test that has any, so they get the first requestRounds. Until their trials
-	// are all dealt, stalls then get one round in each chanceInterval, and afterwards every other round.
+	// are all dealt, stalls then get one round in each wholeInterval, and afterwards every other round.
 	requestRounds = 32
 	// noiseInterval says which of the rounds with stalls have random ones while trials are left.
 	noiseInterval = 4
 	// usesPerRank is how many trials at a line make the next one there as promising as a first one of the next rank.
 	usesPerRank = 8
+	// A trial goes last once coveringTests tests have had it. One is too few, because only some tests notice a given order.
+	coveringTests = 4
+	// coveredPenalty exceeds the score of every other trial.
+	coveredPenalty = 1000
 )
 
 func (all *rounds) anySubject(matches func(*subject) bool) bool {
 	return slices.ContainsFunc(all.subjects, matches)
+}
+
+func (all *rounds) subjectsThat(matches func(*subject) bool) []*subject {
+	return slices.DeleteFunc(slices.Clone(all.subjects), func(s *subject) bool { return !matches(s) })
 }
 
 func (s *subject) canStall() bool       { return s.stalls != nil }
@@ -41,7 +55,7 @@ func (all *rounds) isStallRound(number int) bool {
 	case !all.anySubject((*subject).hasRequests):
 		return number%chanceInterval != 0
 	case all.anySubject((*subject).hasTrials):
-		return number > requestRounds && number%chanceInterval == 1
+		return number > requestRounds && number%all.wholeInterval() == 1
 	}
 	return number > requestRounds && number%2 == 1
 }
@@ -77,9 +91,23 @@ func (all *rounds) withStalls(r round) round {
 
 // deal takes a test's next trial.
 func (all *stallRounds) deal(s *stallSurvey) wire.StallPlan {
-	score := func(t stallTrial) int { return t.rank*usesPerRank + min(all.uses[t.site], 2*usesPerRank) }
-	best := slices.MinFunc(s.untried, func(a, b stallTrial) int { return score(a) - score(b) })
+	scores := make([]int, len(s.untried))
+	for i, t := range s.untried {
+		scores[i] = all.score(t)
+	}
+	best := s.untried[slices.Index(scores, slices.Min(scores))]
 	all.uses[best.site]++
+	all.tests[best]++
 	s.untried = slices.DeleteFunc(s.untried, func(t stallTrial) bool { return t == best })
 	return wire.StallPlan{Stalls: []wire.PlannedStall{best.PlannedStall}, OnlyStalls: true}
+}
+
+// score is lowest for the trial that should go first.
+func (all *stallRounds) score(t stallTrial) int {
+	uses := all.uses[t.site]
+	score := t.rank*usesPerRank + min(uses, 2*usesPerRank)
+	if uses >= coveringTests && all.tests[t] >= coveringTests {
+		score += coveredPenalty
+	}
+	return score
 }

@@ -157,7 +157,7 @@ func stallsOnlyTest(stalls []wire.AppliedStall) bool {
 func judgeLastingStall(a *analysis, stalls []wire.AppliedStall, over, limit time.Duration) verdict {
 	var evidence []string
 	if limit > 0 && a.failing.End > over {
-		evidence = append(evidence, fmt.Sprintf("the test waits in vain for its limit of %v, and for a longer one", limit))
+		evidence = append(evidence, fmt.Sprintf("the test times out after %v, and also fails with a longer time limit", limit))
 		if len(a.failing.Operations) > 0 {
 			resynced := a.resynced(a.schedule, (over+a.failing.End)/2)
 			if a.getsFurther(resynced) && !stallsOnlyTest(stalls) {

@@ -2,7 +2,6 @@ package races
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -11,11 +10,11 @@ import (
 )
 
 // A unit holds tests that a round runs together or not at all: a Go test with its subtests, an Ordered container, or all
-// parallel tests. Only a suite without requests has units. Most of its tests have nothing to vary, and no cluster connects them.
+// parallel tests.
 type unit struct {
 	// tests includes the Go tests around them.
 	tests []string
-	// points counts their synchronization points, as a measure of their cost.
+	// points is a measure of their cost.
 	points int
 	// credit grows with each round that wants the unit, which runs when the credit covers its points.
 	credit int
@@ -26,7 +25,7 @@ type unit struct {
 const pointsPerRound = 50_000
 
 // unitsOf returns the unit of each test of a reference run, by name.
-func unitsOf(r *suite.SuiteResult) map[string]*unit {
+func unitsOf(r *suite.SuiteResult, pointsOf func(*suite.TestRun) int) map[string]*unit {
 	const parallel = "(parallel)"
 	topOf := func(t *suite.TestRun) string { return append(slices.Clip(t.Parents), t.Name)[0] }
 	keys := map[string]string{}
@@ -52,27 +51,46 @@ func unitsOf(r *suite.SuiteResult) map[string]*unit {
 		}
 		u := byKey[key]
 		u.tests = append(u.tests, t.Name)
-		if t.Sync != nil {
-			u.points += t.Sync.Points
-		}
+		u.points += pointsOf(t)
 		byName[t.Name] = u
 	}
 	return byName
 }
 
-// narrow makes a round run only the units of the wanted subjects, and of those only the ones that are due. It returns the
-// wanted subjects that run. At least one subject must be wanted.
-func (all *rounds) narrow(r *round, isWanted func(*subject) bool) []*subject {
-	wanted := slices.DeleteFunc(slices.Clone(all.subjects), func(s *subject) bool { return !isWanted(s) })
-	if all.units == nil {
-		return wanted
+func syncPointsOf(t *suite.TestRun) int {
+	if t.Sync == nil {
+		return 0
 	}
-	var units []*unit
-	for _, s := range wanted {
-		if u := all.units[s.name]; !slices.Contains(units, u) {
+	return t.Sync.Points
+}
+
+// unitsFor returns the units of some subjects, each once. byName may be nil.
+func unitsFor(subjects []*subject, byName map[string]*unit) (units []*unit) {
+	isListed := map[*unit]bool{}
+	for _, s := range subjects {
+		if u := byName[s.name]; u != nil && !isListed[u] {
+			isListed[u] = true
 			units = append(units, u)
 		}
 	}
+	return units
+}
+
+func testsIn(units []*unit) (tests []string) {
+	for _, u := range units {
+		tests = append(tests, u.tests...)
+	}
+	return tests
+}
+
+// narrow makes a round run only the units of the wanted subjects, and of those only the ones that are due. It returns the
+// wanted subjects that run. At least one subject must be wanted.
+func (all *rounds) narrow(r *round, isWanted func(*subject) bool) []*subject {
+	wanted := all.subjectsThat(isWanted)
+	if all.units == nil {
+		return wanted
+	}
+	units := unitsFor(wanted, all.units)
 	cheapest := slices.MinFunc(units, func(a, b *unit) int { return a.points - b.points })
 	isDue := map[*unit]bool{}
 	r.plan.Tests = nil
@@ -90,20 +108,24 @@ func (all *rounds) narrow(r *round, isWanted func(*subject) bool) []*subject {
 
 // checkUnits makes every round run all tests if one that can stall fails without the others, because it builds on them.
 func (s *search) checkUnits(t *loop.T) {
-	plan := &suite.FaultPlan{}
-	isListed := map[*unit]bool{nil: true}
-	for _, one := range s.rounds.subjects {
-		if u := s.rounds.units[one.name]; one.canStall() && !isListed[u] && u.points <= pointsPerRound {
-			isListed[u] = true
-			plan.Tests = append(plan.Tests, u.tests...)
-		}
+	units := unitsFor(s.rounds.subjectsThat((*subject).canStall), s.rounds.units)
+	units = slices.DeleteFunc(units, func(u *unit) bool { return u.points > pointsPerRound })
+	distinct := map[*unit]bool{}
+	for _, u := range s.rounds.units {
+		distinct[u] = true
 	}
-	leavesOut := slices.ContainsFunc(slices.Collect(maps.Values(s.rounds.units)), func(u *unit) bool { return !isListed[u] })
-	if plan.Tests == nil || !leavesOut {
+	if len(units) == 0 || len(units) == len(distinct) {
 		return
 	}
+	plan := &suite.FaultPlan{}
+	plan.Tests = testsIn(units)
 	r := s.run(t, s.Suite.Case(s.Suite.Seed, plan))
-	if r != nil && slices.ContainsFunc(r.Tests, func(test *suite.TestRun) bool { return test.Failure != nil && s.isSubject(test.Name) }) {
+	if r != nil && s.failsSubject(r) {
 		s.rounds.units = nil
 	}
+}
+
+// failsSubject reports whether a searched test has failed in a run.
+func (s *search) failsSubject(r *suite.SuiteResult) bool {
+	return slices.ContainsFunc(r.Tests, func(test *suite.TestRun) bool { return test.Failure != nil && s.isSubject(test.Name) })
 }

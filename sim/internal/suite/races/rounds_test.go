@@ -1,0 +1,84 @@
+package races
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// unevenModel has a costly spec with few trials, and after it a cheap one with many. The latter calls alone if it runs first.
+func unevenModel(t *testing.T, alone func(*play)) *model {
+	polls := func(p *play) {
+		for range 1000 {
+			_, p.End = p.request(wire.ActorTest, "get", "Secret", "expectSecret", p.End)
+		}
+	}
+	return newModel(t, modelSpec{"polls", polls}, modelSpec{"creates", func(p *play) {
+		if p.earlier.Test("polls") == nil {
+			alone(p)
+		} else {
+			createsManyKinds(p)
+		}
+	}})
+}
+
+func createsManyKinds(p *play) {
+	for i := range 6 {
+		_, p.End = p.ensure(fmt.Sprint("Kind", i), p.End)
+	}
+}
+
+func TestRoundsLeaveOutSpecsWithoutTrials(t *testing.T) {
+	for name, c := range map[string]struct {
+		alone     func(*play)
+		leavesOut bool
+	}{
+		"independent specs":           {createsManyKinds, true},
+		"a spec that fails alone":     {func(p *play) { createsManyKinds(p); brokenSpec(p) }, false},
+		"a spec that does less alone": {soundSpec, false},
+	} {
+		m := unevenModel(t, c.alone)
+		r := m.search(Options{Budget: 50})
+		leavesOut := slices.ContainsFunc(m.rounds, func(r *suite.SuiteResult) bool { return len(r.Tests) == 1 })
+		expectEqual(t, name+": a round leaves a spec out", leavesOut, c.leavesOut)
+		expectEqual(t, name+": trials that have run", r.Tried, r.Trials)
+		expectEqual(t, name+": specs in the last round", len(m.rounds[len(m.rounds)-1].Tests), 2)
+	}
+}
+
+func TestJobsAndShardsLeaveOutTheSameSpecs(t *testing.T) {
+	const budget, shards = 30, 3
+	whole := unevenModel(t, createsManyKinds)
+	whole.search(Options{Budget: budget})
+	parts := unevenModel(t, createsManyKinds)
+	for i := range shards {
+		parts.search(Options{Budget: budget, Jobs: 4, Shard: i + 1, Shards: shards})
+	}
+	expectEqual(t, "rounds", parts.schedules(), whole.schedules())
+}
+
+func TestPlacesThatOtherSpecsHaveCoveredComeLast(t *testing.T) {
+	all := &rounds{uses: map[string]int{"broad": 1, "covered": 1}}
+	s := &subject{untried: []trial{{place: "covered", rank: rankPlace}, {place: "new", rank: rankSecond}, {place: "broad", rank: rankBroad}}}
+	var order []string
+	for s.hasTrials() {
+		order = append(order, all.deal(s).place)
+	}
+	expectEqual(t, "order", order, []string{"broad", "new", "covered"})
+}
+
+func TestStallsThatOtherTestsHaveHadComeLast(t *testing.T) {
+	shared := stallTrial{PlannedStall: wire.PlannedStall{Delay: time.Second}}
+	own := stallTrial{PlannedStall: wire.PlannedStall{Delay: time.Minute}, rank: 5}
+	all := newStallRounds()
+	for range coveringTests {
+		expectEqual(t, "stall of an early test", all.deal(&stallSurvey{untried: []stallTrial{shared, own}}).Stalls[0], shared.PlannedStall)
+	}
+	late := &stallSurvey{untried: []stallTrial{shared, own}}
+	expectEqual(t, "first stall of a later test", all.deal(late).Stalls[0], own.PlannedStall)
+	expectEqual(t, "its second stall", all.deal(late).Stalls[0], shared.PlannedStall)
+}
