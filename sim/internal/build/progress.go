@@ -18,6 +18,8 @@ type progress struct {
 	cache    *cache.BuildCache
 	// announceAfter is how long a build may take before it is announced.
 	announceAfter time.Duration
+	// runsTests reports that the go command goes on after its build, so progress is shown only while its tools work.
+	runsTests bool
 }
 
 func newProgress(messages io.Writer, stored *cache.BuildCache) progress {

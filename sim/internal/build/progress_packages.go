@@ -24,20 +24,25 @@ type packageMeter interface {
 const linking = "(link)"
 
 // countScript is a -toolexec wrapper that appends each compiled package to the file $1. It takes the place of
-// go build -v, which go test does not have.
-const countScript = `log=$1
-shift
+// go build -v, which go test does not have. vet only touches the file. If $2 is false, an empty file stands in for each
+// binary, because go test has no flag for compiling without linking.
+const countScript = `log=$1 links=$2
+shift 2
 [ "$2" = -V=full ] && exec "$@"
 case $1 in
 */compile) "$@" || exit; echo "$TOOLEXEC_IMPORTPATH" 2>/dev/null >>"$log"; exit 0 ;;
-*/link) echo '` + linking + `' 2>/dev/null >>"$log" ;;
+*/vet) touch -c "$log" 2>/dev/null ;;
+*/link)
+	[ "$links $2" = "false -o" ] && exec touch "$3"
+	echo '` + linking + `' 2>/dev/null >>"$log" ;;
 esac
 exec "$@"
 `
 
 // countPackages shows the progress of a build with the given flags until stop is called. It returns the flags to add
-// to that build. It does nothing without a meter, or if the build has another -toolexec.
-func (p progress) countPackages(tool *gocmd.GoTool, flags, packages []string) (added []string, stop func()) {
+// to that build. It does nothing without a meter, or if the build has another -toolexec. links is false for a build whose
+// binaries nobody needs.
+func (p progress) countPackages(tool *gocmd.GoTool, flags, packages []string, links bool) (added []string, stop func()) {
 	meter, ok := p.messages.(packageMeter)
 	if !ok || gocmd.HasFlag(slices.Concat(tool.UserFlags(), flags), "-toolexec") {
 		return nil, func() {}
@@ -51,11 +56,12 @@ func (p progress) countPackages(tool *gocmd.GoTool, flags, packages []string) (a
 		return nil, func() {}
 	}
 	log.Close()
-	count := &packageCount{tool: *tool, args: slices.Concat(flags, packages), log: log.Name()}
+	count := &packageCount{tool: *tool, args: slices.Concat(flags, packages), log: log.Name(), runsTests: p.runsTests}
+	count.hasOneBinary = len(packages) == 1 && !strings.Contains(packages[0], "...")
 	ctx, cancel := context.WithCancel(context.Background())
 	var watching sync.WaitGroup
 	watching.Go(func() { count.watch(ctx, meter, p.announceAfter) })
-	return []string{fmt.Sprintf("-toolexec=sh %s %s", gocmd.QuoteFlag(script), gocmd.QuoteFlag(count.log))}, func() {
+	return []string{fmt.Sprintf("-toolexec=sh %s %s %t", gocmd.QuoteFlag(script), gocmd.QuoteFlag(count.log), links)}, func() {
 		cancel()
 		watching.Wait()
 		os.Remove(count.log)
@@ -67,6 +73,10 @@ type packageCount struct {
 	tool gocmd.GoTool // a copy, because the build changes its own
 	args []string     // the flags and the packages
 	log  string
+	// runsTests is as in progress.
+	runsTests bool
+	// hasOneBinary reports that nothing is compiled after the linker has started.
+	hasOneBinary bool
 	// all holds the packages that the build has compiled or will compile. It is nil until they are listed.
 	all map[string]bool
 }
@@ -80,6 +90,9 @@ func (p *packageCount) watch(ctx context.Context, meter packageMeter, after time
 		case <-ctx.Done():
 			return
 		case <-time.After(wait):
+		}
+		if p.runsTests && p.isIdleFor(every/2) {
+			continue
 		}
 		if p.all == nil {
 			var err error
@@ -104,6 +117,11 @@ func (p *packageCount) watch(ctx context.Context, meter packageMeter, after time
 	}
 }
 
+func (p *packageCount) isIdleFor(d time.Duration) bool {
+	info, err := os.Stat(p.log)
+	return err != nil || time.Since(info.ModTime()) > d
+}
+
 // compiled reads the log.
 func (p *packageCount) compiled() (done map[string]bool, links bool) {
 	text, _ := os.ReadFile(p.log) // without it, there is no progress to show
@@ -113,7 +131,7 @@ func (p *packageCount) compiled() (done map[string]bool, links bool) {
 			done[pkg] = true
 		}
 	}
-	links = done[linking]
+	links = done[linking] && p.hasOneBinary
 	delete(done, linking)
 	return done, links
 }

@@ -82,7 +82,7 @@ func TestPackagesAreCounted(t *testing.T) {
 	if _, err := b.Go.Run("build", "testing/internal/testdeps"); err != nil {
 		t.Fatal(err)
 	}
-	counting, stop := shown.countPackages(b.Go, nil, []string{"."})
+	counting, stop := shown.countPackages(b.Go, nil, []string{"."}, true)
 	defer stop()
 	for _, step := range []struct {
 		command string
@@ -96,7 +96,7 @@ func TestPackagesAreCounted(t *testing.T) {
 			t.Fatalf("after go %s: got %v, want %v", step.command, got, want)
 		}
 	}
-	if flags, _ := shown.countPackages(b.Go, []string{"-toolexec=own"}, nil); flags != nil {
+	if flags, _ := shown.countPackages(b.Go, []string{"-toolexec=own"}, nil, true); flags != nil {
 		t.Errorf("got %q, which would replace the user's -toolexec", flags)
 	}
 }

@@ -1,6 +1,7 @@
 package build
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"os"
@@ -45,6 +46,8 @@ const (
 	guestImport     = "package testdeps\n\nimport _ \"vmreplay/guest\"\n"
 )
 
+const vetOff = "-vet=off"
+
 // SuiteTests describes the test binaries of some packages. If the library has the package guest, each of them links it.
 type SuiteTests struct {
 	// Packages are arguments of go test.
@@ -58,6 +61,10 @@ type SuiteTests struct {
 	Files map[string][]byte
 	// Imports holds the import paths of all packages of the binaries, if the caller knows them.
 	Imports map[string]bool
+	// RunsOutside builds tests that run outside the simulation, from the same compiled packages as far as possible.
+	RunsOutside bool
+	// VetFlag is the flag -vet of go test. Without it, vet is off.
+	VetFlag string
 	// Title names a slow build for the user.
 	Title string
 	// Debug, if set, builds for a debugger.
@@ -88,18 +95,30 @@ func (b *Builder) compileSuite(t *target, title, out string) error {
 // arguments, runs the command, and then calls done.
 //
 // Such a command prints the compiler's errors and runs tests, so it cannot be repeated without a patch. SuiteCommand
-// therefore first builds s.Packages into out, unless the cache knows which patches compile with these libraries.
+// therefore first builds s.Packages into out, unless Go's build cache has these libraries with the patches that compile.
 func (b *Builder) SuiteCommand(s SuiteTests, out string) (_ *exec.Cmd, done func(), _ error) {
 	end, err := b.Cache.BeginBuild()
 	if err != nil {
 		return nil, nil, err
+	}
+	if s.VetFlag != "" {
+		b.aliasParent = b.Go.BuildCache()
 	}
 	flags, err := b.suiteFlags(s, out)
 	if err != nil {
 		end()
 		return nil, nil, err
 	}
-	return b.Go.Command(slices.Concat([]string{"test", "-vet=off"}, flags, b.Go.BuildFlags())...), end, nil
+	flags = append(flags, b.Go.BuildFlags()...)
+	args := append([]string{"test", cmp.Or(s.VetFlag, vetOff)}, flags...)
+	if len(s.Packages) == 0 {
+		return b.Go.Command(args...), end, nil
+	}
+	counting, stop := b.progress.duringTests().countPackages(b.Go, slices.Concat(flags, s.Flags), s.Packages, true)
+	return b.Go.Command(append(args, counting...)...), func() {
+		stop()
+		end()
+	}, nil
 }
 
 func (b *Builder) suiteFlags(s SuiteTests, out string) ([]string, error) {
@@ -130,6 +149,15 @@ func (b *Builder) learnBrokenPatches(t *target, title, out string) error {
 	if err == nil {
 		return nil
 	}
+	unlock, err := lockFirstBuild(b)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	err = b.loadRecord(record)
+	if err == nil { // another process was first
+		return nil
+	}
 	err = b.compileSuite(t, title, out)
 	if _, isUsers := errors.AsType[*CompileError](err); isUsers {
 		return nil // go test reports it in its own format, and runs the other packages
@@ -137,7 +165,7 @@ func (b *Builder) learnBrokenPatches(t *target, title, out string) error {
 	if err != nil {
 		return err
 	}
-	return b.saveRecord(record)
+	return b.saveRecord(t, record)
 }
 
 func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
@@ -148,12 +176,14 @@ func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 	}
 	maps.Copy(library, s.Library)
 	t := &target{
-		packages: s.Packages,
-		flags:    s.Flags,
-		files:    b.newOverlay(),
-		missing:  missingInCopy(filepath.Join(src, libraryFolder, "lockstep")),
-		isSuite:  true,
-		imports:  s.Imports,
+		packages:    s.Packages,
+		flags:       s.Flags,
+		files:       b.newOverlay(),
+		missing:     missingInCopy(filepath.Join(src, libraryFolder, "lockstep")),
+		isSuite:     true,
+		imports:     s.Imports,
+		runsOutside: s.RunsOutside,
+		vetFlag:     s.VetFlag,
 	}
 	for name, text := range library {
 		t.files.put(filepath.Join(src, libraryFolder, name), text, libraryFolder+"/"+name)

@@ -1,19 +1,28 @@
 package build
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
+	"syscall"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/cache"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// A patchRecord says that a suite has been built with certain versions of Go and of the libraries. It holds the patches
-// that did not compile, by their indexes in Builder.patches.
-type patchRecord map[int]Misfit
+// A patchRecord says that a suite has been built with certain versions of Go and of the libraries.
+type patchRecord struct {
+	// Broken holds the patches that did not compile, by their indexes in Builder.patches.
+	Broken map[int]Misfit
+	// Compiled holds the files of some patched packages in Go's build cache. The record is void without one of them.
+	Compiled []string
+}
 
 // recordPath returns the file of the patchRecord for a target. Its key covers all that decides whether a patch compiles.
 func (b *Builder) recordPath(t *target) (string, error) {
@@ -34,7 +43,7 @@ func (b *Builder) recordPath(t *target) (string, error) {
 		}
 	}
 	digest, err := b.Go.Digest(needed, files)
-	key := b.key(append([]string{digest}, t.flags...)...)
+	key := b.key(append([]string{digest, b.Go.BuildCache(), t.vetFlag, strconv.FormatBool(t.runsOutside)}, t.flags...)...)
 	return b.Cache.Path(key + ".patches"), err
 }
 
@@ -48,24 +57,77 @@ func (b *Builder) loadRecord(path string) error {
 	if err := json.Unmarshal(text, &record); err != nil {
 		return err
 	}
+	for _, file := range record.Compiled {
+		if _, err := os.Stat(file); err != nil {
+			return err
+		}
+	}
 	for i, p := range b.patches {
-		if misfit, isBroken := record[i]; isBroken {
+		if misfit, isBroken := record.Broken[i]; isBroken {
 			b.broken[p] = misfit
 		}
 	}
 	return cache.WriteFile(path, text) // this records the use
 }
 
-func (b *Builder) saveRecord(path string) error {
-	record := patchRecord{}
+func (b *Builder) saveRecord(t *target, path string) error {
+	compiled, err := compiledFiles(b, t)
+	if err != nil {
+		return err
+	}
+	record := patchRecord{Broken: map[int]Misfit{}, Compiled: compiled}
 	for p, misfit := range b.broken {
-		record[slices.Index(b.patches, p)] = misfit
+		record.Broken[slices.Index(b.patches, p)] = misfit
 	}
 	text, err := json.Marshal(record)
 	if err != nil {
 		return err
 	}
 	return cache.WriteFile(path, text)
+}
+
+// compiledFiles returns the files in Go's build cache of the runtime and of the patched libraries of a built target.
+func compiledFiles(b *Builder, t *target) (compiled []string, _ error) {
+	files, err := b.overlayFor(t)
+	if err != nil {
+		return nil, err
+	}
+	flags, err := b.flagsFor(t, files)
+	if err != nil {
+		return nil, err
+	}
+	args := slices.Concat([]string{"-e", "-export", "-json=Export"}, flags, t.flags, []string{"-cover=false", "runtime"})
+	for _, p := range b.patchesFor(t) {
+		if t.imports[p.ImportPath()] {
+			args = append(args, p.ImportPath())
+		}
+	}
+	listed, err := b.Go.List(args...)
+	for i := range listed {
+		if listed[i].Export != "" {
+			compiled = append(compiled, listed[i].Export)
+		}
+	}
+	return compiled, err
+}
+
+// lockFirstBuild makes the first builds of a module follow each other. The ginkgo command starts several at once, and each
+// would compile the packages that they share.
+func lockFirstBuild(b *Builder) (unlock func(), _ error) {
+	const retryAfter = 100 * time.Millisecond // a blocking call would not see an interrupt
+	lock, err := os.Create(b.Cache.Path(b.digest(nil, b.Go.ModuleDir(), b.Go.BuildCache()) + ".lock"))
+	if err != nil {
+		return nil, err
+	}
+	for !b.Go.IsCanceled() {
+		err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+		if !errors.Is(err, syscall.EWOULDBLOCK) { // without the lock, a build only takes longer
+			return func() { lock.Close() }, nil
+		}
+		time.Sleep(retryAfter)
+	}
+	lock.Close()
+	return nil, context.Canceled
 }
 
 // DistrustRecord makes the next SuiteCommand find out again which patches compile. It is for a command that has failed to

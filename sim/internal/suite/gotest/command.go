@@ -1,11 +1,15 @@
 package gotest
 
 import (
+	"cmp"
+	"context"
+	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build"
-	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 )
 
 // compileFlags are the flags of go test, beside loadFlags, that change what the compiler does or how it runs.
@@ -13,20 +17,30 @@ var compileFlags = strings.Fields("p asmflags buildmode compiler installsuffix p
 
 func (g goArgs) measuresCoverage() bool { return g.hasAny("cover", "coverpkg", "coverprofile") }
 
-// suiteCommand returns the result of Builder.SuiteCommand for the selected suites. If the builder compiles them first, it
-// does so with the flags of the go test command, which then finds every package in Go's build cache.
-func suiteCommand(builder *build.Builder, g goArgs, s selection, out string) (_ *exec.Cmd, done func(), _ error) {
-	library, err := suite.Library()
-	if err != nil {
-		return nil, nil, err
-	}
-	tests := build.SuiteTests{
-		Packages: g.packages,
-		Flags:    g.only(compileFlags...),
-		Library:  library,
-		Imports:  s.suiteImports,
-		Title:    "the suites with the patched Go runtime",
-	}
+// vetFlag returns the user's -vet. An empty value stands for the default checks of go test.
+func (g goArgs) vetFlag() string { return "-vet=" + g.value("vet") }
+
+// A goBuild holds what makes several go commands compile the same packages.
+type goBuild struct {
+	program string
+	// flags include the user's loadFlags.
+	flags []string
+	// env holds the variables to add to those of the process.
+	env []string
+	// builder is nil for stock Go.
+	builder *build.Builder
+	// done must be called after the last command.
+	done func()
+}
+
+func stockBuild(g goArgs) *goBuild {
+	return &goBuild{program: "go", flags: g.only(loadFlags...), done: func() {}}
+}
+
+// testsToBuild describes the packages of a command. If the builder compiles them first, it does so with the flags of that
+// command, which then finds every package in Go's build cache.
+func testsToBuild(g goArgs, imports map[string]bool, title string) build.SuiteTests {
+	tests := build.SuiteTests{Packages: g.packages, Flags: g.only(compileFlags...), Imports: imports, Title: title}
 	if len(g.packages) == 0 {
 		tests.Packages = []string{"."}
 	}
@@ -36,5 +50,42 @@ func suiteCommand(builder *build.Builder, g goArgs, s selection, out string) (_ 
 	if g.measuresCoverage() {
 		tests.Flags = append(tests.Flags, "-cover")
 	}
-	return builder.SuiteCommand(tests, out)
+	return tests
+}
+
+// patchedBuild returns the build of Builder.SuiteCommand.
+func (p *process) patchedBuild(ctx context.Context, g goArgs, tests build.SuiteTests, out string) (*goBuild, error) {
+	builder, err := build.Open(gocmd.Options{Dir: ".", Package: ".", Flags: g.only(loadFlags...), Progress: p.buildMessages(g), Context: ctx})
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	cmd, done, err := builder.SuiteCommand(tests, out)
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	own := os.Environ()
+	env := slices.DeleteFunc(cmd.Env, func(variable string) bool { return slices.Contains(own, variable) })
+	if _, isSet := os.LookupEnv("GOGC"); isSet { // the toolchain's value is only a default
+		env = withoutGOGC(env)
+	}
+	flags := cmd.Args[3:] // after "go test -vet=..."
+	return &goBuild{program: cmd.Path, flags: flags, env: env, builder: builder, done: done}, nil
+}
+
+func withoutGOGC(env []string) []string {
+	return slices.DeleteFunc(env, func(variable string) bool { return strings.HasPrefix(variable, "GOGC=") })
+}
+
+// goCommand returns a command of a build, such as go test.
+func (p *process) goCommand(b *goBuild, verb string, args ...[]string) *exec.Cmd {
+	cmd := p.command(b.program, slices.Concat([]string{verb}, b.flags, slices.Concat(args...))...)
+	cmd.Env = slices.Concat(p.env, b.env)
+	return cmd
+}
+
+// distrust is Builder.DistrustRecord.
+func (b *goBuild) distrust() {
+	if b.builder != nil {
+		b.builder.DistrustRecord()
+	}
 }

@@ -1,17 +1,15 @@
 package gotest
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
+	"os/signal"
 	"slices"
 	"strconv"
+	"syscall"
 
-	"github.com/vmreplay/vmreplay/sim/internal/build"
-	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
 
 // envInvocation tells a test binary which call of goTest has started it.
@@ -19,6 +17,9 @@ const envInvocation = "VMREPLAY_TEST_INVOCATION"
 
 // goTest does the work of one go test command, and returns its exit code.
 func (p *process) goTest(ctx context.Context, args []string) (code int, err error) {
+	closedPipe := make(chan os.Signal, 1) // "go test | head" must not end this process before it has saved its record
+	signal.Notify(closedPipe, syscall.SIGPIPE)
+	defer signal.Stop(closedPipe)
 	var record invocation
 	defer func() {
 		record.Broken = record.Broken || err != nil
@@ -49,8 +50,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	return code, err
 }
 
-// testSelection tests the packages of a command. Suites need other build flags than ordinary tests, so it may run go test
-// twice. matchesNothing reports that go list has found no package.
+// testSelection tests the packages of a command. matchesNothing reports that go list has found no package.
 func (p *process) testSelection(ctx context.Context, g goArgs, s selection, matchesNothing bool, record *invocation) (code int, err error) {
 	if p.session.OnlySuites {
 		record.LeftOut = len(s.ordinary) + len(s.onRealEnvtest)
@@ -81,30 +81,32 @@ func (p *process) testSelection(ctx context.Context, g goArgs, s selection, matc
 	if p.session.Mode == buildsOnly && len(others) > len(s.broken) { // go test explains those, and must run no other
 		plain.packages = s.broken
 	}
-	var coverage []byte
-	if len(others) > 0 || len(s.suites) == 0 {
-		if code, err = p.testOrdinary(ctx, plain, record); err != nil {
-			return 0, err
-		}
-		record.Broken = code > 1 || code == 1 && (matchesNothing || !p.compiles(ctx, plain))
-		coverage, _ = os.ReadFile(coverProfile(g)) // there is none without the flag
+	if len(s.suites) > 0 && len(others) > 0 {
+		return p.testBoth(ctx, plain, simulated, s, record)
 	}
-	if len(s.suites) > 0 && code < 2 && (code == 0 || !g.hasAny("failfast")) {
-		second, err := p.testSuites(ctx, simulated, s, record)
-		if err != nil {
-			return 0, err
+	if len(s.suites) > 0 {
+		code, err = p.testSuites(ctx, simulated, s, record)
+		if err == nil && code == 0 && p.filterSelectsNoSuite(g, record) {
+			record.EmptyFilter = g.inEffect("run", "skip")
 		}
-		if code = max(code, second); coverage != nil {
-			if err := appendCoverage(coverProfile(g), coverage); err != nil {
-				return 0, err
-			}
-		}
+		return code, err
 	}
-	if code == 0 && !record.RunsNothing && !g.hasAny("bench", "fuzz") && g.hasAny("run", "skip") &&
-		!slices.ContainsFunc(p.ownRuns(), func(r binaryRun) bool { return r.Counts.SelectedTests > 0 }) && (len(others) == 0 || !p.selectsAny(ctx, plain)) {
+	ordinary := p.ordinaryBuild(ctx, plain, s)
+	defer ordinary.done()
+	code, err = p.testOrdinary(ctx, ordinary, plain, record)
+	record.Broken = record.Broken || code != 0 && matchesNothing
+	if err == nil && code == 0 && p.filterSelectsNoSuite(g, record) && (len(others) == 0 || !p.selectsAny(ctx, ordinary, plain)) {
 		record.EmptyFilter = g.inEffect("run", "skip")
 	}
-	return code, nil
+	return code, err
+}
+
+// filterSelectsNoSuite reports whether a command has -run or -skip, and has run no test of a suite.
+func (p *process) filterSelectsNoSuite(g goArgs, record *invocation) bool {
+	if record.RunsNothing || g.hasAny("bench", "fuzz") || !g.hasAny("run", "skip") {
+		return false
+	}
+	return !slices.ContainsFunc(p.ownRuns(), func(r binaryRun) bool { return r.Counts.SelectedTests > 0 })
 }
 
 func checkSuiteFlags(g goArgs, example string) error {
@@ -120,42 +122,75 @@ func checkSuiteFlags(g goArgs, example string) error {
 }
 
 // testSuites runs go test with the build flags of the simulation.
-func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record *invocation) (code int, err error) {
-	flags := g.except(append([]string{"vet"}, loadFlags...)...)
-	if !g.hasAny("count") { // go test's cache of results knows neither the seed nor the simulator
-		flags = append(flags, "-count=1")
+func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record *invocation) (int, error) {
+	prepared, err := p.prepareSuites(ctx, g, s)
+	if err != nil {
+		return 0, err
 	}
+	defer prepared.done()
+	return p.runSuites(ctx, prepared, record)
+}
+
+// preparedSuites is a go test command of suites that is ready to run.
+type preparedSuites struct {
+	build *goBuild
+	args  goArgs
+	count int
+	// releaseFolder releases the folder of the binaries.
+	releaseFolder func()
+}
+
+func (s *preparedSuites) done() {
+	s.build.done()
+	s.releaseFolder()
+}
+
+// prepareSuites compiles the suites, unless Go's build cache has their libraries.
+func (p *process) prepareSuites(ctx context.Context, g goArgs, s selection) (*preparedSuites, error) {
+	library, err := suite.Library()
+	if err != nil {
+		return nil, err
+	}
+	tests := testsToBuild(g, s.suiteImports, "the suites with the patched Go runtime")
+	tests.Library = library
+	if len(s.ordinary)+len(s.onRealEnvtest) == 0 || p.session.Mode == buildsOnly {
+		g = g.with("vet", "off")
+	} else {
+		tests.VetFlag = g.vetFlag()
+	}
+	if !g.hasAny("count") { // go test's cache of results knows neither the seed nor the simulator
+		g = g.with("count", "1")
+	}
+	prepared := &preparedSuites{args: g, count: len(s.suites), releaseFolder: func() {}}
 	out := os.DevNull
-	if !g.hasAny("c", "o", "cpuprofile", "memprofile", "blockprofile", "mutexprofile") {
+	if !g.hasAny("c", "o") && !g.hasAny(profileFlags...) {
 		if dir, release := binariesFolder(g, slices.Concat(s.suites, s.untested)); dir != "" {
-			defer release()
 			out = dir + "/"
-			flags = append(flags, "-o="+out)
+			prepared.args = g.with("o", out)
+			prepared.releaseFolder = release
 		}
 	}
-	builder, err := build.Open(gocmd.Options{Dir: ".", Package: ".", Flags: g.only(loadFlags...), Progress: cmp.Or(p.BuildProgress, p.Stderr), Context: ctx})
+	prepared.build, err = p.patchedBuild(ctx, g, tests, out)
 	if err != nil {
-		return 0, cmp.Or(ctx.Err(), err)
+		prepared.releaseFolder()
+		return nil, err
 	}
-	built, done, err := suiteCommand(builder, g, s, out)
+	return prepared, nil
+}
+
+func (p *process) runSuites(ctx context.Context, s *preparedSuites, record *invocation) (int, error) {
+	g := s.args
+	cmd := p.goCommand(s.build, "test", g.except(loadFlags...), g.packages, g.rest)
+	cmd.Env = append(cmd.Env, envInvocation+"="+strconv.Itoa(os.Getpid()))
+	code, err := p.wait(ctx, cmd)
 	if err != nil {
-		return 0, cmp.Or(ctx.Err(), err)
-	}
-	defer done()
-	cmd := p.command(built.Path, slices.Concat(built.Args[1:], flags, g.packages, g.rest)...)
-	toolchain := slices.DeleteFunc(built.Env, func(variable string) bool { return slices.Contains(os.Environ(), variable) })
-	cmd.Env = slices.Concat(p.env, toolchain, []string{envInvocation + "=" + strconv.Itoa(os.Getpid())})
-	if value, isSet := os.LookupEnv("GOGC"); isSet { // the toolchain's value is only a default
-		cmd.Env = append(cmd.Env, "GOGC="+value)
-	}
-	if code, err = p.wait(ctx, cmd); err != nil {
 		return 0, err
 	}
 	runs := p.ownRuns()
 	anyFailed := slices.ContainsFunc(runs, func(r binaryRun) bool { return !r.Passed() })
-	if code != 0 && (!anyFailed || len(runs) < len(s.suites) && !g.hasAny("failfast")) {
+	if code != 0 && (!anyFailed || len(runs) < s.count && !g.hasAny("failfast")) {
 		record.Broken = true
-		builder.DistrustRecord()
+		s.build.distrust()
 	}
 	return code, nil
 }
@@ -164,22 +199,4 @@ func (p *process) testSuites(ctx context.Context, g goArgs, s selection, record 
 func (p *process) ownRuns() []binaryRun {
 	all, _ := load[binaryRun](p.session, runs) // the summary meets the same error
 	return slices.DeleteFunc(all, func(r binaryRun) bool { return r.Invocation != strconv.Itoa(os.Getpid()) })
-}
-
-func coverProfile(g goArgs) string {
-	path := g.value("coverprofile")
-	if path == "" || filepath.IsAbs(path) {
-		return path
-	}
-	return filepath.Join(g.value("outputdir"), path)
-}
-
-// appendCoverage adds the blocks of an earlier profile to a file, as go test does for each package.
-func appendCoverage(path string, earlier []byte) error {
-	later, err := os.ReadFile(path)
-	if err != nil || bytes.Equal(later, earlier) {
-		return err
-	}
-	_, blocks, _ := bytes.Cut(later, []byte("\n"))
-	return os.WriteFile(path, append(earlier, blocks...), 0o666)
 }

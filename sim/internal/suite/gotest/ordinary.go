@@ -2,15 +2,13 @@ package gotest
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
-	"os"
-	"os/signal"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 )
 
 // ordinaryResults are the results of one go test command outside the simulation.
@@ -32,15 +30,55 @@ type packageResult struct {
 	Failed, Skipped []string
 }
 
-// testOrdinary runs go test unchanged. If its exit code may get lost, it records which tests have failed.
-func (p *process) testOrdinary(ctx context.Context, g goArgs, record *invocation) (int, error) {
-	cmd := p.command("go", slices.Concat([]string{"test"}, g.except(), g.packages, g.rest)...)
+// testOrdinary runs go test outside the simulation.
+func (p *process) testOrdinary(ctx context.Context, b *goBuild, g goArgs, record *invocation) (int, error) {
+	code, err := p.runOrdinary(ctx, b, g, record)
+	if err != nil {
+		return 0, err
+	}
+	if code > 1 || code == 1 && !p.compiles(ctx, b, g) {
+		record.Broken = true
+		b.distrust()
+	}
+	return code, nil
+}
+
+// compiles reports whether ordinary packages and their tests compile. After a go test, all answers come from the build cache.
+func (p *process) compiles(ctx context.Context, b *goBuild, g goArgs) bool {
+	cmd := p.goCommand(b, "list", []string{"-test", "-export"}, g.only("race", "trimpath"), g.packages)
+	cmd.Stdout = nil
+	cmd.Stderr = nil
+	code, err := p.wait(ctx, cmd)
+	return err == nil && code == 0
+}
+
+// selectsAny reports whether -run and -skip may select a test of ordinary packages. It judges only their parts for
+// top-level tests.
+func (p *process) selectsAny(ctx context.Context, b *goBuild, g goArgs) bool {
+	pattern, _, _ := strings.Cut(g.value("run"), "/")
+	skip, err := regexp.Compile(cmp.Or(g.value("skip"), "^$")) // a pattern with a slash matches no top-level name
+	if err != nil || strings.Contains(g.value("run")[len(pattern):], "|") {
+		return true
+	}
+	cmd := p.goCommand(b, "test", []string{"-json=false", "-list=" + cmp.Or(pattern, ".")}, g.only("race", "trimpath", "vet"), g.packages)
+	if (goArgs{defaults: g.defaults}).hasAny("coverprofile") { // the profile of the tests must stay
+		cmd.Args = append(cmd.Args, "-coverprofile=")
+	}
+	var out strings.Builder
+	cmd.Stdout = &out
+	cmd.Stderr = nil
+	code, err := p.wait(ctx, cmd)
+	// Each name has a line of its own, and the go command's lines have tabs.
+	isSelected := func(line string) bool { return len(strings.Fields(line)) == 1 && !skip.MatchString(line) }
+	return err != nil || code != 0 || slices.ContainsFunc(strings.Split(out.String(), "\n"), isSelected)
+}
+
+// runOrdinary runs go test with the user's arguments. If its exit code may get lost, it records which tests have failed.
+func (p *process) runOrdinary(ctx context.Context, b *goBuild, g goArgs, record *invocation) (int, error) {
+	cmd := p.goCommand(b, "test", g.except(loadFlags...), g.packages, g.rest)
 	if !p.isWrapped || record.RunsNothing {
 		return p.wait(ctx, cmd)
 	}
-	closedPipe := make(chan os.Signal, 1) // "go test | head" must not end this process before it has saved its record
-	signal.Notify(closedPipe, syscall.SIGPIPE)
-	defer signal.Stop(closedPipe)
 	reader := newResultReader(g)
 	cmd.Stdout = io.MultiWriter(reader, cmd.Stdout)
 	code, err := p.wait(ctx, cmd)

@@ -32,7 +32,7 @@ func (p *process) wrap(ctx context.Context, command []string) (int, error) {
 		return 0, err
 	}
 	dir := filepath.Join(p.session.dir, shimFolder)
-	script := fmt.Sprintf("#!/bin/sh\ncase $1 in test | run | tool | -C*) exec %s %s \"$@\" ;; esac\nexec %s \"$@\"\n", report.Quote(self), GoCommand, report.Quote(realGo))
+	script := fmt.Sprintf("#!/bin/sh\ncase $1 in test | vet | run | tool | -C*) exec %s %s \"$@\" ;; esac\nexec %s \"$@\"\n", report.Quote(self), GoCommand, report.Quote(realGo))
 	// go run puts the real go command first on the PATH of its program, which may be ginkgo.
 	restore := fmt.Sprintf("#!/bin/sh\nPATH=%s:$PATH\nexec \"$@\"\n", report.Quote(dir))
 	if err := cmp.Or(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, "go"), []byte(script), 0o700), os.WriteFile(p.session.withShim(), []byte(restore), 0o700)); err != nil {
@@ -41,6 +41,11 @@ func (p *process) wrap(ctx context.Context, command []string) (int, error) {
 	if _, err := exec.LookPath(command[0]); err != nil {
 		return 0, fmt.Errorf("expected a command that runs tests after --, such as make test: %w", err)
 	}
+	stop, err := p.session.buildLog().follow(cmp.Or(p.BuildProgress, p.Stderr))
+	if err != nil {
+		return 0, err
+	}
+	defer stop()
 	return p.wait(ctx, p.command(p.session.withShim(), command...))
 }
 
@@ -79,6 +84,8 @@ func Go(ctx context.Context, args, env []string, streams Streams) (int, error) {
 	switch verb {
 	case "test":
 		return p.goTest(ctx, args)
+	case "vet":
+		return p.goVet(ctx, args)
 	case "run":
 		args = append([]string{"-exec='" + s.withShim() + "'"}, args...)
 	case "tool":
