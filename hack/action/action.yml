@@ -75,6 +75,7 @@ runs:
       working-directory: ${{ inputs.working-directory }}
       env:
         RUN: ${{ inputs.run }}
+        ARGS: ${{ inputs.args }}
         SCOPE: ${{ steps.install.outputs.id }} ${{ github.workflow }} ${{ github.job }} ${{ strategy.job-index }} ${{ inputs.working-directory }}
       run: '"$GITHUB_ACTION_PATH/go-caches.sh"'
     - id: builds

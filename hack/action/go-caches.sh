@@ -11,7 +11,9 @@ describe() {
   local own command
   read -r command _ <<<"$RUN"
   echo "$SCOPE $command"
-  go env GOVERSION GOOS GOARCH
+  # A saved entry cannot change, so the key has the flags that compile other packages, and a wrapped make target.
+  tr '\n' ' ' <<<" $RUN ${ARGS:-}" | grep -Eo -e ' --?(race|trimpath|suites|simulate|(tags|gcflags|vet)[= ][^ ]+)| -- make [^ ]+' || true
+  go env GOVERSION GOOS GOARCH GOFLAGS GOEXPERIMENT CGO_ENABLED
   own=$(go env GOMOD)
   [[ ! -f $own ]] || cat "$own"
   find . \( -name .git -o -name node_modules \) -prune -o -name go.mod -type f -exec cksum {} + | LC_ALL=C sort

@@ -66,7 +66,7 @@ step() {
   assert [ ! -s output ]
 }
 
-@test "the key of Go's caches changes with the dependencies and the command, not with the code or the flags" {
+@test "the key of Go's caches changes with the dependencies, the command and build flags, not with the code or other flags" {
   mkdir -p module/cmd
   echo 'module a' >module/go.mod
   cd module/cmd
@@ -81,6 +81,9 @@ step() {
   assert_equal "$(key "try --seed 2")" "$first"
   refute grep -Fx "$GOMODCACHE" "$GITHUB_OUTPUT"
   assert_not_equal "$(key run)" "$first"
+  assert_equal "$(key "test -v --seed 2 ./...")" "$(key "test ./...")"
+  assert_not_equal "$(key "test -race ./...")" "$(key "test ./...")"
+  assert_not_equal "$(key "test -- make unit")" "$(key "test -- make integration")"
   echo 'require example.com/b v1.0.0' >>../go.mod
   assert_not_equal "$(key try)" "$first"
 }
