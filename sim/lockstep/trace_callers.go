@@ -76,13 +76,13 @@ var ownModules = sync.OnceValue(func() []string {
 	return modulesOf(info)
 })
 
-// aliasRoot is where package build puts the dependencies that it edits.
+// aliasRoot names the folder in which package build puts the dependencies that it edits.
 const aliasRoot = "/vmreplay-modules/"
 
 func modulesOf(info *debug.BuildInfo) []string {
 	all := []string{info.Main.Path}
 	for _, m := range info.Deps {
-		if m.Replace != nil && m.Replace.Version == "(devel)" && !strings.HasPrefix(m.Replace.Path, aliasRoot) { // replaced by a directory
+		if m.Replace != nil && m.Replace.Version == "(devel)" && !strings.Contains(m.Replace.Path, aliasRoot) { // replaced by a directory
 			all = append(all, m.Path)
 		}
 	}

@@ -24,7 +24,7 @@ func (b *Builder) editableDir(files *overlay, module *gocmd.ListedModule, dir st
 	if !isDownloaded {
 		return dir, nil
 	}
-	alias := filepath.Join(aliasRoot, relative) // Ginkgo recognizes its own stack frames by this path
+	alias := filepath.Join(b.aliasParent, aliasRoot, relative) // Ginkgo recognizes its own stack frames by this path
 	// A directory needs a go.mod, which an old module lacks. The module's own file overrides this one.
 	files.put(filepath.Join(alias, "go.mod"), []byte("module "+module.Path+"\n"), "go.mod")
 	// Packages may embed any file, also one in testdata.

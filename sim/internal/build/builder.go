@@ -1,10 +1,12 @@
 package build
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/cache"
@@ -30,6 +32,8 @@ type Builder struct {
 	broken misfits
 	// record is the file of the patchRecord that the last SuiteCommand has relied on.
 	record string
+	// aliasParent is the folder that holds aliasRoot. It is empty unless vet may run.
+	aliasParent string
 }
 
 // New returns a builder that applies all patches. messages receives warnings and the progress of slow builds, and may be nil.
@@ -89,6 +93,9 @@ type target struct {
 	// missing is where the binary records its missing capabilities.
 	missing missingFile
 	isSuite bool
+	// runsOutside and vetFlag are as in SuiteTests.
+	runsOutside bool
+	vetFlag     string
 	// isOrdinary builds a main package as the user's go build would, so that both share Go's build cache.
 	isOrdinary bool
 	// imports holds the import paths of all packages of the binary. If it is nil, the builder lists them when it needs them.
@@ -134,12 +141,11 @@ func (b *Builder) runCompiler(tool *gocmd.GoTool, t *target, files *overlay, out
 		}
 		flags = append(flags, debug...)
 	}
-	// go vet cannot read packages that exist only in an overlay.
-	command := []string{"test", "-c", "-vet=off", "-json=false"}
+	command := []string{"test", "-c", cmp.Or(t.vetFlag, vetOff), "-json=false"}
 	if t.isOrdinary {
 		command = []string{"build", "-buildvcs=false"}
 	}
-	counting, stop := b.progress.countPackages(tool, flags, t.packages)
+	counting, stop := b.progress.countPackages(tool, flags, t.packages, out != os.DevNull)
 	defer stop()
 	_, err = tool.Run(slices.Concat(command, []string{"-o=" + out}, flags, counting, t.packages)...)
 	return err
@@ -150,6 +156,11 @@ func (b *Builder) flagsFor(t *target, files *overlay) ([]string, error) {
 	overlayFlag, err := files.flag()
 	if err != nil {
 		return nil, err
+	}
+	if t.vetFlag != "" {
+		if err := makeAliasFolders(files, b.aliasParent+aliasRoot); err != nil {
+			return nil, err
+		}
 	}
 	flags := append([]string{overlayFlag}, b.Go.LinkerFlags()...)
 	if t.isOrdinary {

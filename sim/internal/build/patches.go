@@ -76,7 +76,11 @@ func (t *target) needs(p *patch.Patch) bool {
 }
 
 // hasNoUseFor reports whether a patch's capability only serves a cluster, and none of the target's test binaries has one.
+// Outside the simulation, a binary only needs the required patches of Go, which call each other.
 func (t *target) hasNoUseFor(p *patch.Patch) bool {
+	if t.runsOutside {
+		return !p.IsOfGo() || p.Necessity != patch.Required
+	}
 	hasNoCluster := t.isSuite && t.imports != nil && !t.imports[libraries.Envtest]
 	return hasNoCluster && p.Necessity == patch.AddsCapability && !slices.Contains(capability.UsedWithoutCluster(), p.Capability)
 }
@@ -108,11 +112,21 @@ func (b *Builder) patchesFor(t *target) []*patch.Patch {
 	var all []*patch.Patch
 	for _, p := range b.patches {
 		isProvided := p.IsOfGo() || b.found[p.ImportPath()] != nil
+		if isProvided && t.runsOutside && !isInert(p, b.found[p.ImportPath()]) {
+			continue
+		}
 		if isProvided && (t.isSuite || p.Audience != patch.OnlySuites) {
 			all = append(all, p)
 		}
 	}
 	return all
+}
+
+// isInert reports whether a patch changes nothing for tests outside the simulation. A replacement has its own behaviour,
+// and a patch of the user's module would show in vet and in the coverage. found is nil for a patch of Go.
+func isInert(p *patch.Patch, found *gocmd.ListedPackage) bool {
+	isOfUser := found != nil && found.Module != nil && found.Module.Main
+	return !p.ReplacesPackage && !isOfUser
 }
 
 // findLibraries sets b.found, unless it is set.

@@ -19,7 +19,7 @@ var machineVariables = []string{
 
 // askForGoEnv is the go command that prints the variables that affect a build, including the Go version.
 var askForGoEnv = append([]string{
-	"env", "-json", "GOVERSION", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT", "GOOS", "GOARCH", "GOAMD64", "GOARM64", "GOFIPS140",
+	"env", "-json", "GOVERSION", "GOMOD", "GOWORK", "GOFLAGS", "GOEXPERIMENT", "GOOS", "GOARCH", "GOAMD64", "GOARM64", "GOFIPS140", "GOCACHE",
 }, machineVariables...)
 
 // readGoEnv sets t.goEnv, unless it is set. It downloads the toolchain if necessary.
@@ -52,7 +52,14 @@ func SplitGoFlags(value string) (words []string) {
 }
 
 // Env returns the variables of the go command that affect a build.
-func (t *GoTool) Env() map[string]string { return maps.Clone(t.goEnv) }
+func (t *GoTool) Env() map[string]string {
+	env := maps.Clone(t.goEnv)
+	delete(env, "GOCACHE") // a binary stays valid when that cache moves
+	return env
+}
+
+// BuildCache returns GOCACHE.
+func (t *GoTool) BuildCache() string { return filepath.Clean(t.goEnv["GOCACHE"]) }
 
 // PortableEnv is Env without what differs between machines that build the same program.
 func (t *GoTool) PortableEnv() map[string]string {

@@ -68,6 +68,12 @@ func (g goArgs) withDefaults(goFlags string) goArgs {
 	return g
 }
 
+// with returns the arguments with one more flag, which overrides an earlier value.
+func (g goArgs) with(name, value string) goArgs {
+	g.flags = append(slices.Clip(g.flags), goFlag{name, value})
+	return g
+}
+
 func (g goArgs) tags() []string { return strings.Fields(strings.ReplaceAll(g.value("tags"), ",", " ")) }
 
 // inEffect returns a word for each of some flags that has a value, even if that comes from GOFLAGS.

@@ -2,13 +2,10 @@ package gotest
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -47,6 +44,17 @@ type selection struct {
 	otherSpecs bool
 	// suiteImports holds the import paths of all packages that the suites link.
 	suiteImports map[string]bool
+	// otherImports is the same for the packages outside the simulation.
+	otherImports map[string]bool
+}
+
+func (s *selection) addOtherImports(dependencies ...string) {
+	if s.otherImports == nil {
+		s.otherImports = map[string]bool{}
+	}
+	for _, listed := range dependencies {
+		s.otherImports[gocmd.PlainImportPath(listed)] = true
+	}
 }
 
 func (s *selection) addSuite(importPath string, dependencies []string) {
@@ -57,11 +65,6 @@ func (s *selection) addSuite(importPath string, dependencies []string) {
 	for _, listed := range dependencies {
 		s.suiteImports[gocmd.PlainImportPath(listed)] = true
 	}
-}
-
-// list runs go list -test for the packages of a go test command.
-func (p *process) list(ctx context.Context, g goArgs, flags ...string) ([]listedPackage, error) {
-	return p.goList(ctx, slices.Concat([]string{"-e", "-test"}, flags, g.packages))
 }
 
 // goList runs go list with arguments that ask for JSON.
@@ -109,6 +112,9 @@ func classify(all []listedPackage, simulated scope, tags []string) (s selection)
 			s.addSuite(p.ImportPath, all[binary].Deps)
 			continue
 		}
+		if binary >= 0 {
+			s.addOtherImports(all[binary].Deps...)
+		}
 		s.otherSpecs = s.otherSpecs || binary >= 0 && hasPackage(all[binary].Deps, ginkgoPackage)
 	}
 	return s
@@ -123,28 +129,4 @@ func matchesFolder(pattern, dir string) bool {
 	root, withSubfolders := strings.CutSuffix(pattern, "/...")
 	rel, err := filepath.Rel(userfile.RealPath(root), userfile.RealPath(dir))
 	return err == nil && (rel == "." || withSubfolders && filepath.IsLocal(rel))
-}
-
-// compiles reports whether ordinary packages and their tests compile. After a go test, all answers come from the build cache.
-func (p *process) compiles(ctx context.Context, g goArgs) bool {
-	all, err := p.list(ctx, g, append(g.only(append([]string{"race", "trimpath"}, loadFlags...)...), "-export", "-json=Error,DepsErrors")...)
-	return err == nil && !slices.ContainsFunc(all, listedPackage.hasErrors)
-}
-
-// selectsAny reports whether -run and -skip may select a test of ordinary packages. It judges only their parts for
-// top-level tests.
-func (p *process) selectsAny(ctx context.Context, g goArgs) bool {
-	pattern, _, _ := strings.Cut(g.value("run"), "/")
-	skip, err := regexp.Compile(cmp.Or(g.value("skip"), "^$")) // a pattern with a slash matches no top-level name
-	if err != nil || strings.Contains(g.value("run")[len(pattern):], "|") {
-		return true
-	}
-	cmd := exec.CommandContext(ctx, "go", slices.Concat([]string{"test", "-json=false", "-list=" + cmp.Or(pattern, ".")}, g.only(append([]string{"race", "trimpath", "vet"}, loadFlags...)...), g.packages)...)
-	if (goArgs{defaults: g.defaults}).hasAny("coverprofile") { // the profile of the tests must stay
-		cmd.Args = append(cmd.Args, "-coverprofile=")
-	}
-	cmd.Env = p.env
-	out, err := cmd.Output()
-	// Each name has a line of its own, and the go command's lines have tabs.
-	return err != nil || slices.ContainsFunc(strings.Split(string(out), "\n"), func(line string) bool { return len(strings.Fields(line)) == 1 && !skip.MatchString(line) })
 }

@@ -155,6 +155,8 @@ var (
 	// address matches a pointer, with the bar that Gomega prints before it.
 	address     = regexp.MustCompile(`( \| )?\b0x[0-9a-f]{6,}\b`)
 	moduleCache = regexp.MustCompile(`/[^\s"']*/pkg/mod/`)
+	// aliasRoot matches the folder of the patched modules, which is in Go's build cache.
+	aliasRoot = regexp.MustCompile(`/[^\s"']*(/vmreplay-modules/)`)
 )
 
 // Portable removes from a text of a suite what differs between machines: the addresses of pointers, and the folders of
@@ -166,6 +168,7 @@ func Portable(s, moduleDir string) string {
 		}
 		return "0x…"
 	})
+	s = aliasRoot.ReplaceAllString(s, "$1")
 	s = moduleCache.ReplaceAllString(s, "")
 	home, _ := os.UserHomeDir() // without one, no text has it
 	for _, folder := range [][2]string{{moduleDir, ""}, {os.TempDir(), "$$TMPDIR/"}, {home, "~/"}} {
