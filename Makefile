@@ -199,8 +199,13 @@ bench-runtime: ## compare Go's own benchmarks with the patched runtime and with 
 bench-try: build ## measure the CPU time and memory of try beside an earlier commit (BEFORE=binary); Linux only
 	$(GO) run ./hack/trybench -before '$(BEFORE)'
 
+.PHONY: bench-test
+bench-test: build ## compare vmreplay test with go test on real envtest (DIR=checkout ARGS='./internal/...' OPTIONS=-help); Linux only
+	$(GO) build -o $(CACHE)/bin/testbench ./hack/testbench
+	KUBEBUILDER_ASSETS=$$(hack/envtest/build.sh) $(CACHE)/bin/testbench -dir '$(DIR)' $(OPTIONS) -- $(ARGS)
+
 .PHONY: bench-conformance
-bench-conformance: servers ## measure how much faster a scenario and a suite run in the simulation than on a real server
+bench-conformance: servers ## measure how much faster a scenario runs in the simulation than on a real server
 	$(SERVERS) $(GO) test $(CONFORMANCE) -run '^$$' -bench SpeedRatio -benchtime 1x
 
 .PHONY: fuzz

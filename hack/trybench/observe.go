@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/vmreplay/vmreplay/hack/internal/proc"
 )
 
 // usage is what one invocation of try has used.
@@ -49,10 +50,7 @@ func observe(dir string, args []string, until end, patience time.Duration) (usag
 	var report bytes.Buffer
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &report, &out
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool { // measure vmreplay's own settings
-		name, _, _ := strings.Cut(variable, "=")
-		return name == "GOGC" || name == "GOMEMLIMIT" || name == "GOMAXPROCS"
-	})
+	cmd.Env = proc.UntunedEnv()
 	if err := cmd.Start(); err != nil {
 		return usage{}, err
 	}

@@ -3,12 +3,10 @@
 package main
 
 import (
-	"fmt"
-	"path/filepath"
-	"strconv"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/vmreplay/vmreplay/hack/internal/proc"
 )
 
 // A watcher follows a process and its children through /proc.
@@ -29,20 +27,20 @@ const tick = 10 * time.Millisecond
 // its parent's total when the child is reaped, so an increase belongs to the children that have just gone.
 func (w *watcher) poll() (running bool) {
 	toolEnded := w.pollChildren()
-	stat := read("/proc/%d/stat", w.pid)
+	stat := proc.Read("/proc/%d/stat", w.pid)
 	fields := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:]) // from the third field on: see proc_pid_stat(5)
 	if len(fields) < 15 {
 		return false
 	}
-	w.own = tick * time.Duration(number(fields[11])+number(fields[12]))
-	increase := tick*time.Duration(number(fields[13])+number(fields[14])) - w.operator - w.tools
+	w.own = tick * time.Duration(proc.Number(fields[11])+proc.Number(fields[12]))
+	increase := tick*time.Duration(proc.Number(fields[13])+proc.Number(fields[14])) - w.operator - w.tools
 	if toolEnded || w.toolRuns() { // it may have ended since the children were listed
 		w.tools += increase
 	} else {
 		w.operator += increase
 	}
-	if _, rest, ok := strings.Cut(read("/proc/%d/status", w.pid), "VmHWM:"); ok {
-		w.peak = 1024 * number(strings.Fields(rest)[0])
+	if _, rest, ok := strings.Cut(proc.Read("/proc/%d/status", w.pid), "VmHWM:"); ok {
+		w.peak = 1024 * proc.Number(strings.Fields(rest)[0])
 	}
 	return fields[0] != "Z"
 }
@@ -50,18 +48,15 @@ func (w *watcher) poll() (running bool) {
 // pollChildren updates the children, and reports whether one other than the operator has gone.
 func (w *watcher) pollChildren() (toolEnded bool) {
 	if w.polls++; w.polls < 100 || w.polls%10 == 0 { // threads are rarely added later
-		w.lists, _ = filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", w.pid)) // the pattern is valid
+		w.lists = proc.ChildLists(w.pid)
 	}
 	current := map[int]bool{}
-	for _, list := range w.lists {
-		for _, field := range strings.Fields(read("%s", list)) {
-			pid := int(number(field))
-			if isOperator, known := w.children[pid]; known {
-				current[pid] = isOperator
-			} else if args := strings.Split(read("/proc/%d/cmdline", pid), "\x00"); len(args) > 1 && args[1] != "try" { // else it has ended, or is still a copy of vmreplay
-				if current[pid] = strings.HasPrefix(args[1], "-test.run="); current[pid] {
-					w.processes, w.binary = w.processes+1, args[0]
-				}
+	for _, pid := range proc.Children(w.lists) {
+		if isOperator, known := w.children[pid]; known {
+			current[pid] = isOperator
+		} else if args := strings.Split(proc.Read("/proc/%d/cmdline", pid), "\x00"); len(args) > 1 && args[1] != "try" { // else it has ended, or is still a copy of vmreplay
+			if current[pid] = strings.HasPrefix(args[1], "-test.run="); current[pid] {
+				w.processes, w.binary = w.processes+1, args[0]
 			}
 		}
 	}
@@ -81,21 +76,4 @@ func (w *watcher) toolRuns() bool {
 		}
 	}
 	return false
-}
-
-// read returns the beginning of a file, or "" if its process has gone.
-func read(format string, args ...any) string {
-	fd, err := syscall.Open(fmt.Sprintf(format, args...), syscall.O_RDONLY|syscall.O_CLOEXEC, 0) // a third of the system calls of os.ReadFile
-	if err != nil {
-		return ""
-	}
-	defer syscall.Close(fd)
-	var text [2048]byte
-	n, _ := syscall.Read(fd, text[:])
-	return string(text[:max(n, 0)])
-}
-
-func number(text string) int64 {
-	n, _ := strconv.ParseInt(text, 10, 64) // the kernel writes only numbers there
-	return n
 }

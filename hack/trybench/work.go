@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+
+	"github.com/vmreplay/vmreplay/hack/internal/proc"
 )
 
 // work is what one invocation of try has tested, in all kinds together.
@@ -31,7 +33,7 @@ func workOf(report, log []byte) (w work, _ error) {
 	}
 	if w.histories == 0 {
 		for _, match := range historiesLine.FindAllSubmatch(log, -1) {
-			w.histories += int(number(string(match[1])))
+			w.histories += int(proc.Number(string(match[1])))
 		}
 	}
 	return w, nil

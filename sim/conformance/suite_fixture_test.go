@@ -9,27 +9,25 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 )
 
 const suiteModule = "example.com/suite"
 
-// inSuiteFixture runs a command in fixtures/suite, and returns its output and how long it took.
-func inSuiteFixture(tb testing.TB, folder string, command ...string) (string, time.Duration) {
+// inSuiteFixture runs a command in fixtures/suite, and returns its output.
+func inSuiteFixture(tb testing.TB, folder string, command ...string) string {
 	tb.Helper()
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Dir = filepath.Join("../../fixtures/suite", folder)
 	cmd.Env = append(cmd.Environ(), "KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=2m", "KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=1m",
 		"TEST_ASSET_KUBE_APISERVER="+launcher(tb, "kube-apiserver"), "TEST_ASSET_ETCD="+launcher(tb, "etcd"))
 	cmd.SysProcAttr = proctree.DiesWithParent()
-	began := time.Now()
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		tb.Fatalf("%q: %v\n%s", command, err, out)
 	}
-	return string(out), time.Since(began)
+	return string(out)
 }
 
 // ownRequirements returns a go.mod that gives a fixture's module the libraries of vmreplay, which are compiled already.
@@ -48,22 +46,8 @@ func ownRequirements(tb testing.TB, module string) string {
 // The suites with which sim/cmd/vmreplay tests `vmreplay test` also pass under plain go test on real envtest.
 func TestSuiteFixtureOnRealEnvtest(t *testing.T) {
 	t.Parallel()
-	out, _ := inSuiteFixture(t, ".", "go", "test", "-modfile="+ownRequirements(t, suiteModule), "-vet=off", "-ldflags=-s -w", "-count=1", "./controller", "./features")
+	out := inSuiteFixture(t, ".", "go", "test", "-modfile="+ownRequirements(t, suiteModule), "-vet=off", "-ldflags=-s -w", "-count=1", "./controller", "./features")
 	if strings.Count(out, "ok  \t") != 2 {
 		t.Errorf("want two packages to pass, got\n%s", out)
-	}
-}
-
-// BenchmarkSuiteSpeedRatio runs the fixture's Ginkgo suite on real envtest and in the simulation, without the builds.
-func BenchmarkSuiteSpeedRatio(b *testing.B) {
-	dir := b.TempDir()
-	vmreplay, plain, patched := filepath.Join(dir, "vmreplay"), filepath.Join(dir, "plain.test"), filepath.Join(dir, "patched.test")
-	inSuiteFixture(b, "../..", "go", "build", "-ldflags=-s -w", "-o", vmreplay, "./sim/cmd/vmreplay")
-	inSuiteFixture(b, "controller", "go", "test", "-modfile="+ownRequirements(b, suiteModule), "-vet=off", "-c", "-o", plain)
-	inSuiteFixture(b, "controller", vmreplay, "test", "-c", "-o", patched)
-	for b.Loop() {
-		_, onEnvtest := inSuiteFixture(b, "controller", plain)
-		_, simulated := inSuiteFixture(b, "controller", vmreplay, "test", "--", patched)
-		b.ReportMetric(float64(onEnvtest)/float64(simulated), "times-faster")
 	}
 }
