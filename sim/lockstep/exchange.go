@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -59,7 +60,7 @@ type body struct {
 	more     chan struct{} // signals a waiting Read that data was appended
 
 	mu  sync.Mutex
-	buf []byte
+	buf bytes.Buffer
 	end error
 }
 
@@ -70,7 +71,7 @@ func newBody(ctx context.Context, x *exchange) *body {
 // send appends data, and ends the body if end is not nil.
 func (b *body) send(data []byte, end error) {
 	b.mu.Lock()
-	b.buf = append(b.buf, data...)
+	b.buf.Write(data)
 	if end != nil && b.end == nil {
 		b.end = end
 	}
@@ -95,9 +96,8 @@ func (b *body) read(p []byte) (int, error) {
 	defer leaveDescriptor(b)
 	for {
 		b.mu.Lock()
-		if len(b.buf) > 0 {
-			n := copy(p, b.buf)
-			b.buf = b.buf[n:]
+		if b.buf.Len() > 0 {
+			n := copy(p, b.buf.Next(len(p)))
 			b.mu.Unlock()
 			return n, nil
 		}

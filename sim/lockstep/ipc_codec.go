@@ -4,7 +4,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 )
 
@@ -14,7 +13,8 @@ import (
 type codec struct {
 	b       []byte // the bytes written so far, or still to be read
 	reading bool
-	err     error // the first decoding error
+	err     error        // the first decoding error
+	headers *headerCache // only for reading
 }
 
 // appendFrame appends the encoding of f to b.
@@ -25,8 +25,8 @@ func appendFrame(b []byte, f *frame) []byte {
 }
 
 // parseFrame decodes what appendFrame encodes. Bodies share memory with b.
-func parseFrame(b []byte) (*frame, error) {
-	c := codec{b: b, reading: true}
+func parseFrame(b []byte, headers *headerCache) (*frame, error) {
+	c := codec{b: b, reading: true, headers: headers}
 	var f frame
 	c.frame(&f)
 	if c.err == nil && len(c.b) > 0 {
@@ -196,32 +196,9 @@ func list[T any](c *codec, all *[]T, item func(*T)) {
 	}
 	*all = slices.Grow(*all, int(min(n, 1024)))
 	for ; n > 0 && c.err == nil; n-- {
-		var one T
-		item(&one)
-		*all = append(*all, one)
-	}
-}
-
-// header encodes the fields sorted by name, so that equal frames have equal encodings.
-func (c *codec) header(h *map[string]string) {
-	n := uint64(len(*h))
-	c.uint(&n)
-	if !c.reading {
-		for _, name := range slices.Sorted(maps.Keys(*h)) {
-			value := (*h)[name]
-			c.text(&name)
-			c.text(&value)
-		}
-		return
-	}
-	for ; n > 0 && c.err == nil; n-- {
-		if *h == nil {
-			*h = map[string]string{}
-		}
-		var name, value string
-		c.text(&name)
-		c.text(&value)
-		(*h)[name] = value
+		var zero T
+		*all = append(*all, zero)
+		item(&(*all)[len(*all)-1])
 	}
 }
 

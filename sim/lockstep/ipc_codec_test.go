@@ -100,7 +100,7 @@ func TestFrameRoundTrip(t *testing.T) {
 // Appending to a received body does not overwrite the next one.
 func TestBodiesDoNotOverlap(t *testing.T) {
 	sent := &frame{Ask: &query{Points: []quiescentPoint{{Arrivals: []Arrival{{Body: []byte("one")}, {Body: []byte("two")}}}}}}
-	got, err := parseFrame(appendFrame(nil, sent))
+	got, err := parseFrame(appendFrame(nil, sent), &headerCache{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,11 +143,11 @@ func FuzzParseFrame(f *testing.F) {
 	}
 	f.Add([]byte{'a', 0, 0, 0xff, 0xff, 0xff, 0xff, 0x0f}) // a list length that exceeds the remaining bytes
 	f.Fuzz(func(t *testing.T, b []byte) {
-		parsed, err := parseFrame(b)
+		parsed, err := parseFrame(b, &headerCache{})
 		if err != nil {
 			return
 		}
-		again, err := parseFrame(appendFrame(nil, parsed))
+		again, err := parseFrame(appendFrame(nil, parsed), &headerCache{})
 		if diff := cmp.Diff(parsed, again); err != nil || diff != "" {
 			t.Errorf("error %v, the frame was changed (-read +written and read):\n%s", err, diff)
 		}

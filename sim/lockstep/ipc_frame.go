@@ -81,9 +81,10 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // A wire carries frames over a pair of pipes. Each direction is used by one goroutine at a time.
 type wire struct {
-	r   *bufio.Reader
-	w   io.Writer
-	out []byte
+	r       *bufio.Reader
+	w       io.Writer
+	out     []byte
+	headers headerCache
 }
 
 func newWire(r io.Reader, w io.Writer) *wire {
@@ -122,7 +123,7 @@ func (c *wire) receive() (*frame, error) {
 	if crc32.Checksum(content, castagnoli) != binary.BigEndian.Uint32(head[8:]) {
 		return nil, fmt.Errorf("lockstep: a frame of %d bytes has a wrong checksum: something else writes to the pipe (file descriptor %d)", n, fdToParent)
 	}
-	return parseFrame(content)
+	return parseFrame(content, &c.headers)
 }
 
 // read reads the content of a frame into new memory.

@@ -34,8 +34,14 @@ const pendingExpiry = 3 * time.Second
 
 var (
 	// volatileFields matches what differs between two attempts of the same request: timestamps,
-	// UIDs and generated name suffixes.
-	volatileFields = regexp.MustCompile(`"(uid|creationTimestamp|time)":"[^"]*"|-[bcdfghjklmnpqrstvwxz2456789]{5}"`)
+	// UIDs and generated name suffixes. Each pattern begins with a literal, to which package regexp
+	// can skip. One pattern with alternatives would be several times slower.
+	volatileFields = []*regexp.Regexp{
+		regexp.MustCompile(`"uid":"[^"]*"`),
+		regexp.MustCompile(`"creationTimestamp":"[^"]*"`),
+		regexp.MustCompile(`"time":"[^"]*"`),
+		regexp.MustCompile(`-[bcdfghjklmnpqrstvwxz2456789]{5}"`),
+	}
 	// reviewUID matches the UID of an admission or conversion review, which the response must
 	// repeat.
 	reviewUID = regexp.MustCompile(`"request":\{"uid":"([^"]*)"`)
@@ -47,7 +53,11 @@ func requestKey(request *Letter) (key string, id []byte) {
 	if found := reviewUID.FindSubmatch(request.Body); found != nil {
 		id = found[1]
 	}
-	return request.Method + " " + request.URL + "\n" + volatileFields.ReplaceAllString(string(request.Body), ""), id
+	stable := request.Body
+	for _, field := range volatileFields {
+		stable = field.ReplaceAllLiteral(stable, nil)
+	}
+	return request.Method + " " + request.URL + "\n" + string(stable), id
 }
 
 // Post sends the request unless it is already pending. It returns the response, or ErrUnanswered if

@@ -67,3 +67,18 @@ func TestMailExpires(t *testing.T) {
 		t.Errorf("want a second call, got %v, %v after %d", answer, err, calls.Load())
 	}
 }
+
+func TestRequestKeyIgnoresOnlyVolatileFields(t *testing.T) {
+	keyFor := func(volatile, image string) string {
+		const review = `{"request":{"uid":%[1]q,"name":"web-%[1]s","creationTimestamp":%[1]q,"time":%[1]q,"image":%[2]q}}`
+		key, _ := requestKey(&Letter{Body: fmt.Appendf(nil, review, volatile, image)})
+		return key
+	}
+	first := keyFor("bcdfg", "nginx")
+	if again := keyFor("x2456", "nginx"); again != first {
+		t.Errorf("expected the key %q for another attempt, found %q", first, again)
+	}
+	if keyFor("bcdfg", "redis") == first {
+		t.Errorf("expected another key for another object, found %q for both", first)
+	}
+}

@@ -1,0 +1,69 @@
+package lockstep
+
+import (
+	"bytes"
+	"maps"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// echo sends a frame through a wire that is connected to itself.
+func echo(tb testing.TB, w *wire, f *frame) *frame {
+	if err := w.send(f); err != nil {
+		tb.Fatal(err)
+	}
+	received, err := w.receive()
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return received
+}
+
+func TestChangedHeaderDoesNotReachLaterFrames(t *testing.T) {
+	var pipe bytes.Buffer
+	w := newWire(&pipe, &pipe)
+	sent := map[string]string{"Accept": "application/json", "Empty": ""}
+	for i := range 3 {
+		received := echo(t, w, &frame{Post: &Letter{Header: sent}}).Post.Header
+		if !maps.Equal(received, sent) {
+			t.Fatalf("frame %d: expected %v, found %v", i, sent, received)
+		}
+		received["Accept"] = "changed"
+	}
+}
+
+func TestHeaderCacheIsBounded(t *testing.T) {
+	const capacity = 4
+	var pipe bytes.Buffer
+	w := newWire(&pipe, &pipe)
+	value := strings.Repeat("x", maxCachedHeaderBytes/capacity)
+	for i := range 3 * capacity {
+		echo(t, w, &frame{Post: &Letter{Header: map[string]string{strconv.Itoa(i): value}}})
+	}
+	if n := len(w.headers.byEncoding); n > capacity {
+		t.Errorf("expected at most %d headers, found %d", capacity, n)
+	}
+}
+
+// BenchmarkFramesOfRequest encodes and decodes a suite's get and its response.
+func BenchmarkFramesOfRequest(b *testing.B) {
+	request := Arrival{Kind: Request, Process: "suite", Method: "GET", Path: "/api/v1/namespaces/default/pods/web", Header: map[string]string{
+		"Accept":           "application/json",
+		"User-Agent":       "controller.test/v0.0.0",
+		"Vmreplay-Actor":   "test",
+		"Vmreplay-Cluster": "http://127.0.0.1:20001",
+		"X-Remote-Group":   "system:masters",
+		"X-Remote-User":    "admin",
+	}}
+	response := Action{Kind: Respond, Status: 200, Header: map[string]string{"Content-Type": "application/json"}, Body: make([]byte, 1000)}
+	ask := &frame{Ask: &query{Points: []quiescentPoint{{Arrivals: []Arrival{request}}, {Now: 1}}}}
+	turn := &frame{Turn: &Turn{Actions: []Action{response}}}
+	var pipe bytes.Buffer
+	w := newWire(&pipe, &pipe)
+	b.ReportAllocs()
+	for b.Loop() {
+		echo(b, w, ask)
+		echo(b, w, turn)
+	}
+}
