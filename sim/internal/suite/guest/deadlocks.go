@@ -133,7 +133,7 @@ func (b *deadlockBuilder) relevance(g *seenGoroutine) int {
 		return 0
 	}
 	isOfTest := b.scopes.isInside(b.scopes.all[g.test], b.test)
-	isInModule := isOwn(g.waitingFrame()) && !inDependency(g.waitingFrame())
+	isInModule := isWrittenByUser(g.waitingFrame())
 	isChild := g.parent == b.numbered[0]
 	switch {
 	case g.wait == wire.WaitsToSend && (isOfTest || isInModule):

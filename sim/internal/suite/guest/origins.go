@@ -18,18 +18,20 @@ type origins struct {
 }
 
 type originKey struct {
-	stack        [96]uintptr
+	stack        uint64 // from wholeStackKey
 	actor, queue string
 	test, item   string
 	reconciles   bool
 }
 
+// maxOriginDepth is how many of the innermost frames an origin describes.
+const maxOriginDepth = 96
+
 // current returns the origin as JSON.
 func (all *origins) current() string {
 	enterSimulator()
 	defer leaveSimulator()
-	key := originKey{actor: all.actors.current(), test: all.scopes.goTest()}
-	depth := runtime.Callers(2, key.stack[:])
+	key := originKey{stack: wholeStackKey(), actor: all.actors.current(), test: all.scopes.goTest()}
 	if s := all.loops.working[goroutine()]; s != nil {
 		key.queue, key.reconciles = s.queue, true
 		if all.scopes.mayOverlap && all.scopes.hasParallel { // each key costs an entry of the cache
@@ -39,7 +41,8 @@ func (all *origins) current() string {
 	if known, ok := all.known[key]; ok {
 		return known
 	}
-	stack := framesOf(slices.Clone(key.stack[:depth]))
+	stack := cachedCallers()[1:]
+	stack = stack[:min(len(stack), maxOriginDepth)]
 	text, _ := json.Marshal(wire.Origin{ // plain values always encode
 		Actor: key.actor, Queue: key.queue, Reconciles: key.reconciles, Stack: ownFrames(stack),
 		Test: key.test, Key: key.item,

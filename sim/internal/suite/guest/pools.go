@@ -41,7 +41,7 @@ func putInPool(state *unsafe.Pointer, item any) {
 		var pcs [1]uintptr
 		runtime.Callers(3, pcs[:]) // skips Callers, this function and Put
 		caller := framesOf(pcs[:])[0]
-		*state = unsafe.Pointer(&pool{keepsItems: isOwn(caller) && !inDependency(caller)})
+		*state = unsafe.Pointer(&pool{keepsItems: isWrittenByUser(caller)})
 	}
 	p := (*pool)(*state)
 	if p.keepsItems && len(p.items) < maxPooled {

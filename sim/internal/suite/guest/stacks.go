@@ -11,9 +11,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
+// maxDepth is the most frames that callers returns.
+const maxDepth = 256
+
 // callers returns the caller's stack, innermost frame first.
 func callers() []runtime.Frame {
-	var pcs [256]uintptr
+	var pcs [maxDepth]uintptr
 	return framesOf(pcs[:runtime.Callers(2, pcs[:])])
 }
 
@@ -50,6 +53,9 @@ func isOwn(f runtime.Frame) bool {
 	return ok && strings.IndexAny(rest, "./") == 0 || inTestFile(f)
 }
 
+// isWrittenByUser is like isOwn, but excludes a library's code that was inlined into the user's.
+func isWrittenByUser(f runtime.Frame) bool { return isOwn(f) && !inDependency(f) }
+
 func inTestFile(f runtime.Frame) bool { return strings.HasSuffix(f.File, "_test.go") }
 
 // runsTest reports whether a frame is the one in which package testing or Ginkgo calls a test.
@@ -73,11 +79,28 @@ func (known actors) current() string {
 		if len(known) > maxCached {
 			clear(known)
 		}
-		if known[id] = wire.ActorController; belongsToTest(callers()) {
-			known[id] = wire.ActorTest
-		}
+		known[id] = actorOfStack()
 	}
 	return known[id]
+}
+
+// actorsByStack has keys from wholeStackKey. Ginkgo starts a goroutine for each node, and many controllers for each request.
+var actorsByStack = map[uint64]string{}
+
+func actorOfStack() string {
+	key := wholeStackKey()
+	if actor, isKnown := actorsByStack[key]; isKnown {
+		return actor
+	}
+	if len(actorsByStack) > maxCached {
+		clear(actorsByStack)
+	}
+	actor := wire.ActorController
+	if belongsToTest(cachedCallers()) {
+		actor = wire.ActorTest
+	}
+	actorsByStack[key] = actor
+	return actor
 }
 
 // belongsToTest reports whether a goroutine runs a test or was started by one. Only the outermost function counts, because

@@ -11,9 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-//go:linkname stackKey runtime.vmreplayStackKey
-var stackKey func(depth int) uint64
-
 //go:linkname creator runtime.vmreplayCreator
 var creator func() (goroutine uint64, pc uintptr)
 
@@ -23,7 +20,7 @@ var creator func() (goroutine uint64, pc uintptr)
 var isOutsideStandardLibrary func(pkg string) bool
 
 // The numbers of frames that decide whether an operation has a place, and which one.
-const siteDepth, placeDepth = 10, 64
+const siteDepth, placeDepth = 10, maxKeyDepth
 
 // A place is a wire.SyncPlace with a number, which serves as a key of maps.
 type place struct {
@@ -65,7 +62,7 @@ func (all *places) current(verb wire.SyncVerb, isLeftover bool) *place {
 	if known, isKnown := all.byStack[use]; isKnown {
 		return known
 	}
-	stack := callers()
+	stack := cachedCallers()
 	site, isPlace := siteIn(stack, verb)
 	if !isPlace {
 		all.hasNone[innermost] = site < siteDepth-1
@@ -116,7 +113,7 @@ func (all *places) describe(stack []runtime.Frame, use stackUse) *place {
 	p := &place{SyncPlace: wire.SyncPlace{
 		Verb:       use.verb,
 		Site:       lineOfFrame(stack[0]),
-		IsOwn:      isOwn(stack[0]) && !inDependency(stack[0]),
+		IsOwn:      isWrittenByUser(stack[0]),
 		Stack:      own,
 		IsLeftover: use.isLeftover,
 		OnTest:     slices.ContainsFunc(stack, runsTest),
