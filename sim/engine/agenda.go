@@ -27,7 +27,7 @@ func (e *Engine) newItem(p Point, w work) *item {
 	if e.patterns != nil {
 		e.matchPatterns(p, w)
 	}
-	return &item{point: p, raised: e.now, work: w}
+	return &item{point: p, counter: t, raised: e.now, work: w}
 }
 
 // faultDelay returns the delay that an injected fault adds to a decision, and marks that fault as
@@ -75,6 +75,7 @@ func isPassive(verb string) bool {
 // in Engine.agenda until it is due.
 type item struct {
 	point    Point
+	counter  *counter // that of the point's name
 	raised   time.Duration
 	due      time.Duration
 	seq      uint64

@@ -38,12 +38,13 @@ type Engine struct {
 	// requestLimits holds the client-side rate limits, by process.
 	requestLimits map[string]*requestLimit
 
-	trace Trace
-	notes noteBudget
-	hash  hash.Hash64 // the running hash of the steps
-	step  *Step       // the current step
-	stop  Stop
-	ended bool
+	trace  Trace
+	notes  noteBudget
+	hash   hash.Hash64 // the running hash of the steps
+	hashed []byte      // the latest input of hash, whose memory each step reuses
+	step   *Step       // the current step
+	stop   Stop
+	ended  bool
 
 	// bytesWritten and bytesRead are compared with Limits.Bytes.
 	bytesWritten, bytesRead int
@@ -173,7 +174,8 @@ func (e *Engine) grant(it *item) {
 		return
 	}
 	step.Outcome, step.Version = out.Text, out.Version
-	e.hash.Write(step.hashed())
+	e.hashed = step.appendHashed(e.hashed[:0])
+	e.hash.Write(e.hashed)
 	e.trace.Hash = e.hash.Sum64()
 	e.trace.Steps = append(e.trace.Steps, step)
 	if e.cfg.Observe != nil {

@@ -27,7 +27,6 @@ func (e *Engine) withinLimits(it *item) bool {
 		return false
 	}
 	name := it.point
-	name.N = 0
 	most := e.cfg.Limits.PerKey
 	switch {
 	case name.Verb == "get":
@@ -35,7 +34,7 @@ func (e *Engine) withinLimits(it *item) bool {
 	case name.Verb == "create" && !strings.Contains(name.Object, "/"): // with generateName, each create is a different object
 		most *= maxLimitFactor
 	}
-	if often := e.counterOf(name).increment(e.now); often > most && name.Verb != VerbDeliver && name.Process != User {
+	if often := it.counter.increment(e.now); often > most && name.Verb != VerbDeliver && name.Process != User {
 		e.end(Stop{Cause: StopHotLoop, Point: it.point})
 		return false
 	}

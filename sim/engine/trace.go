@@ -35,10 +35,10 @@ type Step struct {
 	Worker string
 }
 
-// hashed returns the bytes of a step that enter the run hash: its time, point, outcome and
+// appendHashed appends the bytes of a step that enter the run hash: its time, point, outcome and
 // resourceVersion. Nothing that depends on the host may be included.
-func (s *Step) hashed() []byte {
-	b := binary.LittleEndian.AppendUint64(nil, uint64(s.At))
+func (s *Step) appendHashed(b []byte) []byte {
+	b = binary.LittleEndian.AppendUint64(b, uint64(s.At))
 	return binary.LittleEndian.AppendUint64(s.Identity(b), s.Version)
 }
 

@@ -40,9 +40,10 @@ type environment struct {
 	server *server
 	engine *engine.Engine
 	isDown bool
-	// kubernetes is the version of the cluster. The server and the engine work only after release.Enter.
+	// kubernetes is the version of the cluster. The server and the engine work only inside its release.
 	kubernetes kubeversion.VersionChoice
 	release    emulation.Release
+	entrance   emulation.Entrance
 	// inbox holds the messages that the engine has not seen, and held the requests that it sees only later.
 	inbox []lockstep.Arrival
 	held  []heldRequest
@@ -64,6 +65,7 @@ func newEnvironment(s *wire.Server, kubernetes kubeversion.VersionChoice, in set
 	e.kubernetes = kubernetes
 	release, args := emulation.ForServer(e.kubernetes.Version, s.Flags)
 	e.release = release
+	e.entrance = release.Entrance()
 	defer release.Enter(context.Background())()
 	seed := in.Seed + uint64(in.number)<<32 // two clusters must not issue the same UIDs
 	e.server = &server{webhooks: webhooks{post: in.post, waiting: map[*engine.Request][]webhookCall{}}, remark: in.remark}
@@ -135,7 +137,6 @@ func (e *environment) cancel(id uint64) bool {
 
 // advance lets the engine work, and returns its actions and the time at which it has more to do.
 func (e *environment) advance(now time.Duration) (_ []lockstep.Action, until time.Duration) {
-	defer e.release.Enter(context.Background())()
 	isDue := func(h heldRequest) bool { return h.until <= now }
 	for _, h := range e.held {
 		if isDue(h) {
@@ -143,7 +144,8 @@ func (e *environment) advance(now time.Duration) (_ []lockstep.Action, until tim
 		}
 	}
 	e.held = slices.DeleteFunc(e.held, isDue)
-	turn := e.engine.Quiesced(now, e.inbox)
+	var turn lockstep.Turn
+	e.entrance.Do(func() { turn = e.engine.Quiesced(now, e.inbox) })
 	if !e.keepsTrace() {
 		discardTrace(e.engine)
 	}

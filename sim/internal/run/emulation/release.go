@@ -53,11 +53,42 @@ func (r Release) Enter(ctx context.Context) (leave func()) {
 		return func() {}
 	}
 	previous := goroutineLabels()
-	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("kubernetes", r.Version.String())))
-	labels := goroutineLabels()
-	entered.Store(labels, r)
+	labels := r.label(ctx)
 	return func() {
 		entered.Delete(labels)
 		setGoroutineLabels(previous)
 	}
+}
+
+// An Entrance enters one release without allocating, for a caller that does so at every step of a run.
+type Entrance struct{ labels unsafe.Pointer }
+
+// entrances maps a Release to its Entrance, whose labels stay in entered.
+var entrances sync.Map
+
+// Entrance returns the same value for equal releases.
+func (r Release) Entrance() Entrance {
+	if known, isKnown := entrances.Load(r); isKnown {
+		return known.(Entrance)
+	}
+	previous := goroutineLabels()
+	defer setGoroutineLabels(previous)
+	known, _ := entrances.LoadOrStore(r, Entrance{r.label(context.Background())})
+	return known.(Entrance)
+}
+
+// Do gives the release to the calling goroutine while it calls f, and for good to the goroutines that f starts.
+func (e Entrance) Do(f func()) {
+	previous := goroutineLabels()
+	defer setGoroutineLabels(previous)
+	setGoroutineLabels(e.labels)
+	f()
+}
+
+// label gives the calling goroutine new labels that stand for the release, and returns their address.
+func (r Release) label(ctx context.Context) unsafe.Pointer {
+	pprof.SetGoroutineLabels(pprof.WithLabels(ctx, pprof.Labels("kubernetes", r.Version.String())))
+	labels := goroutineLabels()
+	entered.Store(labels, r)
+	return labels
 }
