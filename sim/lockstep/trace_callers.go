@@ -22,8 +22,7 @@ const maxStack = 128
 // makes on its own has none.
 func callers() []string {
 	var pcs [maxStack]uintptr
-	all, _ := ownFrames(pcs[:runtime.Callers(1, pcs[:])])
-	return all
+	return callerStacks.frames(pcs[:runtime.Callers(1, pcs[:])])
 }
 
 // ownFrames is callers for a stack that begins in this package. direct reports that only the standard library's
