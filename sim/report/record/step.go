@@ -1,7 +1,6 @@
 package record
 
 import (
-	"bytes"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -83,8 +82,10 @@ const maxJSON = 16 << 10
 // body stores a JSON body as a blob and returns its index. For any other or larger body it returns
 // -1, and stores the beginning as text in into, unless into is nil.
 func (b *builder) body(body []byte, into *Exchange) int {
-	if len(body) > 0 && len(body) <= maxJSON && json.Valid(body) {
-		return b.blobs.json(body)
+	if len(body) > 0 && len(body) <= maxJSON {
+		if text, err := normalizeBody(body); err == nil {
+			return b.blobs.add(text)
+		}
 	}
 	if into != nil && len(body) > 0 {
 		kept := body[:min(len(body), maxText)]
@@ -112,17 +113,6 @@ func (p *pool) object(r engine.Revision) int {
 	}
 	p.byRevision[key] = p.value(r.Content())
 	return p.byRevision[key]
-}
-
-// json returns the blob index of a body. A body that cannot be decoded is stored unchanged.
-func (p *pool) json(body []byte) int {
-	var value any
-	d := json.NewDecoder(bytes.NewReader(body))
-	d.UseNumber()
-	if d.Decode(&value) != nil {
-		return p.add(body)
-	}
-	return p.value(value)
 }
 
 func (p *pool) value(v any) int {

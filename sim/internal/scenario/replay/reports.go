@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/recent"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -77,11 +78,23 @@ func recordOf(r *run.Result, schedule []engine.Fault) *record.Record {
 			continue
 		}
 		// The expression compiled when the scenario was loaded, so this cannot fail.
-		if program, err := r.Story.Simulator().Catalog().Env.Compile(source); err == nil {
+		if program, err := compileCondition(r.Story.Simulator().Catalog().Env, source); err == nil {
 			s.Conditions = append(s.Conditions, record.Condition{Check: c.Name, Program: program})
 		}
 	}
 	return record.Of(s)
+}
+
+type conditionKey struct {
+	env    *expr.Env
+	source string
+}
+
+// conditionPrograms caches compileCondition, because every variant of a scenario records the same conditions.
+var conditionPrograms recent.Memo[conditionKey, *expr.Program]
+
+func compileCondition(env *expr.Env, source string) (*expr.Program, error) {
+	return conditionPrograms.Get(conditionKey{env, source}, func() (*expr.Program, error) { return env.Compile(source) })
 }
 
 func failed(r *run.Result, name string) bool {
