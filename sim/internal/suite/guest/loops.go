@@ -27,8 +27,6 @@ const (
 	// instantReconciles is how often a key may be reconciled at one instant. A real reconcile takes time, so a key that
 	// enqueues itself without a request does not keep a real test from going on.
 	instantReconciles = 20
-	// maxPause is the longest pause between two passes of a loop. Tests usually poll no faster.
-	maxPause = 250 * time.Millisecond
 )
 
 // loops finds the keys that a controller reconciles without end. Virtual time cannot skip such work, so the worker pauses
@@ -39,6 +37,9 @@ type loops struct {
 	// testWrote is the time of the last write of a test.
 	testWrote time.Time
 	pausing   []*queue
+	// cycling holds the keys whose cycles have been reported.
+	cycling    []*streak
+	assertions []eventually
 	// changed, if set, is told of each write that changes an object other than a Lease.
 	changed func()
 }
@@ -67,10 +68,13 @@ type streak struct {
 	isActive     bool
 	isWoken      bool // an event has followed the last reconcile closely
 	counts       bool // a write of this reconcile lengthens the streak
+	cycle        cycle
 }
 
 func installLoops(h *host) *loops {
 	l := &loops{host: h, working: map[uint64]*streak{}}
+	onEventually = func(_, _ time.Duration) {} // without this hook, Gomega does not call onPoll
+	onPoll = l.observePoll
 	if testsAQueue() {
 		return l
 	}
@@ -102,19 +106,22 @@ func (l *loops) observe(q *queue, op string, key any) {
 	}
 	switch op {
 	case lockstep.QueueAdd:
-		if s.isWoken = s.isWoken || s.isActive || time.Since(s.ended) < loopGap; s.repeats < loopLength {
+		s.isWoken = s.isWoken || s.isActive || time.Since(s.ended) < loopGap
+		if !l.mayPause(s) {
 			q.waiting[key] = true
 			q.endPauses()
 		}
 	case lockstep.QueueGet:
 		delete(q.waiting, key)
 		l.working[goroutine()] = s
-		if s.begin(l.testWrote); s.counts && s.repeats >= loopLength && len(q.waiting) == 0 {
+		s.begin(l.testWrote)
+		if s.counts && len(q.waiting) == 0 && l.mayPause(s) {
 			l.pause(q)
 		}
 	case lockstep.QueueDone:
 		delete(l.working, goroutine())
 		s.isActive, s.ended = false, time.Now()
+		s.cycle.endPass()
 	}
 }
 
@@ -123,6 +130,9 @@ func (s *streak) begin(testWrote time.Time) {
 		s.length, s.repeats = 0, 0
 	}
 	s.counts = s.isWoken && testWrote.Before(s.began)
+	if !s.counts {
+		s.cycle.seen = nil
+	}
 	s.isActive, s.isWoken = true, false
 	if s.instant++; time.Since(s.began) > timerResolution/10 {
 		s.instant = 0
@@ -133,24 +143,6 @@ func (s *streak) begin(testWrote time.Time) {
 	s.began = time.Now()
 }
 
-// pause blocks a worker, but only briefly if a test has just written, because the next passes may have work to do.
-func (l *loops) pause(q *queue) {
-	if q.resume == nil {
-		q.resume, l.pausing = make(chan struct{}), append(l.pausing, q)
-	}
-	select {
-	case <-q.resume:
-	case <-time.After(min(maxPause, time.Since(l.testWrote))):
-	}
-}
-
-func (q *queue) endPauses() {
-	if q.resume != nil {
-		close(q.resume)
-		q.resume = nil
-	}
-}
-
 // observeWrite is called on the goroutine whose request has changed an object.
 func (l *loops) observeWrite(r *http.Request, actor string) {
 	enterSimulator()
@@ -159,10 +151,9 @@ func (l *loops) observeWrite(r *http.Request, actor string) {
 		l.changed()
 	}
 	if actor == wire.ActorTest {
-		for _, q := range l.pausing {
-			q.endPauses()
-		}
-		l.testWrote, l.pausing = time.Now(), nil
+		l.endPauses()
+		l.forgetCycles(r.URL.Path)
+		l.testWrote = time.Now()
 	}
 	s := l.working[goroutine()]
 	if s == nil {
@@ -170,13 +161,23 @@ func (l *loops) observeWrite(r *http.Request, actor string) {
 	}
 	if r.Method == http.MethodPost || r.Method == http.MethodDelete || s.counts && r.URL.Path != s.path {
 		s.repeats = 0
+		s.cycle = cycle{}
+	}
+	if s.repeats >= cycleStart {
+		s.cycle.addWrite(r)
 	}
 	if !s.counts {
 		return
 	}
 	s.counts, s.path = false, r.URL.Path
 	s.repeats++
-	if s.length++; s.length == loopLength {
+	s.length++
+	isNewCycle := s.cycle.isFound() && !s.cycle.isReported
+	if isNewCycle {
+		s.cycle.isReported = true
+		l.cycling = append(l.cycling, s)
+	}
+	if isNewCycle || s.length == loopLength {
 		l.host.note(wire.GuestEvent{Loop: &wire.HotKey{Queue: s.queue, Key: keyText(s.key), Place: ownPlace(callers())}})
 	}
 }

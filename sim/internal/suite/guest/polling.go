@@ -19,7 +19,9 @@ const futileAfter = 2 * time.Second
 func installPolling() (changed func()) {
 	var lastChange time.Time
 	var slowed []func()
+	observe := onPoll // from installLoops
 	onPoll = func(began time.Time, limit, interval time.Duration) <-chan time.Time {
+		observe(began, limit, interval)
 		enterSimulator()
 		defer leaveSimulator()
 		if goroutine() == 0 {

@@ -1,0 +1,95 @@
+package guest
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+const (
+	// maxPause is the longest pause between two passes of a loop. Tests usually poll no faster.
+	maxPause = 250 * time.Millisecond
+	// pausedShare is the share of an Eventually's limit after which loops get no pauses, because the test may wait for the end of one.
+	pausedShare = 0.25
+	// longestJob is how many passes in a row a loop can make in that way. A longer loop counts as endless.
+	longestJob = 2000
+	// pollTime is the time that one poll of an Eventually is expected to take at most.
+	pollTime = 50 * time.Millisecond
+)
+
+// An eventually is a waiting assertion of Gomega.
+type eventually struct {
+	began time.Time
+	limit time.Duration
+	// expires is the timerTime at which the assertion counts as ended, unless it has polled again.
+	expires int64
+}
+
+func (e eventually) hasEnded() bool { return timerTime() > e.expires }
+
+func (e eventually) isUrgent() bool {
+	waitedAfterPause := time.Since(e.began) + maxPause
+	return !e.hasEnded() && waitedAfterPause.Seconds() > pausedShare*e.limit.Seconds()
+}
+
+// mayPause reports whether a key counts as looping now.
+func (l *loops) mayPause(s *streak) bool {
+	isLong := s.repeats >= loopLength
+	if !isLong && !s.cycle.isFound() {
+		return false
+	}
+	isEndless := isLong && s.cycle.isFound() || s.repeats >= longestJob
+	return isEndless || !slices.ContainsFunc(l.assertions, eventually.isUrgent)
+}
+
+// pause blocks a worker, but only briefly if a test has just written, because the next passes may have work to do.
+func (l *loops) pause(q *queue) {
+	if q.resume == nil {
+		q.resume = make(chan struct{})
+		l.pausing = append(l.pausing, q)
+	}
+	select {
+	case <-q.resume:
+	case <-time.After(min(maxPause, time.Since(l.testWrote))):
+	}
+}
+
+func (q *queue) endPauses() {
+	if q.resume != nil {
+		close(q.resume)
+		q.resume = nil
+	}
+}
+
+func (l *loops) endPauses() {
+	for _, q := range l.pausing {
+		q.endPauses()
+	}
+	l.pausing = nil
+}
+
+// observePoll is an onPoll that keeps the interval. It does not read the clock, which would tick in suites without a loop too.
+func (l *loops) observePoll(began time.Time, limit, interval time.Duration) <-chan time.Time {
+	enterSimulator()
+	defer leaveSimulator()
+	if goroutine() == 0 {
+		return nil
+	}
+	expires := timerTime() + int64(interval+pollTime)
+	l.assertions = slices.DeleteFunc(l.assertions, func(e eventually) bool { return e.hasEnded() || e.began.Equal(began) })
+	l.assertions = append(l.assertions, eventually{began: began, limit: limit, expires: expires})
+	return nil
+}
+
+// forgetCycles is called when a test has changed or deleted an object, which may end the cycles that write to it.
+func (l *loops) forgetCycles(path string) {
+	var kept []*streak
+	for _, s := range l.cycling {
+		if strings.TrimSuffix(s.path, "/status") == strings.TrimSuffix(path, "/status") {
+			s.cycle = cycle{}
+		} else if s.cycle.isFound() {
+			kept = append(kept, s)
+		}
+	}
+	l.cycling = kept
+}
