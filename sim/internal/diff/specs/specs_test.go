@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
@@ -114,7 +115,7 @@ func TestSpecsAreComparedAndJudgedAsGuards(t *testing.T) {
 
 // The module lacks its dependencies, so any build would fail with another message.
 func TestTestsThatNeedAClusterAreNotBuilt(t *testing.T) {
-	const imports = "package x\nimport (\"testing\"; _ \"example.com/m/core\"; \"" + inventory.EnvtestPackage + "\")\nfunc TestAll(t *testing.T) {}\n"
+	const imports = "package x\nimport (\"testing\"; _ \"example.com/m/core\"; \"" + libraries.Envtest + "\")\nfunc TestAll(t *testing.T) {}\n"
 	dir := t.TempDir()
 	write(dir, map[string]string{
 		"go.mod": "module example.com/m\n", "core/core.go": "package core\nfunc Size() int { return 1 }\n",

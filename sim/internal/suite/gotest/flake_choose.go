@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -158,7 +158,7 @@ func (c *chooser) usesEnvtest(ctx context.Context, t *testlog.LocatedTest) (bool
 	if err != nil {
 		return false, fmt.Errorf("go list cannot load %s: %w", testlog.Pattern(t.Dir), err)
 	}
-	c.isSuite[key] = hasPackage(strings.Split(string(out), "\n"), inventory.EnvtestPackage)
+	c.isSuite[key] = hasPackage(strings.Split(string(out), "\n"), libraries.Envtest)
 	return c.isSuite[key], nil
 }
 

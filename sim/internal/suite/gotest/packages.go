@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
+	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -96,7 +96,7 @@ func classify(all []listedPackage, simulated scope, tags []string) (s selection)
 			continue
 		}
 		binary := indexOfBinary(all, p)
-		linksEnvtest := binary >= 0 && hasPackage(all[binary].Deps, inventory.EnvtestPackage)
+		linksEnvtest := binary >= 0 && hasPackage(all[binary].Deps, libraries.Envtest)
 		switch {
 		case binary < 0 && !p.hasErrors():
 			s.untested = append(s.untested, p.ImportPath)

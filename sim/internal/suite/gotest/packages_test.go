@@ -8,15 +8,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 const (
 	plainFile = "package p\n"
-	suiteFile = "package p\nimport _ \"" + inventory.EnvtestPackage + "\"\n"
+	suiteFile = "package p\nimport _ \"" + libraries.Envtest + "\"\n"
 )
 
 func tagged(constraint, file string) string { return "//go:build " + constraint + "\n\n" + file }

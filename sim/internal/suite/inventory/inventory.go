@@ -17,11 +17,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
-
-// EnvtestPackage is the package that makes a test binary a suite.
-const EnvtestPackage = "sigs.k8s.io/controller-runtime/pkg/envtest"
 
 // A SourceModule holds the headers of a module's Go files.
 type SourceModule struct {
@@ -127,7 +125,7 @@ type TestBinary struct {
 func (b *TestBinary) String() string { return strings.TrimSuffix("./"+b.Dir, "/.") }
 
 // IsSuite reports whether the binary imports envtest, directly or through other packages of the module.
-func (b *TestBinary) IsSuite() bool { return b.Imports[EnvtestPackage] }
+func (b *TestBinary) IsSuite() bool { return b.Imports[libraries.Envtest] }
 
 // IsEndToEnd goes by the convention of Kubernetes and kubebuilder. It only keeps tests from running.
 func (b *TestBinary) IsEndToEnd() bool {
@@ -167,7 +165,7 @@ func (m *SourceModule) Binaries() (all []*TestBinary) {
 func (b *TestBinary) NeedsCluster() bool {
 	environments, existing := 0, 0
 	for _, f := range b.Tests {
-		if !slices.Contains(f.Imports, EnvtestPackage) {
+		if !slices.Contains(f.Imports, libraries.Envtest) {
 			continue
 		}
 		syntax, _ := parser.ParseFile(token.NewFileSet(), "", f.Text, parser.SkipObjectResolution) // the build reports an error
