@@ -101,11 +101,12 @@ func (b *benchmark) runCase(ctx context.Context, name, label string) error {
 	if err != nil {
 		return err
 	}
-	stock, err := b.stock.test(ctx, b.checkout.dir, label, args)
+	// vmreplay runs first, so that a project which it refuses costs no stock build.
+	simulated, err := b.simulated.test(ctx, b.checkout.dir, label, args)
 	if err != nil {
 		return err
 	}
-	simulated, err := b.simulated.test(ctx, b.checkout.dir, label, args)
+	stock, err := b.stock.test(ctx, b.checkout.dir, label, args)
 	if err != nil {
 		return err
 	}
