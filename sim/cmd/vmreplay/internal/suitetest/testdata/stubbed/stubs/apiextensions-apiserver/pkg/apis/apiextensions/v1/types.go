@@ -1,0 +1,8 @@
+package v1
+
+type CustomResourceDefinition struct {
+	Spec struct {
+		Group string
+		Names struct{ Kind string }
+	}
+}

@@ -1,0 +1,6 @@
+package rest
+
+type Config struct {
+	ContentType, AcceptContentTypes string
+	Transport, WrapTransport        any
+}
