@@ -61,12 +61,14 @@ func TestConversionOfMistypedContent(t *testing.T) {
 		`{"metadata":?}`, `{"metadata":{"name":?}}`, `{"metadata":{"labels":{"a":?}}}`, `{"metadata":{"finalizers":?}}`,
 		`{"metadata":{"deletionTimestamp":?}}`, `{"spec":{"priority":?}}`, `{"spec":{"overhead":{"cpu":?}}}`,
 		`{"data":{"a":?}}`, `{"immutable":?}`, `{"Kind":?}`,
+		`{"items":?}`, `{"items":{"maximum":?}}`, `{"items":{"maxItems":?}}`, `{"items":{"enum":?}}`, `{"items":{"default":?}}`,
 	}
 	for _, place := range places {
 		for value := range strings.FieldsSeq(`null true 1 2.0 2.5 5000000000 "" "a" "YQ==" "2020-01-02T03:04:05+01:00" [] [null] [1] {}`) {
 			content := jsonconv.Parse([]byte(strings.Replace(place, "?", value, 1)))
 			compareFromContent(t, content, reflect.TypeFor[corev1.Pod]())
 			compareFromContent(t, content, reflect.TypeFor[corev1.Secret]())
+			compareFromContent(t, content, reflect.TypeFor[apiextensionsv1.JSONSchemaProps]())
 		}
 	}
 }

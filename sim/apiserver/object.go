@@ -161,14 +161,18 @@ func (o *Object) decode() (runtime.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	view := reflect.New(reflect.TypeOf(common).Elem())
-	view.Elem().Set(reflect.ValueOf(common).Elem())
-	o.typed = view.Interface().(runtime.Object)
+	o.typed = shallowCopy(common)
 	accessor, has := o.typed.(metav1.ObjectMetaAccessor)
 	if !has {
 		return o.typed, nil // an internal kind without metadata
 	}
 	return o.typed, o.setRunMetadata(accessor.GetObjectMeta())
+}
+
+func shallowCopy(object runtime.Object) runtime.Object {
+	clone := reflect.New(reflect.TypeOf(object).Elem())
+	clone.Elem().Set(reflect.ValueOf(object).Elem())
+	return clone.Interface().(runtime.Object)
 }
 
 // setRunMetadata sets the run-specific metadata, such as resourceVersion, on an object decoded into

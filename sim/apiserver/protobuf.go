@@ -67,8 +67,10 @@ func (o *Object) message() ([]byte, error) {
 		return nil, err
 	}
 	rest, err := afterMetadata.Get(o.State().ID, func() ([]byte, error) {
+		withoutMeta := shallowCopy(typed)
+		*withoutMeta.(metav1.ObjectMetaAccessor).GetObjectMeta().(*metav1.ObjectMeta) = metav1.ObjectMeta{}
 		// Encoding a Quantity modifies it, and concurrent runs share the typed object.
-		whole, err := protobuf.Marshal(typed.DeepCopyObject())
+		whole, err := protobuf.Marshal(withoutMeta.DeepCopyObject())
 		if err != nil {
 			return nil, err
 		}

@@ -24,6 +24,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -88,7 +89,7 @@ func define(content map[string]any) (kind.Resource, map[string]any, error) {
 		return kind.Resource{}, nil, fmt.Errorf("%v is too large for a server: want at most %d bytes of JSON, found %d: shorten its descriptions", meta["name"], maxSize, size)
 	}
 	d := new(definition)
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(state.Content, d); err != nil {
+	if err := jsonconv.FromContent(state.Content, d); err != nil {
 		return kind.Resource{}, nil, err
 	}
 	whole := func() (*definition, error) { return d, nil }

@@ -97,13 +97,13 @@ func parseSchema(whole func() (*definition, error), gvk schema.GroupVersionKind,
 
 func (s *versionSchema) compile() (*kind.Code, error) {
 	d, v, properties := s.crd, s.version, s.internal.Schema.OpenAPIV3Schema
-	whole, _, err := validation.NewSchemaValidator(properties)
+	whole, err := newValidator(properties)
 	if err != nil {
 		return nil, err
 	}
 	var status validation.SchemaValidator
 	if ofStatus, ok := properties.Properties["status"]; ok {
-		if status, _, err = validation.NewSchemaValidator(&ofStatus); err != nil {
+		if status, err = newValidator(&ofStatus); err != nil {
 			return nil, err
 		}
 	}

@@ -250,9 +250,12 @@ func (r *Rules) context(object metav1.Object, verb, subresource string) context.
 // placeholder Now, because a run has its own virtual clock. It recognizes those timestamps by their
 // absence from the given objects.
 func maskWallClock(stored any, given ...any) {
-	known := map[any]bool{}
-	eachTime(given, func(in map[string]any, key string) { known[in[key]] = true })
+	var known map[any]bool
 	eachTime(stored, func(in map[string]any, key string) {
+		if known == nil { // most objects have no timestamp
+			known = map[any]bool{}
+			eachTime(given, func(in map[string]any, key string) { known[in[key]] = true })
+		}
 		if !known[in[key]] {
 			in[key] = Now
 		}
@@ -271,7 +274,7 @@ func eachTime(content any, do func(in map[string]any, key string)) {
 			return
 		}
 		for key, value := range x {
-			if _, isText := value.(string); isText && timeFields[key] {
+			if _, isText := value.(string); isText && isTimeField(key) {
 				do(x, key)
 				continue
 			}
@@ -294,5 +297,7 @@ func hasTimes(schema map[string]any) (found timed) {
 	return found
 }
 
-// timeFields are the fields in which strategies write timestamps.
-var timeFields = map[string]bool{"lastTransitionTime": true, "lastUpdateTime": true, "lastPhaseTransitionTime": true, "timeAdded": true}
+// isTimeField reports whether strategies write timestamps in a field.
+func isTimeField(key string) bool {
+	return key == "lastTransitionTime" || key == "lastUpdateTime" || key == "lastPhaseTransitionTime" || key == "timeAdded"
+}

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"time"
 
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
@@ -60,12 +61,21 @@ func (p *plan) set(v reflect.Value, content any) bool {
 	return false
 }
 
+// setCustom handles a type with its own JSON methods. The common ones avoid the round trip through JSON text, which a
+// CRD would make once for each level of nested lists.
 func (p *plan) setCustom(v reflect.Value, content any) bool {
-	if timestamp, ok := v.Addr().Interface().(*metav1.Time); ok {
+	object, _ := content.(map[string]any)
+	switch target := v.Addr().Interface().(type) {
+	case *metav1.Time:
 		text, _ := content.(string)
 		parsed, err := time.Parse(time.RFC3339, text)
-		timestamp.Time = parsed.Local()
+		target.Time = parsed.Local()
 		return err == nil
+	case *apiextensionsv1.JSONSchemaPropsOrArray:
+		if object != nil {
+			schema := reflect.ValueOf(&target.Schema).Elem()
+			return planOf(schema.Type()).set(schema, object)
+		}
 	}
 	err := p.custom.FromUnstructured(reflect.ValueOf(content), v)
 	return err == nil
