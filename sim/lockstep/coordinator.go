@@ -202,6 +202,10 @@ func (c *coordinator) decide() {
 	slices.SortStableFunc(arrivals, func(a, b Arrival) int {
 		return cmp.Or(cmp.Compare(rank[a.Kind], rank[b.Kind]), strings.Compare(a.Process, b.Process))
 	})
+	c.callEngine(arrivals)
+}
+
+func (c *coordinator) callEngine(arrivals []Arrival) {
 	c.deciding.Store(true)
 	c.turn = c.engine.Quiesced(c.now, arrivals)
 	c.deciding.Store(false)

@@ -17,6 +17,9 @@ func (c *coordinator) act() error {
 		err := c.dispatchEarly(nil)
 		return cmp.Or(c.await(s), err)
 	}
+	if b := c.nextBurst(); b != nil {
+		return c.sendBurst(b)
+	}
 	acting, leaving, err := c.distribute()
 	if err != nil {
 		return err

@@ -24,6 +24,7 @@ type peer struct {
 	pending       []quiescentPoint // batches of the peer's messages not yet passed to the engine, in order
 	actions       []Action         // engine actions not yet sent to the peer
 	early         *Action          // the action that was sent ahead of time by dispatchEarly, or nil
+	taken         int              // as in the peer's last query
 	awaitingReply bool             // a frame was sent and the reply has not been read
 	paused        bool             // the peer's timers do not fire; see pauser
 	closed        bool
@@ -105,6 +106,7 @@ func (s *peer) record(a *query, now time.Duration) error {
 		s.pending = append(s.pending, q)
 	}
 	s.next = a.Next
+	s.taken = a.Taken
 	return nil
 }
 

@@ -66,6 +66,7 @@ func (c *codec) frame(f *frame) {
 			})
 			c.flag(&a.NoReply)
 			number(c, &a.Next)
+			number(c, &a.Taken)
 		})
 	case 'l':
 		f.Alive = true
@@ -78,6 +79,8 @@ func (c *codec) frame(f *frame) {
 			number(c, &t.Lookahead)
 			c.flag(&t.Done)
 		})
+	case 'u':
+		sub(c, &f.Burst, c.burst)
 	case 'p':
 		sub(c, &f.Post, func(l *Letter) {
 			c.text(&l.Method)
@@ -121,6 +124,8 @@ func (f *frame) kind() byte {
 		return 'l'
 	case f.Turn != nil:
 		return 't'
+	case f.Burst != nil:
+		return 'u'
 	case f.Post != nil:
 		return 'p'
 	case f.Discover != nil:
@@ -129,6 +134,13 @@ func (f *frame) kind() byte {
 		return 'e'
 	}
 	return 0
+}
+
+func (c *codec) burst(b *burst) {
+	number(c, &b.At)
+	number(c, &b.Lookahead)
+	c.action(&b.First)
+	list(c, &b.Further, c.action)
 }
 
 func (c *codec) arrival(a *Arrival) {

@@ -29,6 +29,9 @@ type remoteEngine struct {
 	until, lookahead time.Duration    // from the engine's last Turn; a later request may lower until
 	unsent           []quiescentPoint // batches of messages not yet sent to the parent
 	unreported       int              // batches since the parent last replied; a large batch counts as several
+
+	burst *burst // nil unless the last Turn has come from one
+	taken int    // as in query
 }
 
 // queueHeartbeat is the period of the ticker in client-go's delaying queue, which only repeats the
@@ -44,6 +47,9 @@ func (e *remoteEngine) Connect(post Post) { e.post = post }
 
 func (e *remoteEngine) Quiesced(now time.Duration, arrivals []Arrival) Turn {
 	timestampBranches(now)
+	if turn := e.continueBurst(now, arrivals); turn != nil {
+		return *turn
+	}
 	if e.unreported >= maxUnreported || !e.withinLookahead(now, arrivals) {
 		return e.acceptTurn(e.ask(now, arrivals))
 	}
@@ -98,6 +104,9 @@ func (e *remoteEngine) ask(now time.Duration, arrivals []Arrival) (*Turn, error)
 			return nil, err
 		case f.Turn != nil:
 			return f.Turn, nil
+		case f.Burst != nil:
+			e.burst = f.Burst
+			return f.Burst.turnOf(f.Burst.First), nil
 		case f.Post == nil:
 			return nil, errors.New("expected a turn, found another frame")
 		}
@@ -113,7 +122,8 @@ func (e *remoteEngine) send(noReply bool) error {
 	if last := e.unsent[len(e.unsent)-1]; exceedsNoteLimit(last.Arrivals) {
 		next = last.Now // goroutines that were blocked by maxPendingNotes resume at once
 	}
-	err := e.sendFrame(&frame{Ask: &query{Points: e.unsent, NoReply: noReply, Next: next}})
+	err := e.sendFrame(&frame{Ask: &query{Points: e.unsent, NoReply: noReply, Next: next, Taken: e.taken}})
+	e.taken = 0
 	e.unsent = nil // over a chanLink, the receiver now owns the slice
 	return err
 }

@@ -13,7 +13,7 @@ import (
 
 // protocol is the version of the frame format. The parent checks it in the first frame. Increment
 // it whenever the encoding of a frame or of the messages in it changes.
-const protocol = 16
+const protocol = 17
 
 // A frame is one message between parent and child; exactly one field is set. The child starts with
 // Hello. For each run the parent sends Begin, the child sends Ask frames until a Turn says Done,
@@ -25,6 +25,7 @@ type frame struct {
 	Ask   *query
 	Alive bool // heartbeat during a long sleep of the child
 	Turn  *Turn
+	Burst *burst // in place of a Turn
 	Post  *Letter
 	End   *Report
 	// Discover is an API discovery request, sent while the child's programs are running. The reply
@@ -54,6 +55,7 @@ type query struct {
 	Points  []quiescentPoint
 	NoReply bool          // the child does not wait for an answer
 	Next    time.Duration // when the child's next timer fires, or unknownTimer
+	Taken   int           // how many of burst.Further the child has carried out since its last query
 }
 
 // A quiescentPoint is a virtual time at which all goroutines of a synctest bubble were blocked,

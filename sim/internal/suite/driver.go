@@ -117,6 +117,18 @@ func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	return turn
 }
 
+// UpcomingEvents lets lockstep send several watch events at once. It is called after a turn whose only action is such
+// an event, so the outer engine has nothing due.
+func (d *driver) UpcomingEvents() []lockstep.Action {
+	if len(d.environments) != 1 {
+		return nil
+	}
+	e := d.environments[0]
+	var actions []lockstep.Action
+	e.entrance.Do(func() { actions = engine.UpcomingEvents(e.engine) })
+	return actions
+}
+
 // route passes a message to its environment. It returns false if the message is for the outer engine.
 func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
 	switch a.Kind {

@@ -70,6 +70,7 @@ func newEnvironment(s *wire.Server, kubernetes kubeversion.VersionChoice, in set
 	seed := in.Seed + uint64(in.number)<<32 // two clusters must not issue the same UIDs
 	e.server = &server{webhooks: webhooks{post: in.post, waiting: map[*engine.Request][]webhookCall{}}, remark: in.remark}
 	config := engine.Config{Seed: seed, Start: in.Start, Server: e.server}
+	config.PureReads = func() bool { return !e.server.api.Converts() }
 	t := &tap{recorder: in.recorder, environment: e, pending: map[engine.Point]*Operation{}}
 	if in.Plan != nil {
 		config.Inject, config.Observe, config.Exchanges = t.inject, t.executed, in.Plan.KeepsTrace
