@@ -23,15 +23,18 @@ type packageMeter interface {
 // linking is the line in the log of countScript that says that the linker has started. No package has this path.
 const linking = "(link)"
 
+// vetting begins the line in that log for a package on which vet has started.
+const vetting = "(vet)"
+
 // countScript is a -toolexec wrapper that appends each compiled package to the file $1. It takes the place of
-// go build -v, which go test does not have. vet only touches the file. If $2 is false, an empty file stands in for each
+// go build -v, which go test does not have. If $2 is false, an empty file stands in for each
 // binary, because go test has no flag for compiling without linking.
 const countScript = `log=$1 links=$2
 shift 2
 [ "$2" = -V=full ] && exec "$@"
 case $1 in
 */compile) "$@" || exit; echo "$TOOLEXEC_IMPORTPATH" 2>/dev/null >>"$log"; exit 0 ;;
-*/vet) touch -c "$log" 2>/dev/null ;;
+*/vet) echo "` + vetting + `$TOOLEXEC_IMPORTPATH" 2>/dev/null >>"$log" ;;
 */link)
 	[ "$links $2" = "false -o" ] && exec touch "$3"
 	echo '` + linking + `' 2>/dev/null >>"$log" ;;
@@ -57,6 +60,7 @@ func (p progress) countPackages(tool *gocmd.GoTool, flags, packages []string, li
 	}
 	log.Close()
 	count := &packageCount{tool: *tool, args: slices.Concat(flags, packages), log: log.Name(), runsTests: p.runsTests}
+	count.announceVet = sync.OnceFunc(func() { fmt.Fprintln(p.messages, "building: vet analyzes the packages, as under go test") })
 	count.hasOneBinary = len(packages) == 1 && !strings.Contains(packages[0], "...")
 	ctx, cancel := context.WithCancel(context.Background())
 	var watching sync.WaitGroup
@@ -77,6 +81,7 @@ type packageCount struct {
 	runsTests bool
 	// hasOneBinary reports that nothing is compiled after the linker has started.
 	hasOneBinary bool
+	announceVet  func()
 	// all holds the packages that the build has compiled or will compile. It is nil until they are listed.
 	all map[string]bool
 }
@@ -96,8 +101,8 @@ func (p *packageCount) watch(ctx context.Context, meter packageMeter, after time
 		}
 		if p.all == nil {
 			var err error
-			switch done, links := p.compiled(); {
-			case len(done) == 0: // go may still be downloading
+			switch done, vetted, links := p.compiled(); {
+			case len(done)+len(vetted) == 0: // go may still be downloading
 				continue
 			case links: // nothing is left to list
 				p.all = done
@@ -108,12 +113,20 @@ func (p *packageCount) watch(ctx context.Context, meter packageMeter, after time
 				}
 			}
 		}
-		done, links := p.compiled()
+		done, vetted, links := p.compiled()
 		maps.Copy(p.all, done)
 		if links { // the rest was in Go's build cache after all
 			done = p.all
 		}
-		show(len(done), len(p.all))
+		if len(done) < len(p.all) || len(vetted) == 0 {
+			show(len(done), len(p.all))
+			continue
+		}
+		// The go command leaves most of vet's work to the end. That covers each compiled package, and perhaps more.
+		p.announceVet()
+		started := len(vetted)
+		maps.Copy(vetted, p.all)
+		show(started-1, len(vetted))
 	}
 }
 
@@ -123,17 +136,22 @@ func (p *packageCount) isIdleFor(d time.Duration) bool {
 }
 
 // compiled reads the log.
-func (p *packageCount) compiled() (done map[string]bool, links bool) {
+func (p *packageCount) compiled() (done, vetted map[string]bool, links bool) {
 	text, _ := os.ReadFile(p.log) // without it, there is no progress to show
 	done = map[string]bool{}
+	vetted = map[string]bool{}
 	for line := range strings.Lines(string(text)) {
-		if pkg, whole := strings.CutSuffix(line, "\n"); whole {
+		entry, isWhole := strings.CutSuffix(line, "\n")
+		pkg, isOfVet := strings.CutPrefix(entry, vetting)
+		if isWhole && isOfVet {
+			vetted[pkg] = true
+		} else if isWhole {
 			done[pkg] = true
 		}
 	}
 	links = done[linking] && p.hasOneBinary
 	delete(done, linking)
-	return done, links
+	return done, vetted, links
 }
 
 // stale returns the packages of the test binary that are not in Go's build cache.

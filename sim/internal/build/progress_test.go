@@ -100,3 +100,27 @@ func TestPackagesAreCounted(t *testing.T) {
 		t.Errorf("got %q, which would replace the user's -toolexec", flags)
 	}
 }
+
+func TestVetIsCountedAfterTheCompiler(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{"log": "a\nb\nc\n(link)\n(vet)a\n(vet)b\n"})
+	count := &packageCount{log: filepath.Join(dir, "log"), hasOneBinary: true, announceVet: func() {}}
+	meter := fakeMeter{io.Discard, make(chan [2]int)}
+	go count.watch(t.Context(), meter, 0)
+	if got, want := <-meter.counts, [2]int{1, 3}; got != want {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestARecordIsVoidWithoutGosCache(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{"runtime-d": ""})
+	compiled := filepath.Join(dir, "runtime-d")
+	record := filepath.Join(dir, "record")
+	testfiles.Write(t, record, fmt.Sprintf(`{"Compiled": [%q]}`, compiled))
+	if err := new(Builder).loadRecord(record); err != nil {
+		t.Fatal(err)
+	}
+	os.Remove(compiled)
+	if err := new(Builder).loadRecord(record); err == nil {
+		t.Error("expected no record after go clean -cache, found one")
+	}
+}
