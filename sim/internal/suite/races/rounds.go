@@ -70,7 +70,7 @@ func (all *rounds) next() round {
 	}
 	isChance := r.number%all.wholeInterval() == 0
 	if !isChance && all.usesShortlist() {
-		r.plan.Tests = all.shortlist.tests
+		r.plan.Tests = all.shortlist.current.tests
 	}
 	for i, s := range all.subjects {
 		switch {
@@ -82,6 +82,7 @@ func (all *rounds) next() round {
 			r.plan.Rules[s.name] = s.randomRule(rand.New(rand.NewPCG(all.seed+uint64(i)<<32, uint64(r.number))))
 		}
 	}
+	all.advanceShortlist()
 	if company != nil {
 		r.plan.Tests = company
 	} else if len(r.covers) == 0 {
@@ -103,6 +104,9 @@ func (all *rounds) deal(s *subject) trial {
 // currentRank puts a trial last once another test has covered its place. A broad trial keeps its rank, because it is about
 // the test's own steps.
 func (all *rounds) currentRank(t trial) int {
+	if t.blocksList {
+		return rankBroad
+	}
 	if t.rank == rankBroad || all.uses[t.place] == 0 {
 		return t.rank
 	}

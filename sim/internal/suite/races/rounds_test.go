@@ -26,8 +26,10 @@ func unevenModel(t *testing.T, alone func(*play)) *model {
 	}})
 }
 
-func createsManyKinds(p *play) {
-	for i := range 6 {
+func createsManyKinds(p *play) { createsKinds(p, 6) }
+
+func createsKinds(p *play, count int) {
+	for i := range count {
 		_, p.End = p.ensure(fmt.Sprint("Kind", i), p.End)
 	}
 }
@@ -37,14 +39,17 @@ func TestRoundsLeaveOutSpecsWithoutTrials(t *testing.T) {
 		alone     func(*play)
 		leavesOut bool
 	}{
-		"independent specs":           {createsManyKinds, true},
-		"a spec that fails alone":     {func(p *play) { createsManyKinds(p); brokenSpec(p) }, false},
-		"a spec that does less alone": {soundSpec, false},
+		"independent specs":                   {createsManyKinds, true},
+		"a spec that fails alone":             {func(p *play) { createsManyKinds(p); brokenSpec(p) }, false},
+		"a spec that does less alone":         {func(p *play) { createsKinds(p, 5) }, true},
+		"a spec that does other things alone": {soundSpec, false},
 	} {
 		m := unevenModel(t, c.alone)
 		r := m.search(Options{Budget: 50})
 		leavesOut := slices.ContainsFunc(m.rounds, func(r *suite.SuiteResult) bool { return len(r.Tests) == 1 })
 		expectEqual(t, name+": a round leaves a spec out", leavesOut, c.leavesOut)
+		isWasted := func(r *suite.SuiteResult) bool { return len(r.Tests) == 1 && len(r.Tests[0].Faults) == 0 }
+		expectEqual(t, name+": a trial misses its place", slices.ContainsFunc(m.rounds, isWasted), false)
 		expectEqual(t, name+": trials that have run", r.Tried, r.Trials)
 		expectEqual(t, name+": specs in the last round", len(m.rounds[len(m.rounds)-1].Tests), 2)
 	}

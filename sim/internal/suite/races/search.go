@@ -91,7 +91,7 @@ func (s *search) explore(t *loop.T) {
 	for !t.Stopped() && s.hasBudget() {
 		t.Reorder(loop.SuiteRound.InTurn(s.cost))
 		if s.rounds.isShortlistDue() {
-			s.updateShortlist(t)
+			s.checkShortlist(t)
 		}
 		var asked []round
 		cases := func(yield func(loop.Case) bool) {

@@ -18,6 +18,8 @@ type trial struct {
 	rank int
 	// rule may have state, so a trial runs once.
 	rule suite.Rule
+	// blocksList reports that the trial needs a test which the next shortlist leaves out.
+	blocksList bool
 }
 
 // The ranks of trials.
@@ -59,7 +61,8 @@ func (s *survey) trials() (all []trial) {
 	seen := map[string]bool{}
 	add := func(rank int, place string, rules ...suite.Rule) {
 		if !seen[place] {
-			seen[place], all = true, append(all, trial{place, rank, s.restrain(either(rules...))})
+			seen[place] = true
+			all = append(all, trial{place: place, rank: rank, rule: s.restrain(either(rules...))})
 		}
 	}
 	s.varySpeeds(add)
