@@ -35,8 +35,9 @@ func Content(v any) Hash {
 	case int64:
 		return mix(ofNumber, Hash(x))
 	case float64:
-		if whole := int64(x); float64(whole) == x { // JSON does not distinguish 2 from 2.0
-			return mix(ofNumber, Hash(whole))
+		// JSON does not distinguish 2 from 2.0. A schema does not accept a larger float than this limit as an integer.
+		if x == math.Trunc(x) && math.Abs(x) < 1<<53 {
+			return mix(ofNumber, Hash(int64(x)))
 		}
 		return mix(ofFraction, Hash(math.Float64bits(x)))
 	case map[string]any:

@@ -11,7 +11,7 @@ func TestContent(t *testing.T) {
 	different := []any{
 		nil, true, false, "", "true", "\x00true", int64(0), int64(1), 1.5, object{}, []any{}, []any{nil}, object{"a": nil},
 		object{"a": int64(1)}, object{"a": "1"}, object{"b": int64(1)}, object{"a": object{"b": "c"}}, object{"a": object{"c": "b"}},
-		[]any{"a", "b"}, []any{"b", "a"}, []any{"ab"}, []any{[]any{"a"}, "b"}, []any{[]any{"a", "b"}},
+		int64(1e18), 1e18, []any{"a", "b"}, []any{"b", "a"}, []any{"ab"}, []any{[]any{"a"}, "b"}, []any{[]any{"a", "b"}},
 		object{"a": "x", "b": "y"}, object{"a": "y", "b": "x"}, object{"a": "x", "b": "x"}, object{"a": "y", "b": "y"},
 	}
 	seen := map[Hash]any{}
