@@ -13,8 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// aliasRoot is a directory that exists only in the overlay. It is the same for all checkouts and caches, because the go
-// command compiles a package and its importers again if the package has moved. Package lockstep knows it too.
+// aliasRoot ends the path of a directory whose files exist only in the overlay. Package lockstep knows it too.
 const aliasRoot = "/vmreplay-modules"
 
 // editableDir returns the directory in which an overlay can change the module in dir. The go command refuses to overlay
@@ -24,7 +23,7 @@ func (b *Builder) editableDir(files *overlay, module *gocmd.ListedModule, dir st
 	if !isDownloaded {
 		return dir, nil
 	}
-	alias := filepath.Join(b.aliasParent, aliasRoot, relative) // Ginkgo recognizes its own stack frames by this path
+	alias := filepath.Join(aliasFolder(b), relative) // Ginkgo recognizes its own stack frames by this path
 	// A directory needs a go.mod, which an old module lacks. The module's own file overrides this one.
 	files.put(filepath.Join(alias, "go.mod"), []byte("module "+module.Path+"\n"), "go.mod")
 	// Packages may embed any file, also one in testdata.

@@ -85,3 +85,12 @@ func listPatched(b *Builder, importPath string) ([]byte, error) {
 	args := []string{"list", overlayFlag, "-f", "{{.Dir}} {{.GoFiles}} {{.Imports}} {{.EmbedFiles}}"}
 	return b.Go.Run(slices.Concat(args, b.Go.BuildFlags(), []string{importPath})...)
 }
+
+func TestAliasesStayOutsideTheCheckout(t *testing.T) {
+	dir := testfiles.New(t, map[string]string{"go.mod": tinyMod})
+	t.Setenv("GOCACHE", filepath.Join(dir, ".cache"))
+	b, _ := openIn(t, dir)
+	if got := aliasFolder(b); strings.HasPrefix(got, dir+"/") {
+		t.Errorf("expected a folder that ./... does not match, found %s", got)
+	}
+}

@@ -32,8 +32,6 @@ type Builder struct {
 	broken misfits
 	// record is the file of the patchRecord that the last SuiteCommand has relied on.
 	record string
-	// aliasParent is the folder that holds aliasRoot. It is empty unless vet may run.
-	aliasParent string
 }
 
 // New returns a builder that applies all patches. messages receives warnings and the progress of slow builds, and may be nil.
@@ -158,7 +156,7 @@ func (b *Builder) flagsFor(t *target, files *overlay) ([]string, error) {
 		return nil, err
 	}
 	if t.vetFlag != "" {
-		if err := makeAliasFolders(files, b.aliasParent+aliasRoot); err != nil {
+		if err := makeAliasFolders(files, aliasFolder(b)); err != nil {
 			return nil, err
 		}
 	}

@@ -107,7 +107,7 @@ func TestSuitesAndOperatorsShareTheirDependencies(t *testing.T) {
 			if ofOperator.replace[path] != ofSuite.replace[path] {
 				t.Errorf("%s differs between an operator and a suite", path)
 			}
-			if ofSuite.nameOf(path) != "" && strings.HasPrefix(path, aliasRoot) {
+			if ofSuite.nameOf(path) != "" && strings.HasPrefix(path, aliasFolder(b)) {
 				patchedInLibraries++
 			}
 		}

@@ -101,9 +101,6 @@ func (b *Builder) SuiteCommand(s SuiteTests, out string) (_ *exec.Cmd, done func
 	if err != nil {
 		return nil, nil, err
 	}
-	if s.VetFlag != "" {
-		b.aliasParent = b.Go.BuildCache()
-	}
 	flags, err := b.suiteFlags(s, out)
 	if err != nil {
 		end()
@@ -125,6 +122,9 @@ func (b *Builder) suiteFlags(s SuiteTests, out string) ([]string, error) {
 	t, err := b.suiteTarget(s)
 	if err != nil {
 		return nil, err
+	}
+	if t.runsOutside && coversPatches(b, t) {
+		return nil, errCoversPatches
 	}
 	if len(t.packages) > 0 {
 		if err := b.learnBrokenPatches(t, s.Title, out); err != nil {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/cache"
+	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
@@ -96,15 +97,20 @@ func compiledFiles(b *Builder, t *target) (compiled []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	args := slices.Concat([]string{"-e", "-export", "-json=Export"}, flags, t.flags, []string{"-cover=false", "runtime"})
+	wanted := []string{"runtime"}
 	for _, p := range b.patchesFor(t) {
 		if t.imports[p.ImportPath()] {
-			args = append(args, p.ImportPath())
+			wanted = append(wanted, p.ImportPath())
 		}
 	}
-	listed, err := b.Go.List(args...)
+	named := wanted
+	ofUser := slices.Concat(b.Go.UserFlags(), t.flags)
+	if gocmd.HasFlag(ofUser, "-gcflags") || gocmd.HasFlag(ofUser, "-asmflags") { // without a pattern, they apply to the named packages
+		named = append([]string{"-deps", "-test"}, t.packages...)
+	}
+	listed, err := b.Go.List(slices.Concat([]string{"-e", "-export", "-json=ImportPath,Export"}, flags, t.flags, []string{"-cover=false"}, named)...)
 	for i := range listed {
-		if listed[i].Export != "" {
+		if listed[i].Export != "" && slices.Contains(wanted, listed[i].ImportPath) {
 			compiled = append(compiled, listed[i].Export)
 		}
 	}

@@ -66,14 +66,14 @@ func (p *process) patchedBuild(ctx context.Context, g goArgs, tests build.SuiteT
 	own := os.Environ()
 	env := slices.DeleteFunc(cmd.Env, func(variable string) bool { return slices.Contains(own, variable) })
 	if _, isSet := os.LookupEnv("GOGC"); isSet { // the toolchain's value is only a default
-		env = withoutGOGC(env)
+		env = slices.DeleteFunc(env, isVariable("GOGC"))
 	}
 	flags := cmd.Args[3:] // after "go test -vet=..."
 	return &goBuild{program: cmd.Path, flags: flags, env: env, builder: builder, done: done}, nil
 }
 
-func withoutGOGC(env []string) []string {
-	return slices.DeleteFunc(env, func(variable string) bool { return strings.HasPrefix(variable, "GOGC=") })
+func isVariable(name string) func(entry string) bool {
+	return func(entry string) bool { return strings.HasPrefix(entry, name+"=") }
 }
 
 // goCommand returns a command of a build, such as go test.

@@ -153,7 +153,7 @@ func (p *process) prepareSuites(ctx context.Context, g goArgs, s selection) (*pr
 	}
 	tests := testsToBuild(g, s.suiteImports, "the suites with the patched Go runtime")
 	tests.Library = library
-	if len(s.ordinary)+len(s.onRealEnvtest) == 0 || p.session.Mode == buildsOnly {
+	if p.session.Mode == buildsOnly { // vet belongs to the plain run, and must not stop a search
 		g = g.with("vet", "off")
 	} else {
 		tests.VetFlag = g.vetFlag()
@@ -188,11 +188,28 @@ func (p *process) runSuites(ctx context.Context, s *preparedSuites, record *invo
 	}
 	runs := p.ownRuns()
 	anyFailed := slices.ContainsFunc(runs, func(r binaryRun) bool { return !r.Passed() })
-	if code != 0 && (!anyFailed || len(runs) < s.count && !g.hasAny("failfast")) {
+	isUnexplained := code != 0 && (!anyFailed || len(runs) < s.count && !g.hasAny("failfast"))
+	if !isUnexplained {
+		return code, nil
+	}
+	failsVet := code == 1 && p.failsVet(ctx, s.build, g)
+	if !failsVet {
 		record.Broken = true
 		s.build.distrust()
 	}
 	return code, nil
+}
+
+// failsVet reports whether packages compile, and go test still cannot build them.
+func (p *process) failsVet(ctx context.Context, b *goBuild, g goArgs) bool {
+	if g.value("vet") == "off" || !p.compiles(ctx, b, g) {
+		return false
+	}
+	cmd := p.goCommand(b, "test", []string{"-c", "-o=" + os.DevNull}, g.only("race", "trimpath", "vet"), g.packages)
+	cmd.Stdout = nil
+	cmd.Stderr = nil
+	code, err := p.wait(ctx, cmd)
+	return err == nil && code == 1
 }
 
 // ownRuns returns the runs of the binaries that this process has started.

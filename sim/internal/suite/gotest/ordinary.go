@@ -43,7 +43,7 @@ func (p *process) testOrdinary(ctx context.Context, b *goBuild, g goArgs, record
 	return code, nil
 }
 
-// compiles reports whether ordinary packages and their tests compile. After a go test, all answers come from the build cache.
+// compiles reports whether packages and their tests compile. After a go test, all answers come from the build cache.
 func (p *process) compiles(ctx context.Context, b *goBuild, g goArgs) bool {
 	cmd := p.goCommand(b, "list", []string{"-test", "-export"}, g.only("race", "trimpath"), g.packages)
 	cmd.Stdout = nil

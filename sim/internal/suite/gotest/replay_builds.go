@@ -64,7 +64,7 @@ func (p *process) buildForReplays(ctx context.Context, g goArgs, all []listedPac
 
 func (g goArgs) forReplays(packages []string, withDetector bool) goArgs {
 	g.flags = slices.DeleteFunc(slices.Clone(g.flags), func(f goFlag) bool { return !slices.Contains(replayBuildFlags, f.name) })
-	g.flags = append(g.flags, goFlag{"race", fmt.Sprint(withDetector)})
+	g.flags = append(g.flags, goFlag{"race", fmt.Sprint(withDetector)}, goFlag{"vet", "off"})
 	if g.hasAny("coverprofile") { // GOFLAGS names the profile of the tests, which must stay
 		g.flags = append(g.flags, goFlag{"coverprofile", ""})
 	}

@@ -24,22 +24,14 @@ func (p *process) sharesPackages(g goArgs, s selection) bool {
 		return false
 	case g.hasAny("bench", "fuzz", "trace"), g.hasAny(profileFlags...): // measurements need Go's own runtime and optimizations
 		return false
-	case g.hasAny("overlay"), coversAllModules(g): // the go command takes one overlay, and the cover tool ignores it
+	case g.hasAny("overlay"): // the go command takes only one
 		return false
 	case s.otherImports[binding.SimPrefix+"lockstep"]: // the child processes of such tests would turn the patches on
 		return false
-	case len(s.suites) > 0:
-		return true
 	case g.hasAny("c", "o") && (!p.isWrapped || g.hasAny("gcflags")): // the binary is for the user or a debugger
 		return false
 	}
-	return p.moduleHasSuites(g)
-}
-
-func coversAllModules(g goArgs) bool {
-	return slices.ContainsFunc(strings.Split(g.value("coverpkg"), ","), func(pattern string) bool {
-		return pattern == "all" || pattern == "std" || pattern == "..."
-	})
+	return len(s.suites) > 0 || p.moduleHasSuites(g)
 }
 
 // moduleHasSuites reports whether another command may build a suite of the current module, as in a Makefile with two targets.
@@ -73,7 +65,15 @@ func (p *process) ordinaryBuild(ctx context.Context, g goArgs, s selection) *goB
 	if err != nil {
 		return stockBuild(g)
 	}
-	shared.env = withoutGOGC(shared.env) // the tests would inherit it
+	// The tests would inherit these variables. With GOROOT, the program is already that of the selected toolchain.
+	shared.env = slices.DeleteFunc(shared.env, isVariable("GOGC"))
+	if slices.ContainsFunc(shared.env, isVariable("GOROOT")) {
+		shared.env = slices.DeleteFunc(shared.env, isVariable("GOTOOLCHAIN"))
+	}
+	if slices.ContainsFunc(shared.env, isVariable("GOTOOLCHAIN")) { // go test would select another toolchain than the builder
+		shared.done()
+		return stockBuild(g)
+	}
 	return shared
 }
 

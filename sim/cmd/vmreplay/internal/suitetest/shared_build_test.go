@@ -70,7 +70,7 @@ func mixedModule(t *testing.T) string {
 func TestASharedPackageIsCompiledOnce(t *testing.T) {
 	for name, args := range map[string][]string{
 		"one command":      {"./..."},
-		"several commands": {"--", "sh", "-c", "go vet ./... && go test ./ordinary && go test -c ./ordinary && go test ./..."},
+		"several commands": {"--", "sh", "-c", "go vet ./... && go test ./ordinary && go test -c ./ordinary && go test ./suite"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := mixedModule(t)
@@ -90,4 +90,6 @@ func TestOrdinaryTestsKeepVetAndTheTestCache(t *testing.T) {
 	vmreplayTest(t, dir, "./...").expect(exitOK, `/ordinary\t\(cached\)`, `/suite\t\d`)
 	vmreplayTest(t, dir, "./_misprint", "./suite").expect(exitFailed, `Logf format %d has arg`, `_misprint \[build failed\]`, `1 passed`)
 	vmreplayTest(t, dir, "-vet=off", "./_misprint").expect(exitOK)
+	vmreplayTest(t, dir, "--simulate", "./_misprint").expect(exitFailed, `Logf format %d has arg`)
+	vmreplayTest(t, dir, "-coverpkg=sigs.k8s.io/...", "./ordinary").expect(exitOK, `coverage: `)
 }
