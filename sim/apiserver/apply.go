@@ -10,7 +10,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
 
 // apply performs server-side apply. data is the manager's complete applied configuration. A missing
@@ -70,10 +69,7 @@ func (at endpoint) toStorageVersion(intent map[string]any) (map[string]any, erro
 }
 
 func decodeYAML(data []byte) (map[string]any, error) {
-	if object := jsonconv.Parse(data); object != nil { // most clients send JSON, which is much faster to parse
-		return object, nil
-	}
-	if json.Valid(data) {
+	if json.Valid(data) { // most clients send JSON, which is much faster to parse
 		return decodeObject(data)
 	}
 	converted, err := yaml.YAMLToJSON(data)

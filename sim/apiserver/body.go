@@ -14,7 +14,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -39,9 +38,6 @@ func decodeBody(res *resource, contentType string, text []byte) (map[string]any,
 func decodeUncached(res *resource, contentType string, body []byte) (map[string]any, error) {
 	switch mediaType(contentType) {
 	case "", runtime.ContentTypeJSON:
-		if object := jsonconv.ParseShared(body); object != nil {
-			return object, nil
-		}
 		return decodeObject(body)
 	case runtime.ContentTypeYAML:
 		return decodeYAML(body)
@@ -80,9 +76,6 @@ func mediaType(contentType string) string {
 }
 
 func decodeObject(body []byte) (map[string]any, error) {
-	if object := jsonconv.Parse(body); object != nil {
-		return object, nil
-	}
 	var object map[string]any
 	if err := utiljson.Unmarshal(body, &object); err != nil {
 		return nil, badRequest("error decoding the body as JSON: %v", err)

@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
 
 const gaugeDefinition = `{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","metadata":{"name":"gauges.example.com"},
@@ -21,7 +19,7 @@ const gaugeDefinition = `{"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomR
 
 func TestEveryLevelOfASchemaIsValidatedEachTime(t *testing.T) {
 	s, _ := newTestServer(t)
-	if _, err := s.Create(jsonconv.Parse([]byte(gaugeDefinition))); err != nil {
+	if _, err := s.Create(decodedBody(t, gaugeDefinition)); err != nil {
 		t.Fatal(err)
 	}
 	cases := []struct {
@@ -36,7 +34,7 @@ func TestEveryLevelOfASchemaIsValidatedEachTime(t *testing.T) {
 	}
 	for i := range 2 * len(cases) {
 		c := cases[i%len(cases)]
-		_, err := s.Create(jsonconv.Parse(fmt.Appendf(nil, `{"apiVersion":"example.com/v1","kind":"Gauge","metadata":{"name":"g%d"},%s}`, i, c.field)))
+		_, err := s.Create(decodedBody(t, fmt.Sprintf(`{"apiVersion":"example.com/v1","kind":"Gauge","metadata":{"name":"g%d"},%s}`, i, c.field)))
 		if c.valid && err != nil || !c.valid && !apierrors.IsInvalid(err) {
 			t.Errorf("%s: want valid=%v, got %v", c.field, c.valid, err)
 		}

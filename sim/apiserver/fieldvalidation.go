@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/json"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
 
 // strict reports whether the request's fieldValidation option asks about unknown and duplicate
@@ -76,9 +75,6 @@ func (q *query) checkPatched(res *resource, pt types.PatchType, patch []byte, co
 }
 
 func strictPatchErrors(pt types.PatchType, patch []byte) (all []string) {
-	if jsonconv.Parse(patch) != nil { // an object that repeats no key
-		return nil
-	}
 	var operations []struct {
 		Op    string `json:"op"`
 		From  string `json:"from"`

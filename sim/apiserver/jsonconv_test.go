@@ -10,13 +10,22 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	strictjson "sigs.k8s.io/json"
 	"sigs.k8s.io/randfill"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
+
+// decodedBody decodes a body as the server does. Unlike YAML, that keeps 2.0 a float.
+func decodedBody(t *testing.T, text string) map[string]any {
+	t.Helper()
+	content, err := decodeObject([]byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
+}
 
 func compareFromContent(t *testing.T, content map[string]any, goType reflect.Type) {
 	t.Helper()
@@ -48,7 +57,6 @@ func TestConversionsAgreeWithApimachinery(t *testing.T) {
 			}
 			compareFromContent(t, want, goType)
 			encoded := kind.AppendJSON(nil, want)
-			compareParse(t, encoded)
 			if bound := maxJSONSize(want); bound < len(encoded) {
 				t.Errorf("%v, seed %d: %d bytes exceed the bound %d", gvk, seed, len(encoded), bound)
 			}
@@ -65,39 +73,10 @@ func TestConversionOfMistypedContent(t *testing.T) {
 	}
 	for _, place := range places {
 		for value := range strings.FieldsSeq(`null true 1 2.0 2.5 5000000000 "" "a" "YQ==" "2020-01-02T03:04:05+01:00" [] [null] [1] {}`) {
-			content := jsonconv.Parse([]byte(strings.Replace(place, "?", value, 1)))
+			content := decodedBody(t, strings.Replace(place, "?", value, 1))
 			compareFromContent(t, content, reflect.TypeFor[corev1.Pod]())
 			compareFromContent(t, content, reflect.TypeFor[corev1.Secret]())
 			compareFromContent(t, content, reflect.TypeFor[apiextensionsv1.JSONSchemaProps]())
 		}
-	}
-}
-
-func compareParse(t *testing.T, document []byte) {
-	t.Helper()
-	var want map[string]any
-	repeated, err := strictjson.UnmarshalStrict(document, &want)
-	if err != nil || len(repeated) > 0 {
-		want = nil
-	}
-	for _, got := range []map[string]any{jsonconv.Parse(document), jsonconv.ParseShared(document)} {
-		if !reflect.DeepEqual(want, got) {
-			t.Fatalf("%q: want %#v, got %#v", document, want, got)
-		}
-	}
-}
-
-func TestParseAgreesWithApimachinery(t *testing.T) {
-	const document = `{"a":[0,-1,12 ,2.0,1e3,9223372036854775808,true,false,null,[],{}], "b":"x\n\"\\","c":"é\ud83d\/",` +
-		`"metadata":{"managedFields":[{"fieldsV1":{"k:{\"n\":1}":{"a":{},"b":{}}}}]}}`
-	for i := range len(document) + 1 {
-		compareParse(t, []byte(document[:i]))
-		for _, c := range append(strings.Split("{}[]\",:\\ \n\x00\xff0+-_a", ""), "") {
-			compareParse(t, []byte(document[:i]+c+document[i:]))
-			compareParse(t, []byte(document[:i]+c+document[min(i+1, len(document)):]))
-		}
-	}
-	if jsonconv.Parse([]byte(strings.Repeat(`{"a":`, 20_000)+"1"+strings.Repeat("}", 20_000))) != nil {
-		t.Error("Parse accepts deeper nesting than apimachinery")
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"unsafe"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
@@ -21,6 +22,20 @@ var fieldSetTexts recent.Memo[unsafe.Pointer, []byte]
 func fieldSetText(set map[string]any) []byte {
 	encoded, _ := fieldSetTexts.Get(reflect.ValueOf(set).UnsafePointer(), func() ([]byte, error) { return kind.AppendJSON(nil, set), nil })
 	return encoded
+}
+
+var fieldSets recent.Memo[recent.Hash, map[string]any]
+
+// decodeFieldSet returns the content of a fieldsV1, or nil if the text is no JSON object. The result must not be modified.
+func decodeFieldSet(text []byte) map[string]any {
+	set, _ := fieldSets.Get(recent.Text(text), func() (map[string]any, error) {
+		var decoded map[string]any
+		if err := utiljson.Unmarshal(text, &decoded); err != nil {
+			return nil, err
+		}
+		return decoded, nil
+	})
+	return set
 }
 
 // withFieldSetTexts returns a stand-in for content that kind.AppendJSON encodes faster.
@@ -86,7 +101,7 @@ func decodeManagedEntries(entries []any) ([]metav1.ManagedFieldsEntry, error) {
 func encodeManagedEntries(entries []metav1.ManagedFieldsEntry) ([]any, error) {
 	encoded := make([]any, len(entries))
 	for i, entry := range entries {
-		set := jsonconv.FieldSet(entry.FieldsV1.GetRawBytes())
+		set := decodeFieldSet(entry.FieldsV1.GetRawBytes())
 		if set != nil {
 			entry.FieldsV1 = nil
 		}

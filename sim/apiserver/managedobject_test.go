@@ -8,14 +8,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // randomPod has a granular map, an atomic map and a keyed list.
-func randomPod(random *rand.Rand) map[string]any {
+func randomPod(t *testing.T, random *rand.Rand) map[string]any {
+	t.Helper()
 	pick := func(options ...string) string { return options[random.IntN(len(options))] }
-	return jsonconv.Parse(fmt.Appendf(nil,
+	return decodedBody(t, fmt.Sprintf(
 		`{"apiVersion":"v1","kind":"Pod","metadata":{"name":"p","uid":"u"%s},"spec":{"nodeSelector":{"a":%q},"containers":[{"name":%q}]}}`,
 		pick(``, `,"labels":{"a":"x"}`, `,"labels":{"a":"y"}`, `,"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}"}`),
 		pick("x", "y"), pick("x", "y")))
@@ -32,9 +32,9 @@ func TestShortcutsAgreeWithThePlainFieldManager(t *testing.T) {
 	}
 	random := rand.New(rand.NewPCG(1, 1))
 	byChange := map[fieldChange][]any{}
-	live := randomPod(random)
+	live := randomPod(t, random)
 	for step := range 600 {
-		next := randomPod(random)
+		next := randomPod(t, random)
 		w := managedWrite{by: managerID{manager: []string{"a", "kubectl"}[random.IntN(2)]}, intent: random.IntN(3) == 0, force: random.IntN(2) == 0}
 		inputs := recent.Content([]any{live, next})
 		want, wantErr := w.run(plain, unstructuredCopy(live), unstructuredCopy(next))
@@ -77,7 +77,7 @@ func TestChangesAreTheSameUpToStringsOutsideLists(t *testing.T) {
 		{{`{}`, `{"a":["y"]}`}},
 	} {
 		for _, c := range changes {
-			hash := hashChange(jsonconv.Parse([]byte(c[0])), jsonconv.Parse([]byte(c[1])))
+			hash := hashChange(decodedBody(t, c[0]), decodedBody(t, c[1]))
 			seen[hash] = class
 			if len(seen) != class+1 {
 				t.Fatalf("after %s: want %d different hashes, got %d", c, class+1, len(seen))

@@ -12,7 +12,6 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/negotiation"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
 
 // A patcher applies one type of patch without modifying its arguments. The result may share data
@@ -97,9 +96,6 @@ func applyMergePatch(old *Object, data []byte) (map[string]any, error) {
 }
 
 func decodePatch(data []byte) (map[string]any, error) {
-	if patch := jsonconv.Parse(data); patch != nil {
-		return patch, nil
-	}
 	if !json.Valid(data) {
 		return nil, errNoJSON
 	}

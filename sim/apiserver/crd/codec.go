@@ -104,7 +104,8 @@ func (c codec) Encode(object runtime.Object) (map[string]any, error) {
 
 // Odd implements kind.Codec.
 func (c codec) Odd(text []byte) []string {
-	content, problems, err := decodeStrictly(text)
+	var content map[string]any
+	problems, err := json.UnmarshalStrict(text, &content)
 	if err != nil || c.schema == nil {
 		return nil
 	}
@@ -117,13 +118,4 @@ func (c codec) Odd(text []byte) []string {
 		all = append(all, fmt.Sprintf("unknown field %q", path))
 	}
 	return all
-}
-
-// decodeStrictly also reports repeated keys. Parts of the metadata are shared, which pruning never enters.
-func decodeStrictly(text []byte) (content map[string]any, problems []error, err error) {
-	content = jsonconv.ParseShared(text)
-	if content == nil {
-		problems, err = json.UnmarshalStrict(text, &content)
-	}
-	return content, problems, err
 }

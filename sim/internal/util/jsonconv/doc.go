@@ -1,6 +1,6 @@
-// Package jsonconv converts between JSON text, decoded JSON ("content") and the Go types of Kubernetes.
+// Package jsonconv converts between decoded JSON ("content") and the Go types of Kubernetes.
 //
-// The results equal those of apimachinery, whose general code would take a third of the API server's time. This package
+// The results equal those of apimachinery, whose general code takes three times as long. This package
 // handles only common, valid input. It leaves all other input to apimachinery, which therefore words every error.
 package jsonconv
 
