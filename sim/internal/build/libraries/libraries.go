@@ -36,7 +36,6 @@ var Patches = []*patch.Patch{
 	envtestCertificates,
 	envtestCRDFiles,
 	envtestCRDProtobuf,
-	envtestConvertibles,
 	ginkgoSpecs,
 	ginkgoFailures,
 	gomegaWaits,

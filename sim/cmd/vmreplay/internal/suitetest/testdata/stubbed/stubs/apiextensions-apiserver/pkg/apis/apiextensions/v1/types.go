@@ -1,8 +1,0 @@
-package v1
-
-type CustomResourceDefinition struct {
-	Spec struct {
-		Group string
-		Names struct{ Kind string }
-	}
-}
