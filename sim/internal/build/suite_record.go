@@ -1,16 +1,12 @@
 package build
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/cache"
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
@@ -115,25 +111,6 @@ func compiledFiles(b *Builder, t *target) (compiled []string, _ error) {
 		}
 	}
 	return compiled, err
-}
-
-// lockFirstBuild makes the first builds of a module follow each other. The ginkgo command starts several at once, and each
-// would compile the packages that they share.
-func lockFirstBuild(b *Builder) (unlock func(), _ error) {
-	const retryAfter = 100 * time.Millisecond // a blocking call would not see an interrupt
-	lock, err := os.Create(b.Cache.Path(b.digest(nil, b.Go.ModuleDir(), b.Go.BuildCache()) + ".lock"))
-	if err != nil {
-		return nil, err
-	}
-	for !b.Go.IsCanceled() {
-		err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		if !errors.Is(err, syscall.EWOULDBLOCK) { // without the lock, a build only takes longer
-			return func() { lock.Close() }, nil
-		}
-		time.Sleep(retryAfter)
-	}
-	lock.Close()
-	return nil, context.Canceled
 }
 
 // DistrustRecord makes the next SuiteCommand find out again which patches compile. It is for a command that has failed to
