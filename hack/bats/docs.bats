@@ -103,7 +103,7 @@ setup() {
   run_part docs/reference/oracles.md Histories Inputs
 }
 
-@test "docs/reference/output.md: the map of fields, with fewer fields" {
+@test "docs/reference/try-output.md: the map of fields, with fewer fields" {
   # The script takes the other fields out of the spec's schema. The sample needs image and replicas, and
   # networkPolicy has the longest path, which sets the width of the first column.
   awk '
@@ -112,19 +112,19 @@ setup() {
     /^              [a-zA-Z]+:$/ { other = in_spec && $1 !~ /^(eviction|image|networkPolicy|replicas|storage|threads):/ }
     !(in_spec && other)
   ' "$checkout/fixtures/cache/config/crd/caches.yaml" >fixtures/cache/config/crd/caches.yaml
-  run_part docs/reference/output.md 'The map of fields' export
+  run_part docs/reference/try-output.md 'The map of fields' ''
 }
 
 # In make test: the test above.
 # bats test_tags=night,guides
-@test "docs/reference/output.md: the map of fields" {
-  run_part docs/reference/output.md 'The map of fields' export
+@test "docs/reference/try-output.md: the map of fields" {
+  run_part docs/reference/try-output.md 'The map of fields' ''
 }
 
-@test "docs/reference/output.md: the cache" {
+@test "docs/reference/files.md: the cache" {
   # The page trims, so it must not see the cache that the other tests share.
   HOME=$BATS_TEST_TMPDIR XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache GOCACHE=$BATS_TEST_TMPDIR/go-build \
-    run_part docs/reference/output.md 'Builds and the cache' ''
+    run_part docs/reference/files.md 'Builds and the cache' ''
   assert_output --regexp '^removed 0 B, .* left$'
 }
 

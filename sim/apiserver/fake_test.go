@@ -36,8 +36,7 @@ func pod(name string) *corev1.Pod {
 		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "c", Image: "example.com/c:1"}}}}
 }
 
-// TestFakeSemantics compares a plain fake clientset with one that Route connects to the API server, as
-// the table in docs/reference/cluster.md#fake-clientsets does.
+// TestFakeSemantics compares a plain fake clientset with one that Route connects to the API server.
 func TestFakeSemantics(t *testing.T) {
 	for _, tc := range []struct {
 		name          string

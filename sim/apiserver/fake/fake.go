@@ -4,7 +4,7 @@
 // controller's requests are scheduled and replayed like those of any other client.
 //
 // The package depends only on client-go: the server is given as a rest.Config.
-// docs/reference/cluster.md#fake-clientsets compares a plain fake with a routed one.
+// docs/reference/cluster.md#fake-clientsets says how to adapt a test.
 // Package apiserver has an example.
 package fake
 

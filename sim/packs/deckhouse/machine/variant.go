@@ -11,7 +11,7 @@ import (
 // feature gate AutoMigrationIfNodePlacementChanged, as the enterprise edition does.
 type Variant string
 
-// The variants of the community edition; deckhouse.md#variants compares them.
+// The variants of the community edition; About describes each.
 const (
 	None            Variant = "none"
 	NodeSelector    Variant = "node-selector"
