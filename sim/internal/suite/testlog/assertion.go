@@ -71,7 +71,7 @@ func (t *LocatedTest) Assertions() []*Assertion {
 
 func (t *LocatedTest) assertion(m *Message) *Assertion {
 	a := &Assertion{Text: m.Text, checkout: t.Checkout}
-	for _, p := range append([]LogPlace{m.Place}, m.Stack...) {
+	for _, p := range t.failingLines(m) {
 		l := t.line(p)
 		if len(l.Files) == 0 || len(a.Lines) == maxLines ||
 			slices.ContainsFunc(a.Lines, func(known LocatedLine) bool {
@@ -84,6 +84,22 @@ func (t *LocatedTest) assertion(m *Message) *Assertion {
 		a.Lines, a.isNamed = append(a.Lines, l), a.isNamed || p == m.Place
 	}
 	return a
+}
+
+// failingLines returns the lines that are on the test's stack when it fails with a message, innermost first.
+func (t *LocatedTest) failingLines(m *Message) []LogPlace {
+	for _, file := range t.line(m.quoted).Files {
+		for _, poll := range t.Checkout.parse(file).polls {
+			if poll.contains(m.quoted.Line) { // the polled function has returned by then
+				return []LogPlace{{m.quoted.File, poll.from}}
+			}
+		}
+	}
+	isPlace := func(p LogPlace) bool { return p.Line == m.Place.Line && path.Base(p.File) == path.Base(m.Place.File) }
+	if t.Kind == GoTest && m.Place.File != "" && !slices.ContainsFunc(m.Stack, isPlace) {
+		return []LogPlace{m.Place} // the stack is that of another goroutine, as with testify's EventuallyWithT
+	}
+	return append([]LogPlace{m.Place}, m.Stack...)
 }
 
 func (t *LocatedTest) line(p LogPlace) LocatedLine {

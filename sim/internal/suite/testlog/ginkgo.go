@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 )
 
 // specs reads the output of Ginkgo's default reporter.
@@ -19,11 +21,12 @@ type specs struct {
 	heading string
 	// pending is a line that belongs to the heading if a place follows.
 	pending string
-	// mentioned is a spec that an excerpt names, and whose failure may follow.
-	mentioned string
+	// mentioned is a line of an excerpt that names a spec, whose failure may follow.
+	mentioned reportLine
 	// early holds the messages that precede their spec's heading, as with -v.
-	early LoggedFailure
-	open  *Message
+	early    LoggedFailure
+	open     *Message
+	openedAt bugreport.ReportPosition
 	// hasFailed reports that a spec has failed, and that the Go test around it, named runner, has not ended yet.
 	hasFailed bool
 	runner    string
@@ -55,8 +58,9 @@ var (
 	shortFailure = newPattern("] in [", `^\[(?:FAILED|PANICKED|TIMEDOUT)\] in \[([^\]]+)\] - (.+)`)
 	failurePlace = newPattern("] at: ", `\bIn \[([^\]]+)\] at: (.+)`)
 	githubPlace  = newPattern("::error file=", `^::error file=(.+),line=(\d+)::(\S+)`)
-	// prowName is the name of a JUnit test case as Prow shows it, perhaps quoted in a sentence.
-	prowName = newPattern("[It] ", `^(.*: )?\[It\] (.+?)(?:\s+expand_(?:less|more).*|\t.*)?$`)
+	failsInV1    = newPattern("]", `^(?:•\S* (?:Failure|Panic|Timeout)\b.* seconds\]$|\[(?:Fail|Panic!|Timeout\.\.\.)\] .*\[(?:`+nodes+`)\])`)
+	// prowName is the name of a JUnit test case as Prow shows it.
+	prowName = newPattern("[It] ", `^(?:.*: )?\[It\] (.+?)(?:\s+expand_(?:less|more).*|\t.*)?$`)
 
 	nodeMark  = regexp.MustCompile(`(?:TOP-LEVEL )?\[(?:` + nodes + `)\](?: |$)`)
 	suiteNode = regexp.MustCompile(`^\[(\w*(?:Before|After)Suite|DeferCleanup \(Suite\))\]`)
@@ -72,7 +76,10 @@ func (s *specs) read(text string) {
 	}
 	switch {
 	case strings.HasPrefix(text, "------------------------------"):
-		s.state, s.current, s.early.Messages, s.mentioned = idle, nil, nil, ""
+		s.state = idle
+		s.current = nil
+		s.early.Messages = nil
+		s.mentioned = reportLine{}
 	case s.state == inSummary:
 		s.state = idle
 		if place, _, ok := cutPlace(text); ok {
@@ -110,6 +117,13 @@ func (s *specs) readSuite(text string) bool {
 
 // readMarked reads a line in which Ginkgo has put a state or the type of a node in brackets.
 func (s *specs) readMarked(text string) bool {
+	if failsInV1.find(text) != nil {
+		if !s.hasFailed {
+			s.log.add(&LoggedFailure{Origin: s.at, Kind: SpecOfGinkgoV1})
+		}
+		s.hasFailed = true
+		return true
+	}
 	if m := specFails.find(text); m != nil {
 		if s.current != nil && s.current.Name == "" { // with -vv, the failure precedes the heading
 			s.early.Messages = s.current.Messages
@@ -136,22 +150,10 @@ func (s *specs) readMarked(text string) bool {
 
 // readLoneName reads a spec's name in an excerpt that lacks the line before it.
 func (s *specs) readLoneName(text string) bool {
-	if s.current != nil || s.state == inMessage || !strings.Contains(text, "[It] ") && !strings.Contains(text, "Each] ") ||
-		strings.Contains(text, " @ ") || strings.HasPrefix(text, "In [") || !nodeMark.MatchString(text) { // the timeline and progress reports name nodes too
+	if s.current != nil || s.state == inMessage || markedName(text) == "" {
 		return false
 	}
-	if _, _, isPlace := cutPlace(nodeMark.ReplaceAllString(text, "")); isPlace {
-		return false
-	}
-	if m := prowName.find(text); m != nil {
-		text = m[2]
-		for _, quote := range []string{`"`, "`"} {
-			if end := strings.LastIndex(text, quote); end >= 0 && strings.Count(m[1], quote)%2 == 1 {
-				text = text[:end]
-			}
-		}
-	}
-	s.mentioned = text
+	s.mentioned = reportLine{at: s.at, text: text}
 	return true
 }
 
@@ -192,7 +194,9 @@ func (s *specs) name(heading string) {
 	if m := suiteNode.FindStringSubmatch(heading); m != nil {
 		f.Kind, f.Name = SuiteNode, m[1]
 	}
-	s.current, s.mentioned, s.hasFailed = s.log.add(f), "", true
+	s.current = s.log.add(f)
+	s.mentioned = reportLine{}
+	s.hasFailed = true
 	for _, m := range s.early.Messages {
 		s.current.note(m)
 	}
@@ -203,6 +207,7 @@ func (s *specs) beginMessage(text string) bool {
 	for _, mark := range []string{"[FAILED]", "[PANICKED]", "[TIMEDOUT]", "[ABORTED]"} {
 		if _, rest, ok := strings.Cut(text, mark); ok {
 			s.state, s.open = inMessage, &Message{Text: strings.TrimSpace(rest), IsFailure: true}
+			s.openedAt = s.at
 			return true
 		}
 	}
@@ -218,7 +223,8 @@ func (s *specs) endMessage(node, at string) {
 	}
 	s.state, s.open.Place = afterMessage, place
 	if s.current == nil {
-		s.name(cmp.Or(s.mentioned, "["+node+"]"))
+		s.current = &LoggedFailure{mention: s.mentioned}
+		s.name(cmp.Or(markedName(s.mentioned.text), "["+node+"]"))
 	}
 	if i := slices.IndexFunc(s.current.Messages, func(m *Message) bool { return m.Place == place && m.Text == "" }); i >= 0 {
 		s.current.Messages[i] = s.open

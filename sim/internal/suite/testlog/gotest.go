@@ -19,6 +19,10 @@ type goTests struct {
 	indent int
 	// stackBegun reports that the first goroutine of a panic has begun.
 	stackBegun bool
+	// creatorFollows reports that the next line is the one that has started that goroutine.
+	creatorFollows bool
+	// crash is the last panic outside any known test.
+	crash *LoggedFailure
 	// listsRunning reports that go test has timed out, and lists the running tests.
 	listsRunning bool
 	// unassigned is the index of the first failure since the last line that named a package.
@@ -90,7 +94,7 @@ func (g *goTests) enter(name string) {
 		if len(g.running) >= maxRunning {
 			clear(g.running)
 		}
-		g.running[name] = &LoggedFailure{Name: name}
+		g.running[name] = &LoggedFailure{Origin: g.at, Name: name}
 	}
 	g.current, g.open, g.verdicts = g.running[name], nil, nil
 }
@@ -159,6 +163,7 @@ func (g *goTests) readPackage(text string) bool {
 	case m != nil:
 		g.log.HasTests = true
 		g.endDataRaces()
+		g.keepUnconfirmed(m[1])
 		g.log.FailedPackage = cmp.Or(g.log.FailedPackage, m[1])
 		for _, f := range g.log.Failures[g.unassigned:] {
 			f.Package = cmp.Or(f.Package, m[1])
@@ -183,19 +188,36 @@ func (g *goTests) readPanic(text string) bool {
 	}
 	g.listsRunning = text == "running tests:"
 	switch isOpen := g.open != nil && g.indent == panicIndent; {
-	case isOpen && (strings.HasPrefix(text, "created by ") || g.stackBegun && strings.HasPrefix(text, "goroutine ")):
+	case isOpen && g.creatorFollows:
+		g.open.creator, _, _ = cutPlace(text)
+		g.open = nil
+	case isOpen && strings.HasPrefix(text, "created by "):
+		g.creatorFollows = true
+	case isOpen && g.stackBegun && strings.HasPrefix(text, "goroutine "):
 		g.open = nil
 	case isOpen:
 		g.stackBegun = g.open.addFrame(text) || g.stackBegun
-	case strings.HasPrefix(text, "panic: ") && !strings.HasPrefix(text, "panic: test timed out") && g.current != nil && g.current.Name != "":
-		if g.running[g.current.Name] != nil { // the panic of another goroutine leaves the test without a verdict
-			g.fail(g.current.Name, g.pkg)
-		}
-		value, _, _ := strings.Cut(text, " [recovered")
-		g.open, g.indent, g.stackBegun = &Message{Text: value, IsFailure: true}, panicIndent, false
-		g.current.note(g.open)
+	case strings.HasPrefix(text, "panic: ") && !strings.HasPrefix(text, "panic: test timed out"):
+		g.beginPanic(text)
 	default:
 		return false
 	}
 	return true
+}
+
+func (g *goTests) beginPanic(text string) {
+	if g.current != nil && g.current.Name != "" && g.running[g.current.Name] != nil { // the panic of another goroutine leaves the test without a verdict
+		g.fail(g.current.Name, g.pkg)
+	}
+	value, _, _ := strings.Cut(text, " [recovered")
+	g.open = &Message{Text: value, IsFailure: true, isCrash: true}
+	g.indent = panicIndent
+	g.stackBegun = false
+	g.creatorFollows = false
+	if slices.Contains(g.log.Failures, g.current) {
+		g.current.Shuffle = g.specs.shuffle // the panic may be that of a spec
+		g.current.note(g.open)
+	} else {
+		g.crash = &LoggedFailure{Origin: g.at, Messages: []*Message{g.open}, Shuffle: g.specs.shuffle}
+	}
 }

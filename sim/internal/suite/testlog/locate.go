@@ -27,11 +27,18 @@ var ErrNoSpec = errors.New("pass the part of the log that names a failed spec, o
 
 // Find returns a LocatedTest for each package that the failure may be in. dir, if not empty, is the user's choice.
 func (c *Modules) Find(failure *LoggedFailure, dir string) ([]*LocatedTest, error) {
+	if failure.Kind == SpecOfGinkgoV1 {
+		return nil, fmt.Errorf("%s: expected the output of Ginkgo v2, found that of Ginkgo v1, whose suite counts as one test: "+
+			"search the whole suite with vmreplay test --for 1m, or pass only the spec's name if the checkout has Ginkgo v2", failure.Origin)
+	}
 	failure, err := c.withRacingTest(failure)
 	if err != nil {
 		return nil, err
 	}
 	t := LocatedTest{LoggedFailure: *failure, Checkout: c}
+	if t.Name == "" && t.Kind == GoTest {
+		return nil, fmt.Errorf(`%s: expected the name of a test, or a line within exactly one, found neither: add the test's name or its line "--- FAIL" to the report`, t.Origin)
+	}
 	if t.Name == "" {
 		if t.around = c.specAround(failure); t.around == nil {
 			return nil, fmt.Errorf("%s: expected the name of a spec, or a line within one, found neither: %w", t.Origin, ErrNoSpec)
@@ -115,7 +122,7 @@ func (c *Modules) named(f *LoggedFailure, dirs []string) []string {
 func placesOf(f *LoggedFailure) []LogPlace {
 	all := []LogPlace{f.Declared}
 	for _, m := range f.Messages {
-		all = append(append(all, m.Stack...), m.Place)
+		all = append(append(all, m.Stack...), m.Place, m.quoted, m.creator)
 	}
 	for _, line := range f.racingLines() {
 		all = append(all, LogPlace{line.File, line.Line})

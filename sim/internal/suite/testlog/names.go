@@ -24,6 +24,9 @@ func folded(name string) string {
 
 // Among returns the test's exact name, given the names that its binary has.
 func (t *LocatedTest) Among(names []string) (string, error) {
+	if name := t.spelledOut(names); name != "" {
+		return name, nil
+	}
 	own := folded(t.Name)
 	rules := []func(string) bool{func(name string) bool { return name == t.Name }}
 	if t.Kind == Spec {
@@ -45,6 +48,18 @@ func (t *LocatedTest) Among(names []string) (string, error) {
 		}
 	}
 	return "", gone(&t.LoggedFailure, Pattern(t.Dir), names)
+}
+
+// spelledOut returns the longest name of a spec that ends as the test's does and that the report's author has written, or
+// "". The source does not show the text of a computed container, so Name may lack that part.
+func (t *LocatedTest) spelledOut(names []string) (longest string) {
+	written := nodeMark.ReplaceAllString(t.mention.text, "")
+	for _, name := range names {
+		if t.Kind == Spec && len(name) > len(longest) && strings.Contains(written, name) && strings.HasSuffix(folded(name), folded(t.Name)) {
+			longest = name
+		}
+	}
+	return longest
 }
 
 // gone returns the error for a test that is not among the names of a package or a checkout.

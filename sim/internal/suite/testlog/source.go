@@ -15,11 +15,17 @@ import (
 type source struct {
 	tests []*declaration
 	// calls holds the outermost call on each line.
-	calls      map[int]call
+	calls map[int]call
+	// polls holds the arguments of each Eventually and Consistently, outermost first.
+	polls      []lineRange
 	constraint constraint.Expr
 	// isBroken reports a syntax error.
 	isBroken bool
 }
+
+type lineRange struct{ from, to int }
+
+func (r lineRange) contains(line int) bool { return r.from <= line && line <= r.to }
 
 type call struct {
 	name string
@@ -29,9 +35,9 @@ type call struct {
 
 // A declaration is a top-level Go test or a spec.
 type declaration struct {
-	kind     FailureKind
-	file     string
-	from, to int
+	kind FailureKind
+	file string
+	lineRange
 	// texts holds the name of a Go test, or the literal texts of a spec and its containers.
 	texts []string
 	// isComputed reports that the spec's own text is no literal.
@@ -40,8 +46,6 @@ type declaration struct {
 }
 
 func (d *declaration) name() string { return strings.Join(d.texts, " ") }
-
-func (d *declaration) contains(line int) bool { return d.from <= line && line <= d.to }
 
 // mayBe reports whether the declaration can yield the test with a name.
 func (d *declaration) mayBe(name string) bool {
@@ -95,7 +99,7 @@ type visitor struct {
 func (v *visitor) line(p token.Pos) int { return v.positions.Position(p).Line }
 
 func (v *visitor) declare(kind FailureKind, n ast.Node, texts ...string) *declaration {
-	d := &declaration{kind: kind, file: v.file, from: v.line(n.Pos()), to: v.line(n.End()), texts: texts}
+	d := &declaration{kind: kind, file: v.file, lineRange: lineRange{v.line(n.Pos()), v.line(n.End())}, texts: texts}
 	v.tests = append(v.tests, d)
 	return d
 }
@@ -117,6 +121,8 @@ func (v *visitor) Visit(node ast.Node) ast.Visitor {
 		case len(n.Args) == 0:
 		case name == "RunSpecs" && v.test != nil:
 			v.test.runsSpecs = true
+		case strings.HasPrefix(name, "Eventually") || strings.HasPrefix(name, "Consistently"):
+			v.polls = append(v.polls, lineRange{v.line(n.Lparen), v.line(n.Rparen)})
 		case specCall.MatchString(name):
 			own := literal(n.Args[0])
 			v.declare(Spec, n, slices.Concat(v.texts, own)...).isComputed = own == nil

@@ -21,12 +21,15 @@ type TestLog struct {
 	HasTests, HasOtherText bool
 	// Unbuilt is the first package that does not compile, and FailedPackage the first one that fails.
 	Unbuilt, FailedPackage string
+
+	fragments fragments
 }
 
 // A LoggedFailure is a failed test. An excerpt may lack any part.
 type LoggedFailure struct {
 	Origin bugreport.ReportPosition
 	Kind   FailureKind
+	Basis  FailureBasis
 	// Name is that of a Go test, or the full text of a spec, which its labels may follow in brackets.
 	Name string
 	// Package is an import path, or a folder of the machine that ran the test.
@@ -40,6 +43,8 @@ type LoggedFailure struct {
 	// TimedOut reports that the time limit of the spec or of go test has ended the test.
 	TimedOut bool
 	Shuffle
+	// mention is the line in which the report's author names the test.
+	mention reportLine
 }
 
 // A FailureKind says what has failed.
@@ -51,6 +56,8 @@ const (
 	Spec
 	// SuiteNode is a part of Ginkgo's set-up, such as BeforeSuite.
 	SuiteNode
+	// SpecOfGinkgoV1 stands for all failed specs of such a suite, and has no name.
+	SpecOfGinkgoV1
 )
 
 // A Shuffle decides Ginkgo's order of specs. Seed is empty if it is unknown.
@@ -67,6 +74,11 @@ type Message struct {
 	Stack []LogPlace
 	// IsFailure reports that the format is that of an assertion or a panic.
 	IsFailure bool
+	// isCrash reports a panic that has ended the binary. creator is the line that has started its goroutine.
+	isCrash bool
+	creator LogPlace
+	// quoted is a line that the text names, if the excerpt lacks Place.
+	quoted LogPlace
 }
 
 // A LogPlace is a line of a file, whose path has slashes.
@@ -171,6 +183,9 @@ func (m *Message) write(line string) {
 // addFrame adds a line of a stack trace, and reports whether it is one.
 func (m *Message) addFrame(line string) bool {
 	line, _, _ = strings.Cut(line, " +0x")
+	if strings.HasSuffix(strings.TrimRight(line, digits), ".s:") { // the assembly code at the bottom of a goroutine
+		return true
+	}
 	p, rest, ok := cutPlace(line)
 	if ok = ok && rest == ""; ok && len(m.Stack) < maxFrames {
 		m.Stack = append(m.Stack, p)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 )
 
 func read(t *testing.T, text string) *TestLog {
@@ -208,7 +209,7 @@ func TestLogsWithoutFailures(t *testing.T) {
 		"main.go:3: [FAILED] login\npanic: nil map\n":  {HasOtherText: true},
 		"[FAIL] probe\nRandom Seed: 3\n[It] is broken": {HasOtherText: true},
 	} {
-		if diff := cmp.Diff(&want, read(t, text)); diff != "" {
+		if diff := cmp.Diff(&want, read(t, text), cmpopts.IgnoreUnexported(TestLog{})); diff != "" {
 			t.Errorf("%q: %s", text, diff)
 		}
 	}

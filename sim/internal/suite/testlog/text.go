@@ -16,10 +16,11 @@ type stream struct {
 	log *TestLog
 	at  bugreport.ReportPosition
 	// pkg is set if the format names the package in advance.
-	pkg   string
-	tests goTests
-	specs specs
-	races dataRaces
+	pkg      string
+	tests    goTests
+	specs    specs
+	races    dataRaces
+	document document
 	// partial is the start of a line whose end is in the next event of go test -json.
 	partial string
 }
@@ -30,14 +31,25 @@ func (l *TestLog) newStream(pkg string) *stream {
 	return s
 }
 
+// markdownLink matches a link. Copying from the page of a CI job turns even line numbers into links.
+var markdownLink = newPattern("](http", `\[([^\[\]]*)\]\(https?://[^\s()]*\)`)
+
 func (s *stream) read(line string) {
 	if len(line) > maxText {
 		line = strings.Clone(line[:maxText])
 	}
 	line = bugreport.Clean(line)
-	switch text := strings.TrimSpace(line); {
+	if strings.Contains(line, markdownLink.hint) {
+		line = markdownLink.re.ReplaceAllString(line, "$1")
+	}
+	text := strings.TrimSpace(line)
+	if s.pkg == "" { // the other streams have only a runner's output
+		s.document.add(reportLine{at: s.at, text: text})
+	}
+	switch {
 	case strings.HasPrefix(text, "```"):
 		s.specs.endHeading()
+		s.keepUnconfirmed(s.pkg)
 		s.log.HasOtherText, s.tests.open, s.specs.current, s.specs.state = true, nil, nil, idle
 	case text != "":
 		inReport := s.readDataRace(text)
@@ -57,7 +69,6 @@ type event struct{ Action, Package, Test, Output string }
 
 func (l *TestLog) addText(name string, text io.Reader) error {
 	plain := l.newStream("")
-	defer plain.specs.endHeading()
 	packages := map[string]*stream{}
 	err := bugreport.EachLine(text, func(n int, line string) {
 		line, plain.at = withoutPrefix(line), bugreport.ReportPosition{File: name, Line: n}
@@ -77,6 +88,9 @@ func (l *TestLog) addText(name string, text io.Reader) error {
 	for _, pkg := range slices.Sorted(maps.Keys(packages)) {
 		packages[pkg].endDataRaces()
 	}
+	plain.specs.endHeading()
+	plain.keepUnconfirmed("")
+	l.fragments.lines = append(l.fragments.lines, plain.document.authorsLines(l.HasTests)...)
 	return err
 }
 

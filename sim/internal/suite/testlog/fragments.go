@@ -1,0 +1,98 @@
+package testlog
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
+)
+
+// fragments are the parts of a report that only a checkout can give a meaning. TestLog.Complete uses them.
+type fragments struct {
+	// lines may mention a test.
+	lines []reportLine
+	// unconfirmed holds the messages and panics that no verdict belongs to.
+	unconfirmed []*LoggedFailure
+}
+
+// A reportLine is a line that is not empty, without its indentation.
+type reportLine struct {
+	at   bugreport.ReportPosition
+	text string
+	// isAlone reports that the file has no other line.
+	isAlone bool
+}
+
+// maxReportLines bounds the lines of one file's prose, and those of its code blocks. People name a test early.
+const maxReportLines = 200
+
+// A document collects the lines of one file.
+type document struct {
+	prose, code        []reportLine
+	hasBlocks, inBlock bool
+}
+
+func (d *document) add(line reportLine) {
+	switch {
+	case line.text == "":
+	case strings.HasPrefix(line.text, "```") && strings.Count(line.text, "```") == 1:
+		d.hasBlocks = true
+		d.inBlock = !d.inBlock
+	case d.inBlock && len(d.code) < maxReportLines:
+		d.code = append(d.code, line)
+	case !d.inBlock && len(d.prose) < maxReportLines:
+		d.prose = append(d.prose, line)
+	}
+}
+
+// authorsLines returns the lines in which a name counts. The output of a test runner is left out, because it also names
+// the tests that pass.
+func (d *document) authorsLines(hasTests bool) []reportLine {
+	switch {
+	case !hasTests:
+		all := slices.Concat(d.prose, d.code)
+		if len(all) == 1 {
+			all[0].isAlone = true
+		}
+		return all
+	case d.hasBlocks:
+		return d.prose
+	case len(d.prose) > 0 && strings.HasPrefix(d.prose[0].text, "# "):
+		return d.prose[:1]
+	}
+	return nil
+}
+
+// keepUnconfirmed keeps the messages that still lack a verdict at the end of a code block, a file or a failed package.
+func (s *stream) keepUnconfirmed(pkg string) {
+	all := []*LoggedFailure{s.tests.crash, s.specs.unclosed(), s.tests.running[""]}
+	if f := s.tests.current; f != nil && s.tests.running[f.Name] == f && slices.ContainsFunc(f.Messages, func(m *Message) bool { return m.IsFailure }) {
+		all = append(all, f)
+	}
+	kept := &s.log.fragments
+	for _, f := range all {
+		if f == nil {
+			continue
+		}
+		f.Package = cmp.Or(f.Package, pkg)
+		if len(kept.unconfirmed) < maxFailures && !slices.Contains(kept.unconfirmed, f) {
+			kept.unconfirmed = append(kept.unconfirmed, f)
+		}
+	}
+}
+
+// unclosed returns the failure of a message that lacks its line "In [It] at:", or nil. Such a message may quote a line,
+// as in "The function passed to Eventually failed at a_test.go:22".
+func (s *specs) unclosed() *LoggedFailure {
+	if s.state != inMessage {
+		return nil
+	}
+	for field := range strings.FieldsSeq(s.open.Text) {
+		if place, _, ok := cutPlace(field); ok {
+			s.open.quoted = place
+			break
+		}
+	}
+	return &LoggedFailure{Origin: s.openedAt, Kind: Spec, Package: s.folder, Shuffle: s.shuffle, Messages: []*Message{s.open}, mention: s.mentioned}
+}

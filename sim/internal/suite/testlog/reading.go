@@ -1,0 +1,78 @@
+package testlog
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
+)
+
+// A FailureBasis says which part of a report identifies the failed test.
+type FailureBasis int
+
+// The values of FailureBasis, from the strongest to the weakest.
+const (
+	// RunnerOutput means that a test runner has named the test.
+	RunnerOutput FailureBasis = iota
+	// NameAndMessage means that the report's author has named the test, and has pasted a message.
+	NameAndMessage
+	// LineOnly means that a message or a stack has a line of the test.
+	LineOnly
+	// NameOnly means that the report names the test, and has no line of it.
+	NameOnly
+	// ShortName is like NameOnly, but the report may contain the name by chance.
+	ShortName
+)
+
+// Reading says how the report was read, so that the user can notice a mistake.
+func (f *LoggedFailure) Reading() string {
+	what := "message"
+	if f.isCrash() {
+		what = "panic"
+	}
+	switch {
+	case f.DataRaces != nil:
+		return "a report of the race detector in " + f.Origin.File
+	case f.Basis == NameAndMessage:
+		return fmt.Sprintf("a test's name at %s, and its %s at %s", f.mention.at, what, f.Origin)
+	case f.Basis == LineOnly:
+		return fmt.Sprintf("a %s at %s, which has a line of this test", what, f.Origin)
+	case f.Basis >= NameOnly:
+		return fmt.Sprintf("only a test's name, at %s", f.Origin)
+	}
+	return fmt.Sprintf("the output of a failed test, at %s", f.Origin)
+}
+
+// IsUncertain reports whether the evidence of a failed test is so weak that an operator's lines or objects outweigh it.
+// That holds for a mere name, and for a mere base name with a line, which may be from the reporter's own test.
+func (l *TestLog) IsUncertain() bool {
+	if len(l.Failures) == 0 {
+		return false
+	}
+	f := l.Failures[0]
+	return f.Basis >= NameOnly || f.Basis == LineOnly && f.Kind == GoTest && f.Name != "" && !f.isCrash() && !l.HasTests
+}
+
+// MayBeAboutOperator reports whether the input can be read as an operator's bug report. r is that reading.
+func (l *TestLog) MayBeAboutOperator(r *bugreport.BugReport) bool {
+	if !l.HasTests && len(l.Failures) > 0 && l.Failures[0].Basis == ShortName {
+		return true
+	}
+	return len(r.Manifests)+len(r.Dump) > 0 || slices.ContainsFunc(r.Lines, func(line bugreport.LogLine) bool {
+		return !line.Bare || !l.explains(line.Text)
+	})
+}
+
+// explains reports whether a text without a logger's header may be the output or the name of a failed test.
+func (l *TestLog) explains(text string) bool {
+	return l.FailedPackage != "" || slices.ContainsFunc(l.Failures, func(f *LoggedFailure) bool {
+		switch {
+		case f.Basis < NameOnly || markedName(f.mention.text) != "":
+			return true
+		case f.Kind == GoTest:
+			return spacedWords(strings.TrimPrefix(text, f.Package)) == spacedWords(f.Name)
+		}
+		return spacedWords(text) == spacedWords(f.Name)
+	})
+}
