@@ -51,7 +51,6 @@ type reproduceOptions struct {
 	format        string
 	scenarios     []string
 	allowPrograms bool
-	operator      bool
 	flake         gotest.FlakeOptions
 	date          string
 }
@@ -94,7 +93,7 @@ func (a *app) reproduceCommand() *cobra.Command {
 	f.BoolVar(&o.All, "all", false, "use the whole budget, and report every bug that logs the lines, not only the first")
 	f.BoolVar(&o.allowPrograms, "allow-programs", false, "let the operator start programs, such as git or helm, although values of the report may reach them")
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
-	f.BoolVar(&o.operator, "operator", false, "search for the lines that the operator has logged, although the report has the output of tests")
+	f.Bool("operator", false, "search for the lines that the operator has logged, although the report has the output of tests")
 	f.StringVar(&o.flake.Name, "test", "", "for a test's log: take the first failed test whose name contains this `text`")
 	f.BoolVar(&o.flake.Save, "save", false, "for a test's log: keep the finding in the package's testdata, where vmreplay test replays it")
 	f.StringVar(&o.date, "date", "today", "for a test's log: the time at which the suite's clock starts, as for vmreplay test")

@@ -40,42 +40,67 @@ func operatorFlag(c *cobra.Command) (name string) {
 	return name
 }
 
-// chooseFlake returns the failed test that the input is about, or nil if it is about an operator. It may set o.Report.
+// chooseFlake returns the failed test that the input is about. If the input is about an operator, chooseFlake says why and
+// returns nil. It may set o.Report.
 func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) (*gotest.ChosenFailure, error) {
-	if o.operator {
+	if name := operatorFlag(c); name != "" {
+		a.announceBugReport("--" + name + " rules out tests")
 		return nil, nil
 	}
 	var log testlog.TestLog
-	if err := in.Preview(log.Add); err != nil || !log.HasTests {
+	if err := in.Preview(log.Add); err != nil {
 		return nil, err
 	}
-	if name := operatorFlag(c); name != "" {
-		if len(log.Failures) > 0 {
-			fmt.Fprint(a.err, render.Section{Label: "note", Text: "--" + name + " applies to an operator, so the log's failed tests are not searched"})
-		}
+	if checkout, err := testlog.OpenModules(o.Dir); err == nil { // a report about a model needs no checkout
+		log.Complete(checkout)
+	}
+	if !log.HasTests && len(log.Failures) == 0 {
+		a.announceBugReport("it names no failed test of this checkout")
+		return nil, nil
+	}
+	in.Progress = a.readProgress()
+	if log.IsUncertain() {
+		o.Report = asBugReport(c, in, &log)
+	}
+	if o.Report != nil {
+		first := log.Failures[0]
+		advice := fmt.Sprintf("to search the test at %s instead, add --test %s", first.Origin, report.Quote(bugreport.Redact(first.Name)))
+		a.announceBugReport("it only mentions a test", report.Printable(advice))
 		return nil, nil
 	}
 	tree := &o.Search.Selection.Trees
-	o.flake.Dir, o.flake.Package = o.Dir, tree.Package
+	o.flake.Dir = o.Dir
+	o.flake.Package = tree.Package
 	o.flake.Test = gotest.Options{Args: slices.Concat(tree.BuildFlags, o.Choice.Args), Env: a.scratch.UserEnviron(), Streams: a.streams()}
 	choice, err := gotest.Choose(c.Context(), &log, &o.flake)
 	if err == nil {
 		return choice, nil
 	}
 	// An issue may quote any test, and the log of an end-to-end test may include the operator's.
-	if (log.HasOtherText || errors.Is(err, gotest.ErrNoSuite)) && !slices.ContainsFunc(onlyForTests, c.Flags().Changed) {
-		isLogged := func(l bugreport.LogLine) bool { return !l.Bare || len(log.Failures) == 0 } // a failure's message is bare too
-		if r, unread := in.Report(); unread == nil && (len(r.Manifests)+len(r.Dump) > 0 || slices.ContainsFunc(r.Lines, isLogged)) {
-			note := render.Section{Label: "note", Text: "no test of this report can be searched, so the search is for its log lines"}
-			if len(log.Failures) > 0 {
-				note.Details = strings.Split(report.Printable(err.Error()), "\n")
-			}
-			fmt.Fprint(a.err, note)
-			o.Report = r
-			return nil, nil
-		}
+	if log.HasOtherText || errors.Is(err, gotest.ErrNoSuite) {
+		o.Report = asBugReport(c, in, &log)
 	}
-	return nil, fmt.Errorf("%w\nTo search for the lines that an operator has logged instead, add --operator", err)
+	if o.Report == nil {
+		return nil, fmt.Errorf("%w\nThe input was read as the report of a failed test.\nTo search for the lines that an operator has logged instead, add --operator", err)
+	}
+	a.announceBugReport("none of its tests can be searched", strings.Split(report.Printable(err.Error()), "\n")...)
+	return nil, nil
+}
+
+// asBugReport reads an input with tests as an operator's bug report. It returns nil if the flags or the content rule that out.
+func asBugReport(c *cobra.Command, in *bugreport.ReportFiles, log *testlog.TestLog) *bugreport.BugReport {
+	if slices.ContainsFunc(onlyForTests, c.Flags().Changed) {
+		return nil
+	}
+	if r, err := in.Report(); err == nil && log.MayBeAboutOperator(r) {
+		return r
+	}
+	return nil
+}
+
+// announceBugReport says why the input is read as an operator's bug report.
+func (a *app) announceBugReport(reason string, details ...string) {
+	fmt.Fprint(a.err, render.Section{Label: "input", Text: "a bug report: " + reason + ", so the search is for its log lines", Details: details})
 }
 
 func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *gotest.ChosenFailure) error {

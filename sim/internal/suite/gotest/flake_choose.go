@@ -93,6 +93,8 @@ func names(failures []*testlog.LoggedFailure) []string {
 		unnamed := "the spec at "
 		if f.DataRaces != nil {
 			unnamed = "the data race at "
+		} else if f.Kind == testlog.GoTest {
+			unnamed = "the test at "
 		}
 		all = append(all, cmp.Or(f.Name, unnamed+f.Origin.String()))
 	}

@@ -65,6 +65,7 @@ func (s *search) linesMoved() bool { return len(s.assertions) > 0 && s.assertion
 // announce says what the search is for, so that the user can stop a wrong one before its build.
 func (s *search) announce() {
 	c := s.choice
+	s.note("input", c.Reading())
 	s.note("test", fmt.Sprintf("%q", c.Name))
 	s.note("package", testlog.Pattern(c.Dir)+scenario.ShellArgs(s.options.goTestFlags(c.LocatedTest)))
 	a := cmp.Or(cmp.Or(s.assertions...), &testlog.Assertion{})
@@ -80,6 +81,8 @@ func (s *search) announce() {
 		s.note("failure", "a data race", c.RacingAccesses()...)
 	case a.Lines == nil && a.Text == "":
 		s.note("note", "the log names no line of this checkout, so any failure of the test counts")
+	case a.Lines == nil:
+		s.note("note", "the log names no failing line of this checkout, so the search is for this message anywhere in the test")
 	case a.HasMoved && a.Text == "":
 		s.note("note", "lines have moved since the log, which has no message, so any failure of the test in that file counts")
 	case a.HasMoved:
@@ -141,7 +144,7 @@ func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrup
 }
 
 func (s *search) isReported(f races.Failed) bool {
-	return f.Test.Name == s.name && s.matches(&f.Failure)
+	return races.IsWithin(f.Test, s.name) && s.matches(&f.Failure)
 }
 
 // judge returns the verdict with its text, and the user's next step. id is that of the finding with the log's failure, or "".
@@ -187,7 +190,7 @@ func (s *search) describe(f races.Failed) string {
 		at = " at " + f.Failure.Place.String()
 	}
 	switch {
-	case f.Test.Name != s.name:
+	case !races.IsWithin(f.Test, s.name):
 		return fmt.Sprintf("%q fails%s (%s): %s", f.Test.Name, at, f.Reason, message)
 	case s.isReported(f) && (hasText || s.assertions == nil || f.Failure.DataRace != nil):
 		return fmt.Sprintf("the log's failure%s (%s)", at, f.Reason)

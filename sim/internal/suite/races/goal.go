@@ -3,6 +3,7 @@ package races
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -20,7 +21,12 @@ func (g *ReportedFailure) test() string { return g.Tests[len(g.Tests)-1] }
 
 // IsMetBy reports whether a test's failure is the reported one. g may be nil.
 func (g *ReportedFailure) IsMetBy(t wire.Test, f *wire.FailedAssertion) bool {
-	return g != nil && t.Name == g.test() && g.Matches(f)
+	return g != nil && IsWithin(t, g.test()) && g.Matches(f)
+}
+
+// IsWithin reports whether a test has a name, or is a subtest of the Go test with that name. A report may name only the parent.
+func IsWithin(t wire.Test, name string) bool {
+	return t.Name == name || t.Kind != wire.Spec && strings.HasPrefix(t.Name, name+"/")
 }
 
 // after returns the goal's tests with other specs before the one that has failed.

@@ -83,3 +83,22 @@ func TestReproduceTakesAnIssueWithTestOutputForAnOperator(t *testing.T) {
 		r.expect(exitBadInput, want)
 	}
 }
+
+func TestReproduceFromANameAlone(t *testing.T) {
+	reproduceLog(t, "`An account [It] may read pods` needed a second attempt.", "--budget=30").
+		expect(exitFailed, `^input +only a test's name, at stdin:1`, `^test +"An account may read pods"`, `^result +reproduced in`)
+}
+
+// The bad format ends the command before it builds the operator.
+func TestReproduceSaysHowItReadsItsInput(t *testing.T) {
+	const logged = "E0102 15:04:05.000000 1 db.go:42] failed\n"
+	for report, want := range map[string]string{
+		logged: `^input +a bug report: it names no failed test`,
+		"TestParallelNeighbour misses this:\n" + logged:                      `(?s)it only mentions a test.*add --test TestParallelNeighbour`,
+		"```\nmake: the target has failed\nFAIL\texample.com/a\t0.1s\n```\n": `(?s)pass the whole log.*read as the report of a failed test`,
+	} {
+		r := reproduceLog(t, report)
+		r.Args = []string{r.Args[0], "reproduce", "-", "--format=csv"}
+		r.expect(exitBadInput, want)
+	}
+}
