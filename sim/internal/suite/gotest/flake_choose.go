@@ -120,6 +120,8 @@ func (c *chooser) find(ctx context.Context, f *testlog.LoggedFailure, accepts te
 		switch isSuite, err := accepts(ctx, t); {
 		case err != nil:
 			return nil, err
+		case isSuite && t.RunsSpecs() && t.HasGinkgoV1:
+			return nil, fmt.Errorf("%s: %w", f.Origin, testlog.ErrGinkgoV1)
 		case isSuite && t.RunsSpecs():
 			return nil, fmt.Errorf("%s: expected a failed spec, found only %s, which runs Ginkgo: %w", f.Origin, f.Name, testlog.ErrNoSpec)
 		case isSuite && found != nil:

@@ -19,6 +19,9 @@ func (l *TestLog) Complete(checkout *Modules) {
 		return index().mentions(l.fragments.lines)
 	})
 	l.joinBlocks()
+	if len(l.Failures) == 0 && l.fragments.specOfV1 != nil {
+		l.Failures = []*LoggedFailure{l.fragments.specOfV1}
+	}
 	if len(l.Failures) == 0 {
 		l.Failures = slices.DeleteFunc(l.fragments.unconfirmed, func(f *LoggedFailure) bool { return !checkout.showsFailedTest(f) })
 	}
@@ -30,7 +33,7 @@ func (l *TestLog) Complete(checkout *Modules) {
 			f.Basis = NameAndMessage
 		case f.Name == "":
 			checkout.identify(f, mentions())
-		case f.Kind == GoTest && f.isCrash() && checkout.specAround(f) != nil: // go test blames the test that runs Ginkgo
+		case f.Kind == GoTest && f.isCrash() && checkout.blamesRunner(f):
 			checkout.identify(f, nil)
 		}
 	}
@@ -76,6 +79,14 @@ func (l *TestLog) joinBlocks() {
 
 func (f *LoggedFailure) isCrash() bool {
 	return slices.ContainsFunc(f.Messages, func(m *Message) bool { return m.isCrash })
+}
+
+// blamesRunner reports whether a failure has a line of a spec, but the name of the Go test that calls RunSpecs.
+func (c *Modules) blamesRunner(f *LoggedFailure) bool {
+	spec := c.specAround(f)
+	return spec != nil && slices.ContainsFunc(c.declared(GoTest, path.Dir(spec.file)), func(d *declaration) bool {
+		return d.runsSpecs && d.mayBe(f.Name)
+	})
 }
 
 // showsFailedTest reports whether messages without a verdict are those of a failed test. An operator also panics and

@@ -71,7 +71,7 @@ func TestPastedReports(t *testing.T) {
 		"extra-linked-line.md":      pods + "36 Expected  | a message at",
 		"extra-name-in-sentence.md": pods + "36 Expected  | a test's name at",
 		"extra-title-words.md":      pods + "36 Expected  | a test's name at",
-		"ginkgo-v1.log":             "found that of Ginkgo v1",
+		"ginkgo-v1.log":             "testdata/races: TestAccounts | the output of a failed test",
 		"go-name-in-prose.md":       parallel + "Neighbour | 33 Timed out | a test's name at",
 		"goroutine-panic.md":        account + "can move to another team | 48 panic: as | a panic at",
 		"name-only-go.md":           parallel + "Orders/waits_for_the_end | only a test's name",
@@ -171,6 +171,11 @@ func TestNamesAndLinesInIssues(t *testing.T) {
 		{crash + creator, "full twice | panic: no"},
 		{"=== RUN   TestShop\n" + crash + creator, "full twice | panic: no"},
 
+		// Ginkgo v1, and a Go test that does not call RunSpecs.
+		{"[Fail] A cart [It] works", "found that of Ginkgo v1"},
+		{"[Fail] A cart [It] works\n--- FAIL: TestRun (1.00s)", "shop: TestRun | the output"},
+		{"=== RUN   TestRun\n" + crash + creator, "shop: TestRun | panic: no"},
+
 		// Bug reports.
 		{"Nothing works.", "operator"},
 		{"My TestRun hangs.", "operator"},
@@ -194,5 +199,12 @@ func TestAMentionChoosesAmongComputedContainers(t *testing.T) {
 	test := LocatedTest{LoggedFailure: LoggedFailure{Kind: Spec, Name: "A cart works", mention: reportLine{text: "Flaky: v2 A cart [It] works"}}}
 	if got, err := test.Among([]string{"A cart works", "v1 A cart works", "v2 A cart works"}); got != "v2 A cart works" {
 		t.Errorf("got %q, %v", got, err)
+	}
+}
+
+func TestAVerdictAfterGinkgoV1IsMarkedInItsPackageOnly(t *testing.T) {
+	all := read(t, "• Failure [0.2 seconds]\n--- FAIL: TestA (1.00s)\nFAIL\texample.com/a\t1.0s\n--- FAIL: TestB (1.00s)").Failures
+	if len(all) != 2 || !all[0].HasGinkgoV1 || all[1].HasGinkgoV1 {
+		t.Errorf("got %+v", all)
 	}
 }

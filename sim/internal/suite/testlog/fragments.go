@@ -14,6 +14,8 @@ type fragments struct {
 	lines []reportLine
 	// unconfirmed holds the messages and panics that no verdict belongs to.
 	unconfirmed []*LoggedFailure
+	// specOfV1 is the first failed spec of Ginkgo v1, or nil.
+	specOfV1 *LoggedFailure
 }
 
 // A reportLine is a line that is not empty, without its indentation.

@@ -30,6 +30,8 @@ type specs struct {
 	// hasFailed reports that a spec has failed, and that the Go test around it, named runner, has not ended yet.
 	hasFailed bool
 	runner    string
+	// hasFailedInV1 reports that a spec of Ginkgo v1 has failed in the current package.
+	hasFailedInV1 bool
 }
 
 // A state says what the next line may be.
@@ -118,10 +120,10 @@ func (s *specs) readSuite(text string) bool {
 // readMarked reads a line in which Ginkgo has put a state or the type of a node in brackets.
 func (s *specs) readMarked(text string) bool {
 	if failsInV1.find(text) != nil {
-		if !s.hasFailed {
-			s.log.add(&LoggedFailure{Origin: s.at, Kind: SpecOfGinkgoV1})
+		s.hasFailedInV1 = true
+		if s.log.fragments.specOfV1 == nil {
+			s.log.fragments.specOfV1 = &LoggedFailure{Origin: s.at, Kind: SpecOfGinkgoV1}
 		}
-		s.hasFailed = true
 		return true
 	}
 	if m := specFails.find(text); m != nil {

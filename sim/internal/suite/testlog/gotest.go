@@ -100,7 +100,7 @@ func (g *goTests) enter(name string) {
 }
 
 func (g *goTests) fail(name, pkg string) {
-	f := &LoggedFailure{Origin: g.at, Name: name, Package: pkg}
+	f := &LoggedFailure{Origin: g.at, Name: name, Package: pkg, HasGinkgoV1: g.specs.hasFailedInV1}
 	if g.current != nil && g.current.Name == name && pkg == "" { // gotestsum has named the package
 		f.Package = g.current.Package
 	}

@@ -25,11 +25,14 @@ type LocatedTest struct {
 // ErrNoSpec means that the failure is that of a Ginkgo suite as a whole.
 var ErrNoSpec = errors.New("pass the part of the log that names a failed spec, or search all specs with vmreplay test --for 1m")
 
+// ErrGinkgoV1 means that the log has a failed spec in a format whose specs cannot be selected.
+var ErrGinkgoV1 = errors.New("expected the output of Ginkgo v2, found that of Ginkgo v1, whose suite counts as one test: " +
+	"search the whole suite with vmreplay test --for 1m, or pass only the spec's name if the checkout has Ginkgo v2")
+
 // Find returns a LocatedTest for each package that the failure may be in. dir, if not empty, is the user's choice.
 func (c *Modules) Find(failure *LoggedFailure, dir string) ([]*LocatedTest, error) {
 	if failure.Kind == SpecOfGinkgoV1 {
-		return nil, fmt.Errorf("%s: expected the output of Ginkgo v2, found that of Ginkgo v1, whose suite counts as one test: "+
-			"search the whole suite with vmreplay test --for 1m, or pass only the spec's name if the checkout has Ginkgo v2", failure.Origin)
+		return nil, fmt.Errorf("%s: %w", failure.Origin, ErrGinkgoV1)
 	}
 	failure, err := c.withRacingTest(failure)
 	if err != nil {

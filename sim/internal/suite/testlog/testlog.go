@@ -42,6 +42,8 @@ type LoggedFailure struct {
 	DataRaces []*wire.DataRace
 	// TimedOut reports that the time limit of the spec or of go test has ended the test.
 	TimedOut bool
+	// HasGinkgoV1 reports that the verdict of a Go test follows a failed spec of Ginkgo v1.
+	HasGinkgoV1 bool
 	Shuffle
 	// mention is the line in which the report's author names the test.
 	mention reportLine
@@ -56,7 +58,7 @@ const (
 	Spec
 	// SuiteNode is a part of Ginkgo's set-up, such as BeforeSuite.
 	SuiteNode
-	// SpecOfGinkgoV1 stands for all failed specs of such a suite, and has no name.
+	// SpecOfGinkgoV1 stands for all failed specs of such a suite if the excerpt lacks their Go test. It has no name.
 	SpecOfGinkgoV1
 )
 
