@@ -19,6 +19,7 @@ func (l *TestLog) Complete(checkout *Modules) {
 		return index().mentions(l.fragments.lines)
 	})
 	l.joinBlocks()
+	l.fragments.areOnlyEvidence = len(l.Failures) == 0
 	if len(l.Failures) == 0 && l.fragments.specOfV1 != nil {
 		l.Failures = []*LoggedFailure{l.fragments.specOfV1}
 	}

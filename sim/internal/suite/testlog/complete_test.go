@@ -133,6 +133,7 @@ func TestNamesAndLinesInIssues(t *testing.T) {
 	block := func(text string) string { return "\n```\n" + text + "\n```\n" }
 	const (
 		paid     = "shop: A cart is paid in full | "
+		bare     = "cannot find the volume of the pod"
 		inWorks  = "[FAILED] no\nIn [It] at: /ci/shop/a_test.go:9"
 		unclosed = "[FAILED] Timed out\nThe function passed to Eventually failed at /ci/shop/a_test.go:5 with:"
 		crash    = "panic: no\n\ngoroutine 7 [running]:\nshop.pay()\n\t/ci/shop/pay.go:3 +0x1\n"
@@ -188,6 +189,10 @@ func TestNamesAndLinesInIssues(t *testing.T) {
 		{block("[FAILED] login at main.go:3"), "operator"},
 		{block("a_test.go:14: late") + "E0102 15:04:05.000000 1 db.go:42] failed", "operator"},
 		{crash, "operator"},
+		{block(bare) + block("FAIL\texample.com/m/shop\t1.0s"), "operator"},
+		{block(bare) + block("a_test.go:14: late"), "operator"},
+		{"`A cart [It] works` misses this:" + block(bare), "operator"},
+		{block("make: the target has failed\nFAIL\texample.com/a\t0.1s"), "0 failures"},
 	} {
 		if got := readingOf(t, checkout, "-", c.report); !strings.Contains(got, c.want) {
 			t.Errorf("%q:\n got %s\nwant %s", c.report, got, c.want)

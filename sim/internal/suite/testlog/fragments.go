@@ -16,6 +16,31 @@ type fragments struct {
 	unconfirmed []*LoggedFailure
 	// specOfV1 is the first failed spec of Ginkgo v1, or nil.
 	specOfV1 *LoggedFailure
+	// packageVerdict is the last line that says that a package has failed.
+	packageVerdict bugreport.ReportPosition
+	// fences holds the lines that begin or end a code block, by file.
+	fences map[string][]int
+	// areOnlyEvidence reports that the log had no failure before TestLog.Complete.
+	areOnlyEvidence bool
+}
+
+// maxFences bounds the memory for the code blocks of one file.
+const maxFences = 1000
+
+func (f *fragments) addFence(at bugreport.ReportPosition) {
+	if f.fences == nil {
+		f.fences = map[string][]int{}
+	}
+	if len(f.fences[at.File]) < maxFences {
+		f.fences[at.File] = append(f.fences[at.File], at.Line)
+	}
+}
+
+// inOneBlock reports whether two lines are in one file, and no code block begins or ends between them.
+func (f *fragments) inOneBlock(a, b bugreport.ReportPosition) bool {
+	beforeA, _ := slices.BinarySearch(f.fences[a.File], a.Line)
+	beforeB, _ := slices.BinarySearch(f.fences[b.File], b.Line)
+	return a.File == b.File && beforeA == beforeB
 }
 
 // A reportLine is a line that is not empty, without its indentation.

@@ -164,6 +164,7 @@ func (g *goTests) readPackage(text string) bool {
 		g.log.HasTests = true
 		g.endDataRaces()
 		g.keepUnconfirmed(m[1])
+		g.log.fragments.packageVerdict = g.at
 		g.log.FailedPackage = cmp.Or(g.log.FailedPackage, m[1])
 		for _, f := range g.log.Failures[g.unassigned:] {
 			f.Package = cmp.Or(f.Package, m[1])

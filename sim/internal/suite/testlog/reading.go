@@ -60,19 +60,23 @@ func (l *TestLog) MayBeAboutOperator(r *bugreport.BugReport) bool {
 		return true
 	}
 	return len(r.Manifests)+len(r.Dump) > 0 || slices.ContainsFunc(r.Lines, func(line bugreport.LogLine) bool {
-		return !line.Bare || !l.explains(line.Text)
+		return !line.Bare || !l.explains(line)
 	})
 }
 
-// explains reports whether a text without a logger's header may be the output or the name of a failed test.
-func (l *TestLog) explains(text string) bool {
-	return l.FailedPackage != "" || slices.ContainsFunc(l.Failures, func(f *LoggedFailure) bool {
-		switch {
-		case f.Basis < NameOnly || markedName(f.mention.text) != "":
+// explains reports whether a line without a logger's header may be the output or the name of a failed test. Without a
+// test's verdict, that output ends with its code block, because the next block may be the operator's log.
+func (l *TestLog) explains(line bugreport.LogLine) bool {
+	hasVerdict := len(l.Failures) > 0 && !l.fragments.areOnlyEvidence
+	if hasVerdict || l.fragments.inOneBlock(line.Origin, l.fragments.packageVerdict) {
+		return true
+	}
+	isMarked := markedName(line.Text) != ""
+	return slices.ContainsFunc(l.Failures, func(f *LoggedFailure) bool {
+		mayHaveOutput := f.Basis < NameOnly || markedName(f.mention.text) != ""
+		if isMarked || mayHaveOutput && l.fragments.inOneBlock(line.Origin, f.Origin) {
 			return true
-		case f.Kind == GoTest:
-			return spacedWords(strings.TrimPrefix(text, f.Package)) == spacedWords(f.Name)
 		}
-		return spacedWords(text) == spacedWords(f.Name)
+		return spacedWords(strings.TrimPrefix(line.Text, f.Package)) == spacedWords(f.Name)
 	})
 }

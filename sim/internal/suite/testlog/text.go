@@ -50,6 +50,7 @@ func (s *stream) read(line string) {
 	case strings.HasPrefix(text, "```"):
 		s.specs.endHeading()
 		s.keepUnconfirmed(s.pkg)
+		s.log.fragments.addFence(s.at)
 		s.log.HasOtherText, s.tests.open, s.specs.current, s.specs.state = true, nil, nil, idle
 	case text != "":
 		inReport := s.readDataRace(text)
