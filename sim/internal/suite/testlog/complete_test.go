@@ -165,6 +165,9 @@ func TestNamesAndLinesInIssues(t *testing.T) {
 		{"=== RUN   TestRun\n    a_test.go:14:\n        late", "shop: TestRun | 14 late"},
 		{block("• [FAILED] [0.1 seconds]\nA cart [It] is paid in full\n" + unclosed), paid + "4 Timed out"},
 
+		// A panic that was only logged.
+		{"panic: no\n    a_test.go:14: late\n--- FAIL: TestRun (1.00s)", "shop: TestRun | 14 late"},
+
 		// Only a line.
 		{unclosed, paid + "4 Timed out"},
 		{block("    a_test.go:14: late"), "shop: TestRun | 14 late"},

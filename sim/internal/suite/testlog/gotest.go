@@ -50,8 +50,7 @@ func (g *goTests) read(text string, indent int) {
 	if g.readVerdict(text, indent) || g.readPackage(text) || g.readPanic(text) {
 		return
 	}
-	place, rest, ok := cutPlace(text)
-	startsMessage := ok && (rest == ":" || strings.HasPrefix(rest, ": "))
+	place, rest, startsMessage := cutMessage(text)
 	switch {
 	case g.open != nil && (indent > g.indent || g.indent == 0 && !startsMessage): // an excerpt may have lost its indentation
 		g.continueMessage(text)
@@ -75,6 +74,18 @@ func (g *goTests) read(text string, indent int) {
 	default:
 		g.open = nil
 	}
+}
+
+// cutMessage splits the first line of a message, such as "a_test.go:12: late", before its second colon.
+func cutMessage(text string) (place LogPlace, rest string, ok bool) {
+	place, rest, ok = cutPlace(text)
+	return place, rest, ok && (rest == ":" || strings.HasPrefix(rest, ": "))
+}
+
+// endsCrash reports whether a test's message follows a panic outside any known test, which was then only logged.
+func (g *goTests) endsCrash(text string) bool {
+	_, _, startsMessage := cutMessage(text)
+	return g.crash != nil && g.crash.Messages[0] == g.open && (startsMessage || strings.HasPrefix(text, "Error Trace:"))
 }
 
 func (g *goTests) continueMessage(text string) {
@@ -189,6 +200,9 @@ func (g *goTests) readPanic(text string) bool {
 	}
 	g.listsRunning = text == "running tests:"
 	switch isOpen := g.open != nil && g.indent == panicIndent; {
+	case isOpen && g.endsCrash(text):
+		g.open = nil
+		return false
 	case isOpen && g.creatorFollows:
 		g.open.creator, _, _ = cutPlace(text)
 		g.open = nil
