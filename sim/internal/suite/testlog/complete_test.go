@@ -126,6 +126,17 @@ func helper(t *testing.T) { t.Fatal("late") }`)},
 	"mall/b_test.go": {Data: []byte("package mall\nfunc TestEmptyCart(t *testing.T) {}")},
 }
 
+func manySubtests() string {
+	var text strings.Builder
+	for line := range 100 {
+		for i := range 10 {
+			fmt.Fprintf(&text, "TestEmptyCart/%d_%d ", line, i)
+		}
+		text.WriteString("\n")
+	}
+	return text.String()
+}
+
 func TestNamesAndLinesInIssues(t *testing.T) {
 	dir := t.TempDir()
 	os.CopyFS(dir, mentionedModule)
@@ -152,6 +163,12 @@ func TestNamesAndLinesInIssues(t *testing.T) {
 		{"# TestEmptyCart" + block("example.com/m/mall: TestEmptyCart"), "mall: TestEmptyCart | only"},
 		{"# TestRun" + block("FAIL\texample.com/m/shop\t1.0s"), "shop: TestRun | only"},
 		{"=== RUN   TestEmptyCart\n--- PASS: TestEmptyCart (0.00s)", "0 failures"},
+
+		// Encodings and sizes.
+		{"", "operator"},
+		{"\ufeff\x1b[31mTestRun\x1b[0m\r\n\r\n", "shop: TestRun | only"},
+		{strings.ReplaceAll("TestRun"+block("a_test.go:14: late"), "\n", "\r\n"), "shop: TestRun | 14 late"},
+		{manySubtests(), "500 failures"},
 
 		// A name and a line.
 		{"# Flaky: A cart is paid in full" + block(inWorks), paid + "9 moved no | a test's name at stdin:1"},

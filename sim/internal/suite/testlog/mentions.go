@@ -20,7 +20,8 @@ const (
 // A nameIndex finds the names of a checkout's tests in the lines of a report.
 type nameIndex struct {
 	goTests map[string]bool
-	specs   []*declaration
+	// specs holds the specs by their own texts, folded.
+	specs map[string][]*declaration
 	// endings holds the text of each spec with none, some and all of its containers.
 	endings []nameEnding
 }
@@ -32,7 +33,7 @@ type nameEnding struct {
 
 func (c *Modules) indexNames() *nameIndex {
 	dirs := slices.Sorted(maps.Keys(c.tests))
-	index := &nameIndex{goTests: map[string]bool{}}
+	index := &nameIndex{goTests: map[string]bool{}, specs: map[string][]*declaration{}}
 	for _, d := range c.declared(GoTest, dirs...) {
 		index.goTests[d.name()] = true
 	}
@@ -40,7 +41,8 @@ func (c *Modules) indexNames() *nameIndex {
 		if d.isComputed || folded(d.name()) == "" {
 			continue
 		}
-		index.specs = append(index.specs, d)
+		own := folded(d.texts[len(d.texts)-1])
+		index.specs[own] = append(index.specs[own], d)
 		for i := range d.texts {
 			text := strings.Join(d.texts[i:], " ")
 			index.endings = append(index.endings, nameEnding{text, spacedWords(text), i == 0})
@@ -65,7 +67,7 @@ func (x *nameIndex) mentions(lines []reportLine) []*LoggedFailure {
 		all = append(all, x.goTestsIn(line)...)
 	}
 	slices.SortStableFunc(all, func(a, b *LoggedFailure) int { return int(a.Basis - b.Basis) })
-	return withoutParents(withoutRepeats(all))
+	return withoutParents(withoutRepeats(all[:min(len(all), maxFailures)]))
 }
 
 // specIn returns the spec that a line names, or nil.
@@ -107,9 +109,11 @@ func (x *nameIndex) markedSpec(line string) string {
 	name := markedName(line)
 	letters := folded(name)
 	var starts []int
-	for _, d := range x.specs {
-		if strings.HasSuffix(letters, folded(d.texts[len(d.texts)-1])) && d.mayBe(name) {
-			starts = append(starts, max(strings.Index(name, d.texts[0]), 0))
+	for i := range len(letters) + 1 {
+		for _, d := range x.specs[letters[i:]] {
+			if d.mayBe(name) {
+				starts = append(starts, max(strings.Index(name, d.texts[0]), 0))
+			}
 		}
 	}
 	if starts != nil {
