@@ -160,6 +160,17 @@ func mayDeclare(declarations []*declaration, f *LoggedFailure) bool {
 	return slices.ContainsFunc(declarations, func(d *declaration) bool { return d.kind == f.Kind && d.mayBe(f.Name) })
 }
 
+// mayHave reports whether a file may declare a mentioned test. Each failure in that file asks again, so the answer is cached.
+func (c *Modules) mayHave(file string, mentioned *LoggedFailure) bool {
+	s := c.parse(file)
+	answer, isKnown := s.declares[mentioned]
+	if !isKnown {
+		answer = mayDeclare(s.tests, mentioned)
+		s.declares[mentioned] = answer
+	}
+	return answer
+}
+
 // mayHavePrinted reports whether a failure's messages can be those of a mentioned test. If their line is now in another
 // test, the mentioned one must be in the same file. The line of a helper only needs the same package.
 func (c *Modules) mayHavePrinted(mentioned, f *LoggedFailure, isInOtherTest bool) bool {
@@ -173,8 +184,8 @@ func (c *Modules) mayHavePrinted(mentioned, f *LoggedFailure, isInOtherTest bool
 	}
 	return slices.ContainsFunc(files, func(file string) bool {
 		if isInOtherTest {
-			return mayDeclare(c.parse(file).tests, mentioned)
+			return c.mayHave(file, mentioned)
 		}
-		return mayDeclare(c.declared(mentioned.Kind, path.Dir(file)), mentioned)
+		return slices.ContainsFunc(c.tests[path.Dir(file)], func(other string) bool { return c.mayHave(other, mentioned) })
 	})
 }

@@ -22,8 +22,10 @@ type nameIndex struct {
 	goTests map[string]bool
 	// specs holds the specs by their own texts, folded.
 	specs map[string][]*declaration
-	// endings holds the text of each spec with none, some and all of its containers.
-	endings []nameEnding
+	// endings holds the text of each spec with none, some and all of its containers, by nameEnding.words.
+	endings map[string][]nameEnding
+	// maxLength is that of the longest key of endings.
+	maxLength int
 }
 
 type nameEnding struct {
@@ -33,7 +35,7 @@ type nameEnding struct {
 
 func (c *Modules) indexNames() *nameIndex {
 	dirs := slices.Sorted(maps.Keys(c.tests))
-	index := &nameIndex{goTests: map[string]bool{}, specs: map[string][]*declaration{}}
+	index := &nameIndex{goTests: map[string]bool{}, specs: map[string][]*declaration{}, endings: map[string][]nameEnding{}}
 	for _, d := range c.declared(GoTest, dirs...) {
 		index.goTests[d.name()] = true
 	}
@@ -45,7 +47,9 @@ func (c *Modules) indexNames() *nameIndex {
 		index.specs[own] = append(index.specs[own], d)
 		for i := range d.texts {
 			text := strings.Join(d.texts[i:], " ")
-			index.endings = append(index.endings, nameEnding{text, spacedWords(text), i == 0})
+			words := spacedWords(text)
+			index.endings[words] = append(index.endings[words], nameEnding{text, words, i == 0})
+			index.maxLength = max(index.maxLength, len(words))
 		}
 	}
 	return index
@@ -91,13 +95,24 @@ func (x *nameIndex) specIn(line reportLine) *LoggedFailure {
 
 // longestIn returns the longest ending of a spec's name that a text contains, or the zero value.
 func (x *nameIndex) longestIn(text string) (longest nameEnding) {
-	words := spacedWords(text)
-	for _, ending := range x.endings {
-		if len(ending.words) < len(longest.words) || !strings.Contains(words, ending.words) {
+	for i, ending := range x.endings[x.longestKeyIn(spacedWords(text))] {
+		if i == 0 || strings.Contains(text, ending.text) { // names may differ only in brackets
+			longest = ending
+		}
+	}
+	return longest
+}
+
+// longestKeyIn returns the longest key of endings that a result of spacedWords contains, or "".
+func (x *nameIndex) longestKeyIn(words string) (longest string) {
+	for start := range len(words) {
+		if words[start] != ' ' {
 			continue
 		}
-		if len(ending.words) > len(longest.words) || strings.Contains(text, ending.text) { // names may differ only in brackets
-			longest = ending
+		for end := start + len(longest) + 1; end <= min(len(words), start+x.maxLength); end++ {
+			if words[end-1] == ' ' && x.endings[words[start:end]] != nil {
+				longest = words[start:end]
+			}
 		}
 	}
 	return longest

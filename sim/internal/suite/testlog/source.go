@@ -14,6 +14,8 @@ import (
 // A source is what a Go file declares and calls.
 type source struct {
 	tests []*declaration
+	// declares caches Modules.mayHave.
+	declares map[*LoggedFailure]bool
 	// calls holds the outermost call on each line.
 	calls map[int]call
 	// polls holds the arguments of each Eventually and Consistently, outermost first.
@@ -74,7 +76,7 @@ func (c *Modules) parse(file string) *source {
 	}
 	positions := token.NewFileSet()
 	tree, err := parser.ParseFile(positions, file, string(c.read(file)), parser.ParseComments|parser.SkipObjectResolution)
-	s := &source{calls: map[int]call{}, isBroken: err != nil}
+	s := &source{declares: map[*LoggedFailure]bool{}, calls: map[int]call{}, isBroken: err != nil}
 	for _, group := range tree.Comments {
 		for _, comment := range group.List {
 			if comment.Pos() < tree.Package && constraint.IsGoBuild(comment.Text) {
