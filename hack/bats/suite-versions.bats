@@ -70,7 +70,7 @@ check_goroutines() {
 # cross_compile OS ARCHITECTURE builds a suite. Even a stripped binary has the names of its functions, so they show that
 # the runtime and each library are patched.
 cross_compile() {
-  GOOS=$1 GOARCH=$2 CGO_ENABLED=0 fully_patched_test 0 -c -o "$binary" ./controller
+  GOOS=$1 GOARCH=$2 CGO_ENABLED=0 fully_patched_test 0 -vet=off -c -o "$binary" ./controller
   local name
   for name in 'runtime.chooseMode' 'vmreplay/guest.Main' '(*Environment).vmreplaySimulate' \
     '(*Suite).vmreplayReport' '(*AsyncAssertion).vmreplayWaits'; do

@@ -53,7 +53,7 @@ func TestDetectorWithEnvtest(t *testing.T) {
 		t.Skip("nightly: compiles the libraries of Kubernetes with -race")
 	}
 	run := func() []string {
-		out, _ := vmreplayTest(t, suiteFixture, "-race", "-v", "./testdata/dataraces").expect(exitFailed, `^--- PASS: TestSound `, `^--- PASS: TestSoundThroughTheServer`, `2 passed, 4 failed`)
+		out, _ := vmreplayTest(t, suiteFixture, "-race", "-vet=off", "-v", "./testdata/dataraces").expect(exitFailed, `^--- PASS: TestSound `, `^--- PASS: TestSoundThroughTheServer`, `2 passed, 4 failed`)
 		return reportedAccesses(out)
 	}
 	first := run()
@@ -62,6 +62,6 @@ func TestDetectorWithEnvtest(t *testing.T) {
 	if len(first) < 8 || slices.ContainsFunc(first, isElsewhere) || !slices.Equal(first, second) {
 		t.Errorf("want the planted accesses in both runs, got\n%q\n%q", first, second)
 	}
-	vmreplayTest(t, suiteFixture, "-race", "./controller", "./features").expect(exitOK)
+	vmreplayTest(t, suiteFixture, "-race", "-vet=off", "./controller", "./features").expect(exitOK)
 	vmreplayTest(t, suiteFixture, "--budget=3", "-race", "./controller").expect(exitOK)
 }
