@@ -193,10 +193,12 @@ func (p *process) runSuites(ctx context.Context, s *preparedSuites, record *invo
 		return code, nil
 	}
 	failsVet := code == 1 && p.failsVet(ctx, s.build, g)
-	if !failsVet {
-		record.Broken = true
-		s.build.distrust()
+	if failsVet {
+		record.FailsVet = true
+		return code, nil
 	}
+	record.Broken = true
+	s.build.distrust()
 	return code, nil
 }
 

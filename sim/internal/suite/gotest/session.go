@@ -66,6 +66,8 @@ type invocation struct {
 	Results ordinaryResults
 	// Broken reports a build error or a bad flag.
 	Broken bool
+	// FailsVet reports that a suite compiles, and that vet has kept it from running.
+	FailsVet bool
 	// RunsNothing reports that the command only builds or lists tests.
 	RunsNothing bool
 	// EmptyFilter holds the flags -run and -skip, if they have selected no test.

@@ -66,7 +66,7 @@ func (s *summary) print(w io.Writer) int {
 // suggestsSimulation reports whether the command has simulated nothing, and could have with --simulate.
 func (s *summary) suggestsSimulation(all invocation) bool {
 	mayStartBinaries := s.options.Command != nil && !isOtherGoCommand(s.options.Command) // as ginkgo does after go test -c
-	if all.Broken || all.RunsNothing && !mayStartBinaries {
+	if all.Broken || all.FailsVet || all.RunsNothing && !mayStartBinaries {
 		return false
 	}
 	return len(s.runs) == 0 && all.Ordinary+all.LeftOut > 0 && !s.options.Simulate
@@ -81,6 +81,7 @@ func (s *summary) total() invocation {
 		all.LeftOut += i.LeftOut
 		all.OnRealEnvtest = append(all.OnRealEnvtest, i.OnRealEnvtest...)
 		all.Broken = all.Broken || i.Broken
+		all.FailsVet = all.FailsVet || i.FailsVet
 		all.RunsNothing = all.RunsNothing && i.RunsNothing
 		if i.EmptyFilter != nil {
 			all.EmptyFilter = i.EmptyFilter
@@ -113,6 +114,10 @@ func (s *summary) verdict(all invocation) (code int, reason string) {
 		return exitNoVerdict, fmt.Sprintf("no verdict: the command failed with exit code %d before it ran go test", s.exitCode)
 	case len(s.invocations)+len(s.runs) == 0:
 		return exitNoVerdict, "no verdict: expected the command to run go test, found no such call: it must take go from the PATH that it is given"
+	case all.FailsVet:
+		return exitFailed, "a suite did not run, because vet rejects it: correct the lines above, or pass -vet=off"
+	case s.exitCode != 0 && len(s.runs) > 0 && !anyRun(func(r binaryRun) bool { return !r.Passed() }):
+		return exitFailed, "the simulated tests passed, but an ordinary test or another part of the command failed: see above"
 	case s.exitCode != 0:
 		return exitFailed, ""
 	case filter != nil:
