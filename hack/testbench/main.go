@@ -39,6 +39,10 @@ func main() {
 	flag.StringVar(&o.focus, "focus", "", "the focused spec, as for -ginkgo.focus, or for -run without Ginkgo (default: one that passed in the case before)")
 	flag.StringVar(&o.focusPackage, "focus-package", "", "the suite of the edit and the focused spec, such as ./controllers (default: the first suite)")
 	cases := flag.String("cases", "cold,edited,unchanged,focused", "the cases, in order; without cold, the caches are those in -keep, or else your own")
+	flag.Usage = func() {
+		fmt.Fprintln(os.Stderr, "usage: KUBEBUILDER_ASSETS=DIR testbench -dir CHECKOUT [flags] -- PACKAGES [-name=value of go test]")
+		flag.PrintDefaults()
+	}
 	flag.Parse()
 	o.cases = strings.Split(*cases, ",")
 	o.args = splitArgs(flag.Args())
