@@ -202,16 +202,16 @@ func (p *process) runSuites(ctx context.Context, s *preparedSuites, record *invo
 	return code, nil
 }
 
-// failsVet reports whether packages compile, and go test still cannot build them.
+// failsVet reports whether go test can build packages without vet, and not with it.
 func (p *process) failsVet(ctx context.Context, b *goBuild, g goArgs) bool {
-	if g.value("vet") == "off" || !p.compiles(ctx, b, g) {
-		return false
+	builds := func(vetFlag string) bool {
+		cmd := p.goCommand(b, "test", []string{"-c", "-o=" + os.DevNull, vetFlag}, g.only("race", "trimpath"), g.packages)
+		cmd.Stdout = nil
+		cmd.Stderr = nil
+		code, err := p.wait(ctx, cmd)
+		return err == nil && code == 0
 	}
-	cmd := p.goCommand(b, "test", []string{"-c", "-o=" + os.DevNull}, g.only("race", "trimpath", "vet"), g.packages)
-	cmd.Stdout = nil
-	cmd.Stderr = nil
-	code, err := p.wait(ctx, cmd)
-	return err == nil && code == 1
+	return g.value("vet") != "off" && !builds(g.vetFlag()) && builds("-vet=off")
 }
 
 // ownRuns returns the runs of the binaries that this process has started.
