@@ -1,0 +1,35 @@
+package suite
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
+
+// IsWithin reports whether the test has a name, or is a subtest or spec of the test with that name.
+func (t *TestRun) IsWithin(name string) bool {
+	return t.Name == name || slices.Contains(t.Parents, name)
+}
+
+// shows reports whether FaultPlan.Shown selects a test.
+func (p *FaultPlan) shows(t *TestRun) bool {
+	return p.Shown == nil || slices.ContainsFunc(p.Shown, t.IsWithin)
+}
+
+// A shownTrace cuts a trace down to the times at which a test of FaultPlan.Shown runs.
+type shownTrace struct {
+	// steps and notes are the lengths that stay.
+	steps, notes int
+	wasShown     bool
+}
+
+// endTurn keeps or discards what the last turn has added. The turn in which a test ends still belongs to that test.
+func (s *shownTrace) endTurn(t *engine.Trace, isShown bool) {
+	if isShown || s.wasShown {
+		s.steps = len(t.Steps)
+		s.notes = len(t.Notes)
+	}
+	s.wasShown = isShown
+	t.Steps = t.Steps[:s.steps]
+	t.Notes = t.Notes[:s.notes]
+}
