@@ -39,6 +39,7 @@ type environment struct {
 	name   string // wire.Server.Cluster
 	server *server
 	engine *engine.Engine
+	shown  shownTrace
 	isDown bool
 	// kubernetes is the version of the cluster. The server and the engine work only inside its release.
 	kubernetes kubeversion.VersionChoice
@@ -149,6 +150,8 @@ func (e *environment) advance(now time.Duration) (_ []lockstep.Action, until tim
 	e.entrance.Do(func() { turn = e.engine.Quiesced(now, e.inbox) })
 	if !e.keepsTrace() {
 		discardTrace(e.engine)
+	} else if e.Plan.Shown != nil {
+		e.shown.endTurn(e.engine.Trace(), e.recorder.shownLeft > 0)
 	}
 	e.inbox = e.inbox[:0]
 	for i := range turn.Actions {

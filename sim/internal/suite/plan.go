@@ -28,6 +28,9 @@ type FaultPlan struct {
 	MaxOperations int
 	// Enough, if not 0, ends the run with the first test that ends after that many operations.
 	Enough int
+	// Shown, if not nil, names the only tests that keep their operations and their parts of the trace, together with their
+	// subtests. Memory then does not grow with the suite.
+	Shown []string
 	// FailsAny lets a fault fail any request, whatever Operation.MayFail says.
 	FailsAny bool
 	// KeepsPassed keeps the operations of the tests that pass too, and KeepsTrace sets TestRun.Trace.

@@ -31,6 +31,8 @@ type recorder struct {
 	// isUntilOver reports that all of those have ended, and parallelLeft counts the parallel tests that have not.
 	isUntilOver  bool
 	parallelLeft int
+	// shownLeft counts the unfinished tests that FaultPlan.Shown selects.
+	shownLeft int
 	// listed is SuiteResult.Listed, and setUp holds the blocks that ran outside the tests.
 	listed []wire.Test
 	setUp  []uint64
@@ -112,6 +114,9 @@ func (r *recorder) begin(t wire.Test, parents []*testScope, now time.Duration) *
 	for _, f := range r.Faults[t.Name] {
 		s.schedule[f.Point] = f
 	}
+	if r.shows(s.TestRun) {
+		r.shownLeft++
+	}
 	r.tests = append(r.tests, s.TestRun)
 	return s
 }
@@ -145,6 +150,11 @@ func (r *recorder) end(test *testScope, state wire.TestState, now time.Duration)
 	}
 	if s.IsParallel {
 		r.parallelLeft--
+	}
+	if r.shows(s.TestRun) {
+		r.shownLeft--
+	} else {
+		s.Operations = nil
 	}
 	r.isDone = r.isDone || r.isUntilOver && r.parallelLeft == 0
 }

@@ -29,6 +29,9 @@ func installParallel(h *host, s *wire.SearchSettings) {
 		return
 	}
 	h.scopes.mayOverlap = true
+	if s.AsPlain {
+		return
+	}
 	r := &resumer{host: h, stalls: s.Stalls}
 	resumeHook = r.resume
 }

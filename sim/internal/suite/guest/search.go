@@ -27,10 +27,16 @@ var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, f
 // report can change which goroutine runs next.
 func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	h.origins = &origins{actors: actors{}, loops: l, scopes: h.scopes, known: map[originKey]string{}}
-	installSelection(s.Tests, s.Skipped, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.goTest()}) })
+	installSelection(s, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.goTest()}) })
 	h.stalls = installStalls(h, s)
 	installParallel(h, s)
-	h.resyncedKeys = installResync(s.ResyncAt)
+	h.resyncedKeys = func() int { return 0 }
+	if !s.AsPlain {
+		h.resyncedKeys = installResync(s.ResyncAt)
+		l.changed = installPolling()
+		h.crds = crdFolder(s.Folder)
+		crdsAsProtobuf = true
+	}
 	installCrashes(h)
 	installFailures(func(call failedCall, f *wire.FailedAssertion) {
 		enterSimulator()
@@ -41,9 +47,6 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 		f.Deadlock = deadlockAtFailure(test, h.scopes)
 		h.note(wire.GuestEvent{Failure: f, Test: name})
 	})
-	l.changed = installPolling()
-	h.crds = crdFolder(s.Folder)
-	crdsAsProtobuf = true
 	onEventually = func(limit, interval time.Duration) {
 		if goroutine() == 0 {
 			return

@@ -20,8 +20,13 @@ var orderHook func(groups [][]int, text func(spec int) string) [][]int
 // installSelection implements wire.SearchSettings.Tests and Skipped. It passes the texts of all specs to announce, in Ginkgo's order.
 //
 // Ginkgo's own filters would not do: its shuffle gives another order as soon as a container is added.
-func installSelection(tests, skipped []string, announce func(groups [][]string)) {
-	warmUp := installWarmUp()
+func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) {
+	tests := s.Tests
+	skipped := s.Skipped
+	warmUp := func() {}
+	if !s.AsPlain {
+		warmUp = installWarmUp()
+	}
 	skipHook = func(name string) bool {
 		warmUp()
 		if slices.Contains(skipped, name) {
