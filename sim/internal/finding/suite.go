@@ -29,6 +29,8 @@ type SuiteDetails struct {
 type Note struct {
 	Kind string `json:"kind"`
 	Text string `json:"text"`
+	// ID, if set, lets vmreplay test --replay repeat advice, or analyse an unsettled failure.
+	ID string `json:"id,omitempty"`
 	// FailsAt is as in RaceDetails, if the note is about a failure.
 	FailsAt string `json:"failsAt,omitempty"`
 	// ExitCode is what the note gives if nothing else fails.

@@ -26,6 +26,9 @@ func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
 		ID: r.ID, Cause: cause.Cause{Check: r.Class.Text()},
 		Account: render.Account{Title: titleOf(r), Effect: []string{failureOf(r.Test, &r.Failure), Gist(racefile.Brief(message), maxMessage)}, Conduct: conductOf(r)},
 	}
+	if r.Advice != "" { // no test fails
+		stated.Account.Effect = []string{Gist(message, maxMessage)}
+	}
 	if c := r.Cause; c.File != "" {
 		stated.Code = cause.Suspects{{What: "the cause", At: positions(c)}}
 		stated.Account.Source = render.Quote(userfile.Relative(s.Module.Absolute(c.File)), c.Line, c.Function)
@@ -108,11 +111,27 @@ func variantOf(s *races.BuiltSuite) string {
 
 func replayCommand(idOrFile string) string { return "vmreplay test --replay " + report.Quote(idOrFile) }
 
-// maxTitle is how many characters of a test's name fit into the head of a finding.
-const maxTitle = 110
+// maxTitle is how many characters of a test's name fit on one line with the class and the ID of a finding.
+const maxTitle = 50
+
+// shortName returns the end of a long name, because the name of a spec or subtest begins with those of its containers.
+func shortName(name string) string {
+	letters := []rune(strings.Join(strings.Fields(name), " "))
+	if len(letters) <= maxTitle {
+		return string(letters)
+	}
+	end := string(letters[len(letters)-maxTitle+1:])
+	if gap := strings.IndexAny(end, " /"); gap >= 0 && gap < len(end)/2 {
+		end = end[gap:]
+	}
+	return "…" + end
+}
 
 func titleOf(r *races.Race) string {
-	name := `"` + Gist(r.Test.Name, maxTitle) + `"`
+	name := `"` + shortName(r.Test.Name) + `"`
+	if r.Advice != "" {
+		return r.Advice + " in " + name
+	}
 	if r.Failure.DataRace != nil {
 		return name + " has a data race"
 	}
@@ -122,7 +141,7 @@ func titleOf(r *races.Race) string {
 // failureOf says where a test fails. It repeats the name if the title has only a part of it.
 func failureOf(t wire.Test, f *wire.FailedAssertion) string {
 	subject := "the " + string(cmp.Or(t.Kind, wire.GoTest))
-	if Gist(t.Name, maxTitle) != t.Name {
+	if shortName(t.Name) != t.Name {
 		subject += ` "` + t.Name + `"`
 	}
 	return subject + " fails" + at(f.Place)

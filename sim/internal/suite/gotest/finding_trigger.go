@@ -4,37 +4,41 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
-// Without --verbose, a trigger has that many clauses about other tests, and that many about faults. Only a schedule that
-// was not shrunk has more faults.
-const maxTestClauses, maxFaultClauses = 2, 10
+// Without --verbose, a trigger names that many tests that run first, and as many that run in parallel.
+const maxTestClauses = 2
 
-// briefTrigger shortens the trigger of a race. Clauses about other tests never displace those about faults.
+// briefTrigger shortens the lists of other tests in the trigger of a race. It leaves out no fault.
 func briefTrigger(r *races.Race) []string {
 	if len(r.Trigger) == 0 { // a file need not describe its schedule
 		return cause.DescribeFaults(r.Schedule.Faults())
 	}
-	var brief []string
-	var tests, faults int
-	for _, clause := range r.Trigger {
-		namesTest := slices.ContainsFunc(r.Schedule.Entries, func(e races.FaultedTest) bool { return strings.HasPrefix(clause, strconv.Quote(e.Name)) })
-		if namesTest {
-			tests++
-		} else {
-			faults++
+	return foldTests(foldTests(r.Trigger, r.Schedule, "first"), r.Schedule, "in parallel")
+}
+
+// foldTests replaces the later clauses that only say when another test runs with their number.
+func foldTests(trigger []string, s races.Schedule, when string) []string {
+	var naming []int
+	for i, clause := range trigger {
+		if slices.ContainsFunc(s.Entries, func(e races.FaultedTest) bool { return clause == strconv.Quote(e.Name)+" runs "+when }) {
+			naming = append(naming, i)
 		}
-		if namesTest && tests <= maxTestClauses || !namesTest && faults <= maxFaultClauses {
+	}
+	if len(naming) <= maxTestClauses+1 {
+		return trigger
+	}
+	folded := naming[maxTestClauses:]
+	var brief []string
+	for i, clause := range trigger {
+		if i == folded[0] {
+			brief = append(brief, fmt.Sprintf("%d more tests run %s", len(folded), when))
+		} else if !slices.Contains(folded, i) {
 			brief = append(brief, clause)
 		}
 	}
-	more := len(r.Trigger) - len(brief)
-	if more <= 1 {
-		return r.Trigger
-	}
-	return append(brief, fmt.Sprintf("%d more conditions hold", more))
+	return brief
 }

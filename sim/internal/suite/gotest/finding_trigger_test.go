@@ -14,8 +14,8 @@ func TestEarlierTestsDoNotDisplaceTheFault(t *testing.T) {
 		r.Schedule.Entries = append(r.Schedule.Entries, races.FaultedTest{Name: name})
 		r.Trigger = append(r.Trigger, fmt.Sprintf("%q runs first", name))
 	}
-	r.Trigger = append(r.Trigger, "a goroutine stalls")
-	want := []string{`"a" runs first`, `"b" runs first`, "a goroutine stalls", "4 more conditions hold"}
+	r.Trigger = append(r.Trigger, `"f" resumes 1ms late`, "a goroutine stalls")
+	want := []string{`"a" runs first`, `"b" runs first`, "4 more tests run first", `"f" resumes 1ms late`, "a goroutine stalls"}
 	if got := briefTrigger(&r); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -76,6 +76,10 @@ func (l *ledger) noteFailure(kind string, exitCode int, f races.Failed, remark s
 	l.report.Suite.Notes = append(l.report.Suite.Notes, n)
 }
 
+func (l *ledger) noteExcuse(f races.Failed) {
+	l.noteFailure(noteExcused, exitPassed, f, ", which is no finding ("+f.Reason+")")
+}
+
 func (l *ledger) noteNotRun(all invocation) {
 	if all.Ordinary > 0 {
 		l.note(noteNotRun, exitPassed, "%s of ordinary tests", render.Plural(all.Ordinary, "package"))
@@ -122,15 +126,17 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 	}
 	for _, f := range found.Unsettled {
 		l.noteFailure(noteUnsettled, exitCodeOf[f.NeedsError], f, afterError(f)+", but the search ended before it had analysed that")
+		l.offerReplay(f.Race, "finishes the analysis")
 	}
 	for _, f := range found.Unrepeatable {
 		l.noteFailure(noteUnrepeatable, exitCodeOf[f.NeedsError], f, afterError(f)+", but not when its schedule is repeated")
 	}
 	for _, f := range found.Excused {
-		l.noteFailure(noteExcused, exitPassed, f, ", which is no finding ("+f.Reason+")")
+		l.noteExcuse(f)
 	}
 	for _, a := range found.Advice {
 		l.note(noteAdvice, exitPassed, "%s", a.Text)
+		l.offerReplay(a.Race, "shows when")
 	}
 }
 
@@ -157,6 +163,9 @@ func (l *ledger) addRace(r *races.Race) {
 		f.Replay, f.Notes = l.report.Suite.Command, append(f.Notes, "no command will know the ID, because the cache cannot be written: "+err.Error())
 	case l.fileOf(r.ID) != nil: // the ID names the saved schedule, which may pass
 		f.Replay = replayCommand(cached)
+	}
+	if r.IsUnfinished && err == nil {
+		f.Notes = append(f.Notes, "the replay finishes the analysis")
 	}
 	if accepted := l.acceptedIDs(); r.IsUnfinished && len(accepted) > 0 && !slices.Contains(accepted, r.ID) {
 		finding.DoubtNovelty(f)

@@ -90,6 +90,7 @@ func settle(r *finding.Report, known []finding.Known) {
 			return n.Kind == noteUnsettled && n.FailsAt != "" && n.FailsAt == f.Race.FailsAt
 		})
 	}
+	r.Suite.Notes = withoutDisputedExcuses(r.Suite.Notes)
 	if known != nil {
 		r.Gone, r.Missed = nil, nil
 		r.Compare(known)
@@ -97,6 +98,17 @@ func settle(r *finding.Report, known []finding.Known) {
 	if !isComplete(r) {
 		r.Gone, r.Missed = nil, nil
 	}
+}
+
+// withoutDisputedExcuses removes one shard's excuse for a line whose failure another shard has left unsettled.
+func withoutDisputedExcuses(notes []finding.Note) []finding.Note {
+	isUnsettled := map[string]bool{}
+	for _, n := range notes {
+		if n.Kind == noteUnsettled && n.FailsAt != "" {
+			isUnsettled[n.FailsAt] = true
+		}
+	}
+	return slices.DeleteFunc(notes, func(n finding.Note) bool { return n.Kind == noteExcused && isUnsettled[n.FailsAt] })
 }
 
 // isComplete reports whether a search has looked everywhere, so that it may call a baseline entry gone.

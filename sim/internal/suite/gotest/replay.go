@@ -21,14 +21,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
-// Replay builds the package of one finding, and replays that finding with the suite's own output. o.Start, if it is set,
-// replaces the finding's date.
+// Replay builds the package of one finding, and replays that finding with the suite's own output. It first finishes
+// an analysis that the search has not. o.Start, if it is set, replaces the finding's date.
 func Replay(ctx context.Context, o Options, idOrFile string) (*SearchOutcome, error) {
 	f, err := racefile.Find(idOrFile)
 	if err != nil {
 		return nil, err
 	} else if f == nil {
 		return nil, fmt.Errorf("--replay: expected the ID or the file of a suite's finding, found %q neither in this module nor in the cache: repeat the search that reported it, or use vmreplay run for a scenario", idOrFile)
+	}
+	if o.Save && f.Race.Advice != "" {
+		return nil, fmt.Errorf("--save: expected a finding, found the advice %s, which fails no run: add an assertion that objects to it, and search again", f.Race.ID)
 	}
 	s, release, err := Open(ctx, f, o)
 	if err != nil {
@@ -37,8 +40,15 @@ func Replay(ctx context.Context, o Options, idOrFile string) (*SearchOutcome, er
 	defer release()
 	s.Start = cmp.Or(o.Start, s.Start)
 	l := newLedger(&o, s)
-	l.kept = []*racefile.RaceFile{f}
 	l.savesReplayed = o.Save
+	f, err = l.finish(ctx, f)
+	if err != nil {
+		return nil, err
+	} else if f == nil {
+		return conclude(ctx, &o, []*ledger{l}), nil
+	}
+	s.Seed = f.Race.Schedule.Seed
+	l.kept = []*racefile.RaceFile{f}
 	r, err := o.replay(ctx, s, f)
 	if err != nil {
 		return nil, err
@@ -153,6 +163,10 @@ func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.
 	for _, renamed := range r.Renamed {
 		l.note(noteSaved, exitPassed, "%s", describeRename(f, renamed)+l.unlessSaving(updateHint(f)))
 	}
+	if f.Race.Advice != "" && (r.Outcome == races.Fails || r.Outcome == races.Passes) {
+		l.noteReplayedAdvice(r)
+		return
+	}
 	switch id := f.Race.ID; r.Outcome {
 	case races.Inconclusive:
 		if r.Conclusion() == nearby.NoVerdict {
@@ -180,7 +194,7 @@ func (l *ledger) addReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.
 		if f.IsSaved() {
 			found.File = userfile.Relative(f.Path)
 			found.Notes = append(found.Notes, "saved in "+found.File)
-		} else if byID, _ := racefile.Find(id); byID == nil || byID.Path != f.Path { // an error is about another file
+		} else if byID, _ := racefile.Find(id); byID == nil || byID.Path != f.Path && byID.Text() != f.Text() { // an error is about another file
 			found.Replay = replayCommand(userfile.Relative(f.Path))
 		}
 		if r.Outcome == races.FailsNearby {

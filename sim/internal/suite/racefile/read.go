@@ -136,6 +136,8 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 		r.texts("waits", &race.Waits),
 		r.texts("evidence", &race.Evidence),
 		r.in.Bool("unfinished", "the search ended before the analysis did", &race.IsUnfinished),
+		r.seed("searchSeed", &race.SearchSeed),
+		r.in.OneOf("advice", "the controller's conduct, if no test objects to it", &race.Advice, races.AdviceKinds...),
 		r.in.AnyText("otherSpecs", "digests of the names of the suite's other specs", (*string)(&race.OtherSpecs)),
 	}}
 }

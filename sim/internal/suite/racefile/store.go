@@ -47,12 +47,22 @@ func RememberText(dir, content string) error {
 }
 
 // Cache puts the finding into the cache, and returns its path there.
-func (f *RaceFile) Cache() (string, error) {
-	module := f.moduleDir()
-	if _, err := scenario.AddFindingFile(module, f.Race.ID, cachedModule, []byte(module)); err != nil {
+func (f *RaceFile) Cache() (string, error) { return f.cacheAs(f.Race.ID) }
+
+// Supersede is like Cache, but also lets the provisional ID of an unfinished analysis name the finding.
+func (f *RaceFile) Supersede(provisional string) (string, error) {
+	if _, err := f.cacheAs(provisional); err != nil {
 		return "", err
 	}
-	return scenario.AddFindingFile(module, f.Race.ID, cachedText, []byte(f.Text()))
+	return f.Cache()
+}
+
+func (f *RaceFile) cacheAs(id string) (string, error) {
+	module := f.moduleDir()
+	if _, err := scenario.AddFindingFile(module, id, cachedModule, []byte(module)); err != nil {
+		return "", err
+	}
+	return scenario.AddFindingFile(module, id, cachedText, []byte(f.Text()))
 }
 
 // Save writes the finding into its package's Folder, and returns its path there. If it replaces a file, the finding stays

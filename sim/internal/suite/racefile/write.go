@@ -64,6 +64,8 @@ type observed struct {
 	Waits      []text        `yaml:"waits,omitempty"`
 	Evidence   []text        `yaml:"evidence,omitempty"`
 	Unfinished bool          `yaml:"unfinished,omitempty"`
+	SearchSeed uint64        `yaml:"searchSeed,omitempty"`
+	Advice     string        `yaml:"advice,omitempty"`
 	OtherSpecs races.SpecSet `yaml:"otherSpecs,omitempty"`
 }
 
@@ -122,6 +124,8 @@ func observe(r *races.Race, moduleDir string) observed {
 	o := observed{
 		In: r.Test.Kind, Declared: clean(r.Test.Place), Trigger: each(r.Trigger, clean), Message: clean(Brief(r.Failure.Message)),
 		At: line(r.Failure.Place), Stack: each(r.Failure.Stack, line), Cause: line(r.Cause), Evidence: each(r.Evidence, clean), Unfinished: r.IsUnfinished,
+		SearchSeed: r.SearchSeed,
+		Advice:     r.Advice,
 		OtherSpecs: r.OtherSpecs,
 		Waits:      each(r.Waits, clean),
 		DataRace:   accessesOf(r.Failure.DataRace, line),

@@ -9,6 +9,9 @@ import (
 
 // ClassText is like RaceClass.Text, but speaks of a controller only if requests race. Goroutines may race in any code.
 func (r *Race) ClassText() string {
+	if r.Advice != "" {
+		return "advice"
+	}
 	hasRequest := slices.ContainsFunc(r.Schedule.Faults(), func(f engine.Fault) bool { return !suite.IsStall(f) })
 	if r.Class == ControllerBug && !hasRequest {
 		return "bug of the code"

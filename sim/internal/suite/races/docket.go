@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
 
 // A docket holds the failures of a suite that wait for their analysis. One round may have dozens, most of which repeat
@@ -22,8 +23,11 @@ type docket struct {
 	explained map[string]*Race
 	// triggers holds the faultPlaces of each shrunk failure.
 	triggers [][]string
-	// urgent counts the analyses in progress that the rounds wait for: those of the reported failure, and of data races.
+	// urgent counts the analyses in progress that the rounds wait for: those of the reported failure, of data races,
+	// and of open suspects.
 	urgent int
+	// finished counts the analyses that have come to their end.
+	finished map[failureSort]int
 }
 
 const (
@@ -35,9 +39,35 @@ const (
 	maxFaults = 8
 )
 
+// A failureSort holds the failures of one line that are likely to get the same excuse.
+type failureSort struct {
+	site                      string
+	hasErrors, followsFailure bool
+}
+
+func sortOf(s *suspect) failureSort {
+	return failureSort{siteOf(s.test.Test, s.test.Failure), slices.ContainsFunc(s.test.Faults, suite.IsError), s.followsFailure}
+}
+
+// isOpen reports whether the report has no answer yet to a suspect's failure. Repeated excuses are an answer, or else a
+// spec that counts calls would hold up every round.
+func (d *docket) isOpen(s *suspect) bool {
+	sort := sortOf(s)
+	return d.explained[sort.site] == nil && d.finished[sort] < maxAnalyses
+}
+
+// isUrgent reports whether the analysis of a waiting suspect comes before further rounds.
+func (d *docket) isUrgent(s *suspect) bool { return d.isOpen(s) || d.familiarity(s) == 0 }
+
 // isBehind reports whether the rounds should wait for the analysts.
 func (d *docket) isBehind() bool {
-	return d.urgent > 0 || slices.ContainsFunc(d.waiting, func(s *suspect) bool { return d.familiarity(s) == 0 })
+	return d.urgent > 0 || slices.ContainsFunc(d.waiting, d.isUrgent)
+}
+
+// awaitAnalysts holds up the rounds. The condition depends only on results that the loop has handed over, and thus not on
+// the number of jobs.
+func (d *docket) awaitAnalysts(t *loop.T) {
+	t.Await(func() bool { return t.Stopped() || !d.isBehind() })
 }
 
 // familiarity is 0 for a suspect that probably has a new cause: it fails at a new line, and has no known trigger.
@@ -88,7 +118,11 @@ func (s *search) meetsGoal(found *suspect) bool {
 func (s *search) takeSuspect() *suspect {
 	i := slices.IndexFunc(s.waiting, s.meetsGoal)
 	if i < 0 {
-		i = slices.Index(s.waiting, slices.MinFunc(s.waiting, func(a, b *suspect) int {
+		candidates := slices.DeleteFunc(slices.Clone(s.waiting), func(found *suspect) bool { return !s.isUrgent(found) })
+		if len(candidates) == 0 {
+			candidates = s.waiting
+		}
+		i = slices.Index(s.waiting, slices.MinFunc(candidates, func(a, b *suspect) int {
 			return cmp.Or(s.familiarity(a)-s.familiarity(b), s.analysed[a.symptom]-s.analysed[b.symptom], len(a.test.Faults)-len(b.test.Faults))
 		}))
 	}
@@ -101,18 +135,32 @@ const passesLater = "a later attempt passes; -ginkgo.flake-attempts=1 allows non
 
 // settle analyses a suspect, and adds the outcome to the report.
 func (s *search) settle(t *loop.T, found *suspect) {
-	t.Reorder(loop.NewSuspect)
-	if s.familiarity(found) > 0 {
+	switch {
+	case s.meetsGoal(found):
+		t.Reorder(loop.WantedSuspect)
+	case s.familiarity(found) > 0:
 		t.Reorder(loop.FamiliarSuspect)
+	default:
+		t.Reorder(loop.NewSuspect)
+	}
+	if s.meetsGoal(found) || s.isUrgent(found) {
+		s.urgent++
+		defer func() { s.urgent-- }()
 	}
 	s.analysed[found.line]++
 	s.analysed[found.symptom]++
-	if s.meetsGoal(found) {
-		s.urgent++
-		defer func() { s.urgent-- }()
-		t.Reorder(loop.WantedSuspect)
-	}
 	a := newAnalysis(t, s, found)
+	s.analyse(t, a)
+	if !a.isCutShort {
+		s.finished[sortOf(found)]++
+	} else if a.result != nil {
+		found.schedule = a.schedule // Finish goes on from there
+	}
+}
+
+// analyse shrinks and judges a suspect, which ends as a race, as an entry of another list, or as interrupted.
+func (s *search) analyse(t *loop.T, a *analysis) {
+	found := a.suspect
 	if !a.shrink() {
 		s.analysed[found.symptom]--
 		switch {
@@ -130,6 +178,7 @@ func (s *search) settle(t *loop.T, found *suspect) {
 		s.Excused = withFailed(s.Excused, failedOf(a.failing, fmt.Sprintf("shrinking leaves more than %d faults, which is too much bad luck", maxFaults)))
 		return
 	}
+	retryAlone(a)
 	if places := faultPlaces(a.failing); places != nil && !found.isRejected {
 		s.triggers = append(s.triggers, places)
 	}
@@ -196,6 +245,9 @@ func (s *search) add(a *analysis, race *Race) {
 	a.shortenDelays()
 	a.relocate(race.Sides, judged)
 	race.Schedule = a.schedule
+	if race.IsUnfinished {
+		race.SearchSeed = s.Suite.Seed
+	}
 	race.Trigger = a.trigger()
 	race.SetFailure(a.failing.Failure)
 	race.OtherSpecs = otherSpecs(a.result.Order, a.schedule)

@@ -36,6 +36,10 @@ type Race struct {
 	First, Runs int
 	// IsUnfinished reports that the search has ended before the schedule was shrunk and the class was decided.
 	IsUnfinished bool
+	// SearchSeed is the seed with which the test of an unfinished race passes, or 0.
+	SearchSeed uint64
+	// Advice, if set, is one of AdviceKinds. Failure is then a controller's conduct, to which Test does not object.
+	Advice string
 }
 
 // A RaceClass says whose race it is. The values are stored in files.
@@ -149,10 +153,12 @@ type Failed struct {
 	// NeedsError reports that the run had a failed request, so that the failure is more likely to be excused than not.
 	NeedsError bool
 	Reason     string
+	// Race, if set, lets Finish analyse an unsettled failure. Its ID is provisional.
+	Race *Race
 }
 
 func failedOf(t *suite.TestRun, reason string) Failed {
-	return Failed{t.Test, *t.Failure, slices.ContainsFunc(t.Faults, suite.IsError), reason}
+	return Failed{Test: t.Test, Failure: *t.Failure, NeedsError: slices.ContainsFunc(t.Faults, suite.IsError), Reason: reason}
 }
 
 // siteOf returns the line of a failure. A call of os.Exit has none, so its test stands in.

@@ -135,6 +135,13 @@ func (r Replayed) lacking(missing capability.MissingSet) Replayed {
 // judgeSaved completes a replay. result is the run of the saved schedule, in which the test has passed or failed.
 func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Replayed {
 	saved := r.Race.Schedule
+	if r.Race.Advice != "" {
+		if conduct := adviceIn(result, s.Suite, r.Race); conduct != nil {
+			return r.failing(Fails, saved, conduct)
+		}
+		r.Outcome = Passes
+		return r
+	}
 	s.maxOperations = maxGrowth*result.Operations + extraOperations
 	if failure := result.Test(saved.Last().Name).Failure; failure != nil {
 		a := s.analysisOf(t, saved, result)
@@ -165,6 +172,7 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 
 // judgeSimilar completes a replay whose saved schedule has not shown the race.
 func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
+	near = affordable(near, r.Race)
 	var cases []loop.Case
 	for _, n := range near {
 		cases = append(cases, s.caseFor(t, s.Suite.Case(n.Seed, n.Plan())))
@@ -195,7 +203,7 @@ func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
 			case a.isCutShort:
 				return r
 			case v.excuse != "":
-			case a.race(v).ID == r.Race.ID || v.class == r.Race.Class && (len(r.Unapplied) > 0 || failsInSavedFile(test.Failure, &r.Race.Failure)):
+			case a.race(v).ID == r.Race.ID || r.Race.mayHaveClass(v.class) && (len(r.Unapplied) > 0 || failsInSavedFile(test.Failure, &r.Race.Failure)):
 				// A fix that does not work may still have changed the lines that the ID digests.
 				r.AddFailure()
 				return r.failing(FailsNearby, near[i], test.Failure)
@@ -211,6 +219,11 @@ func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
 		r.Outcome = Passes
 	}
 	return r
+}
+
+// mayHaveClass reports whether a failure of some class may be the saved race. Another stall may decide what the saved one has not.
+func (r *Race) mayHaveClass(class RaceClass) bool {
+	return r.Class == class || r.Class == Undecided && r.Schedule.hasOnlyStalls()
 }
 
 // analysisOf returns the analysis of a schedule that needs no shrinking. Its last test has failed in the run r.

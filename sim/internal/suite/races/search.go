@@ -74,7 +74,7 @@ func newSearch(s *BuiltSuite, o Options) *search {
 		stint:       math.MaxInt,
 		isUnvaried:  map[string]bool{},
 		rounds:      rounds{seed: s.Seed, uses: map[string]int{}, stalls: newStallRounds()},
-		docket:      docket{analysed: map[string]int{}, explained: map[string]*Race{}},
+		docket:      docket{analysed: map[string]int{}, explained: map[string]*Race{}, finished: map[failureSort]int{}},
 	}
 }
 
@@ -113,7 +113,7 @@ func (s *search) explore(t *loop.T) {
 				s.examine(t, asked[0], r)
 			}
 			asked = asked[1:]
-			t.Await(func() bool { return t.Stopped() || !s.isBehind() })
+			s.awaitAnalysts(t)
 		}
 	}
 }
@@ -140,7 +140,9 @@ func (s *search) prepare(t *loop.T) bool {
 		return false
 	}
 	s.Kubernetes = r.AllKubernetes()
-	s.Specs, s.maxOperations, s.Advice = slices.Concat(r.Order...), maxGrowth*r.Operations+extraOperations, withAdvice(nil, r, s.Suite.Module)
+	s.Specs = slices.Concat(r.Order...)
+	s.maxOperations = maxGrowth*r.Operations + extraOperations
+	noteAdvice(s, s.referenceRound(), r)
 	for _, test := range r.Tests {
 		if test.FailedAttempt != nil {
 			s.Retried = append(s.Retried, failedOf(test.FailedAttempt, ""))
@@ -265,7 +267,8 @@ func (s *search) isSubject(name string) bool {
 
 // examine counts the trials of a round, and passes its failures on to the analysts.
 func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
-	if s.Advice = withAdvice(s.Advice, r, s.Suite.Module); !r.HasVerdict() {
+	noteAdvice(s, of, r)
+	if !r.HasVerdict() {
 		s.noteStuck(of, r)
 	}
 	s.fileDataRaces(t, of, r)
@@ -293,6 +296,7 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 		}
 	}
 	if left := len(of.covers); left > 0 && left < dealt {
+		s.awaitAnalysts(t)
 		rest := s.rounds.rest(of, r.Order)
 		if r := s.run(t, s.Suite.Case(rest.seed, rest.plan)); r != nil {
 			s.examine(t, rest, r)
@@ -320,16 +324,13 @@ func (s *search) noteStuck(of round, r *suite.SuiteResult) {
 
 // conclude completes the report when all tasks have ended.
 func (s *search) conclude() *SuiteReport {
-	for _, left := range slices.Concat(s.interrupted, s.waiting) {
-		if left.passesLater() && !s.meetsGoal(left) {
-			s.Excused = withFailed(s.Excused, failedOf(left.test, passesLater))
-		} else if s.explained[siteOf(left.test.Test, left.test.Failure)] == nil {
-			s.Unsettled = withFailed(s.Unsettled, failedOf(left.test, ""))
-		}
-	}
+	listUnsettled(s)
 	isExplained := func(f Failed) bool { return s.explained[siteOf(f.Test, &f.Failure)] != nil }
-	s.Excused, s.Unrepeatable = slices.DeleteFunc(s.Excused, isExplained), slices.DeleteFunc(s.Unrepeatable, isExplained)
+	s.Unsettled = slices.DeleteFunc(s.Unsettled, isExplained)
+	s.Unrepeatable = slices.DeleteFunc(s.Unrepeatable, isExplained)
+	s.Excused = slices.DeleteFunc(s.Excused, isExplained)
 	slices.SortFunc(s.Races, Compare)
 	s.accountForMissing()
+	s.listOnce()
 	return &s.SuiteReport
 }

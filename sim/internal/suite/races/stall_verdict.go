@@ -68,7 +68,21 @@ func judgeStalls(a *analysis) verdict {
 	if missesOwnDeadline {
 		return verdict{excuse: missesDeadline}
 	}
-	return judgeLastingStall(a, stalls, over, limit.Length)
+	v := judgeLastingStall(a, stalls, over, limit.Length)
+	if v.class != Undecided {
+		return v
+	}
+	if f := a.failing.Failure; limit.Length == 0 && a.failing.End >= over && !f.IsCrash && f.Deadlock == nil {
+		isCured := isCuredByWaiting(a, stalls)
+		if isCured {
+			return verdict{class: TestRace, evidence: []string{"the test passes if it gives the late goroutine the time to catch up"}}
+		}
+	}
+	evidence := evidenceOfTestRace(a, stalls, passing)
+	if evidence != "" {
+		return verdict{class: TestRace, evidence: []string{evidence}}
+	}
+	return v
 }
 
 // withLongerLimit runs the smallest schedule with a test that waits longer, by more than the stalls take.

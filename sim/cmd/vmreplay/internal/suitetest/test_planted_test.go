@@ -119,13 +119,14 @@ func TestFixedSuiteHasNoFinding(t *testing.T) {
 	}
 }
 
-// expectPlantedNotes checks the kinds of all notes, and the names of their lines. Advice ends with its line.
+// expectPlantedNotes checks the kinds of all notes, and the names of their lines. Advice has its line before its replay.
 func expectPlantedNotes(t *testing.T, r *finding.Report, want ...string) {
 	t.Helper()
 	var got []string
 	for _, n := range r.Suite.Notes {
 		if n.FailsAt == "" {
-			n.FailsAt = n.Text[strings.LastIndex(n.Text, " ")+1:]
+			conduct, _, _ := strings.Cut(n.Text, "; vmreplay test --replay "+n.ID)
+			n.FailsAt = conduct[strings.LastIndex(conduct, " ")+1:]
 		}
 		got = append(got, n.Kind+": "+plantedAt(t, n.FailsAt))
 	}
@@ -147,6 +148,11 @@ func TestAdviceAndBrokenSpecsAreNoFindings(t *testing.T) {
 	r := vmreplayTest(t, suiteFixture, lookalikeSuite, "-run=Specs", "-ginkgo.label-filter=advice||broken", "--budget=1").searched(exitFailed)
 	expectPlanted(t, r)
 	expectPlantedNotes(t, r, "advice: loop", "advice: panic", "advice: retry", "broken: always")
+	for _, n := range r.Suite.Notes {
+		if strings.Contains(n.Text, "recovers from the panic") {
+			vmreplayTest(t, suiteFixture, "--replay", n.ID).expect(exitOK, `^advice +a controller recovers from the panic`, `without\s+any\s+fault`)
+		}
+	}
 }
 
 func TestRacesInTestsOfEveryShape(t *testing.T) {

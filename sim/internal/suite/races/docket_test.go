@@ -1,0 +1,113 @@
+package races
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+func (m *model) finished(race *Race) *Race {
+	m.t.Helper()
+	r, err := Finish(m.t.Context(), m.BuiltSuite, race, Options{Jobs: 1, Run: m.run})
+	if err != nil || len(r.Races) != 1 || r.Races[0].IsUnfinished {
+		m.t.Fatalf("want one finished race, got %+v and the error %v", r, err)
+	}
+	return r.Races[0]
+}
+
+func TestNoRoundRunsDuringTheFirstAnalysis(t *testing.T) {
+	m := newModel(t, modelSpec{"hasty", hastySpec})
+	r := m.search(Options{Budget: ampleBudget, Found: func(_ *BuiltSuite, race *Race) {
+		expectEqual(t, "rounds before the announcement", len(m.rounds), race.First)
+	}})
+	expectEqual(t, "races", len(r.Races), 1)
+}
+
+func TestALineIsListedOnce(t *testing.T) {
+	failed := func(name string, line int, needsError bool) Failed {
+		return Failed{Test: wire.Test{Name: name}, Failure: wire.FailedAssertion{Place: wire.StackLine{File: "a.go", Line: line}}, NeedsError: needsError}
+	}
+	r := SuiteReport{
+		Unsettled:    []Failed{failed("a", 1, true), failed("b", 1, false), failed("c", 2, true)},
+		Unrepeatable: []Failed{failed("d", 2, false)},
+		Excused:      []Failed{failed("e", 1, false), failed("f", 3, true), failed("g", 3, false)},
+	}
+	r.listOnce()
+	expectEqual(t, "entries", testsOf(slices.Concat(r.Unsettled, r.Unrepeatable, r.Excused)), []string{"b", "d", "f"})
+}
+
+func TestFinishGivesWhatAWholeSearchFinds(t *testing.T) {
+	for name, body := range map[string]func(*play){"a race of the test": hastySpec, "a bug": swallowingController} {
+		m := newModel(t, modelSpec{"before", soundSpec}, modelSpec{"spec", body})
+		want := m.onlyRace()
+		var unfinished []*Race
+		for runs := range 30 {
+			ctx, run := m.interrupted(runs)
+			reports, _ := Search(ctx, []*BuiltSuite{m.BuiltSuite}, Options{Jobs: 1, Run: run})
+			for _, f := range reports[0].Unsettled {
+				unfinished = append(unfinished, f.Race)
+			}
+			unfinished = append(unfinished, slices.DeleteFunc(reports[0].Races, func(r *Race) bool { return !r.IsUnfinished })...)
+		}
+		if len(unfinished) == 0 {
+			t.Errorf("%s: no interrupt has cut an analysis short", name)
+		}
+		for _, race := range unfinished {
+			got := m.finished(race)
+			expectEqual(t, name, fmt.Sprint(got.ID, got.Class, got.Schedule.Plan().Tests), fmt.Sprint(want.ID, want.Class, []string{"spec"}))
+		}
+	}
+}
+
+func TestFinishCallsNoBrokenTestARace(t *testing.T) {
+	race := newModel(t, modelSpec{"spec", hastySpec}).onlyRace()
+	m := newModel(t, modelSpec{"spec", brokenSpec})
+	r, err := Finish(t.Context(), m.BuiltSuite, race, Options{Jobs: 1, Run: m.run})
+	if err != nil || len(r.Races)+len(r.Excused) > 0 {
+		t.Errorf("want no result, got %+v and the error %v", r, err)
+	}
+}
+
+func TestAdviceShrinksAndReplays(t *testing.T) {
+	panics := func(p *play) {
+		soundSpec(p)
+		if slices.ContainsFunc(p.Faults, suite.IsError) {
+			p.earlier.Panics = []suite.RecoveredPanic{{Value: "nil map", Place: "model.go:2"}}
+		}
+	}
+	m := newModel(t, modelSpec{"before", soundSpec}, modelSpec{"spec", panics}, modelSpec{"after", soundSpec})
+	r := m.search(Options{Budget: ampleBudget})
+	if len(r.Advice) != 1 || len(r.Races)+len(r.Unsettled) > 0 {
+		t.Fatalf("want only advice, got %+v", r)
+	}
+	race := m.finished(r.Advice[0].Race)
+	expectEqual(t, "ID", race.ID, r.Advice[0].Race.ID)
+	expectEqual(t, "tests", race.Schedule.Plan().Tests, []string{"spec"})
+	expectEqual(t, "faults", len(race.Schedule.Faults()), 1)
+	expectEqual(t, "replay", m.replay(race, m.run).Outcome, Fails)
+	fixed := newModel(t, modelSpec{"spec", soundSpec})
+	expectEqual(t, "replay after the fix", fixed.replay(race, fixed.run).Outcome, Passes)
+}
+
+func TestATestThatOnlyShiftsChanceLeavesTheTrigger(t *testing.T) {
+	var seed uint64
+	m := newModel(t, modelSpec{"before", soundSpec}, modelSpec{"spec", func(p *play) {
+		if p.earlier.Test("before") != nil || seed == seedsAlone {
+			hastySpec(p)
+		} else {
+			soundSpec(p)
+		}
+	}})
+	r := m.search(Options{Budget: 4, Run: func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		seed = c.Seed
+		return m.run(ctx, c)
+	}})
+	if len(r.Races) != 1 {
+		t.Fatalf("want one race, got %+v", r)
+	}
+	expectEqual(t, "tests", r.Races[0].Schedule.Plan().Tests, []string{"spec"})
+}
