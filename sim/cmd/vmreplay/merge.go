@@ -98,7 +98,8 @@ type rankOrClass struct {
 
 // Set implements pflag.Value.
 func (v *rankOrClass) Set(name string) error {
-	if v.isClass = name == failOnController; v.isClass {
+	v.isClass = namesBugs(name)
+	if v.isClass {
 		name = finding.ControllerBugLevel.String()
 	}
 	return v.Value.Set(name)

@@ -19,8 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
-// failOnController is the value of --fail-on for suites.
-const failOnController = "controller"
+// namesBugs reports whether a value of --fail-on is the class of a suite's bugs, which findings print in two ways.
+func namesBugs(class string) bool { return class == "controller" || class == "code" }
 
 // suiteFlags are the flags of vmreplay test that concern findings.
 type suiteFlags struct {
@@ -40,10 +40,14 @@ func (a *app) addSuiteFlags(c *cobra.Command, s *suiteFlags) {
 	f.StringVar(&s.replay, "replay", "", "replay the finding with this `ID` or file, with the suite's own output")
 	f.BoolVar(&s.save, "save", false, "write the findings to "+racefile.Folder+" in their packages, where every later run replays them")
 	f.BoolVar(&a.verbose, "verbose", false, "print whole messages, call stacks and known findings")
-	f.Func("fail-on", "exit with 1 only for a new finding of this `class`: controller (default: any)", func(class string) error {
-		level, isClass := map[string]consequence.Level{failOnController: finding.ControllerBugLevel, "any": consequence.Unknown}[class]
-		if s.session.FailOn = level; !isClass {
-			return fmt.Errorf("expected controller or any, found %q", class)
+	f.Func("fail-on", "exit with 1 only for a new finding of this `class`: controller, or its synonym code (default: any)", func(class string) error {
+		switch {
+		case namesBugs(class):
+			s.session.FailOn = finding.ControllerBugLevel
+		case class == "any":
+			s.session.FailOn = consequence.Unknown
+		default:
+			return fmt.Errorf("expected code, controller or any, found %q", class)
 		}
 		return nil
 	})

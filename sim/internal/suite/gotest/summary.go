@@ -174,6 +174,9 @@ func (s *summary) headline(all invocation) string {
 		}
 	}
 	parts := []string{"nothing ran in the simulation"}
+	if len(all.Omissions.BuiltForReplays) > 0 {
+		parts[0] = "only saved findings run in the simulation"
+	}
 	if len(packages) > 0 {
 		parts[0] = fmt.Sprintf("%s in %v of virtual time: %d passed, %d failed, %d skipped", render.Plural(len(packages), "suite"), elapsed.Round(time.Second), counts.Passed, counts.Failed, counts.Skipped)
 	}

@@ -40,6 +40,7 @@ func (v *View) Runs(ctx context.Context, run races.CaseRunner) ([]page.Run, erro
 	}
 	plain := races.Race{ID: v.race.ID, Schedule: v.race.Schedule}
 	plain.Failure.DataRace = v.race.Failure.DataRace
+	plain.Advice = v.race.Advice
 	plain.Schedule.Entries = nil
 	for _, e := range v.race.Schedule.Entries {
 		plain.Schedule.Entries = append(plain.Schedule.Entries, races.FaultedTest{Name: e.Name})

@@ -47,7 +47,7 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 	}
 	expectCall("merge 1.json", 2, "found only shards 1")
 	expectCall("merge 2.json 1.json", exitFailed, "2 tests in 4 rounds;")
-	expectCall("merge 1.json 2.json --format sarif --fail-on controller", exitOK, `"ruleId": "`+id)
+	expectCall("merge 1.json 2.json --format sarif --fail-on code", exitOK, `"ruleId": "`+id)
 	expectCall("merge 1.json 2.json --format summary --baseline known.yaml --update-baseline", exitOK, "(race of the test, `"+id)
 
 	run("--save", "--replay", id).expect(exitFailed, `\[FAILED\]`, `wrote `+file)
