@@ -51,7 +51,7 @@ func runOnRealEnvtest(initialize, main func()) error {
 	startHook, existingClusterHook, routeHook = r.start, r.replaceExisting, r.route
 	onWorkQueue = func(string) func(string, any, time.Duration) { return r.observeQueue }
 	onPriorityQueue = onWorkQueue
-	installSelection(s.Tests, nil, func([][]string) {})
+	installSelection(&wire.SearchSettings{Tests: s.Tests}, func([][]string) {})
 	installProgress(func(p wire.TestProgress) { r.injector.Observe(r.tests.observe(p)) })
 	installFailures(func(call failedCall, f *wire.FailedAssertion) { r.injector.Fail(call.testFor(r.tests.current()), f) })
 	initialize()
