@@ -99,9 +99,6 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 	r.Budget, r.Shards, r.Of = cmp.Or(limits.Budget, found.Rounds, 1), []int{max(limits.Shard, 1)}, max(limits.Shards, 1)
 	r.Interrupted = interrupted || hasTrials(found) && found.Rounds < limits.rounds()
 	countSearch(r, found, l.options.searchCommand(r.Budget))
-	for _, race := range found.Races {
-		l.addRace(race)
-	}
 	switch {
 	case found.NoVerdict != "":
 		l.note(noteNoVerdict, exitNoVerdict, "%s", found.NoVerdict)
@@ -137,6 +134,10 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 	for _, a := range found.Advice {
 		l.note(noteAdvice, exitPassed, "%s", a.Text)
 		l.offerReplay(a.Race, "shows when")
+	}
+	// The findings come last, because a full cache drops its oldest entries.
+	for _, race := range found.Races {
+		l.addRace(race)
 	}
 }
 
