@@ -48,6 +48,7 @@ func (o *OperatorBuild) newTarget(changes ChangedFiles, isInstrumented bool) (*o
 	if err := o.addBinding(t); err != nil {
 		return nil, err
 	}
+	t.dropPackagingTags(o.Builder.Go.Flags)
 	sources, err := o.sources()
 	if err != nil {
 		return nil, err
