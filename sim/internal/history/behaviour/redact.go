@@ -29,12 +29,17 @@ func (d Delta) redact(attempts []SeededPair) {
 	}
 }
 
-// secrets returns every revision of the run's Secrets.
-func (r *Observation) secrets() (all []map[string]any) {
+// secrets returns every revision of the run's Secrets, without the words that other objects have in their names.
+func (r *Observation) secrets() []map[string]any {
+	var all, public []map[string]any
 	add := func(changes []engine.Change) {
 		for _, c := range changes {
-			if c.Ref.Kind == "Secret" && c.After != nil {
+			switch {
+			case c.After == nil:
+			case c.Ref.Kind == "Secret":
 				all = append(all, c.After.Content())
+			case c.Before == nil:
+				public = append(public, c.After.Content())
 			}
 		}
 	}
@@ -42,5 +47,5 @@ func (r *Observation) secrets() (all []map[string]any) {
 	for i := range r.to() {
 		add(r.Trace.Steps[i].Changes)
 	}
-	return all
+	return bugreport.WithoutPublicWords(all, public)
 }
