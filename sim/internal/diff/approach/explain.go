@@ -61,6 +61,10 @@ func obstacleOf(target *coverage.TargetLine, side coverage.Side, ran coverage.Bl
 	if len(owners) > 0 && owners[0].Kind != "" {
 		scenario += " --kind " + owners[0].Kind
 	}
+	needsSpec := len(owners) > 0 && !slices.ContainsFunc(owners, func(o coverage.ReachingController) bool { return !o.IsUnused(target) })
+	if needsSpec { // a scenario runs the main function
+		scenario = "write a spec that starts " + owners[0].Name
+	}
 	if len(forks) > 0 {
 		if b := forks[0].Blocker(misses); b != nil {
 			text := fmt.Sprintf("%s%s %s", b.Position, where, b.Outcome.Text())
@@ -78,6 +82,8 @@ func obstacleOf(target *coverage.TargetLine, side coverage.Side, ran coverage.Bl
 			Text: "it belongs to the program in " + strings.Join(folders, " and ") + ", which did not run",
 			Next: "if that program is a controller, add --main " + strings.TrimSuffix("./"+folders[0], "/.") + "; otherwise write a Go test",
 		}
+	case isIdle && needsSpec:
+		return effect.Hindrance{Text: "no program starts its controller " + owners[0].Name, Next: scenario}
 	case isIdle:
 		return effect.Hindrance{Text: "its controller " + owners[0].Name + " never reconciled an object", Next: scenario + ", and create such an object in it"}
 	case len(forks) > 0:

@@ -92,12 +92,15 @@ func TestAHopelessFunctionLeavesCasesToTheNext(t *testing.T) {
 
 func TestExplainNeedsOnlyBlocks(t *testing.T) {
 	const entry = "func sync() {\nrun() // entry\n}\n"
+	const reconciler = "type Apps struct{}\nfunc (r *Apps) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {\nact() // old\n}\n"
 	for _, c := range []struct{ source, text, next string }{
 		{regressions["a text"].source, "a.go:3 of the base was never true (depends on spec.mode)", "set spec.mode"},
 		{regressions["a flag"].source, "the flag --prune", "-- --prune=VALUE"},
 		{guarded("err := c.Update(app); err != nil", nil).source, "needs c.Update to fail", "with a fault"},
 		{entry + "func unused() {\nact() // old\n}", "nothing in the module calls it", "Go test"},
 		{entry + "func main() {\nact() // old\n}", "the program in .", "--main .;"},
+		{entry + reconciler, "no program starts its controller", "write a spec that starts"},
+		{entry + reconciler + "var apps = new(Apps)", "never reconciled an object", "vmreplay new scenario"},
 	} {
 		code, blocks := operator{source: c.source}.load()
 		sheet := effect.NewSheet(code)

@@ -50,6 +50,8 @@ func (s *spec) guard() (_ effect.Guard, detail string) {
 		return effect.NotBuiltOnBase, p.builder.rejections[max(0, slices.IndexFunc(p.builder.rejections, func(m message) bool { return m.file == s.file }))].text
 	case p.skipped != "":
 		return effect.TestNotRun, p.skipped
+	case s.isSpec && len(p.runners) == 0:
+		return effect.TestNotRun, "diff found no Go test in " + p.String() + " that calls Ginkgo's RunSpecs"
 	case !s.isDone:
 		return effect.TestNotRun, "the test was left out to save time: " + p.choice()
 	case head == wire.Running || base == wire.Running:

@@ -28,6 +28,7 @@ type spec struct {
 
 // list finds the specs of the working tree's binary, and reports whether that binary starts.
 func (p *tester) list(t *loop.T) bool {
+	p.findRunner(t)
 	for _, d := range p.declared {
 		if !d.isSpec && !d.runsSpecs {
 			p.specs = append(p.specs, &spec{declaration: d, tester: p, name: d.title})
@@ -36,8 +37,7 @@ func (p *tester) list(t *loop.T) bool {
 	if len(p.runners) == 0 {
 		return true
 	}
-	c := p.builder.suites[coverage.Head].Case(p.Seed, &suite.FaultPlan{})
-	c.Args = suite.Args{"-test.run=^" + p.runners[0] + "$", "-ginkgo.dry-run"}
+	c := p.dryRun(p.runners[0])
 	r := p.simulate(t, c)[0]
 	if !p.started(t, coverage.Head, r) {
 		return false

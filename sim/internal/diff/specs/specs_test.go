@@ -113,6 +113,25 @@ func TestSpecsAreComparedAndJudgedAsGuards(t *testing.T) {
 	}
 }
 
+func TestSpecsRunIfAHelperCallsRunSpecs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles Ginkgo with the patched runtime")
+	}
+	const imports = `package size; import ("testing"; . "github.com/onsi/ginkgo/v2")` + "\n"
+	dir := t.TempDir()
+	write(dir, map[string]string{
+		"go.mod":       string(must(os.ReadFile("../../../../fixtures/suite/go.mod"))),
+		"go.sum":       string(must(os.ReadFile("../../../../fixtures/suite/go.sum"))),
+		"size/size.go": imports + `func runAll(t *testing.T) { RunSpecs(t, "Size") }`,
+	})
+	commit(t, dir)
+	write(dir, map[string]string{"size/size_test.go": imports + `func TestOther(t *testing.T) {}
+func TestAll(t *testing.T) { runAll(t) }
+var _ = It("is new", func() {})
+`})
+	expect(t, must(answers(t, dir, Options{Suites: []string{"./size"}})), `^passes-on-base is new;`)
+}
+
 // The module lacks its dependencies, so any build would fail with another message.
 func TestTestsThatNeedAClusterAreNotBuilt(t *testing.T) {
 	const imports = "package x\nimport (\"testing\"; _ \"example.com/m/core\"; \"" + libraries.Envtest + "\")\nfunc TestAll(t *testing.T) {}\n"
