@@ -168,6 +168,18 @@ Vmreplay-Accept: $accepted there is no way back"
   assert_output --regexp 'line [0-9]+ did not run: '
 }
 
+# The controller of Nodes sends no request until a Node joins or gets a label.
+# bats test_tags=night,commands
+@test "diff begins with a lost back-off for keys of a built-in kind, and fits in 40 lines" {
+  repository webapp
+  edit internal/controller/noderule.go $'err = nil\n\t}' $'err = nil\n\t}\n\tif err != nil {\n\t\treturn ctrl.Result{RequeueAfter: 5e9}, nil\n\t}'
+  vmreplay diff
+  assert_line --index 0 --regexp '^done .*Reconcile behaves differently'
+  assert_line --regexp '^  - +is retried with back-off'
+  assert_line --regexp '^  \+ +is requeued after 5s'
+  (($(wc -l <<<"$output") <= 40)) || fail "expected at most 40 lines in: $output"
+}
+
 # Kubernetes' own controllers must not cause a difference.
 # bats test_tags=night,commands
 @test "diff reports no difference for a refactoring, and leaves the repository alone" {
@@ -211,7 +223,7 @@ Vmreplay-Accept: $accepted there is no way back"
   echo 'Widgets' >NOTES.md
   vmreplay diff "${correct[@]}"
   assert_exit 0
-  assert_line --regexp '^done +no function has changed.*nothing was searched'
+  assert_line --index 0 --regexp '^done +no function has changed.*nothing was searched'
   edit cmd/main.go 'flag.Parse()' 'flag.Parse(); panic("no licence")'
   vmreplay diff "${correct[@]}"
   assert_exit 1

@@ -65,6 +65,8 @@ type sample struct {
 	subject func() *subject
 	// ran holds the blocks of the sample's trials on each revision.
 	ran [2]coverage.BlockSet
+	// requests holds what its trials without faults have sent on the working tree.
+	requests map[requestType]bool
 	// cost is that of the run which only creates the sample.
 	cost int
 }

@@ -87,14 +87,14 @@ const (
 )
 
 // leadsFrom returns the leads of a trial. A trial that gets no further than an earlier one counts only if it is notable, because
-// a condition may need two moves, of which the first only runs other code.
+// a condition may need two moves, of which the first only runs other code. It gets faults only if it sends a new request.
 func (g *goal) leadsFrom(tr *trial, isNotable bool) (all []*lead) {
 	add := func(l lead, injects bool) {
 		l.goal, l.from, l.sample, l.injects = g, tr, tr.sample, injects
 		l.rank, l.Depth = g.alike[l.leadKey], min(len(tr.schedule), 1)
 		if i := slices.IndexFunc(all, func(other *lead) bool { return other.leadKey == l.leadKey }); i >= 0 {
 			all[i].blocks = slices.Concat(all[i].blocks, l.blocks)
-		} else if l.rank == 0 || isNotable && !injects && l.rank < maxAlike {
+		} else if l.rank == 0 || isNotable && !injects && l.rank < maxAlike || injects && len(tr.newRequests) > 0 {
 			g.alike[l.leadKey]++
 			all = append(all, &l)
 		}

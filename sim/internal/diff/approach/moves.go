@@ -33,8 +33,12 @@ func (s *search) open(t *loop.T, l *lead) {
 	l.Opened = true
 	p := &proposer{Clues: l.clues(), lead: l, from: l.from.plan, subject: l.sample.subject()}
 	if l.injects {
-		if len(p.Calls) > 0 {
-			p.faults(s.withStacks(t, l.from, l.side).Trace, s.otherFailures(l))
+		if len(p.Calls) == 0 {
+			return
+		}
+		trace := s.withStacks(t, l.from, l.side).Trace
+		if l.rank == 0 || l.from.sendsNewRequest(trace, p.Calls) {
+			p.faults(trace, s.otherFailures(l))
 		}
 		return
 	}

@@ -46,6 +46,7 @@ func (s *search) run(t *loop.T, samples []*sample) {
 	var wave []*trial
 	for _, one := range samples {
 		one.ran = [2]coverage.BlockSet{{}, {}}
+		one.requests = map[requestType]bool{}
 		wave = append(wave, &trial{plan: plan{sample: one}})
 	}
 	for ; len(wave) > 0; wave = s.nextWave(t) {
@@ -115,6 +116,7 @@ func (s *search) learn(t *loop.T, tr *trial) {
 		}
 	}
 	isNovel := tr.record()
+	tr.recordRequests()
 	for _, g := range s.goals {
 		s.leads = append(s.leads, g.leadsFrom(tr, isFirst || isNovel && tr.lead != nil && tr.lead.goal == g)...)
 	}

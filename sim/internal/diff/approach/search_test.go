@@ -72,6 +72,27 @@ func TestSearchShowsRegressionsInAFewCases(t *testing.T) {
 	}
 }
 
+func TestARequestFailsThatOnlyALaterCaseSends(t *testing.T) {
+	o := operator{`func sync(app *App) {
+		err := c.Finalize(app) // entry
+		if isHarmless(err) {
+			err = nil
+		}
+		if err != nil { // test
+			act() // old
+		}
+	}`, func(p *pass) {
+		p.at("test", true)
+		if p.object == nil {
+			isWritten := p.write("app", "a.go:3 sync")
+			p.deleted(!isWritten)
+		}
+	}}
+	if s, tried := o.search(t, 1, 30); len(s.sheet.Unanswered()) > 0 {
+		t.Errorf("expected a deletion whose write fails, found:\n%s", strings.Join(tried, "\n"))
+	}
+}
+
 func TestAHopelessFunctionLeavesCasesToTheNext(t *testing.T) {
 	o := regressions["a flag"]
 	o.source = `func hopeless(app *App) {

@@ -30,6 +30,8 @@ type trial struct {
 	// detailed holds the runs with call stacks, and seen the result of scene. Both are made on demand.
 	detailed [2]*run.Result
 	seen     *scene
+	// newRequests are those that no earlier trial of the sample has sent, in any order.
+	newRequests []requestType
 }
 
 // execute makes the runs of a trial. The base only runs if the case may reach the change, or has to show the way to deleted lines.

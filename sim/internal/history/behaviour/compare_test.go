@@ -67,6 +67,10 @@ func TestCompare(t *testing.T) {
 			func(s *script) { s.reconcile("500", s.either("add-rate-limited", "forget")) },
 			"the key a, when patch Site ends with 500: - is retried with back-off + is not requeued",
 		},
+		"back-off lost": {
+			func(s *script) { s.reconcile("500", s.either("add-rate-limited", "add-after 5s")) },
+			"the key a, when patch Site ends with 500: - is retried with back-off + is requeued after 5s",
+		},
 		"gives up": {func(s *script) {
 			s.reconcile("200", "add-rate-limited")
 			s.reconcile("200", s.either("add-rate-limited", "forget"))

@@ -235,6 +235,16 @@ func (s *slicer) addCall(call *ast.CallExpr) {
 	}
 }
 
+// addLastCall adds the last call among the values of an error between two positions. A later "err = nil" is usually conditional.
+func (s *slicer) addLastCall(values []ast.Expr, from, to token.Pos) {
+	for _, value := range slices.Backward(values) {
+		if call, is := value.(*ast.CallExpr); is && from < call.Pos() && call.End() <= to {
+			s.addCall(call)
+			return
+		}
+	}
+}
+
 func (s *slicer) visitCall(call *ast.CallExpr, weight float64) {
 	p := s.program
 	switch setting := settingReadBy(p, call); setting.Type {
@@ -267,6 +277,9 @@ func (s *slicer) followVariable(v *types.Var, at token.Pos, weight float64) {
 		return
 	}
 	sources := p.values.assigned[v]
+	if weight == 1 && isErrorName(v.Name()) {
+		s.addLastCall(sources, v.Pos(), at)
+	}
 	weight *= throughValue * fewSources / float64(max(len(sources), fewSources))
 	if weight < faintest || p.values.sections[v] == "spec" { // the user writes a spec
 		return
