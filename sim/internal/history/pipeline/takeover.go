@@ -56,14 +56,16 @@ func FindHazards(task *loop.T, p *Pipeline, b *Base, more []*history.Scenario) (
 		if !sc.Generated {
 			takeovers = append(takeovers, midWork(old, sc.Sample)...)
 		}
+		blocked := blockage{kind: sc.Sample.GetKind(), isReadyOnBase: b.Subject.Ready(sc.Sample, old.Trace)}
+		blocked.questions, _ = p.Asker.About(blocked.kind)
 		for _, t := range takeovers {
 			if converged := t.At == old.Trace.End; converged || b.OnlyConverged == nil || !b.OnlyConverged() {
-				u.test(task, sc, t, converged)
+				u.test(task, sc, t, converged, blocked)
 			}
 		}
 	}
 	for i := range schema {
-		u.record(task, &schema[i], []string{"the CRDs of " + b.Copy.Revision.String() + " are replaced"}, nil)
+		u.record(task, &schema[i], []string{"the CRDs of " + b.Copy.Revision.String() + " are replaced"}, nil, blockage{})
 	}
 	return u.runs
 }
@@ -97,13 +99,16 @@ func midWork(run *behaviour.Observation, sample *discover.Sample) (all []upgrade
 }
 
 // test runs one takeover, and records its hazards.
-func (u *upgrader) test(task *loop.T, sc *history.Scenario, t upgrade.Takeover, converged bool) {
+func (u *upgrader) test(task *loop.T, sc *history.Scenario, t upgrade.Takeover, converged bool, blocked blockage) {
 	if task.Stopped() {
 		return
 	}
 	t.Apart = u.head.Subject.Operator.Recreates()
 	test := upgrade.UpgradeTest{Change: u.change.with(sc), Control: u.control.with(sc)}
 	test.Known = func(id string) bool { return u.head.Triage.Findings.WithID(id) != nil }
+	if !blocked.waitsForAnswer() { // this sample can settle a doubtful hazard
+		test.Known = u.head.Triage.Findings.HasFinding
+	}
 	outcome, err := test.Run(task, t, converged)
 	if outcome.Overwrites && u.head.Log.FirstTime(render.Upgrades) {
 		u.head.Log.Notify(render.Remark, "while both versions of an upgrade run, they overwrite each other's writes; leader election would prevent that")
@@ -117,7 +122,7 @@ func (u *upgrader) test(task *loop.T, sc *history.Scenario, t upgrade.Takeover, 
 	u.runs++
 	u.head.Coverage.AddBlocks(outcome.Run.Blocks)
 	for i := range outcome.Hazards {
-		u.record(task, &outcome.Hazards[i], u.trigger(sc, t, converged), outcome.Run)
+		u.record(task, &outcome.Hazards[i], u.trigger(sc, t, converged), outcome.Run, blocked)
 	}
 }
 

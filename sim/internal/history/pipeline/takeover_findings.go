@@ -20,7 +20,7 @@ import (
 )
 
 // record reports a hazard. r is the run that shows the hazard, or nil if the CRDs alone do.
-func (u *upgrader) record(t *loop.T, h *upgrade.Hazard, trigger []string, r *run.Result) {
+func (u *upgrader) record(t *loop.T, h *upgrade.Hazard, trigger []string, r *run.Result, blocked blockage) {
 	stated := &finding.Statement{
 		ID: h.ID(), Cause: cause.Cause{Check: string(h.Type), Why: h.Field}, Rank: h.Rank, Consequence: consequenceOf(h, r),
 		Account: render.Account{Title: h.Title, Effect: h.Effect, Conduct: h.Cause},
@@ -31,6 +31,11 @@ func (u *upgrader) record(t *loop.T, h *upgrade.Hazard, trigger []string, r *run
 	t.Report(loop.Violation{
 		About: u.head.FaultFreeReport(ids.UpgradeScenario, u.head.Subject.CRDFile(h.Object.Kind)), Run: r, Stated: stated,
 		Trigger: trigger, Message: strings.Join(h.Effect, "\n"), Replay: u.upgradeCommand(),
+		Judge: func(_ *loop.Violation, f *finding.Finding) {
+			d := blocked.doubtAbout(h.Type)
+			f.Doubt = d.Needs
+			f.Remedy = d.Remedy
+		},
 	})
 }
 

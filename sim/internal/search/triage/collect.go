@@ -39,6 +39,9 @@ func (t *Triage) collect(v *loop.Violation, f *finding.Finding) error {
 
 // collectStated records the hazard of an upgrade. It saves no scenario, because a replay needs the old revision too.
 func (t *Triage) collectStated(v *loop.Violation, f *finding.Finding) {
+	if v.Judge != nil {
+		v.Judge(v, f)
+	}
 	if _, change, _ := t.publish(v.About, f, v.About.Scenario, func() error { return nil }); change == finding.Repeated {
 		return
 	}

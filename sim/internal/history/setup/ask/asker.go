@@ -28,8 +28,8 @@ type Asker struct {
 	// Asked are the questions so far. Kinds that wait for the same input share one.
 	Asked []render.Question
 
-	// blocked holds the samples that wait for an answer.
-	blocked map[*discover.Sample]bool
+	// blocked holds the question of each sample that waits for an answer.
+	blocked map[*discover.Sample]*render.Question
 }
 
 // Ask asks about a sample if its best attempt shows that the operator lacks something. A sample that only never becomes
@@ -53,21 +53,39 @@ func (k *Asker) Insist(t *loop.T, sample *discover.Sample, a *setup.Attempt) {
 		}
 	}
 	if k.blocked == nil {
-		k.blocked = map[*discover.Sample]bool{}
+		k.blocked = map[*discover.Sample]*render.Question{}
 	}
-	k.blocked[sample] = true
 	q := k.examine(sample, a.Stage, result).question()
-	if !slices.ContainsFunc(k.Asked, func(asked render.Question) bool { return asked.Type == q.Type && asked.Name == q.Name }) {
+	k.blocked[sample] = &q
+	if !slices.ContainsFunc(k.Asked, func(asked render.Question) bool { return wantSameInput(&asked, &q) }) {
 		k.Asked = append(k.Asked, q)
 		k.Log.Send(render.QuestionNotice(&q))
 	}
 }
 
+func wantSameInput(a, b *render.Question) bool { return a.Type == b.Type && a.Name == b.Name }
+
 func hasVerdict(a *setup.Attempt) bool { return a.Result != nil && a.Result.Status == run.Judged }
 
 // Blocks reports whether a sample waits for an answer.
 func (k *Asker) Blocks(sample *discover.Sample) bool {
-	return k.blocked[sample] || sample.Base != nil && k.blocked[sample.Base]
+	return k.blocked[sample] != nil || k.blocked[sample.Base] != nil
+}
+
+// About returns the questions that block some kinds, and the other questions.
+func (k *Asker) About(kinds ...string) (blocking, others []render.Question) {
+	for _, asked := range k.Asked {
+		blocks := false
+		for sample, q := range k.blocked {
+			blocks = blocks || wantSameInput(&asked, q) && slices.Contains(kinds, sample.GetKind())
+		}
+		if blocks {
+			blocking = append(blocking, asked)
+		} else {
+			others = append(others, asked)
+		}
+	}
+	return blocking, others
 }
 
 // Step returns what the user should do about the questions, or "" if there are none.
