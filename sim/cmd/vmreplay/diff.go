@@ -121,6 +121,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		return err
 	}
 	a.hideRuns(o.Options)
+	a.screen.AnswerFirst = true
 	ctx, stop := a.untilSignal()
 	defer stop()
 	change, err := o.change(ctx)
@@ -152,13 +153,15 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	o.Search.Options.Baseline = append(o.Search.Options.Baseline, accepted...)
 	result, err := run(ctx, o.scenarios)
 	if err != nil && ctx.Err() != nil { // the signal has killed a build
+		a.screen.Reveal()
 		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
 		return exit(exitInconclusive)
 	}
 	if err != nil {
 		return a.searchError(err)
 	}
-	answer := o.answer(result)
+	a.screen.Withdraw(result.Withdrawn)
+	answer := o.answer(result, a.verbose)
 	result.Summary.Sections = append(result.Summary.Sections, finding.Unused(accepted, result.Reports)...)
 	defer a.annotateNeverRan(result.NeverRan(), result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)

@@ -17,8 +17,9 @@ import (
 )
 
 // answer adds the answer about the change to a result, and applies the flags that judge or save that answer.
-func (o *diffOptions) answer(result *diff.DiffResult) *effect.ChangeReport {
+func (o *diffOptions) answer(result *diff.DiffResult, verbose bool) *effect.ChangeReport {
 	answer, summary := result.Sheet.Report(), result.Summary
+	answer.Verbose = verbose
 	answer.AddTo(summary)
 	for _, e := range answer.Examples {
 		ofObjects := slices.DeleteFunc(slices.Clone(e.Differences), func(d behaviour.ShownDifference) bool { return d.Aspect != behaviour.Objects })

@@ -27,6 +27,8 @@ type DiffResult struct {
 	*explore.SessionResult
 	behaviour.Changes
 	Sheet *effect.Sheet
+	// Withdrawn are the questions that do not block the change.
+	Withdrawn []render.Question
 }
 
 // An OperatorPair holds the operator of the working tree and that of a base revision.

@@ -55,15 +55,16 @@ func (c *OperatorPair) result(takeovers int, fixed []*finding.Finding) *DiffResu
 	// A sample that never becomes ready may still have answered the change.
 	p.Coverage.Own = p.Coverage.Own || len(c.Sheet.Examples) > 0 || len(c.Sheet.Missed()) == 0 && comparesEveryFunction(c.Sheet)
 	sum := pipeline.Conclude(p)
-	if !sum.Covered().Exercised() {
-		c.Sheet.Unblock = p.Asker.Step()
-	}
 	r := &DiffResult{SessionResult: sum.Result(), Changes: behaviour.NewChanges(c.base.Copy.Revision.Commit), Sheet: c.Sheet}
 	for _, about := range r.Reports { // a default limit is the planned end of a search
 		about.Interrupted = about.Interrupted && (len(c.tracker.cut) == 0 || p.Clock.Expired || p.Scope.Interrupted())
 	}
 	sum.AddCoverage(r.SessionResult)
 	sum.Summarize(r.SessionResult)
+	c.withdrawQuestions(r)
+	if !sum.Covered().Exercised() {
+		c.Sheet.Unblock = p.Asker.Step()
+	}
 	r.Unsaved = errors.Join(r.Unsaved, p.CloseJournals(true))
 	var sections []render.Section
 	for _, f := range fixed {
@@ -78,7 +79,7 @@ func (c *OperatorPair) result(takeovers int, fixed []*finding.Finding) *DiffResu
 	if len(c.tracker.cut) > 0 {
 		sections = append(sections, render.Section{Label: "limits", Text: "the default limits ended " + pipeline.Listed(c.tracker.cut) + "; --for 5m searches longer"})
 	}
-	r.Summary.Sections = slices.Concat(sections, sum.CoverageSections(false), p.Guesses.Sections())
+	r.Summary.Sections = slices.Concat(sections, coverageSections(sum), r.withdrawnSections(), p.Guesses.Sections())
 	r.Summary.Nothing, r.Summary.Next = strings.Replace(r.Summary.Nothing, "nothing was found", "nothing new was found", 1), nil
 	if c.tracker.compared == 0 && (c.tracker.rejected > 0 || c.tracker.wide) {
 		c.Sheet.Gaps = append(c.Sheet.Gaps, effect.Gap{
@@ -90,6 +91,17 @@ func (c *OperatorPair) result(takeovers int, fixed []*finding.Finding) *DiffResu
 	}
 	c.suggest(r, sum.Unblock())
 	return r
+}
+
+// coverageSections puts the figures of the whole operator into the background, because the answer counts the changed lines.
+func coverageSections(sum *pipeline.Conclusion) []render.Section {
+	sections := sum.CoverageSections(false)
+	for i, section := range sections {
+		if section.Label != render.LabelUnhealthy && section.Label != string(render.Short) {
+			sections[i].Role = render.Background
+		}
+	}
+	return sections
 }
 
 // suggest adds the next steps that concern the search. unblock is the one that would take a sample further, or "".

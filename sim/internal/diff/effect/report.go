@@ -19,6 +19,8 @@ type ChangeReport struct {
 	Gaps     []Gap             `json:"gaps"`
 	// Unmapped is as in coverage.ChangedCode.
 	Unmapped []string `json:"unmapped"`
+	// Verbose makes AddTo list every example and every test.
+	Verbose bool `json:"-"`
 
 	unblock string
 
@@ -83,7 +85,7 @@ type ReportedExample struct {
 	Faults      string                      `json:"faults,omitempty"`
 	Differences []behaviour.ShownDifference `json:"differences"`
 
-	lines     []string
+	delta     behaviour.Delta
 	suspects  []*coverage.ChangedFunction
 	footprint footprint
 }
@@ -98,7 +100,7 @@ func (s *Sheet) Report() *ChangeReport {
 		in := e.Case.Input()
 		r.Examples = append(r.Examples, ReportedExample{
 			Number: i + 1, Source: in.Source, Input: in.Text, Faults: in.Faults, Differences: e.Delta.Entries(in.Text),
-			lines: e.Delta.Lines(), suspects: s.suspects(e), footprint: e.footprint,
+			delta: e.Delta, suspects: s.suspects(e), footprint: e.footprint,
 		})
 	}
 	for _, f := range s.Code.Functions {

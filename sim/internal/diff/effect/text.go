@@ -10,11 +10,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 )
 
-// A summary has at most maxShownExamples examples, and maxShownObstacles obstacles for each function. It counts the others,
-// and JSON has all.
+// A summary has at most maxShownExamples examples, maxShownObstacles obstacles for each function, and maxShownTests tests of each
+// outcome. It counts the others, and JSON has all.
 const (
 	maxShownExamples  = 10
 	maxShownObstacles = 3
+	maxShownTests     = 3
 )
 
 // AddTo puts the report at the start of a summary. The next steps about new findings stay the first.
@@ -26,37 +27,6 @@ func (r *ChangeReport) AddTo(s *render.Summary) {
 		first, later = later, first
 	}
 	s.Next = slices.Concat(first, slices.DeleteFunc(later, func(step string) bool { return slices.Contains(first, step) }))
-}
-
-func (r *ChangeReport) exampleSections() (all []render.Section) {
-	smallest := map[int]bool{}
-	for _, f := range r.with(Differs) {
-		smallest[f.Examples[0]] = true
-	}
-	room := maxShownExamples - len(smallest)
-	for _, e := range r.Examples {
-		if !smallest[e.Number] {
-			if room--; room < 0 {
-				continue
-			}
-		}
-		all = append(all, render.Section{Label: fmt.Sprint("example ", e.Number), Text: e.describe() + ":", Details: e.lines, Listing: "diff"})
-	}
-	if more := len(r.Examples) - len(all); more > 0 {
-		all = append(all, render.Section{Text: "--format json has " + render.Plural(more, "more example")})
-	}
-	for _, line := range r.permissions {
-		all = append(all, render.Section{Label: "requests", Text: line})
-	}
-	return all
-}
-
-func (e *ReportedExample) describe() string {
-	text := map[CaseSource]string{Scenario: "in the scenario ", Spec: "in the spec ", History: "when "}[e.Source] + e.Input
-	if e.Faults != "" {
-		text += ", with the faults " + e.Faults
-	}
-	return text
 }
 
 func (r *ChangeReport) functionSections() (all []render.Section) {
@@ -144,6 +114,9 @@ func (r *ChangeReport) testSections() (all []render.Section) {
 			}
 		}
 		if n := len(lines); n > 0 {
+			if n > maxShownTests && !r.Verbose {
+				lines = append(lines[:maxShownTests], "--verbose has "+render.Plural(n-maxShownTests, "more test"))
+			}
 			label := "tests"
 			if g.Guard == FailsOnBase {
 				label = "guarded"

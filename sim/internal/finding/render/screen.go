@@ -64,6 +64,8 @@ type Screen struct {
 	Layout Layout
 	// Calm is false for a screen that shows everything. The remaining fields apply only to a calm one.
 	Calm bool
+	// AnswerFirst holds everything back until Conclude, which begins with the headline.
+	AnswerFirst bool
 	// OnProgress receives the text of the progress line.
 	OnProgress func(text string)
 	// Save stores the log, and returns the path to show for it.
@@ -74,6 +76,9 @@ type Screen struct {
 	shown map[Topic][]string
 	// held are the notices that were not printed, except those of the progress.
 	held []Notice
+	// deferred and findings are what AnswerFirst has kept from being printed at once.
+	deferred []Notice
+	findings []string
 	// afterBlank is true if the last line on the screen is empty.
 	afterBlank bool
 }
@@ -95,6 +100,10 @@ func (s *Screen) Notify(n Notice) {
 	defer s.mu.Unlock()
 	full, t := report.Printable(n.String()), treatments[n.Topic]
 	s.log.WriteString(full)
+	if s.defers() && (t.whole || t.first > 0) {
+		s.deferred = append(s.deferred, n)
+		return
+	}
 	if n.Topic == QuestionTopic { // like a finding, a question stands apart
 		s.write("\n")
 	}
@@ -102,7 +111,7 @@ func (s *Screen) Notify(n Notice) {
 	case !s.Calm:
 		s.write(full)
 	case t.whole:
-		s.write(report.Fit(report.Printable(n.prose()), s.Layout.Width) + report.Printable(n.listing()))
+		s.write(s.whole(n))
 	case t.progress:
 		s.OnProgress(string(n.Topic) + " " + n.Text)
 	case slices.Contains(shown, n.Text):
@@ -117,17 +126,30 @@ func (s *Screen) Notify(n Notice) {
 	}
 }
 
+// whole renders a notice with its details.
+func (s *Screen) whole(n Notice) string {
+	return report.Fit(report.Printable(n.prose()), s.Layout.Width) + report.Printable(n.listing())
+}
+
 // Print shows a text, such as a finding.
 func (s *Screen) Print(text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.log.WriteString(text)
+	if s.defers() {
+		s.findings = append(s.findings, text)
+		return
+	}
 	s.write(text)
 }
 
 // Conclude shows the summary of a search.
 func (s *Screen) Conclude(summary *Summary) {
 	s.end("\n"+summary.Render(s.Layout), func(gaps []Section, details string) (text string) {
+		if s.defers() {
+			s.writeAnswer(summary, gaps, details)
+			return ""
+		}
 		for _, section := range summary.Sections {
 			if section.Role == Outcome {
 				text += report.Fit(section.String(), s.Layout.Width)
@@ -178,6 +200,11 @@ func (s *Screen) end(full string, brief func(gaps []Section, details string) str
 func (s *Screen) Reveal() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	for _, n := range s.deferred {
+		s.write(s.whole(n))
+	}
+	s.deferred = nil
+	s.writeFindings()
 	for _, n := range s.held {
 		s.write(report.Fit(n.String(), s.Layout.Width))
 	}

@@ -37,6 +37,11 @@ func (p *Pipeline) Focus(code *coverage.ChangedCode) {
 	p.Chooser.Err = cmp.Or(p.Chooser.Err, p.Scratch.WriteInputs()) // the samples decide about the namespaces
 }
 
+// KindsOf returns the kinds that are known to lead to some changed code.
+func KindsOf(o *discover.Operator, code *coverage.ChangedCode) []string {
+	return focusOf(o, code).Kinds
+}
+
 // focusOf returns the kinds that lead to the changed functions. Other kinds stay if the change may affect them too.
 func focusOf(o *discover.Operator, code *coverage.ChangedCode) discover.Focus {
 	focus := discover.Focus{Only: len(code.Unmapped) == 0 && !slices.ContainsFunc(code.Others, mayInstall)}
