@@ -7,6 +7,7 @@
 // The subfolders are:
 //
 //   - guest runs inside the test binary. Its subfolder naming gives operations their points, here and on real envtest.
+//   - explain says why a test has failed, from a recorded run.
 //   - races searches the tests of a suite for schedules that make them fail.
 //   - racefile stores the findings of that search, and shows their runs.
 //   - inventory lists the test binaries of a module, and the build tags that they need.

@@ -153,7 +153,7 @@ func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
 	return a.Kind != lockstep.Call
 }
 
-// note takes a missing capability, a recovered panic, a read from a cache, or an operation of a work queue.
+// note takes a missing capability, a recovered panic, the error of a reconcile, a read from a cache, or an operation of a work queue.
 func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 	switch {
 	case a.Process != wire.Process:
@@ -164,8 +164,10 @@ func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 		if d.progress.recovered(a.Text, a.Callers); !onTestGoroutine(a.Callers) && d.Plan != nil && d.Plan.KeepsPanics {
 			d.trace(a)
 		}
+	case a.Source == wire.SourceError:
+		d.recorder.reconcileFailed(ReconcileError{Worker: a.Worker, Text: a.Text, At: now})
 	case a.Source == wire.SourceCache:
-		d.recorder.read(a.Op, a.Text, now)
+		d.recorder.read(a.Op, a.Text, a.Worker, now)
 		d.trace(a) // for the order of the read among the steps of its instant
 	default:
 		d.trace(a)

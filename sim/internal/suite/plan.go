@@ -37,6 +37,9 @@ type FaultPlan struct {
 	KeepsPassed, KeepsTrace bool
 	// KeepsPanics adds the recovered panics of controllers to that trace.
 	KeepsPanics bool
+
+	// dropsBodies leaves the bodies of successful requests out of that trace.
+	dropsBodies bool
 }
 
 // A Rule returns the fault of an operation that has just been raised, without its Point. It returns the zero value for none.
@@ -64,6 +67,8 @@ type TestRun struct {
 	Waits         wire.Waits
 	// Operations are in the order in which they were raised.
 	Operations []*Operation
+	// Errors are kept whenever Operations are.
+	Errors []ReconcileError
 	// Faults lists the faults that were injected. As FaultPlan.Faults, they give the same run as the rules that chose them.
 	Faults fault.Schedule
 	// Stalls describes the stalls among those faults. Sync is nil unless the plan has surveyed or stalled the test, and
@@ -74,6 +79,14 @@ type TestRun struct {
 	Trace *engine.Trace
 	// Blocks holds the blocks of statements that ran during the test and the set-up before it, if the binary has counters.
 	Blocks []uint64
+}
+
+// A ReconcileError is an error that a reconciler has returned to controller-runtime.
+type ReconcileError struct {
+	// Worker is as in Operation.
+	Worker string
+	Text   string
+	At     time.Duration
 }
 
 // VerbRead is the verb of a get or list that controller-runtime's cache has served. It takes no fault.
@@ -95,6 +108,8 @@ type Operation struct {
 	Object engine.Ref
 	// Origin is never nil. It is empty for a watch event.
 	*wire.Origin
+	// Worker is the reconcile that has made an executed request or a read: its queue, a space and its key. It may be empty.
+	Worker string
 	// At is when the operation was executed, or 0 if it never was.
 	Raised, At time.Duration
 	Status     int

@@ -57,6 +57,9 @@ func (p *progress) observe(change wire.TestProgress) {
 	if !began {
 		i, p.active = len(p.active), append(p.active, &activeTest{FailedTest: FailedTest{Test: change.Test}})
 	}
+	if !began && change.State == wire.Running && change.Kind != wire.SuiteNode {
+		p.Begun = append(p.Begun, change.Test)
+	}
 	a := p.active[i]
 	if a.paused = change.State == wire.Paused; a.paused || change.State == wire.Running {
 		return

@@ -140,6 +140,7 @@ func (r *recorder) end(test *testScope, state wire.TestState, now time.Duration)
 	}
 	if s.Failure == nil && !r.KeepsPassed {
 		s.Operations = nil
+		s.Errors = nil
 	}
 	r.isDone = r.isDone || r.Enough > 0 && r.operations > r.Enough && s.Kind != wire.SuiteNode
 	if s.Name == r.Until { // the entries of a table may share their text
@@ -155,6 +156,7 @@ func (r *recorder) end(test *testScope, state wire.TestState, now time.Duration)
 		r.shownLeft--
 	} else {
 		s.Operations = nil
+		s.Errors = nil
 	}
 	r.isDone = r.isDone || r.isUntilOver && r.parallelLeft == 0
 }
@@ -166,6 +168,7 @@ func (s *testRecord) acceptRetry() {
 	s.Failure = nil
 	if later := s.afterFailure; later != nil {
 		s.Operations = slices.Concat(s.Operations, later.Operations)
+		s.Errors = slices.Concat(s.Errors, later.Errors)
 		s.Blocks = union(s.Blocks, later.Blocks)
 		s.Trace = cmp.Or(later.Trace, s.Trace)
 	}
@@ -216,15 +219,24 @@ func (r *recorder) chooseFault(s *testRecord, o *Operation) {
 }
 
 // read records a note of wire.SourceCache.
-func (r *recorder) read(object, origin string, now time.Duration) {
+func (r *recorder) read(object, origin, worker string, now time.Duration) {
 	kind, key, _ := strings.Cut(object, " ")
-	o := &Operation{Object: engine.ParseKey(kind, key), Origin: r.decodeOrigin(origin), Raised: now, At: now}
+	o := &Operation{Object: engine.ParseKey(kind, key), Origin: r.decodeOrigin(origin), Worker: worker, Raised: now, At: now}
 	cached := naming.ClusterObject{Kind: kind, Namespace: o.Object.Namespace, Name: o.Object.Name}
 	test := r.tracker.Owner(naming.APIMessage{Object: cached, Origin: *o.Origin})
 	if s := recordOf(test); s != nil {
 		point := test.Number(apifault.Point{Process: o.Actor, Verb: VerbRead, Kind: kind})
 		o.Point = engine.Point(point)
 		s.Operations = append(s.Operations, o)
+	}
+}
+
+// reconcileFailed records a note of wire.SourceError, for the test that has created an object with the reconciled key.
+func (r *recorder) reconcileFailed(e ReconcileError) {
+	_, key, _ := strings.Cut(e.Worker, " ")
+	test := r.tracker.Owner(naming.APIMessage{Origin: wire.Origin{Actor: wire.ActorController, Key: key}})
+	if s := recordOf(test); s != nil {
+		s.Errors = append(s.Errors, e)
 	}
 }
 

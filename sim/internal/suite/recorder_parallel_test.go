@@ -26,7 +26,7 @@ func TestASharedControllerWorksForTheCreatorOfAnObject(t *testing.T) {
 	reconciler := wire.Origin{Actor: wire.ActorController, Test: "T/b", Key: "order"}
 	r.send(sentBy("T/a"), "create", "Order", "order", 201)
 	r.send(sentBy("T/b"), "get", "Order", "order", 200)
-	r.read("Node /shared", `{"Actor":"controller","Test":"T/b","Key":"order"}`, r.now)
+	r.read("Node /shared", `{"Actor":"controller","Test":"T/b","Key":"order"}`, "", r.now)
 	r.send(reconciler, "create", "Pod", "web", 201)
 	r.send(sentBy("T/b"), "delete", "Pod", "web", 200)
 	r.committed(engine.Change{Type: engine.Deleted, Ref: engine.Ref{Kind: "Pod", Name: "web"}})

@@ -146,7 +146,7 @@ func TestRecordedFaultsRepeatTheChoicesOfARule(t *testing.T) {
 		r := newRecording(p)
 		r.report(wire.Spec, "spec", wire.Running)
 		for range 3 {
-			r.read("Pod x", `{"Actor":"controller"}`, r.now)
+			r.read("Pod x", `{"Actor":"controller"}`, "", r.now)
 			given = append(given, r.send(fromReconciler, "update", "Pod", "x", 200))
 		}
 		return given, r.test("spec").Faults

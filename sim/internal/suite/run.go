@@ -72,6 +72,8 @@ type SuiteResult struct {
 	Hangs []wire.HungTest `json:",omitempty"`
 	// Successes holds the tests that have passed.
 	Successes []wire.Test
+	// Begun holds the tests and specs in the order of their starts.
+	Begun []wire.Test
 	// Remarks are in the order of their first occurrences.
 	Remarks []wire.Remark
 	// unfinishedRemarks are those from the time during which the tests of Unfinished ran.

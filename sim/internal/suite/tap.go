@@ -76,9 +76,14 @@ func (t *tap) created(object naming.ClusterObject) {
 
 // executed implements engine.Config.Observe.
 func (t *tap) executed(step *engine.Step) {
+	if t.dropsBodies && step.Exchange != nil && !step.Failed() {
+		step.Exchange.Body = nil
+		step.Exchange.Answer = nil
+	}
 	if o := t.pending[step.Point]; o != nil {
 		delete(t.pending, step.Point)
 		o.At = step.At
+		o.Worker = step.Worker
 		o.Status = step.Status()
 		o.Version = step.Version
 		o.Changes = t.changes

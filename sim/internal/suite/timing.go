@@ -90,12 +90,7 @@ func CheckTiming(ctx context.Context, t *testing.T, c Invocation, r *SuiteResult
 
 // control makes a control run, and reports for each failed test that it reaches whether that test passes now.
 func control(ctx context.Context, t *testing.T, c Invocation, timing Slowness, failures []FailedTest) map[wire.Test]bool {
-	count, _ := strconv.Atoi(c.Args.Value("test.count")) // the binary has accepted it
-	for _, f := range failures {
-		if !slices.Contains(c.Control, f.Test) {
-			c.Control = append(c.Control, slices.Repeat([]wire.Test{f.Test}, max(count, 1))...)
-		}
-	}
+	c.Control = awaitedTests(c.Args, failures)
 	if c.Control == nil {
 		return nil
 	}
@@ -114,4 +109,15 @@ func control(ctx context.Context, t *testing.T, c Invocation, timing Slowness, f
 		passes[f.Test] = false
 	}
 	return passes
+}
+
+// awaitedTests returns the Invocation.Control of a run that repeats some failures.
+func awaitedTests(args Args, failures []FailedTest) (tests []wire.Test) {
+	count, _ := strconv.Atoi(args.Value("test.count")) // the binary has accepted it
+	for _, f := range failures {
+		if !slices.Contains(tests, f.Test) {
+			tests = append(tests, slices.Repeat([]wire.Test{f.Test}, max(count, 1))...)
+		}
+	}
+	return tests
 }

@@ -7,7 +7,7 @@ import (
 
 var reconciledKeys = &patch.Patch{
 	Name:       "reconciled-keys",
-	Purpose:    "lets a control run enqueue each key again that a controller has reconciled",
+	Purpose:    "lets a control run enqueue each key again that a controller has reconciled, and reports the errors of reconciles",
 	Necessity:  patch.AddsCapability,
 	Capability: capability.Resync,
 	Audience:   patch.SuitesAndSharedPackage,
@@ -18,11 +18,17 @@ var reconciledKeys = &patch.Patch{
 			if vmreplayOnReconcile != nil && c.Queue != nil {
 				vmreplayOnReconcile(c, req, func() { c.Queue.Add(req) })
 			}`),
+		patch.Func("pkg/internal/controller/controller.go", "Controller.reconcileHandler").Statement("result, err := c.Reconcile(").After(`
+			if vmreplayOnError != nil && err != nil {
+				vmreplayOnError(err)
+			}`),
 	},
 	Adds: map[string]string{
 		"pkg/internal/controller/vmreplay_controller.go": `package controller
 
 var vmreplayOnReconcile func(controller, key interface{}, enqueue func())
+
+var vmreplayOnError func(err error)
 `,
 	},
 }

@@ -49,7 +49,9 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	}
 	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
 	endSingleRun := singlerun.Begin()
+	began := time.Now()
 	r, err := suite.Run(limited, t, c)
+	took := time.Since(began)
 	endSingleRun() // the control runs can share their work
 	if err != nil {
 		return 0, err
@@ -61,6 +63,8 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args, Tags: buildSetting(binary, "-tags"), NoCluster: s.NoCluster}
 	if r.HasVerdict() && len(r.Failures) > 0 && !s.NoCluster { // the control runs delay requests
 		suite.CheckTiming(limited, t, c, r)
+		c.Module = moduleOf(here)
+		record.Explanations = explainFailures(limited, t, c, r, took)
 	}
 	record.SuiteResult = *r
 	if !r.HasVerdict() { // the binary itself has printed nothing about its end

@@ -117,14 +117,14 @@ func (r *binaryRun) doubts(workDir string) (doubts []string) {
 			doubts = append(doubts, fmt.Sprintf(d.format, subjects))
 		}
 	}
-	rejected := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.FailedTest) bool { return listed(f.Remarks, wire.Rejected) == "" })
+	rejected := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.FailedTest) bool { return !r.mayFailForRejection(f) })
 	newest := kubeversion.Version{}.String()
 	wanted := r.Kubernetes.Asked()
 	if len(rejected) > 0 && wanted != newest {
 		doubts = append(doubts, fmt.Sprintf("the API server keeps the ungated validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
 			newest, wanted, render.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
 	}
-	if len(r.Loops) > 0 {
+	if r.mayFailForPauses() {
 		doubts = append(doubts, "a controller that loops gets pauses between its passes")
 	}
 	if r.Ending == suite.Hung {

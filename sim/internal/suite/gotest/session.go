@@ -85,6 +85,8 @@ type binaryRun struct {
 	Tags string
 	// NoCluster is as in suite.Options.
 	NoCluster bool
+	// Explanations are about the first few failures.
+	Explanations []explainedFailure
 }
 
 // create writes the session's folder. The other processes stop when end is called, or when this process dies.

@@ -32,7 +32,7 @@ func (s *summary) print(w io.Writer) int {
 	slices.SortFunc(s.runs, func(a, b binaryRun) int {
 		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Hash, b.Hash))
 	})
-	var lines []string
+	lines := s.explanations()
 	for _, r := range s.runs {
 		for _, note := range slices.Concat(r.notes(s.workDir), r.capabilityNotes()) {
 			if line := r.Package + ": " + note; !slices.Contains(lines, line) {
@@ -221,9 +221,14 @@ func (s *summary) howToRepeat() string {
 	if seed := s.runs[0].Args.Value("ginkgo.seed"); seed != "" { // the ginkgo command takes its own from the real clock
 		flags += " and Ginkgo's seed " + seed
 	}
+	return fmt.Sprintf("trace %s; to repeat it, pass %s", s.trace(), flags)
+}
+
+// trace identifies the runs, once print has sorted them.
+func (s *summary) trace() string {
 	trace := fnv.New32a()
 	for _, r := range s.runs {
 		fmt.Fprintln(trace, r.Hash)
 	}
-	return fmt.Sprintf("trace %08x; to repeat it, pass %s", trace.Sum32(), flags)
+	return fmt.Sprintf("%08x", trace.Sum32())
 }

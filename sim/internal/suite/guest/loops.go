@@ -78,7 +78,14 @@ func installLoops(h *host) *loops {
 	if testsAQueue() {
 		return l
 	}
-	onWorkQueue = func(name string) func(string, any, time.Duration) {
+	onWorkQueue = l.queueHook("")
+	onPriorityQueue = l.queueHook(lockstep.GetByPriority)
+	return l
+}
+
+// queueHook returns the hook of one type of queue. textOfGet tells the history of a key whether a get cancels a delayed add.
+func (l *loops) queueHook(textOfGet string) queueHook {
+	return func(name string) func(string, any, time.Duration) {
 		q := &queue{name: name, streaks: map[any]*streak{}, waiting: map[any]bool{}}
 		return func(op string, key any, delay time.Duration) {
 			enterSimulator()
@@ -86,13 +93,17 @@ func installLoops(h *host) *loops {
 			if goroutine() == 0 {
 				return
 			}
-			if l.observe(q, op, key); h.origins != nil { // for the timeline of a finding
-				h.Note(name, op, keyText(key), delayText(delay))
+			l.observe(q, op, key)
+			if l.host.origins == nil { // a plain run records nothing
+				return
 			}
+			text := delayText(delay)
+			if op == lockstep.QueueGet {
+				text = textOfGet
+			}
+			l.host.Note(name, op, keyText(key), text)
 		}
 	}
-	onPriorityQueue = onWorkQueue
-	return l
 }
 
 func (l *loops) observe(q *queue, op string, key any) {

@@ -38,6 +38,7 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 		crdsAsProtobuf = true
 	}
 	installCrashes(h)
+	installReconcileErrors(h)
 	installFailures(func(call failedCall, f *wire.FailedAssertion) {
 		enterSimulator()
 		defer leaveSimulator()

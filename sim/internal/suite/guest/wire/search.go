@@ -43,6 +43,9 @@ const HeaderOrigin = "Vmreplay-Origin"
 // object's key, and its text is the Origin as JSON. The key of a list has no name.
 const SourceCache = "(cache)"
 
+// SourceError is the source of the lockstep note whose text is the error that a reconcile has returned.
+const SourceError = "(error)"
+
 // An Origin is the code that makes a request or reads from a cache.
 type Origin struct {
 	Actor string

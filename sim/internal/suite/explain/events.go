@@ -1,0 +1,76 @@
+package explain
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// testsWrites returns the changes that the failed test has made itself.
+func (r *record) testsWrites() []write {
+	own := map[*suite.Operation]bool{}
+	for _, o := range r.operations {
+		own[o] = isTestsOwn(o)
+	}
+	return filter(r.writes, func(w write) bool { return own[w.operation] })
+}
+
+// unheededBy returns the changes that others have made since the last reconcile of a key began. It takes the objects that the
+// key is known to depend on, or else the test's last write.
+func (q *inquiry) unheededBy(s *suspect, since time.Duration) (all []UnheededWrite) {
+	isLater := func(w write) bool { return w.step.At > since && w.step.Worker != workerOf(s.Key) }
+	news := filter(filter(q.writes, isLater), func(w write) bool {
+		isUsed := slices.ContainsFunc(s.operations, func(o *suite.Operation) bool { return covers(o.Object, w.Ref) })
+		return isUsed || w.Ref.Key() == s.Name || slices.Contains(w.ownerKeys(), s.Name)
+	})
+	if len(news) == 0 {
+		news = lastOf(filter(q.testsWrites(), isLater), 1)
+	}
+	for _, w := range lastOf(news, maxUnheeded) {
+		all = append(all, q.followEvent(w))
+	}
+	return all
+}
+
+// unheededByAll implements FailureReport.Unheeded.
+func (q *inquiry) unheededByAll(queues *engine.Trace) *UnheededWrite {
+	writes := q.testsWrites()
+	hasControllers := slices.ContainsFunc(q.trace.Steps, func(s engine.Step) bool { return isControllersWatch(s.Point) })
+	if len(writes) == 0 || !hasControllers || q.report.Last == nil || engine.IsWrite(q.report.Last.Verb) {
+		return nil
+	}
+	last := writes[len(writes)-1]
+	isHeeded := slices.ContainsFunc(queues.Notes, func(n engine.Note) bool {
+		return (n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter) && n.Worker == "" && q.test.Start+n.At >= last.step.At
+	})
+	if isHeeded {
+		return nil
+	}
+	unheeded := q.followEvent(last)
+	return &unheeded
+}
+
+func isControllersWatch(p engine.Point) bool {
+	return p.Process == wire.ActorController && p.Verb == "watch"
+}
+
+// followEvent finds out how far the watch event of a write has come.
+func (r *record) followEvent(w write) UnheededWrite {
+	u := UnheededWrite{APIAccess: r.accessOfWrite(w)}
+	for p, step := range r.steps {
+		if p.Process != wire.ActorController || p.Kind != w.Ref.Kind {
+			continue
+		}
+		if isControllersWatch(p) {
+			u.IsWatched = true
+		}
+		if p.Verb == engine.VerbDeliver && p.Object == w.Ref.Key() && step.Raised >= w.step.At {
+			u.IsDelivered = true
+		}
+	}
+	return u
+}

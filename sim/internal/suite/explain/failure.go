@@ -1,0 +1,174 @@
+package explain
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+)
+
+// Limits that keep a report short enough to read.
+const (
+	maxKeys     = 2
+	maxAccesses = 3
+	maxUnheeded = 2
+	maxRefused  = 2
+)
+
+// An inquiry builds one FailureReport.
+type inquiry struct {
+	*record
+	report *FailureReport
+	// subject is the object of FailureReport.Last, or the zero value.
+	subject engine.Ref
+	// shown holds the operations that the report has so far.
+	shown []*suite.Operation
+}
+
+// Failure explains a test of a run with FaultPlan.KeepsTrace. With KeepsPassed, it also knows the lines of the writes in earlier
+// tests. The result is nil if the test is nil, has not failed, or has not used a cluster.
+func Failure(result *suite.SuiteResult, test *suite.TestRun) *FailureReport {
+	if test == nil || test.Failure == nil {
+		return nil
+	}
+	r := newRecord(result, test)
+	if r == nil {
+		return nil
+	}
+	byTest := filter(r.operations, (*suite.Operation).ByTest)
+	if len(byTest) == 0 {
+		return nil
+	}
+	q := &inquiry{record: r, report: &FailureReport{Place: test.Failure.Place, At: test.End - test.Start}}
+	if last := byTest[len(byTest)-1]; !isDirect(last) {
+		q.describeSubject(last)
+	}
+	q.report.DirectCall = q.showLast(lastDirectCall(byTest), maxAccesses)
+	if !result.Missing.Contains(capability.QueueTracing) {
+		q.describeKeys()
+	}
+	q.report.Refused = q.showLast(q.lastingRefusals(), maxRefused)
+	return q.report
+}
+
+// describeSubject adds the test's last operation, and the state and the writers of its object.
+func (q *inquiry) describeSubject(last *suite.Operation) {
+	access := q.access(last)
+	q.report.Last = &access
+	q.subject = access.Object
+	if last.IsWrite() && q.subject.Name == "" { // a refused create of a generated name has no history
+		return
+	}
+	writes := filter(q.writes, func(w write) bool { return covers(q.subject, w.Ref) && w.operation != last })
+	if len(writes) == 0 {
+		q.report.IsAbsent = !last.IsWrite() && last.Status != http.StatusOK && !q.wasGiven()
+		return
+	}
+	latest := writes[len(writes)-1]
+	if latest.byTest() && latest.Type != engine.Added {
+		byOthers := filter(q.lifeOf(latest.Ref), func(w write) bool { return !w.byTest() })
+		for _, w := range lastOf(byOthers, 1) {
+			q.report.Writes = append(q.report.Writes, q.accessOfWrite(w))
+		}
+	}
+	q.report.Writes = append(q.report.Writes, q.accessOfWrite(latest))
+	if latest.After == nil || last.IsWrite() {
+		return
+	}
+	if metadata := jsonobj.Map(latest.After.Content(), "metadata"); metadata["deletionTimestamp"] != nil {
+		q.report.Finalizers = slices.Sorted(slices.Values(jsonobj.Texts(metadata["finalizers"])))
+	}
+}
+
+// wasGiven reports whether the subject may be one of the objects with which a cluster starts.
+func (q *inquiry) wasGiven() bool {
+	isDelivered := slices.ContainsFunc(q.trace.Steps, func(s engine.Step) bool {
+		return s.At <= q.test.End && s.Revision != nil && covers(q.subject, s.Revision.Ref())
+	})
+	return isDelivered || slices.ContainsFunc(q.trace.Given, func(c engine.Change) bool { return covers(q.subject, c.Ref) })
+}
+
+// lifeOf returns the writes of an object since it was last created, because many suites use one name in all tests.
+func (r *record) lifeOf(object engine.Ref) (life []write) {
+	for _, w := range r.writes {
+		if w.Ref != object {
+			continue
+		}
+		if w.Type == engine.Added {
+			life = nil
+		}
+		life = append(life, w)
+	}
+	return life
+}
+
+// lastDirectCall returns the operations of the test's last call of the code under test.
+func lastDirectCall(byTest []*suite.Operation) (call []*suite.Operation) {
+	caller := func(o *suite.Operation) wire.StackLine { return o.Stack[len(o.Stack)-1] }
+	for i, o := range byTest {
+		if !isDirect(o) {
+			continue
+		}
+		if i > 0 && (!isDirect(byTest[i-1]) || caller(byTest[i-1]) != caller(o)) {
+			call = nil
+		}
+		call = append(call, o)
+	}
+	return call
+}
+
+// showLast describes the last few of some operations. Of those that the same code repeats, only the last counts.
+func (q *inquiry) showLast(all []*suite.Operation, most int) (accesses []APIAccess) {
+	var chosen []*suite.Operation
+	for _, o := range slices.Backward(all) {
+		if len(chosen) < most && !repeatsAny(o, chosen) {
+			chosen = append(chosen, o)
+		}
+	}
+	for _, o := range slices.Backward(chosen) {
+		accesses = append(accesses, q.access(o))
+	}
+	q.shown = append(q.shown, chosen...)
+	return accesses
+}
+
+func repeatsAny(o *suite.Operation, others []*suite.Operation) bool {
+	return slices.ContainsFunc(others, func(other *suite.Operation) bool {
+		return o.Point.Verb == other.Point.Verb && o.Object.Kind == other.Object.Kind && o.Status == other.Status && slices.Equal(o.Stack, other.Stack)
+	})
+}
+
+// lastingRefusals returns the refused requests of the code under test that the report lacks, unless a retry has succeeded.
+func (q *inquiry) lastingRefusals() (refused []*suite.Operation) {
+	type request struct {
+		verb, subresource string
+		object            engine.Ref
+	}
+	isRetried := map[request]bool{}
+	for _, o := range slices.Backward(q.operations) {
+		if isTestsOwn(o) || o.Status == 0 || o.At > q.test.End {
+			continue
+		}
+		asked := request{o.Point.Verb, o.Point.Detail, o.Object}
+		isRelevant := o.Point.Object != suite.Leftover || covers(q.subject, o.Object)
+		if isRefusal(o) && isRelevant && !isRetried[asked] && !repeatsAny(o, q.shown) {
+			refused = append(refused, o)
+		}
+		isRetried[asked] = true
+	}
+	slices.Reverse(refused)
+	return refused
+}
+
+// isRefusal reports whether a response is an error, other than the answer that an object exists or does not.
+func isRefusal(o *suite.Operation) bool {
+	answer := http.StatusNotFound
+	if o.Point.Verb == "create" {
+		answer = http.StatusConflict
+	}
+	return o.Status >= http.StatusBadRequest && o.Status != answer
+}

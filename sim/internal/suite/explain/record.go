@@ -1,0 +1,153 @@
+package explain
+
+import (
+	"cmp"
+	"encoding/json"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A record joins the operations of a run with the trace of the failed test's cluster, up to the failure.
+type record struct {
+	test  *suite.TestRun
+	trace *engine.Trace
+	// operations are the requests and reads of the test and its controllers, without those of Events.
+	operations []*suite.Operation
+	errors     []suite.ReconcileError
+	steps      map[engine.Point]*engine.Step
+	// writes are all changes of the cluster in order, including those before the test.
+	writes []write
+}
+
+// A write is a change of one object, with the request that has made it.
+type write struct {
+	engine.Change
+	step *engine.Step
+	// operation is nil for the suite's set-up and for a fake.
+	operation *suite.Operation
+}
+
+// newRecord returns nil if the test has no cluster.
+func newRecord(result *suite.SuiteResult, test *suite.TestRun) *record {
+	r := &record{test: test, steps: map[engine.Point]*engine.Step{}}
+	for _, t := range result.Tests[:slices.Index(result.Tests, test)+1] { // a test that only reads caches has no trace of its own
+		r.trace = cmp.Or(t.Trace, r.trace)
+	}
+	if r.trace == nil {
+		return nil
+	}
+	r.operations = filter(test.Operations, func(o *suite.Operation) bool {
+		isBackground := o.IsEvent() || o.Point.Verb == "watch" || !o.ByTest() && state.IsHeartbeat(o.Object, nil)
+		return !isBackground
+	})
+	senders := map[engine.Point]*suite.Operation{}
+	for _, t := range result.Tests {
+		r.errors = append(r.errors, t.Errors...) // of parallel tests, any may have got an error
+		for _, o := range t.Operations {
+			if o.Cluster == r.trace && len(o.Changes) > 0 {
+				senders[o.Step] = o
+			}
+		}
+	}
+	for i := range r.trace.Steps {
+		step := &r.trace.Steps[i]
+		if step.At > test.End {
+			break
+		}
+		r.steps[step.Point] = step
+		for _, change := range step.Changes {
+			r.writes = append(r.writes, write{Change: change, step: step, operation: senders[step.Point]})
+		}
+	}
+	return r
+}
+
+// isDirect reports whether an operation comes from code under test that a test has called: from a method Reconcile, or from
+// the package of the test. Other packages may hold the helpers of tests.
+func isDirect(o *suite.Operation) bool {
+	if !o.ByTest() || len(o.Stack) == 0 {
+		return false
+	}
+	caller := o.Stack[len(o.Stack)-1]
+	return slices.ContainsFunc(o.Stack, func(f wire.StackLine) bool {
+		isTested := caller.InTestFile() && !f.InTestFile() && path.Dir(f.File) == path.Dir(caller.File)
+		return isTested || strings.HasSuffix(f.Function, ".Reconcile")
+	})
+}
+
+func isTestsOwn(o *suite.Operation) bool { return o.ByTest() && !isDirect(o) }
+
+func (w write) byTest() bool {
+	if w.operation == nil {
+		return w.step.Point.Process == wire.ActorTest
+	}
+	return isTestsOwn(w.operation)
+}
+
+// access describes an operation.
+func (r *record) access(o *suite.Operation) APIAccess {
+	a := APIAccess{Verb: o.Point.Verb, Subresource: o.Point.Detail, Object: o.Object, Actor: o.Actor, Stack: o.Stack}
+	if isDirect(o) {
+		a.Actor = wire.ActorController
+	}
+	if o.At == 0 || o.At > r.test.End {
+		a.At = o.Raised - r.test.Start
+		return a
+	}
+	a.At = o.At - r.test.Start
+	a.Status = o.Status
+	if len(o.Changes) > 0 {
+		a.setChange(o.Changes[0])
+	}
+	if step := r.steps[o.Step]; step != nil && o.Cluster == r.trace && step.Failed() && step.Exchange != nil {
+		var status struct{ Message string }
+		_ = json.Unmarshal(step.Exchange.Answer, &status) // the code alone must do for a response that is no Status
+		a.Reason = status.Message
+	}
+	return a
+}
+
+// accessOfWrite describes a write.
+func (r *record) accessOfWrite(w write) APIAccess {
+	p := w.step.Point
+	a := APIAccess{Verb: p.Verb, Subresource: p.Detail, At: w.step.At - r.test.Start, Actor: p.Process, Status: w.step.Status()}
+	if w.operation != nil {
+		a = r.access(w.operation)
+	}
+	a.setChange(w.Change)
+	return a
+}
+
+func (a *APIAccess) setChange(c engine.Change) {
+	a.Object = c.Ref
+	a.Change = c.Type
+	a.Fields = narrate.ChangedFields(c)
+}
+
+// covers reports whether an object is the one that a request names, or may be among those that it lists.
+func covers(asked, object engine.Ref) bool {
+	agrees := func(wanted, found string) bool { return wanted == "" || wanted == found }
+	inNamespace := object.Namespace == "" || agrees(asked.Namespace, object.Namespace)
+	return sameKind(asked, object) && inNamespace && agrees(asked.Name, object.Name)
+}
+
+// sameKind ignores groups, because a read from a cache names none.
+func sameKind(a, b engine.Ref) bool { return state.BareKind(a.Kind) == state.BareKind(b.Kind) }
+
+func filter[T any](all []T, keeps func(T) bool) (kept []T) {
+	for _, one := range all {
+		if keeps(one) {
+			kept = append(kept, one)
+		}
+	}
+	return kept
+}
+
+func lastOf[T any](all []T, n int) []T { return all[max(0, len(all)-n):] }

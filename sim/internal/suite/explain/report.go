@@ -1,0 +1,90 @@
+// Package explain says why a test has failed, from one recorded run: what the test read last, who wrote that object, and
+// what became of the work queue keys that have to do with it. The histories of the keys are those of package check, which
+// explains failed scenarios with them.
+package explain
+
+import (
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+// A FailureReport explains the first failure of a test. Its times count from the start of that test, and its files are
+// relative to the module.
+type FailureReport struct {
+	// Place is the failed assertion, and At its time.
+	Place wire.StackLine
+	At    time.Duration
+	// Last is the test's own last read or write. It is nil if there is none, or if the test has called a reconciler since.
+	Last *APIAccess
+	// IsAbsent reports that nothing has ever created the object of Last.
+	IsAbsent bool
+	// Finalizers are those that keep the object of Last from being deleted.
+	Finalizers []string
+	// Writes holds the last change of that object. If the test has made it, the last change by other code precedes it.
+	Writes []APIAccess
+	// DirectCall holds the last accesses of a reconciler that the test has called itself.
+	DirectCall []APIAccess
+	// Keys begins with the key that is most likely at fault.
+	Keys []KeyOutcome
+	// Unheeded is the test's last write, if controllers run and none has enqueued a key since.
+	Unheeded *UnheededWrite
+	// Refused holds the other requests that the API server has refused, and that have not succeeded later.
+	Refused []APIAccess
+}
+
+// An APIAccess is a request, or a read from a cache.
+type APIAccess struct {
+	Verb, Subresource string
+	// Object has no name for a list.
+	Object engine.Ref
+	// At is negative for an access before the test.
+	At time.Duration
+	// Actor is wire.ActorTest, wire.ActorController or a fake. A reconciler that the test calls counts as a controller.
+	Actor string
+	Stack []wire.StackLine
+	// Status is 0 for a read from a cache, and for a request that has no response yet.
+	Status int
+	// Reason is the message with which the API server has refused the request.
+	Reason string
+	// Change is engine.Added, Modified or Deleted, or empty if nothing has changed. Fields describes a modification.
+	Change, Fields string
+}
+
+// A KeyOutcome is what has become of one key of a work queue.
+type KeyOutcome struct {
+	Queue, Key string
+	// State is empty if the key was not enqueued during the test. Fate is as check.Key.Fate.
+	State check.State
+	Fate  string
+	// Error is what the last finished reconcile has returned. Repeats counts the key's reconciles with that error.
+	Error   string
+	Repeats int
+	// Accesses are the last ones of the last reconcile.
+	Accesses []APIAccess
+	// Unheeded holds later writes that have not enqueued the key.
+	Unheeded []UnheededWrite
+}
+
+// An UnheededWrite is a change that has not caused a reconcile.
+type UnheededWrite struct {
+	APIAccess
+	// IsWatched reports that some controller watches the object's kind, and IsDelivered that one has received the event.
+	IsWatched, IsDelivered bool
+}
+
+// HasInvalidObject reports whether the report shows a request that the API server has rejected as invalid.
+func (r *FailureReport) HasInvalidObject() bool {
+	all := slices.Concat(r.DirectCall, r.Refused)
+	if r.Last != nil {
+		all = append(all, *r.Last)
+	}
+	for _, k := range r.Keys {
+		all = append(all, k.Accesses...)
+	}
+	return slices.ContainsFunc(all, func(a APIAccess) bool { return a.Status == http.StatusUnprocessableEntity })
+}

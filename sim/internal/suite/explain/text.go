@@ -1,0 +1,177 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"path"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/story/check"
+)
+
+const (
+	maxFrames = 3
+	// maxMessage is how many bytes of an error are shown. Its end has the cause, so the middle is left out.
+	maxMessage = 360
+)
+
+// Lines returns the report as text, with details indented below their line. It returns nil for nil.
+func (r *FailureReport) Lines() (lines []string) {
+	if r == nil {
+		return nil
+	}
+	lines = append(lines, fmt.Sprintf("it fails at %s, %s after its start", r.Place, check.FormatTime(r.At)))
+	lines = append(lines, r.subjectLines()...)
+	if len(r.DirectCall) > 0 {
+		stack := r.DirectCall[0].Stack
+		lines = append(lines, fmt.Sprintf("the test calls the code under test at %s, so no queue retries it; that call ends with:", stack[len(stack)-1]))
+	}
+	for _, a := range r.DirectCall {
+		lines = append(lines, "  "+a.String())
+	}
+	for _, k := range r.Keys {
+		lines = append(lines, k.lines()...)
+	}
+	if r.Unheeded != nil {
+		lines = append(lines, "no key was enqueued after "+r.Unheeded.describe("every controller"))
+	}
+	for _, a := range r.Refused {
+		lines = append(lines, "refused: "+a.String())
+	}
+	return lines
+}
+
+func (r *FailureReport) subjectLines() []string {
+	if r.Last == nil {
+		return nil
+	}
+	label := "its last read: "
+	if engine.IsWrite(r.Last.Verb) {
+		label = "its last request: "
+	}
+	lines := []string{label + r.Last.String()}
+	if r.IsAbsent {
+		lines = append(lines, "  nothing has created such an object")
+	}
+	for _, w := range r.Writes {
+		lines = append(lines, fmt.Sprintf("  last written by the %s %s: %s", w.Actor, w.when(), w))
+	}
+	if len(r.Finalizers) > 0 {
+		lines = append(lines, "  its deletion waits for the finalizers "+strings.Join(r.Finalizers, ", "))
+	}
+	return lines
+}
+
+func (k KeyOutcome) lines() []string {
+	controller := fmt.Sprintf("controller %q", k.Queue)
+	fate := cmp.Or(k.Fate, k.Key+" was never enqueued during the test")
+	if k.State == check.KeyWaits {
+		fate += "; the test fails before that"
+	}
+	lines := []string{controller + ": " + fate}
+	for i, a := range k.Accesses {
+		label := "  then: "
+		if i == 0 {
+			label = "  its last reconcile ends with: "
+		}
+		if i == 0 && k.State == check.KeyInWork {
+			label = "  its latest steps: "
+		}
+		lines = append(lines, label+a.String())
+	}
+	if k.Error != "" {
+		lines = append(lines, fmt.Sprintf("  the error of %s: %s", render.Plural(k.Repeats, "reconcile"), shorten(k.Error)))
+	}
+	for _, u := range k.Unheeded {
+		lines = append(lines, "  not enqueued after "+u.describe(controller))
+	}
+	return lines
+}
+
+// describe says what was written, and why a receiver has not reacted.
+func (u UnheededWrite) describe(receiver string) string {
+	reason := "no controller watches that kind"
+	if u.IsDelivered {
+		reason = "the event arrived, and the watches, predicates or handlers of " + receiver + " left it out"
+	} else if u.IsWatched {
+		reason = "the event has reached no controller"
+	}
+	return fmt.Sprintf("the %s's %s %s%s: %s", u.Actor, u.action(), u.when(), u.result(), reason)
+}
+
+func (a APIAccess) String() string { return a.action() + a.result() + a.source() }
+
+func (a APIAccess) when() string {
+	if a.At < 0 {
+		return "before this test"
+	}
+	return "at " + check.FormatTime(a.At)
+}
+
+func (a APIAccess) action() string {
+	verb := a.Verb
+	if verb == suite.VerbRead && a.Object.Name == "" {
+		verb = "cached list"
+	} else if verb == suite.VerbRead {
+		verb = "cached get"
+	}
+	key := a.Object.Key()
+	if a.Object.Name == "" && a.Object.Namespace != "" {
+		key = "in " + a.Object.Namespace
+	}
+	return strings.TrimSpace(fmt.Sprintf("%s of %s %s", verb, path.Join(a.Object.Kind, a.Subresource), key))
+}
+
+func (a APIAccess) result() string {
+	switch {
+	case a.Status >= http.StatusBadRequest:
+		return fmt.Sprintf(" (%d: %s)", a.Status, shorten(cmp.Or(a.Reason, http.StatusText(a.Status))))
+	case a.Fields != "":
+		return " (changes " + a.Fields + ")"
+	case a.Change == engine.Deleted:
+		return " (the object is gone)"
+	case a.Change != "" || a.Verb == suite.VerbRead:
+		return ""
+	case a.Status == 0:
+		return " (no response yet)"
+	case engine.IsWrite(a.Verb):
+		return " (changes nothing)"
+	}
+	return ""
+}
+
+// source names the line of a test, or the innermost functions of the code under test.
+func (a APIAccess) source() string {
+	if len(a.Stack) == 0 {
+		return ""
+	}
+	if a.Actor == wire.ActorTest {
+		return ", at " + a.Stack[0].String()
+	}
+	stack := filter(a.Stack, func(f wire.StackLine) bool { return !f.InTestFile() })
+	if len(stack) == 0 {
+		stack = a.Stack
+	}
+	var frames []string
+	for i, f := range stack[:min(len(stack), maxFrames)] {
+		place := f.String()
+		if i > 0 && f.File == stack[i-1].File {
+			place = fmt.Sprint("line ", f.Line)
+		}
+		frames = append(frames, fmt.Sprintf("%s (%s)", f.Function, place))
+	}
+	return ", in " + strings.Join(frames, ", from ")
+}
+
+func shorten(message string) string {
+	message = strings.Join(strings.Fields(message), " ")
+	if len(message) <= maxMessage {
+		return message
+	}
+	return strings.ToValidUTF8(message[:maxMessage/2]+" … "+message[len(message)-maxMessage/2:], "")
+}

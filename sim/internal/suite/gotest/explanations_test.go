@@ -1,0 +1,115 @@
+package gotest
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/explain"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// A scriptedTest starts at 10s and fails at 20s. All its operations are about one object.
+type scriptedTest struct {
+	suite.TestRun
+	now time.Duration
+}
+
+var scriptedObject = engine.Ref{Kind: "Web", Namespace: "shop", Name: "one"}
+
+const scriptedWorker = "web shop/one"
+
+type scriptedRevision map[string]any
+
+func (scriptedRevision) Ref() engine.Ref           { return scriptedObject }
+func (scriptedRevision) Version() uint64           { return 1 }
+func (r scriptedRevision) Content() map[string]any { return r }
+
+func (s *scriptedTest) queue(op, text string) {
+	s.Trace.Notes = append(s.Trace.Notes, engine.Note{At: s.now, Process: wire.ActorController, Source: "web", Op: op, Key: "shop/one", Text: text, Worker: scriptedWorker})
+}
+
+// request takes a second. It changes the object unless content is nil.
+func (s *scriptedTest) request(actor, verb string, status int, content scriptedRevision) {
+	s.now += time.Second
+	point := engine.Point{Process: actor, Verb: verb, Kind: "Web", Object: "shop/one", N: len(s.Trace.Steps)}
+	o := &suite.Operation{Point: point, Step: point, Cluster: s.Trace, Object: scriptedObject, Raised: s.now, At: s.now, Status: status}
+	o.Origin = &wire.Origin{Actor: actor, Stack: []wire.StackLine{{File: "web_test.go", Line: 3}}}
+	if actor == wire.ActorController {
+		o.Worker = scriptedWorker
+		o.Stack = []wire.StackLine{{File: "web.go", Line: 7, Function: "save"}}
+	}
+	if content != nil {
+		o.Changes = []engine.Change{{Type: engine.Modified, Ref: scriptedObject, Before: scriptedRevision{}, After: content}}
+	}
+	s.Operations = append(s.Operations, o)
+	s.Trace.Steps = append(s.Trace.Steps, engine.Step{
+		Point: point, Raised: s.now, At: s.now, Outcome: fmt.Sprint(status), Changes: o.Changes, Worker: o.Worker,
+		Exchange: &engine.Exchange{Answer: []byte(`{"message":"not allowed"}`)},
+	})
+}
+
+func TestExplanationsOfKeys(t *testing.T) {
+	for name, c := range map[string]struct {
+		script func(*scriptedTest)
+		want   []string
+	}{
+		"finished": {func(s *scriptedTest) {
+			s.queue(lockstep.QueueGet, "")
+			s.request(wire.ActorController, "update", 200, scriptedRevision{"status": "up"})
+			s.queue(lockstep.QueueDone, "")
+		}, []string{"did not requeue it", "last written by the controller at 1s: update of Web shop/one (changes status), in save (web.go:7)"}},
+		"retried": {func(s *scriptedTest) {
+			s.queue(lockstep.QueueGet, "")
+			s.request(wire.ActorController, "update", 403, nil)
+			s.Errors = []suite.ReconcileError{{Worker: scriptedWorker, Text: "cannot save", At: s.now}}
+			s.queue(lockstep.QueueRateLimited, "30s")
+			s.queue(lockstep.QueueDone, "")
+		}, []string{"is due at 31s", "back-off of 30s", "(403: not allowed), in save", "the error of 1 reconcile: cannot save"}},
+		"running": {func(s *scriptedTest) { s.queue(lockstep.QueueGet, "") }, []string{"has been reconciling since 0s"}},
+		"never enqueued": {func(s *scriptedTest) {
+			s.now = time.Second
+			s.queue(lockstep.QueueGet, "")
+			s.queue(lockstep.QueueDone, "")
+			s.now = s.Start
+			s.request(wire.ActorTest, "update", 200, scriptedRevision{"spec": "new"})
+			s.request(wire.ActorController, engine.VerbDeliver, 0, nil)
+		}, []string{"was never enqueued", `(changes spec): the event arrived`}},
+		"no key": {func(s *scriptedTest) {
+			s.request(wire.ActorController, "watch", 200, nil)
+			s.request(wire.ActorTest, "delete", 200, scriptedRevision{"metadata": map[string]any{"deletionTimestamp": "now", "finalizers": []any{"keep"}}})
+		}, []string{"no key was enqueued after the test's delete", "has reached no controller", "waits for the finalizers keep"}},
+		"refused outside a queue": {func(s *scriptedTest) { s.request(wire.ActorController, "patch", 403, nil) }, []string{"refused: patch of Web"}},
+	} {
+		s := &scriptedTest{TestRun: suite.TestRun{Start: 10 * time.Second, End: 20 * time.Second, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
+		s.now = s.Start
+		c.script(s)
+		s.request(wire.ActorTest, "get", 200, nil)
+		report := explain.Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun)
+		text := strings.Join(report.Lines(), "\n")
+		for _, want := range c.want {
+			if !strings.Contains(text, want) {
+				t.Errorf("%s: expected %q, found\n%s", name, want, text)
+			}
+		}
+	}
+}
+
+func TestExplanationsFitOnAScreen(t *testing.T) {
+	var r binaryRun
+	for i := range maxExplained {
+		test := wire.Test{Kind: wire.GoTest, Name: fmt.Sprint("Test", i)}
+		report := &explain.FailureReport{Refused: make([]explain.APIAccess, screenLines/2)}
+		r.Failures = append(r.Failures, suite.FailedTest{Test: test})
+		r.Explanations = append(r.Explanations, explainedFailure{Test: test, State: wire.Failed, Report: report})
+	}
+	s := &summary{runs: []binaryRun{r}}
+	text := strings.Join(s.explanations(), "\n")
+	if !strings.Contains(text, "Test0") || strings.Contains(text, "Test1") || !strings.HasSuffix(text, "vmreplay show "+s.trace()) {
+		t.Errorf("expected the first explanation and the command for the others, found\n%s", text)
+	}
+}
