@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // testsWrites returns the changes that the failed test has made itself.
@@ -19,7 +20,7 @@ func (r *record) testsWrites() []write {
 	return filter(r.writes, func(w write) bool { return own[w.operation] })
 }
 
-// unheededBy returns the changes that others have made since the last reconcile of a key began. It takes the objects that the
+// unheededBy returns the changes that others have made since a key was last enqueued or taken. It takes the objects that the
 // key is known to depend on, or else the test's last write.
 func (q *inquiry) unheededBy(s *suspect, since time.Duration) (all []UnheededWrite) {
 	isLater := func(w write) bool { return w.step.At > since && w.step.Worker != workerOf(s.Key) }
@@ -44,14 +45,27 @@ func (q *inquiry) unheededByAll(queues *engine.Trace) *UnheededWrite {
 		return nil
 	}
 	last := writes[len(writes)-1]
-	isHeeded := slices.ContainsFunc(queues.Notes, func(n engine.Note) bool {
-		return (n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter) && n.Worker == "" && q.test.Start+n.At >= last.step.At
-	})
+	isHeeded := slices.ContainsFunc(queues.Notes, func(n engine.Note) bool { return isWakeUp(n) && q.test.Start+n.At >= last.step.At })
 	if isHeeded {
 		return nil
 	}
 	unheeded := q.followEvent(last)
 	return &unheeded
+}
+
+// isWakeUp reports whether a handler enqueues a key, perhaps with a delay, as opposed to a reconcile that requeues it.
+func isWakeUp(n engine.Note) bool {
+	return n.Worker == "" && (n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited)
+}
+
+// lastWakeUp returns the time at which a handler has last enqueued a key, or 0.
+func lastWakeUp(k *check.Key, queues *engine.Trace) time.Duration {
+	for _, n := range slices.Backward(queues.Notes) {
+		if isWakeUp(n) && n.Source == k.Queue && n.Key == k.Name {
+			return n.At
+		}
+	}
+	return 0
 }
 
 func isControllersWatch(p engine.Point) bool {

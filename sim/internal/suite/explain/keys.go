@@ -45,7 +45,7 @@ func (q *inquiry) describeKeys() {
 		ofLast := filter(s.operations, func(o *suite.Operation) bool { return o.Raised >= since })
 		s.outcome.Accesses = q.showLast(ofLast, maxAccesses)
 		if s.State() != check.KeyInWork && s.State() != check.KeyQueued {
-			s.outcome.Unheeded = q.unheededBy(s, since)
+			s.outcome.Unheeded = q.unheededBy(s, max(since, q.test.Start+lastWakeUp(s.Key, queues)))
 		}
 		q.report.Keys = append(q.report.Keys, s.outcome)
 	}
