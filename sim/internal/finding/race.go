@@ -21,6 +21,8 @@ type RaceDetails struct {
 	FailsAt string `json:"failsAt,omitempty"`
 	// OtherTests fail for the same cause.
 	OtherTests []string `json:"otherTests,omitempty"`
+	// Culprits name what a fix would change, such as a variable. People see races with a common culprit as one finding.
+	Culprits []string `json:"culprits,omitempty"`
 	// BadLuck measures how unlikely the faults are, in seconds of delay.
 	BadLuck float64 `json:"badLuck"`
 	// YAML is the content of the finding's file, with which another machine can replay it.

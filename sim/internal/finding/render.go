@@ -77,8 +77,8 @@ func views(reports []*Report) []render.SearchSummary {
 		if len(r.Shards) == r.Of { // only when all shards are merged: a missing shard may have evaluated these checks
 			s.NeverEvaluated, s.NeverTrue = r.Coverage.NeverJudged, r.Coverage.NeverReached
 		}
-		for i := range r.Findings {
-			s.Findings = append(s.Findings, *r.View(&r.Findings[i]))
+		for _, f := range foldByCulprit(r.Findings) {
+			s.Findings = append(s.Findings, *r.View(&f))
 		}
 		for i := range r.NoVerdict {
 			s.Inconclusive = append(s.Inconclusive, *r.noVerdictView(&r.NoVerdict[i]))

@@ -36,6 +36,8 @@ func (j journal) addTo(r *SuiteResult, module Module) error {
 		switch {
 		case e.Detector != nil:
 			r.addDataRaces(*e.Detector, test, e.At, module)
+		case e.MapLoop != nil:
+			r.MapLoops = append(r.MapLoops, *e.MapLoop)
 		case test == nil:
 		case e.LastFailure != nil:
 			r.addLastFailure(test, &e, module)

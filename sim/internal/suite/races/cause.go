@@ -28,7 +28,7 @@ func (a *analysis) race(v verdict) *Race {
 	all := a.operations()
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))
-	assertion := Contender{Text: "the test fails", Stack: f.Stack}
+	assertion := failedAssertion(r)
 	failing, passing := a.storyIn(a.result), a.storyIn(a.run(a.plain(a.schedule)))
 	surplus := surplusCreate(failing, passing)
 	f = forIdentity(f)

@@ -3,6 +3,7 @@ package races
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
@@ -32,6 +33,8 @@ const patience = 30 * time.Second
 
 const needsOnlyChance = "it needs no delay, and passes with the usual seed and order of goroutines"
 
+const rejectsOwnWrite = "the API server rejects the test's own write, which the test does not repeat with a current object"
+
 const garbageCollector = "garbage-collector"
 
 // judge says whose race a failure is. A failed request is our doing, so it counts only if the cluster stays wrong.
@@ -60,6 +63,25 @@ func (a *analysis) judge() verdict {
 	return v
 }
 
+// verdictSoFar judges a failure whose analysis was cut short. A conflict on the test's own write needs no control run.
+func verdictSoFar(a *analysis) verdict {
+	passing := a.testIn(a.run(a.plain(a.schedule))) // empty, unless the run was made in time
+	w := unexpectedRejection(a.failing, passing)
+	if w == nil || w.Status != http.StatusConflict || a.schedule.hasErrors() {
+		return verdict{class: Undecided}
+	}
+	return a.blameTest(w, passing, rejectsOwnWrite)
+}
+
+// unexpectedRejection is like rejectedWrite, but returns nil if a passing run gets the same answer.
+func unexpectedRejection(failing, passing *suite.TestRun) *suite.Operation {
+	w := rejectedWrite(failing)
+	if w == nil || slices.ContainsFunc(passing.Operations, func(o *suite.Operation) bool { return o.Point == w.Point && o.Status == w.Status }) {
+		return nil
+	}
+	return w
+}
+
 // control makes the control runs, and stops at the first that decides.
 func (a *analysis) control() verdict {
 	plain := a.plain(a.schedule)
@@ -80,8 +102,8 @@ func (a *analysis) control() verdict {
 	if len(a.operations()) == 0 && a.getsFurther(passing) {
 		return verdict{class: Undecided, evidence: []string{needsOnlyChance}}
 	}
-	if w := rejectedWrite(a.failing); w != nil && !slices.ContainsFunc(passing.Operations, func(o *suite.Operation) bool { return o.Point == w.Point && o.Status == w.Status }) {
-		return a.blameTest(w, passing, "the API server rejects the test's own write, which the test does not repeat with a current object")
+	if w := unexpectedRejection(a.failing, passing); w != nil {
+		return a.blameTest(w, passing, rejectsOwnWrite)
 	}
 	short := rounded(min(a.schedule.totalDelay()+usualDelay, patience/3))
 	var pause time.Duration
@@ -185,7 +207,7 @@ func (a *analysis) describeResync(resynced *suite.TestRun) string {
 	return "enqueuing every key of controller-runtime's controllers again does not repair it"
 }
 
-// controlUnprovoked judges a test that fails alone and without any fault. That is a race only if waiting cures it.
+// controlUnprovoked judges a test that fails alone and without any fault. That is a race only if waiting or another order cures it.
 func (a *analysis) controlUnprovoked() verdict {
 	if len(a.operations()) == 0 {
 		return controlOrders(a)
@@ -195,6 +217,10 @@ func (a *analysis) controlUnprovoked() verdict {
 	}
 	if v, ok := a.controlEarlyReads(a.schedule, a.failing, nil, usualDelay); ok {
 		return v
+	}
+	order := curingOrder(a)
+	if len(order.Loops) > 0 {
+		return verdict{class: Undecided, evidence: []string{"it needs no delay, and passes with another order of maps"}}
 	}
 	return verdict{excuse: "it fails whatever the timing"}
 }

@@ -16,4 +16,6 @@ type JournalEntry struct {
 	// Stall is written when a stall begins, and again when it gets its Overtaker.
 	Stall   *AppliedStall `json:",omitempty"`
 	Summary *SyncSummary  `json:",omitempty"`
+	// MapLoop has no Test. It is written once for each loop, if FixedMapOrder.All is set.
+	MapLoop *MapLoop `json:",omitempty"`
 }

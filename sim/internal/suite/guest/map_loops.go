@@ -1,0 +1,60 @@
+package guest
+
+import (
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// The runtime enters the simulator before it calls onMapLoop.
+//
+//go:linkname onMapLoop runtime.vmreplayOnMapLoop
+var onMapLoop func(offset uint64) uint64
+
+// installMapOrder implements wire.SearchSettings.MapOrder, which may be nil.
+func installMapOrder(j *journal, order *wire.FixedMapOrder) {
+	if order == nil {
+		return
+	}
+	isReported := map[wire.MapLoop]bool{}
+	isFixed := map[uint64]bool{} // by wholeStackKey
+	onMapLoop = func(offset uint64) uint64 {
+		key := wholeStackKey()
+		if _, isKnown := isFixed[key]; !isKnown {
+			loop, hasLine := mapLoopOf(cachedCallers())
+			isFixed[key] = hasLine && (order.All || slices.Contains(order.Loops, loop))
+			if hasLine && order.All && !isReported[loop] {
+				isReported[loop] = true
+				j.write(wire.JournalEntry{MapLoop: &loop})
+			}
+		}
+		if isFixed[key] {
+			return order.Slot
+		}
+		return offset
+	}
+}
+
+// mapLoopOf returns false for a stack without a line of the user's module.
+func mapLoopOf(stack []runtime.Frame) (loop wire.MapLoop, hasLine bool) {
+	for _, f := range stack {
+		switch {
+		case inStandardIterator(f):
+		case isWrittenByUser(f):
+			loop.Line = lineOfFrame(f)
+			return loop, true
+		case loop.Library == "" && isOutsideStandardLibrary(packageOf(f)):
+			loop.Library = path.Base(f.Function)
+		}
+	}
+	return loop, false
+}
+
+// inStandardIterator goes by the file, because the function literal of an inlined maps.Keys is named after its caller.
+func inStandardIterator(f runtime.Frame) bool {
+	return strings.HasSuffix(f.File, "maps/iter.go") || strings.HasSuffix(f.File, "slices/iter.go")
+}

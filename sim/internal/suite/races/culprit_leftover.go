@@ -1,0 +1,130 @@
+package races
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A leftover is an object of an earlier test that still exists when another test begins.
+type leftover struct {
+	object  engine.Ref
+	creator *suite.TestRun
+	create  *suite.Operation
+	// isTerminating reports that only its finalizers keep the object.
+	isTerminating bool
+}
+
+// explainLeftover reports whether a test fails because it meets a leftover. If so, that object becomes the cause.
+func explainLeftover(a *analysis, r *Race) bool {
+	if r.Class == ControllerBug {
+		return false
+	}
+	left, meeting := harmfulLeftover(a.failing, leftoversAt(a.failing, a.result))
+	if meeting == nil {
+		return false
+	}
+	tests := treeOf(a.result)
+	isCreator := func(name string) bool { return name == left.creator.Name || tests.contains(left.creator.Name, name) }
+	without := a.testIn(a.run(a.schedule.withoutTests(isCreator)))
+	if !a.getsFurther(without) {
+		return false
+	}
+	object := left.object.Kind + " " + left.object.Name
+	remedy := "delete it there and wait until it is gone"
+	condition := "behind"
+	if left.isTerminating {
+		remedy = "wait there until it is gone"
+		condition = "terminating"
+	}
+	r.Class = TestRace
+	r.Sides = slices.Concat(a.sidesOf(left.create), a.sidesOf(meeting), []Contender{failedAssertion(r)})
+	r.Sides[0].Text = fmt.Sprintf("an earlier %s leaves %s %s, which is created", left.creator.Kind, object, condition)
+	r.Cause = left.create.Stack[0]
+	if left.create.ByTest() { // a helper that creates objects does not know when to delete them
+		r.Cause = left.create.Stack[len(left.create.Stack)-1]
+	}
+	r.Culprits = []string{fmt.Sprintf("%s that %q leaves, from %s", left.object.Kind, left.creator.Name, r.Cause)}
+	if meeting.Object.Name != "" { // two tests with one name for their objects fail in either order
+		r.Culprits = append(r.Culprits, "leftover "+left.object.String())
+		remedy += ", or use another name"
+	}
+	r.Evidence = []string{fmt.Sprintf("the test passes without the %s that leaves %s, so %s", left.creator.Kind, object, remedy)}
+	return true
+}
+
+// leftoversAt returns the leftovers at the start of a test. What the set-up or a parent has created is meant to stay.
+func leftoversAt(test *suite.TestRun, r *suite.SuiteResult) (all []leftover) {
+	var writes []*suite.Operation
+	testOf := map[*suite.Operation]*suite.TestRun{}
+	for _, t := range r.Tests {
+		for _, o := range t.Operations {
+			if changesState(o) && o.At <= test.Start {
+				writes = append(writes, o)
+				testOf[o] = t
+			}
+		}
+	}
+	slices.SortStableFunc(writes, func(a, b *suite.Operation) int { return cmp.Compare(a.At, b.At) })
+	for _, w := range writes {
+		for _, c := range w.Changes {
+			i := slices.IndexFunc(all, func(l leftover) bool { return l.object == c.Ref })
+			switch {
+			case c.Type == engine.Added:
+				all = append(all, leftover{object: c.Ref, creator: testOf[w], create: w})
+			case i < 0:
+			case c.Type == engine.Deleted:
+				all = slices.Delete(all, i, i+1)
+			default:
+				object := unstructured.Unstructured{Object: c.After.Content()}
+				all[i].isTerminating = object.GetDeletionTimestamp() != nil
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(l leftover) bool {
+		hasEnded := l.creator.State == wire.Passed && l.creator.End <= test.Start
+		return !hasEnded || l.creator.Kind == wire.SuiteNode || l.creator.Name == test.Name || len(l.create.Stack) == 0
+	})
+}
+
+// harmfulLeftover returns a leftover with the operation in which a failing test meets it, or a nil operation. Tests share
+// many objects without harm, such as a namespace. So the test must fail at that very operation, or else take a
+// terminating object for its own.
+func harmfulLeftover(failing *suite.TestRun, all []leftover) (leftover, *suite.Operation) {
+	judged := rejectedWrite(failing)
+	if failedRead(failing) != nil {
+		judged = last(failing.Operations, byTest) // failedRead may return a copy
+	}
+	for _, l := range all {
+		if judged != nil && l.isFoundBy(judged) && !hasChange(failing, engine.Deleted, l.object) {
+			return l, judged
+		}
+	}
+	for _, l := range all {
+		meeting := first(failing.Operations, func(o *suite.Operation) bool { return o.ByTest() && o.Object == l.object })
+		if l.isTerminating && meeting != nil && l.isFoundBy(meeting) && !hasChange(failing, engine.Added, l.object) {
+			return l, meeting
+		}
+	}
+	return leftover{}, nil
+}
+
+// isFoundBy reports whether an operation reads the object, or cannot create another of its name.
+func (l leftover) isFoundBy(o *suite.Operation) bool {
+	if o.IsWrite() {
+		return o.Point.Verb == "create" && o.Status == http.StatusConflict && o.Object == l.object
+	}
+	return o.Status < http.StatusBadRequest && overlaps(o.Object, l.object)
+}
+
+func hasChange(t *suite.TestRun, change string, object engine.Ref) bool {
+	matches := func(c engine.Change) bool { return c.Type == change && c.Ref == object }
+	return slices.ContainsFunc(t.Operations, func(o *suite.Operation) bool { return slices.ContainsFunc(o.Changes, matches) })
+}
