@@ -103,6 +103,8 @@ type SuiteResult struct {
 	EndedBy []*TestRun `json:"-"`
 	// Listed holds the specs that have passed in the run of a FaultPlan. With -ginkgo.dry-run all do, and most never begin.
 	Listed []wire.Test `json:"-"`
+	// MapLoops holds the loops that wire.FixedMapOrder.All has affected.
+	MapLoops []wire.MapLoop `json:"-"`
 	// DataRaces holds all reports of the race detector in the run of a FaultPlan. They change neither ExitCode nor Failures.
 	DataRaces []DetectedRace `json:"-"`
 

@@ -153,6 +153,7 @@ func afterError(f races.Failed) string {
 // addRace enters and stores a race that the search has found.
 func (l *ledger) addRace(r *races.Race) {
 	f, file := Finding(l.built, r), racefile.Of(l.built, r)
+	f.Race.Culprits = r.Culprits
 	cached, err := file.Cache()
 	switch i := slices.IndexFunc(l.report.Findings, func(known finding.Finding) bool { return known.ID == r.ID }); {
 	case i >= 0: // its saved schedule fails too, so the file stays

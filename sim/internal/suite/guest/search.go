@@ -30,6 +30,7 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	installSelection(s, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.goTest()}) })
 	h.stalls = installStalls(h, s)
 	installParallel(h, s)
+	installMapOrder(h.journal, s.MapOrder)
 	h.resyncedKeys = func() int { return 0 }
 	if !s.AsPlain {
 		h.resyncedKeys = installResync(s.ResyncAt)

@@ -195,7 +195,7 @@ func (s *search) analyse(t *loop.T, a *analysis) {
 		s.interrupted = append(s.interrupted, found)
 		return
 	case a.isCutShort:
-		v = verdict{class: Undecided}
+		v = verdictSoFar(a)
 	case v.excuse != "":
 		s.Excused = withFailed(s.Excused, failedOf(a.failing, v.excuse))
 		return
@@ -241,6 +241,7 @@ func (s *search) add(a *analysis, race *Race) {
 		return
 	}
 	s.Races = append(s.Races, race)
+	pinpoint(a, race)
 	judged := a.result
 	a.shortenDelays()
 	a.relocate(race.Sides, judged)

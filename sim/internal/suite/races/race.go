@@ -28,6 +28,8 @@ type Race struct {
 	Waits []string
 	// Cause is the line to look at.
 	Cause wire.StackLine
+	// Culprits name what a fix would change, if that is known. Races of one search that share a culprit have one fix.
+	Culprits []string
 	// Also names the other tests that have failed for the same cause.
 	Also []string
 	// OtherSpecs holds the specs that the suite had besides those of Schedule. None of them is one of those under a new name.

@@ -223,6 +223,9 @@ func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
 
 // mayHaveClass reports whether a failure of some class may be the saved race. Another stall may decide what the saved one has not.
 func (r *Race) mayHaveClass(class RaceClass) bool {
+	if r.Class == ControllerBug && class == Undecided && !changesTiming(r.Schedule) { // only pinpoint decides the class of a map loop
+		return true
+	}
 	return r.Class == class || r.Class == Undecided && r.Schedule.hasOnlyStalls()
 }
 

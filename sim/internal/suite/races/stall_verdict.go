@@ -49,7 +49,7 @@ func judgeStalls(a *analysis) verdict {
 		return verdict{class: Undecided, evidence: []string{"it fails although no goroutine has come to the point of a stall"}}
 	}
 	if w := rejectedWrite(a.failing); w != nil && rejectedWrite(passing) == nil {
-		return a.blameTest(w, passing, "the API server rejects the test's own write, which the test does not repeat with a current object")
+		return a.blameTest(w, passing, rejectsOwnWrite)
 	}
 	var over time.Duration
 	for _, s := range stalls {

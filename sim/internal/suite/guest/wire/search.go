@@ -26,6 +26,8 @@ type SearchSettings struct {
 	Stalls map[string]StallPlan `json:",omitempty"`
 	// SurveysStalls makes every test report a SyncSummary, with the places at which its goroutines can stall.
 	SurveysStalls bool `json:",omitempty"`
+	// MapOrder is set in the control runs that look for a loop whose order decides a failure.
+	MapOrder *FixedMapOrder `json:",omitempty"`
 	// Folder is where the runs of one binary share work.
 	Folder string
 	// Confined is for a suite that the user has not chosen to run. The run ends if the suite asks for an existing cluster, and
