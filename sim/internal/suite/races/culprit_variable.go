@@ -26,7 +26,7 @@ func (s *BuiltSuite) racingVariables(race *wire.DataRace) (names []string) {
 		other := race.Accesses[1-i].Line()
 		for _, v := range assignedVariables(s.Module.Absolute(access.Line().File), access.Line().Line) {
 			name := fmt.Sprintf("variable %s at %s:%d", v.Name(), s.Module.Relative(source.PathOf(v.Pos())), source.Line(v.Pos()))
-			if mentions(s.Module.Absolute(other.File), other.Line, v.Name()) && !slices.Contains(names, name) {
+			if hasIdentifier(s.Module.Absolute(other.File), other.Line, v.Name()) && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}
@@ -42,7 +42,7 @@ func isDirectAccess(access wire.MemoryAccess) bool {
 	return len(access.Stack) > 0 && access.Site.Function == access.Stack[0].Function && access.Site.Line == access.Stack[0].Line
 }
 
-func mentions(path string, line int, name string) bool {
+func hasIdentifier(path string, line int, name string) bool {
 	isMention := func(id *ast.Ident) bool { return id.Name == name && source.Line(id.Pos()) == line }
 	return slices.ContainsFunc(source.Read(path), func(f *source.File) bool {
 		return slices.ContainsFunc(source.Nodes[*ast.Ident](f.File), isMention)
