@@ -29,7 +29,7 @@ func Annotations(w io.Writer, rs []Result) error {
 			replay = "\n" + oneLine(r.Replay)
 		}
 		text := truncate(Printable(strings.Join(lines, "\n")), maxAnnotation-len(replay)) + replay
-		title := oneLine(r.Scenario) + ", variant " + oneLine(r.Variant) + ": " + outcome(r)
+		title := r.title() + ": " + outcome(r)
 		fmt.Fprintf(&b, "::%s file=%s,line=%d,col=%d,title=%s::%s\n",
 			level, githubProperty(oneLine(file)), line, column, githubProperty(title), githubText(text))
 	}

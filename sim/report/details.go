@@ -25,7 +25,7 @@ func (p *printer) explain(rs []Result, o TableOptions) {
 
 // details writes everything about one result. The last line is its replay command.
 func (p *printer) details(r Result) {
-	title := fmt.Sprintf("%s, variant %s: %s", oneLine(r.Scenario), oneLine(r.Variant), outcome(r))
+	title := r.title() + ": " + outcome(r)
 	if !r.AsExpected() {
 		title = unexpected + " " + title
 	}

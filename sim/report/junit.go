@@ -100,6 +100,10 @@ func newJUnitCase(r Result) junitCase {
 			{"steps", strconv.Itoa(r.Steps)},
 		},
 	}
+	if r.IsTest {
+		c.ClassName = oneLine(r.Controller)
+		c.Name = oneLine(r.Scenario)
+	}
 	if r.AsExpected() {
 		if len(r.Doubt) > 0 {
 			c.Skipped = &junitFault{Message: oneLine(strings.Join(r.Doubt, "; ")), Type: "doubtful", Body: junitBody(r)}

@@ -95,7 +95,7 @@ func runOrRuns(n int) string {
 
 func markdownRun(r Result, details string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "\n### %s, variant %s: %s\n\n", MarkdownText(r.Scenario), MarkdownText(r.Variant), MarkdownText(outcome(r)))
+	fmt.Fprintf(&b, "\n### %s: %s\n\n", MarkdownText(r.title()), MarkdownText(outcome(r)))
 	if details != "" {
 		fence(&b, details)
 	}

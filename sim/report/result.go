@@ -48,6 +48,8 @@ type Result struct {
 	Variant     string `json:"variant"`
 	Description string `json:"-"` // the scenario's description
 	About       string `json:"-"` // a short description of the variant
+	// IsTest reports that Scenario names a Go test or a spec, and Controller its package.
+	IsTest bool `json:"-"`
 
 	Verdict  string `json:"verdict"` // Pass or Fail
 	Expected string `json:"expected"`
@@ -94,6 +96,14 @@ type Answers struct{ Why, Since, Change []Answer }
 type Answer struct {
 	Text  string
 	Lines []string
+}
+
+// title names the run.
+func (r Result) title() string {
+	if r.IsTest {
+		return oneLine(r.Controller) + " " + oneLine(r.Scenario)
+	}
+	return oneLine(r.Scenario) + ", variant " + oneLine(r.Variant)
 }
 
 // AsExpected reports whether the run has the verdict that its scenario expects.

@@ -1,12 +1,15 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/debug"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
@@ -14,11 +17,12 @@ import (
 func (a *app) debugCommand() *cobra.Command {
 	o := debug.Options{T: a.t}
 	c := &cobra.Command{
-		Use:   "debug FINDING",
+		Use:   "debug FINDING | TRACE",
 		Short: "replay a finding under Delve, and stop in the reconcile that went wrong",
 		Long: `debug replays a finding under Delve (dlv, which must be on the PATH) and stops at the
 start of the reconcile that went wrong. FINDING is a finding's ID or a scenario file.
 For the finding of a suite, it stops where the operation that is the cause returns.
+For the TRACE that vmreplay test has printed, it stops in the first failed test or in --test.
 
 Virtual time and the watchdogs stand still while the controller is stopped. The run has the
 same hash as without a debugger; if not, debug says so and exits with code 3.`,
@@ -47,17 +51,29 @@ same hash as without a debugger; if not, debug says so and exits with code 3.`,
 	c.Flags().StringVar(&o.At, "at", "", "stop right after this step instead: its number or its decision point (see: vmreplay show --steps --points)")
 	c.Flags().StringVar(&o.Listen, "listen", "", "serve VS Code or GoLand on this loopback address, such as 127.0.0.1:2345, instead of starting Delve's prompt")
 	completeSelection(c)
-	a.takesRace(c, &o.Selection, []string{"at", "listen"}, func(f namedRace) error {
-		ctx, stop := a.untilSignal()
-		r, err := debug.PrepareRace(ctx, o, f.RaceFile, f.build)
-		stop() // from here on, Ctrl-C is for Delve
-		if err != nil {
-			return err
-		}
-		defer r.Close()
-		return a.debug(r)
+	forSuites := []string{"at", "listen"}
+	a.takesRace(c, &o.Selection, forSuites, func(f namedRace) error {
+		return a.debugSuite(func(ctx context.Context) (*debug.Replay, error) {
+			return debug.PrepareRace(ctx, o, f.RaceFile, f.build)
+		})
+	})
+	a.takesTrace(c, &o.Selection, forSuites, func(test *plainrun.ChosenTest, build gotest.Options) error {
+		return a.debugSuite(func(ctx context.Context) (*debug.Replay, error) {
+			return debug.PrepareTest(ctx, o, test, build)
+		})
 	})
 	return c
+}
+
+func (a *app) debugSuite(prepare func(context.Context) (*debug.Replay, error)) error {
+	ctx, stop := a.untilSignal()
+	r, err := prepare(ctx)
+	stop() // from here on, Ctrl-C is for Delve
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	return a.debug(r)
 }
 
 // debug describes the stop, runs the session and compares its hash with that of the normal run.

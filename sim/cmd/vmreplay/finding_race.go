@@ -44,20 +44,29 @@ func (a *app) takesRace(c *cobra.Command, s *scenario.Selection, flags []string,
 		} else if f == nil {
 			return usual(c, args)
 		}
-		c.LocalFlags().VisitAll(func(flag *pflag.Flag) {
-			if flag.Changed && flag.Name != "build-flag" && !slices.Contains(flags, flag.Name) {
-				err = fmt.Errorf("--%s: expected a scenario, found %s, the finding of a suite, whose file decides how it runs: remove the flag", flag.Name, args[0])
-			}
-		})
-		if err != nil {
-			return err
+		if flag := otherFlag(c, flags); flag != "" {
+			return fmt.Errorf("--%s: expected a scenario, found %s, the finding of a suite, whose file decides how it runs: remove the flag", flag, args[0])
 		}
-		err = run(namedRace{f, args[0], gotest.Options{Streams: a.streams(), Env: a.scratch.UserEnviron(), Args: s.Trees.BuildFlags}})
+		err = run(namedRace{f, args[0], a.suiteBuild(s)})
 		if errors.Is(err, context.Canceled) {
 			return exit(exitInconclusive)
 		}
 		return err
 	}
+}
+
+// otherFlag returns the name of a given flag that is neither listed nor --build-flag, or "".
+func otherFlag(c *cobra.Command, listed []string) (name string) {
+	c.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+		if flag.Changed && flag.Name != "build-flag" && !slices.Contains(listed, flag.Name) {
+			name = flag.Name
+		}
+	})
+	return name
+}
+
+func (a *app) suiteBuild(s *scenario.Selection) gotest.Options {
+	return gotest.Options{Streams: a.streams(), Env: a.scratch.UserEnviron(), Args: s.Trees.BuildFlags}
 }
 
 // refuseRaces returns an error if an argument names the finding of a suite. expected says what the command takes.

@@ -7,6 +7,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
@@ -21,7 +23,7 @@ func (a *app) showCommand() *cobra.Command {
 		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
 	}
 	c := &cobra.Command{
-		Use:   "show PATH | ID",
+		Use:   "show PATH | ID | TRACE",
 		Short: "print the timeline of one run",
 		Long: `show replays one scenario under one variant and prints every step in virtual time:
 requests and the fields that they changed, watch events and their delay, work queue
@@ -32,7 +34,8 @@ With --object, show prints objects as YAML instead, as they are at the end of th
 --at. It then exits with 0 whatever the verdict, and with 2 if there is no such object.
 
 For a finding of vmreplay test, by its ID or its file, show prints the steps of the failing
-test, and marks the faults and the operations that race.`,
+test, and marks the faults and the operations that race. For the TRACE that vmreplay test has
+printed, it repeats that run, and prints the steps of the first failed test or of --test.`,
 		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
   vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s`,
 		Args: exactlyOne(aFinding),
@@ -82,6 +85,10 @@ test, and marks the faults and the operations that race.`,
 	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
 	completeSelection(c)
 	a.takesScenarios(c, &s, runScenarios)
-	a.takesRace(c, &s, []string{"brief", "code", "points", "steps", "quiet"}, func(f namedRace) error { return a.showRace(f, options()) })
+	forSuites := []string{"brief", "code", "points", "steps", "quiet"}
+	a.takesRace(c, &s, forSuites, func(f namedRace) error { return a.showRace(f, options()) })
+	a.takesTrace(c, &s, forSuites, func(test *plainrun.ChosenTest, build gotest.Options) error {
+		return a.showTest(test, build, options())
+	})
 	return c
 }

@@ -65,6 +65,11 @@ interrupted, or needs a longer search.`,
 				return fmt.Errorf("--stuck: expected at least 1s, found %v", o.Stuck)
 			}
 			o.Env, o.Streams = a.scratch.UserEnviron(), a.streams()
+			c.Flags().VisitAll(func(flag *pflag.Flag) {
+				if !flag.Hidden {
+					o.OwnFlags = append(o.OwnFlags, flag.Name)
+				}
+			})
 			return a.testSuites(c.Flags(), o, &flags)
 		},
 	}

@@ -73,7 +73,7 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.replay == "", "expected the ID or the file of a finding, found nothing", "replay")
 	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline")
 	reject(s.limits.Budget == 0, "shards divide a fixed search, so give them a --budget", "shard")
-	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "report", "update-baseline")
+	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "update-baseline")
 	if err == nil && f.Changed("shard") {
 		s.limits.Shard, s.limits.Shards, err = parseShard(s.shard)
 		reject(s.limits.Budget < s.limits.Shards, fmt.Sprintf("expected a round for each of %d shards, found %d", s.limits.Shards, s.limits.Budget), "budget")
@@ -117,7 +117,7 @@ func (a *app) testSuites(f *pflag.FlagSet, o gotest.Options, s *suiteFlags) (err
 			}
 			out, err = gotest.Replay(ctx, o, s.replay)
 		default:
-			return gotest.Run(ctx, o)
+			return a.runTests(ctx, o, &s.session.Reports)
 		}
 		if err != nil {
 			return 0, err

@@ -114,6 +114,9 @@ type view struct {
 	Policy     string
 }
 
+// ShowsTests reports whether the runs are the tests of a plain vmreplay test. The page then begins with the viewer.
+func (v view) ShowsTests() bool { return len(v.Runs) > 0 && v.Runs[0].IsTest }
+
 //go:embed assets
 var assets embed.FS
 
@@ -136,7 +139,7 @@ var layout = sync.OnceValue(func() *template.Template {
 	// Like the JavaScript function of the same name, visible escapes invisible characters, so that
 	// a name cannot be disguised.
 	funcs := template.FuncMap{"visible": report.Printable, "count": count}
-	return template.Must(template.New("page").Funcs(funcs).Parse(string(slices.Concat(asset("page.html"), asset("search.html"), asset("finding.html"), asset("coverage.html")))))
+	return template.Must(template.New("page").Funcs(funcs).Parse(string(slices.Concat(asset("page.html"), asset("search.html"), asset("finding.html"), asset("coverage.html"), asset("tests.html")))))
 })
 
 // asset returns an embedded file. It panics if the file is missing, which is a build error.
@@ -178,6 +181,13 @@ type entry struct {
 	Bundle      int          `json:"bundle"` // the index of the bundle that holds the run's timeline, or -1
 	// Operators are the processes whose lanes come first. They are set only for a finding of a search, and for a suite.
 	Operators []string `json:"operators,omitempty"`
+	// Test is set for a test of a plain run.
+	Test *testEntry `json:"test,omitempty"`
+}
+
+// A testEntry holds the check of a test, which the page shows even if the test has no timeline.
+type testEntry struct {
+	Checks []report.Check `json:"checks,omitempty"`
 }
 
 // anchor returns a name for a run that is stable across reports, so that links keep working.
@@ -196,6 +206,9 @@ func newEntry(i int, r Run) entry {
 	e := entry{
 		Result: r.Result, Index: i, Description: strings.Join(strings.Fields(r.Description), " "), Verdict: colour(r.Result), Note: "as expected", Why: r.Why,
 		Virtual: time.Duration(r.VirtualSeconds * float64(time.Second)).Round(time.Millisecond).String(), Hash: fmt.Sprintf("%016x", r.Hash),
+	}
+	if r.IsTest {
+		e.Test = &testEntry{Checks: r.Checks}
 	}
 	if isOfSuite(r) {
 		e.Operators = []string{r.Record.Tester}

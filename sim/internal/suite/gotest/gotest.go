@@ -35,6 +35,9 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	if err != nil {
 		return 0, err
 	}
+	if err := checkDashes(g, p.ownFlags, func() ([]listedPackage, error) { return p.listLinked(ctx, g) }); err != nil {
+		return 0, err
+	}
 	s := classify(all, p.session.Scope, g.tags())
 	record.Omissions = p.omissions(ctx, g, all, s)
 	if p.session.Scope.SkipsOthers && g.hasAny("c") {

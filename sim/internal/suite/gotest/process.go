@@ -26,6 +26,8 @@ type process struct {
 	env     []string
 	// isWrapped reports that the user's command has started this process, and may ignore its exit code.
 	isWrapped bool
+	// ownFlags is Options.OwnFlags. It is nil under a command of the user.
+	ownFlags []string
 }
 
 // windDown is how long an interrupted command gets to print its output and remove its files.

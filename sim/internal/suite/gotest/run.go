@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // The exit codes of vmreplay test.
@@ -31,6 +32,8 @@ type Options struct {
 	Args, Command []string
 	// Env is the user's environment.
 	Env []string
+	// OwnFlags names the flags of vmreplay test.
+	OwnFlags []string
 	// FakesFlag is the value of --fakes, for the line that says how to repeat the run.
 	FakesFlag []string
 	// KubernetesFlag is the value of --kubernetes.
@@ -71,6 +74,7 @@ func begin(ctx context.Context, o *Options, m mode) (_ *process, release func(),
 		SkipsOthers: o.OnlySuites || m == buildsOnly,
 	}
 	s.Kubernetes = settings.kubernetes
+	s.WritesReports = len(o.Files) > 0
 	end, err := s.create()
 	if err != nil {
 		return nil, nil, err
@@ -81,7 +85,7 @@ func begin(ctx context.Context, o *Options, m mode) (_ *process, release func(),
 		end()
 		os.RemoveAll(s.dir)
 	}
-	p := &process{Streams: o.Streams, session: s}
+	p := &process{Streams: o.Streams, session: s, ownFlags: o.OwnFlags}
 	if p.env, err = s.environment(leaveShim(o.Env)); err != nil {
 		release()
 		return nil, nil, err
@@ -97,38 +101,55 @@ func (p *process) start(ctx context.Context, o *Options) (int, error) {
 	return p.wrap(ctx, o.Command)
 }
 
-// Run runs the tests, prints the summary, replays the saved findings and returns the exit code.
-func Run(ctx context.Context, o Options) (code int, err error) {
+// Run runs the tests, prints the summary and replays the saved findings. It returns the exit code, and the runs for o.Files.
+func Run(ctx context.Context, o Options) (code int, reported []page.Run, err error) {
 	o.replaysSaved = true
 	p, release, err := begin(ctx, &o, runsTests)
 	if err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	defer release()
 	s := p.session
 	code, err = p.start(ctx, &o)
 	if err != nil && ctx.Err() == nil {
-		return 0, err
+		return 0, nil, err
 	}
 	sum := summary{options: &o, workDir: s.WorkDir, exitCode: code, interrupted: ctx.Err() != nil}
 	var unread error
 	sum.invocations, err = load[invocation](s, invocations)
 	sum.runs, unread = load[binaryRun](s, runs)
 	if err := cmp.Or(err, unread); err != nil {
-		return 0, err
+		return 0, nil, err
 	}
 	if len(sum.invocations)+len(sum.runs) == 0 && !sum.interrupted && isOtherGoCommand(o.Command) {
-		return code, nil
+		return code, nil, nil
 	}
-	if code = sum.print(o.Stderr); code != exitPassed && code != exitFailed {
-		return code, nil
+	code = sum.print(o.Stderr)
+	traced := sum.tracedCommand()
+	if len(sum.runs) > 0 {
+		if err := traced.Remember(); err != nil {
+			say(o.Stderr, "show and debug will not know this trace: "+err.Error())
+		}
 	}
 	total := sum.total()
-	if total.RunsNothing && len(sum.runs) == 0 && len(total.Omissions.BuiltForReplays) == 0 {
-		return code, nil
+	runsNothing := total.RunsNothing && len(sum.runs) == 0 && len(total.Omissions.BuiltForReplays) == 0
+	if (code == exitPassed || code == exitFailed) && !runsNothing {
+		replayed, err := s.replayAfterTests(ctx, o.withoutReports(), total.Omissions)
+		if err != nil {
+			return 0, nil, err
+		}
+		code = cmp.Or(code, replayed)
 	}
-	replayed, err := s.replayAfterTests(ctx, &o, total.Omissions)
-	return cmp.Or(code, replayed), err
+	if s.WritesReports {
+		reported = reportedRuns(ctx, &o, traced, code)
+	}
+	return code, reported, nil
+}
+
+func (o *Options) withoutReports() *Options {
+	other := *o
+	other.Files = nil
+	return &other
 }
 
 // ChangeDirectory carries out the flag -C, which the go command accepts only as the first one, and returns the other arguments.

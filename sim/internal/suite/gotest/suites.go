@@ -21,20 +21,35 @@ import (
 
 // keep lets the command run a test binary again when go test has ended, in the same folder and with the same variables.
 func (s *session) keep(folder, binary string, args suite.Args) error {
-	here, err := os.Getwd()
+	kept, err := s.describeBinary(binary, args)
 	if err != nil {
 		return err
 	}
+	if err := s.keepBinary(&kept); err != nil {
+		return err
+	}
+	return s.save(folder, kept)
+}
+
+// describeBinary returns the suite of a binary that has been started in the working directory.
+func (s *session) describeBinary(binary string, args suite.Args) (races.BuiltSuite, error) {
+	here, err := os.Getwd()
+	return races.BuiltSuite{Options: s.Options, Binary: binary, Args: args, Dir: here, Module: moduleOf(here), BuildFlags: buildFlagsOf(binary)}, err
+}
+
+// keepBinary gives a suite the variables of this process, and a copy of its binary that lasts as long as the session.
+func (s *session) keepBinary(built *races.BuiltSuite) error {
 	dir, err := os.MkdirTemp(s.dir, "binary")
 	if err != nil {
 		return err
 	}
-	kept := races.BuiltSuite{Options: s.Options, Binary: filepath.Join(dir, filepath.Base(binary)), Args: args, Dir: here, Env: os.Environ(), Module: moduleOf(here)}
-	kept.BuildFlags = buildFlagsOf(binary)
-	if err := linkOrCopy(binary, kept.Binary); err != nil {
+	kept := filepath.Join(dir, filepath.Base(built.Binary))
+	if err := linkOrCopy(built.Binary, kept); err != nil {
 		return fmt.Errorf("cannot keep the test binary for further runs: %w", err)
 	}
-	return s.save(folder, kept)
+	built.Binary = kept
+	built.Env = os.Environ()
+	return nil
 }
 
 // keptSuites returns one suite for each package and choice of tests, however many processes have run it.

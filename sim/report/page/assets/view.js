@@ -56,7 +56,7 @@ class Viewer {
       (run.warnings || []).map((w) => el('p', { class: 'warn' }, `${w.file}:${w.line}: warning: ${w.message}`)),
     ].flat().filter(Boolean);
     if (!run.record || run.record.steps.length === 0) {
-      this.root.replaceChildren(...parts, el('p', {}, 'This run has no timeline.'));
+      this.root.replaceChildren(...parts, el('p', {}, run.test && run.replay ? 'This page has no timeline of the test. The command above prints it.' : 'This run has no timeline.'));
       return;
     }
     this.part = this.second ? firstDifference(run.record, this.second.record) : undefined;
@@ -74,7 +74,7 @@ class Viewer {
 
   title(run) {
     return el('div', { class: 'title' },
-      el('h2', { id: 'viewer-title', tabindex: -1 }, searchPage && run.variant === 'none' ? run.scenario : `${run.scenario}, variant ${run.variant}`),
+      el('h2', { id: 'viewer-title', tabindex: -1 }, run.test || (searchPage && run.variant === 'none') ? run.scenario : `${run.scenario}, variant ${run.variant}`),
       el('span', { class: `tag ${run.verdict}${run.surprise ? ' surprise' : ''}` }, run.verdict),
       el('span', { class: 'soft' }, `${run.surprise ? '' : `${run.note}, `}${run.virtual} of virtual time, ${run.steps} steps, hash ${run.hash}`),
       run.replay ? el('code', { id: 'replay' }, run.replay) : null);
@@ -82,10 +82,20 @@ class Viewer {
 
   // explanation returns the faults and sentences that explain an unexpected run.
   explanation(run) {
+    if (run.test) return this.testExplanation(run);
     if (!run.surprise) return run.detail ? el('pre', { class: 'warn' }, run.detail) : null;
     if (!run.why) return [el('p', { class: 'warn' }, run.note), run.detail ? el('pre', { class: 'warn' }, run.detail) : null];
     const faults = (run.schedule || []).map((fault, i) => `${i ? 'and' : 'when'} ${fault}`);
     return el('ul', { class: 'warn', id: 'story' }, [...faults, ...run.why].map((line) => el('li', {}, line)));
+  }
+
+  // testExplanation returns the message of a failed test, and why the state did not converge.
+  testExplanation(run) {
+    const failed = (run.test.checks || []).find((c) => !c.ok);
+    return [
+      failed ? el('pre', { id: 'failure', tabindex: 0 }, failed.file ? el('b', {}, `${failed.file}:${failed.line}\n`) : null, failed.message) : null,
+      run.detail ? el('pre', { id: 'explanation', class: 'warn' }, run.detail) : null,
+    ];
   }
 
   // checks lists the checks, failed ones first.
@@ -107,7 +117,7 @@ class Viewer {
     if (!kinds.includes(s.kind)) s.kind = '';
     if (!processes.includes(s.process)) s.process = '';
     const choose = (label, name, values) => el('label', {}, label, el('select', { id: name, onchange: set(name) }, option('', 'all', !s[name]), values.map((v) => option(v, v, v === s[name]))));
-    const others = pack.runs.filter((x) => x.path === run.path && x.index !== run.index);
+    const others = pack.runs.filter((x) => !x.test && x.path === run.path && x.index !== run.index);
     const press = (id, text, title, does) => el('button', { type: 'button', id, title, onclick: does }, text);
     const dropped = r.keys.find((k) => k.missed && k.missed.length), broken = r.checks.some((c) => !c.ok);
     return el('div', { class: 'bar', role: 'group', 'aria-label': 'Timeline options' },

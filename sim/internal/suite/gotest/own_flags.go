@@ -1,0 +1,63 @@
+package gotest
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// checkDashes returns an error for a flag of vmreplay with one dash, which each test binary would reject with its whole usage
+// after the build. A test binary may also define such a flag itself, as some do with -seed.
+func checkDashes(g goArgs, ownFlags []string, listLinked func() ([]listedPackage, error)) error {
+	for _, arg := range g.rest {
+		if !strings.HasPrefix(arg, "-") {
+			continue
+		}
+		name := flagName(arg)
+		if name == "args" {
+			break
+		}
+		if !slices.Contains(ownFlags, name) {
+			continue
+		}
+		all, err := listLinked()
+		if err != nil {
+			return err
+		}
+		if !mayDefineFlag(all, name) {
+			return fmt.Errorf("-%s: expected two dashes for a flag of vmreplay: write --%[1]s, or put a flag of the tests after -args", name)
+		}
+	}
+	return nil
+}
+
+// listLinked returns the packages of a command, and all that their tests link.
+func (p *process) listLinked(ctx context.Context, g goArgs) ([]listedPackage, error) {
+	return p.goList(ctx, slices.Concat(g.only(loadFlags...), []string{"-e", "-test", "-deps", "-json=Dir,Imports,DepOnly"}, g.packages))
+}
+
+// mayDefineFlag reports whether a file that imports a package of flags has a name as an argument or a constant.
+func mayDefineFlag(all []listedPackage, name string) bool {
+	use := regexp.MustCompile(`[(,=]\s*"` + regexp.QuoteMeta(name) + `"`)
+	for _, p := range slices.Backward(all) { // the user's packages follow their dependencies
+		if p.DepOnly && !slices.Contains(p.Imports, "flag") {
+			continue
+		}
+		files, _ := os.ReadDir(p.Dir) // go test reports what cannot be read
+		for _, file := range files {
+			if filepath.Ext(file.Name()) != ".go" || p.DepOnly && strings.HasSuffix(file.Name(), "_test.go") {
+				continue
+			}
+			text, _ := os.ReadFile(filepath.Join(p.Dir, file.Name()))
+			if bytes.Contains(text, []byte(`flag"`)) && use.Match(text) {
+				return true
+			}
+		}
+	}
+	return false
+}

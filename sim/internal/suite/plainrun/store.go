@@ -1,0 +1,60 @@
+package plainrun
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+)
+
+// fileName includes the current module, because two checkouts of one repository have the same traces.
+func fileName(trace string) string {
+	module := sha256.Sum256([]byte(source.ModuleOf(userfile.Absolute("."))))
+	return fmt.Sprintf("%s-%x.json", trace, module[:4])
+}
+
+// Remember puts the command into the cache. It leaves out the variables, which may hold credentials.
+func (c *TracedCommand) Remember() error {
+	stored := TracedCommand{Trace: c.Trace}
+	for _, s := range c.Suites {
+		kept := *s
+		kept.Binary = ""
+		kept.Env = nil
+		stored.Suites = append(stored.Suites, &kept)
+	}
+	text, err := json.Marshal(stored)
+	if err != nil {
+		return err
+	}
+	return diskcache.SaveTestRun(fileName(c.Trace), text)
+}
+
+// Find returns the command whose trace an argument is, preferably one of this module. It returns nil and no error if the
+// cache has none.
+func Find(arg string) (*TracedCommand, error) {
+	if !scenario.NamesFinding(arg) { // a trace has the form of an ID
+		return nil, nil
+	}
+	paths := diskcache.TestRuns(arg + "-")
+	if len(paths) == 0 {
+		return nil, nil
+	}
+	own := slices.IndexFunc(paths, func(path string) bool { return filepath.Base(path) == fileName(arg) })
+	path := paths[max(own, 0)]
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	c := new(TracedCommand)
+	if err := json.Unmarshal(text, c); err != nil {
+		return nil, fmt.Errorf("%s: expected the record of trace %s, found a damaged file (%w): run vmreplay test again", path, arg, err)
+	}
+	return c, nil
+}

@@ -1,0 +1,73 @@
+package plainrun
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// A TracedCommand is one vmreplay test.
+type TracedCommand struct {
+	Trace  string
+	Suites []*TracedSuite
+}
+
+// A TracedSuite is the plain run of one test binary.
+type TracedSuite struct {
+	races.BuiltSuite
+	// Began is the real time at which the binary has started.
+	Began time.Time
+	// These are as in suite.SuiteResult. Only a process of ginkgo -p needs Begun.
+	Ending  suite.Ending
+	Hash    uint64
+	Elapsed time.Duration
+	Begun   []wire.Test `json:",omitempty"`
+	// Tests begins with the tests that have not passed. It lists a test once for each of its runs, and lacks the skipped ones.
+	Tests []TracedTest
+}
+
+// A TracedTest is the verdict of a test.
+type TracedTest struct {
+	wire.Test
+	// State is wire.Running if the run has ended during the test.
+	State wire.TestState
+	// Explanation is what the summary has said about the test.
+	Explanation []string `json:",omitempty"`
+}
+
+// SetResult takes the verdicts of the run.
+func (s *TracedSuite) SetResult(r *suite.SuiteResult) {
+	s.Ending = r.Ending
+	s.Hash = r.Hash
+	s.Elapsed = r.Elapsed
+	if len(r.OtherKubernetes) == 0 { // the version may come from a variable that a later command lacks
+		s.Kubernetes = r.Kubernetes
+	}
+	if s.Args.Value("ginkgo.parallel.host") != "" {
+		s.Begun = r.Begun
+	}
+	for _, f := range r.Failures {
+		s.Tests = append(s.Tests, TracedTest{Test: f.Test, State: wire.Failed})
+	}
+	for _, test := range r.Unfinished {
+		s.Tests = append(s.Tests, TracedTest{Test: test, State: wire.Running})
+	}
+	runner := runnerOfSpecs(r.Begun)
+	for _, test := range r.Successes {
+		if test.Kind != wire.SuiteNode && test != runner {
+			s.Tests = append(s.Tests, TracedTest{Test: test, State: wire.Passed})
+		}
+	}
+}
+
+// runnerOfSpecs returns the Go test that runs Ginkgo, or the zero value. Its timeline would be that of the whole suite.
+func runnerOfSpecs(begun []wire.Test) wire.Test {
+	first := slices.IndexFunc(begun, func(t wire.Test) bool { return t.Kind == wire.Spec })
+	if first <= 0 {
+		return wire.Test{}
+	}
+	return begun[first-1]
+}
