@@ -16,6 +16,7 @@ setup_file() {
   differs_page . pages/differs.html
   hostile_page . pages/hostile.html
   large_page . pages/large.html
+  tests_page "$BATS_FILE_TMPDIR" "$pages/tests.html"
   touch "$BATS_FILE_TMPDIR/started"
   node "$browser/run.mjs" "$pages" "$OUTCOMES" "$BATS_TEST_DIRNAME/../../.cache/screenshots"
 }
@@ -83,6 +84,24 @@ differs_page() {
   "$VMREPLAY" explore "$1/differs.yaml" --variant none --budget 1 --quiet --report "html=$2" >"$1/differs.out" 2>&1 || [[ $? == 1 ]]
 }
 
+# tests_page FOLDER PAGE writes the report of a plain run in which a test has HTML in its name and in its message.
+tests_page() {
+  mkdir "$1/tests"
+  cp "$checkout/fixtures/goroutines/go.mod" "$1/tests"
+  cat >"$1/tests/markup_test.go" <<END
+package markup
+
+import "testing"
+
+func TestPasses(t *testing.T) {}
+
+func TestFails(t *testing.T) {
+	t.Run("$markup", func(t *testing.T) { t.Fatal("$markup") })
+}
+END
+  "$VMREPLAY" test -C "$1/tests" --simulate --report "html=$2" >"$1/tests.out" 2>&1 || [[ $? == 1 ]]
+}
+
 # large_page FOLDER PAGE writes a report of one run with more than ten thousand events.
 large_page() {
   local events
@@ -144,6 +163,17 @@ passed() {
   cd "$BATS_TEST_TMPDIR"
   node "$BATS_TEST_DIRNAME/../browser/run.mjs" "$BATS_FILE_TMPDIR/pages" outcomes screenshots "${checks[@]}"
   for name in "${checks[@]}"; do OUTCOMES=outcomes passed "$name"; done
+}
+
+@test "the page of a plain run opens on its failed test, whose name and message stay text" { passed opens-on-the-failed-test; }
+
+# bats test_tags=night,commands
+@test "the first screen of a failed suite has the message, the explanation and the timeline" {
+  load helpers
+  cd "$BATS_TEST_TMPDIR"
+  "$VMREPLAY" test -C "$checkout/fixtures/suite" ./testdata/troubles -run Mistake --report "html=$PWD/mistakes.html" || [[ $? == 1 ]]
+  node "$checkout/hack/browser/run.mjs" . outcomes "$checkout/.cache/screenshots" explains-the-failed-test
+  OUTCOMES=outcomes passed explains-the-failed-test
 }
 
 @test "names and messages are never interpreted as HTML" { passed hostile-names; }

@@ -1,4 +1,4 @@
-// Runs the checks of checks.mjs and search.mjs in one browser. It writes a file named after each check,
+// Runs the checks of checks.mjs, search.mjs and tests.mjs in one browser. It writes a file named after each check,
 // which is empty if the check passed and holds the error otherwise. A nightly check runs only if it is named.
 // usage: node run.mjs PAGES OUTCOMES SCREENSHOTS [CHECK...]
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -7,12 +7,14 @@ import { pathToFileURL } from 'node:url';
 import { launch } from './browser.mjs';
 import { checks, nightlyChecks } from './checks.mjs';
 import { nightlySearchChecks, searchChecks } from './search.mjs';
+import { nightlyTestChecks, testChecks } from './tests.mjs';
 
 const [pages, outcomes, screenshots] = process.argv.slice(2, 5).map((p) => resolve(p));
 const chosen = process.argv.slice(5);
 for (const folder of [outcomes, screenshots]) mkdirSync(folder, { recursive: true });
 
-const usual = { ...checks, ...searchChecks }, all = { ...usual, ...nightlyChecks, ...nightlySearchChecks };
+const usual = { ...checks, ...searchChecks, ...testChecks };
+const all = { ...usual, ...nightlyChecks, ...nightlySearchChecks, ...nightlyTestChecks };
 const due = chosen.length ? chosen : Object.keys(usual);
 
 const { context, close } = await launch();

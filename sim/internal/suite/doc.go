@@ -10,6 +10,7 @@
 //   - explain says why a test has failed, from a recorded run.
 //   - races searches the tests of a suite for schedules that make them fail.
 //   - racefile stores the findings of that search, and shows their runs.
+//   - plainrun repeats a run without faults for show, debug and --report.
 //   - inventory lists the test binaries of a module, and the build tags that they need.
 //   - racereport reads the reports of Go's race detector.
 //   - testlog reads the failed tests from the log of a CI job.

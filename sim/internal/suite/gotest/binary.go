@@ -41,6 +41,10 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 			return 0, err
 		}
 	}
+	traced, err := s.traceSuite(binary, args)
+	if err != nil {
+		return 0, err
+	}
 	limited := ctx
 	if timeout, _ := time.ParseDuration(args.Value("test.timeout")); timeout > 0 { // the binary counts only virtual time
 		var cancel func()
@@ -67,6 +71,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 		record.Explanations = explainFailures(limited, t, c, r, took)
 	}
 	record.SuiteResult = *r
+	record.Traced = traced
 	if !r.HasVerdict() { // the binary itself has printed nothing about its end
 		s.printEarlyEnd(streams.Stderr, r)
 	}

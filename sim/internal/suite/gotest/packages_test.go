@@ -53,7 +53,7 @@ func listPackages(t *testing.T, args string) (selection, invocation) {
 func expectRun(t *testing.T, args string, strict bool, code int, pattern string) {
 	t.Helper()
 	var out strings.Builder
-	got, err := Run(t.Context(), Options{Args: strings.Fields(args), Env: os.Environ(), OnlySuites: true, Strict: strict, Streams: Streams{Stdout: &out, Stderr: &out}})
+	got, _, err := Run(t.Context(), Options{Args: strings.Fields(args), Env: os.Environ(), OnlySuites: true, Strict: strict, Streams: Streams{Stdout: &out, Stderr: &out}})
 	if err != nil || got != code || !regexp.MustCompile(pattern).MatchString(strings.Join(strings.Fields(out.String()), " ")) {
 		t.Errorf("%s: want exit code %d and %s, got %d, %v and\n%s", args, code, pattern, got, err, &out)
 	}

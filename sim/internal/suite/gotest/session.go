@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 )
 
 // envSession holds the folder of the session.
@@ -48,6 +49,8 @@ type session struct {
 	ReplaysSaved bool
 	// NeedsDetector adds -race to every build.
 	NeedsDetector bool
+	// WritesReports keeps each test binary, because the reports need a repetition.
+	WritesReports bool
 
 	dir string
 }
@@ -83,6 +86,8 @@ type binaryRun struct {
 	Args       suite.Args
 	// Tags are the build tags of the binary.
 	Tags string
+	// Traced has the settings of the run, and none of its results.
+	Traced *plainrun.TracedSuite
 	// NoCluster is as in suite.Options.
 	NoCluster bool
 	// Explanations are about the first few failures.

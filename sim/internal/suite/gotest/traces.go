@@ -52,7 +52,11 @@ func (s *summary) tracedCommand() *plainrun.TracedCommand {
 func (r *binaryRun) explanationOf(test plainrun.TracedTest, workDir string) []string {
 	switch test.State {
 	case wire.Failed:
-		return r.explained(suite.FailedTest{Test: test.Test}).Report.Lines()
+		e := r.explained(suite.FailedTest{Test: test.Test})
+		if e.Report != nil && e.OnlyNeighbours {
+			return append(e.Report.Lines(), "these lines come from a run of a part of the suite, so random names may differ from those of the timeline")
+		}
+		return e.Report.Lines()
 	case wire.Running:
 		return append([]string{describeEnding(&r.SuiteResult, workDir)}, describeHangs(r.Hangs, workDir)...)
 	}

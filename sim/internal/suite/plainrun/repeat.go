@@ -33,7 +33,6 @@ func (s *TracedSuite) plainInvocation() suite.Invocation {
 // starts at the first test, because a test may depend on those before it.
 func (s *TracedSuite) repetition(awaited, shown []*ChosenTest) suite.Invocation {
 	c := s.plainInvocation().Repetition(&suite.SuiteResult{Begun: s.Begun})
-	c.Plan.AsPlain = true
 	c.Plan.KeepsPassed = true
 	c.Plan.Shown = []string{}
 	for _, t := range shown {
