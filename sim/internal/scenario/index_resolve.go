@@ -85,7 +85,7 @@ func inProject(id string) (string, error) {
 func requireOne(id string, all []*Record) error {
 	switch len(all) {
 	case 0:
-		return fmt.Errorf("%s: expected a file or the ID of a saved finding, found neither on this machine: repeat the search that reported it, which saves it. An upgrade hazard is not saved: its Replay line has the vmreplay diff that shows it", id)
+		return fmt.Errorf("%s: expected a file or the ID of a saved finding, found neither on this machine: repeat the search that reported it, which saves it. An upgrade hazard is not saved: its Replay line has the vmreplay diff that shows it. A trace of vmreplay test works only with show and debug, on the machine that ran the tests", id)
 	case 1:
 		return nil
 	}
