@@ -15,9 +15,13 @@ import (
 // mayDependOnVersion reports whether another version of Kubernetes might not have rejected an object as invalid, or might
 // have told a test so in other words. Every version rejects an invalid name or label, the change of an immutable field, and
 // what the schema of a CRD forbids.
-func (s *server) mayDependOnVersion(r *engine.Request, rejection []byte) bool {
+func (s *server) mayDependOnVersion(r *engine.Request, rejection *engine.Response) bool {
+	body := rejection.Body
+	if rejection.JSON != nil { // most clients ask for built-in kinds in protobuf
+		body = rejection.JSON()
+	}
 	var status metav1.Status
-	if json.Unmarshal(rejection, &status) != nil || status.Details == nil {
+	if json.Unmarshal(body, &status) != nil || status.Details == nil {
 		return false
 	}
 	if s.isCustomGroup(status.Details.Group) && r.Process != wire.ActorTest {

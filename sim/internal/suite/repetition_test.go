@@ -49,6 +49,9 @@ func TestRejectionsThatMayDependOnTheVersion(t *testing.T) {
 	} {
 		causes := field.ErrorList{field.Invalid(field.NewPath(c.path), "", c.detail)}
 		body, _ := json.Marshal(errors.NewInvalid(schema.GroupKind{Group: c.group}, "one", causes).Status())
-		expectEqual(t, c.actor+" "+c.path, s.mayDependOnVersion(&engine.Request{Process: c.actor}, body), c.want)
+		request := &engine.Request{Process: c.actor}
+		expectEqual(t, c.actor+" "+c.path, s.mayDependOnVersion(request, &engine.Response{Body: body}), c.want)
+		inProtobuf := &engine.Response{Body: []byte("k8s\x00"), JSON: func() []byte { return body }}
+		expectEqual(t, c.actor+" "+c.path+" in protobuf", s.mayDependOnVersion(request, inProtobuf), c.want)
 	}
 }

@@ -68,7 +68,7 @@ func (s *server) Serve(r *engine.Request) *engine.Response {
 	before := s.api.Version()
 	response := s.api.Serve(r)
 	switch {
-	case response.Status == http.StatusUnprocessableEntity && s.mayDependOnVersion(r, response.Body):
+	case response.Status == http.StatusUnprocessableEntity && s.mayDependOnVersion(r, response):
 		s.remark(wire.Remark{Kind: wire.Rejected, Subject: s.Describe(r).Kind})
 	case response.Status == http.StatusNotImplemented:
 		s.remark(wire.Remark{Kind: wire.Unsupported, Subject: r.Method + " " + r.Asked()})
