@@ -66,7 +66,6 @@ func CheckTiming(ctx context.Context, t *testing.T, c Invocation, r *SuiteResult
 		running.Go(func() { controls[i] = control(ctx, t, c, timing, failures) })
 	}
 	running.Wait()
-	var sensitive []FailedTest
 	for i := range r.Failures {
 		f := &r.Failures[i]
 		if f.HasDataRace() {
@@ -74,16 +73,25 @@ func CheckTiming(ctx context.Context, t *testing.T, c Invocation, r *SuiteResult
 		}
 		for k, timing := range timings {
 			if passes, reached := controls[k][f.Test]; passes && f.PassesWith == Usual {
-				f.PassesWith, sensitive = timing, append(sensitive, *f)
+				f.PassesWith = timing
 			} else if reached && !passes {
 				f.FailsWith = append(f.FailsWith, timing)
 			}
 		}
 	}
-	again := control(ctx, t, c, Usual, sensitive) // the failed run may have left a file with which any run passes
+}
+
+// ConfirmTiming follows CheckTiming. The failed run may have left a file with which any run passes, so it repeats the
+// failures that seem sensitive to timing with the usual timing. It leaves out those that have already failed in such a run.
+func ConfirmTiming(ctx context.Context, t *testing.T, c Invocation, r *SuiteResult, failedAgain []wire.Test) {
+	unconfirmed := slices.DeleteFunc(slices.Clone(r.Failures), func(f FailedTest) bool {
+		return f.PassesWith == Usual || slices.Contains(failedAgain, f.Test)
+	})
+	again := control(ctx, t, c, Usual, unconfirmed)
 	for i := range r.Failures {
 		if f := &r.Failures[i]; again[f.Test] {
-			f.PassesWith, f.PassesAgain = Usual, true
+			f.PassesWith = Usual
+			f.PassesAgain = true
 		}
 	}
 }

@@ -66,9 +66,8 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	here, _ := os.Getwd() // the binary could not have started without it
 	record := binaryRun{Package: relativeTo(s.WorkDir, here), Invocation: os.Getenv(envInvocation), Args: args, Tags: buildSetting(binary, "-tags"), NoCluster: s.NoCluster}
 	if r.HasVerdict() && len(r.Failures) > 0 && !s.NoCluster { // the control runs delay requests
-		suite.CheckTiming(limited, t, c, r)
 		c.Module = moduleOf(here)
-		record.Explanations = explainFailures(limited, t, c, r, took)
+		record.Explanations = examineFailures(limited, t, c, r, took)
 	}
 	record.SuiteResult = *r
 	record.Traced = traced

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -35,12 +36,36 @@ type explainedFailure struct {
 	Report *explain.FailureReport
 }
 
-// explainFailures repeats a run with recording, which would slow a passing run down. took is the real time of the first run.
+// examineFailures makes the control runs and the recorded repetition at the same time, so that the user waits only for the
+// slowest. It adds the verdicts of the control runs to r. took is the real time of the first run.
+func examineFailures(ctx context.Context, t *testing.T, c suite.Invocation, r *suite.SuiteResult, took time.Duration) []explainedFailure {
+	first := *r
+	first.Failures = slices.Clone(r.Failures) // CheckTiming writes to those of r
+	var controls sync.WaitGroup
+	controls.Go(func() { suite.CheckTiming(ctx, t, c, r) })
+	all := explainFailures(ctx, t, c, &first, took)
+	controls.Wait()
+	suite.ConfirmTiming(ctx, t, c, r, failedAgain(all))
+	return all
+}
+
+// failedAgain returns the tests that have failed in a repetition of the whole run. In a part of the suite, a test may fail
+// for lack of an earlier one.
+func failedAgain(all []explainedFailure) (tests []wire.Test) {
+	for _, e := range all {
+		if e.State == wire.Failed && !e.OnlyNeighbours {
+			tests = append(tests, e.Test)
+		}
+	}
+	return tests
+}
+
+// explainFailures repeats a run with recording, which would slow a passing run down.
 func explainFailures(ctx context.Context, t *testing.T, c suite.Invocation, r *suite.SuiteResult, took time.Duration) (all []explainedFailure) {
 	var failures []suite.FailedTest
 	for _, f := range r.Failures {
 		isListed := slices.ContainsFunc(failures, func(other suite.FailedTest) bool { return other.Test == f.Test })
-		if len(failures) < maxExplained && !isListed && f.Kind != wire.SuiteNode && !f.PassesAgain && !f.HasDataRace() {
+		if len(failures) < maxExplained && !isListed && f.Kind != wire.SuiteNode && !f.HasDataRace() {
 			failures = append(failures, f)
 		}
 	}
@@ -92,6 +117,8 @@ func (r *binaryRun) explanation(f suite.FailedTest, workDir string) []string {
 	}
 	switch {
 	case e.Test != f.Test, e.State == wire.Failed && e.Report == nil:
+		return nil
+	case f.PassesAgain: // a note of the summary says so
 		return nil
 	case e.State == wire.Passed:
 		return []string{fmt.Sprintf("%s is not explained, because it passes in %s", name, repetition)}
