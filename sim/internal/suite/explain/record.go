@@ -18,7 +18,7 @@ import (
 type record struct {
 	test  *suite.TestRun
 	trace *engine.Trace
-	// operations are the requests and reads of the test and its controllers, without those of Events.
+	// operations are the requests and reads of the test and its controllers, without background work.
 	operations []*suite.Operation
 	errors     []suite.ReconcileError
 	steps      map[engine.Point]*engine.Step
@@ -43,10 +43,7 @@ func newRecord(result *suite.SuiteResult, test *suite.TestRun) *record {
 	if r.trace == nil {
 		return nil
 	}
-	r.operations = filter(test.Operations, func(o *suite.Operation) bool {
-		isBackground := o.IsEvent() || o.Point.Verb == "watch" || !o.ByTest() && state.IsHeartbeat(o.Object, nil)
-		return !isBackground
-	})
+	r.operations = slices.DeleteFunc(slices.Clone(test.Operations), isBackground)
 	senders := map[engine.Point]*suite.Operation{}
 	for _, t := range result.Tests {
 		r.errors = append(r.errors, t.Errors...) // of parallel tests, any may have got an error
@@ -67,6 +64,14 @@ func newRecord(result *suite.SuiteResult, test *suite.TestRun) *record {
 		}
 	}
 	return r
+}
+
+// isBackground reports whether an operation says nothing about a failure: a watch or its event, a discovery request, the
+// work of envtest itself, or a controller's Lease or Event.
+func isBackground(o *suite.Operation) bool {
+	isWatch := o.IsEvent() || o.Point.Verb == "watch"
+	isHeartbeat := !o.ByTest() && state.IsHeartbeat(o.Object, nil)
+	return isWatch || isHeartbeat || o.SetUp || o.Object.Kind == ""
 }
 
 // isDirect reports whether an operation comes from code under test that a test has called: from a method Reconcile, or from

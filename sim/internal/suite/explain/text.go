@@ -25,7 +25,7 @@ func (r *FailureReport) Lines() (lines []string) {
 	if r == nil {
 		return nil
 	}
-	lines = append(lines, fmt.Sprintf("it fails at %s, %s after its start", r.Place, check.FormatTime(r.At)))
+	lines = append(lines, r.failureLine())
 	lines = append(lines, r.subjectLines()...)
 	if len(r.DirectCall) > 0 {
 		stack := r.DirectCall[0].Stack
@@ -44,6 +44,14 @@ func (r *FailureReport) Lines() (lines []string) {
 		lines = append(lines, "refused: "+a.String())
 	}
 	return lines
+}
+
+func (r *FailureReport) failureLine() string {
+	at := check.FormatTime(r.At)
+	if r.Place.File == "" { // the recording learns of such a failure only when the test has ended
+		return fmt.Sprintf("the test ends %s after its start without a failed assertion, as with a SpecTimeout, so the steps below may be those of its clean-up", at)
+	}
+	return fmt.Sprintf("the test fails at %s, %s after its start", r.Place, at)
 }
 
 func (r *FailureReport) subjectLines() []string {

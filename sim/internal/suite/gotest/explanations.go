@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -152,14 +151,15 @@ func (s *summary) explanations() (lines []string) {
 			shown++
 		}
 	}
-	if len(seen) == 0 || s.interrupted {
+	endsInATest := slices.ContainsFunc(s.runs, func(r binaryRun) bool { return r.HasVerdict() && len(r.Unfinished) > 0 })
+	if s.interrupted || len(seen) == 0 && !endsInATest {
 		return lines
 	}
 	command := "vmreplay show " + s.trace()
-	if len(seen) == 1 {
+	if len(seen) <= 1 {
 		return append(lines, "to see each step of the failed test: "+command)
 	}
-	return append(lines, fmt.Sprintf("to see each step of the first of %s, or of another with --test NAME: %s", render.Plural(len(seen), "failed test"), command))
+	return append(lines, fmt.Sprintf("%d tests have failed; to see each step of the first (--test NAME chooses another): %s", len(seen), command))
 }
 
 // mayFailForRejection reports whether a test may have failed for a rejection that depends on the version of Kubernetes.

@@ -70,6 +70,9 @@ func TestExplanationsOfKeys(t *testing.T) {
 			s.queue(lockstep.QueueRateLimited, "30s")
 			s.queue(lockstep.QueueDone, "")
 		}, []string{"is due at 31s", "back-off of 30s", "(403: not allowed), in save", "the error of 1 reconcile: cannot save"}},
+		"no assertion": {func(s *scriptedTest) {
+			s.Failure = &wire.FailedAssertion{Message: "timeout"}
+		}, []string{"the test ends 10s after its start without a failed assertion"}},
 		"running": {func(s *scriptedTest) { s.queue(lockstep.QueueGet, "") }, []string{"has been reconciling since 0s"}},
 		"never enqueued": {func(s *scriptedTest) {
 			s.now = time.Second
@@ -123,5 +126,24 @@ func TestOnlyAFailureOfTheWholeRepetitionSavesAControlRun(t *testing.T) {
 	})
 	if len(got) != 1 || got[0].Name != "fails" {
 		t.Errorf("expected only the first test, found %v", got)
+	}
+}
+
+func TestLibrariesDoNotMakeATestsLastRead(t *testing.T) {
+	s := &scriptedTest{TestRun: suite.TestRun{End: time.Minute, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
+	s.request(wire.ActorTest, "get", 200, nil)
+	s.request(wire.ActorTest, "get", 200, nil)
+	s.Operations[0].SetUp = true
+	s.Operations[1].Object = engine.Ref{} // discovery
+	if report := explain.Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun); report != nil {
+		t.Errorf("expected no explanation, found %q", report.Lines())
+	}
+}
+
+func TestACrashNamesTheCommandForItsSteps(t *testing.T) {
+	crash := suite.SuiteResult{Ending: suite.Crashed, Unfinished: []wire.Test{{Name: "TestOne"}}}
+	s := &summary{runs: []binaryRun{{SuiteResult: crash}}}
+	if lines := s.explanations(); len(lines) != 1 || !strings.HasSuffix(lines[0], "vmreplay show "+s.trace()) {
+		t.Errorf("expected only the command, found %q", lines)
 	}
 }
