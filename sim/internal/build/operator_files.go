@@ -48,7 +48,6 @@ func (o *OperatorBuild) newTarget(changes ChangedFiles, isInstrumented bool) (*o
 	if err := o.addBinding(t); err != nil {
 		return nil, err
 	}
-	t.dropPackagingTags(o.Builder.Go.Flags)
 	sources, err := o.sources()
 	if err != nil {
 		return nil, err
@@ -69,6 +68,7 @@ func (o *OperatorBuild) newTarget(changes ChangedFiles, isInstrumented bool) (*o
 	}
 	in, _ := o.inputsWith(changes) // the compiler explains this error better
 	t.imports = in.packages
+	t.dropPackagingTags(o.Builder.Go.Flags, in.paths)
 	return t, nil
 }
 
