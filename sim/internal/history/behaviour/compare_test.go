@@ -157,12 +157,12 @@ func TestSecretsAreHiddenWhereverTheyAreCopied(t *testing.T) {
 
 func TestANameStaysAlthoughASecretRepeatsIt(t *testing.T) {
 	for _, c := range []struct {
-		key, image string
+		key, group string
 		isShown    bool
 	}{{"type", "rabbitmq", true}, {"password", "rabbitmq", false}, {"type", "other", false}} {
 		found := behaviour.Compare(play(t, func(s *script) {
 			s.operator("Secret s", "data: {"+c.key+": cmFiYml0bXE=}")
-			s.operator("Job j", "spec: {image: "+c.image+", container: "+s.either("main", "rabbitmq")+"}")
+			s.operator("Job j", "apiVersion: "+c.group+".com/v1, spec: {image: rabbitmq, container: "+s.either("main", "rabbitmq")+"}")
 		}), nil)
 		if text := fmt.Sprint(found.Lines()); len(found) != 1 || strings.Contains(text, "rabbitmq") != c.isShown {
 			t.Errorf("%+v: got %s", c, text)

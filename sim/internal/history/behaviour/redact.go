@@ -29,7 +29,7 @@ func (d Delta) redact(attempts []SeededPair) {
 	}
 }
 
-// secrets returns every revision of the run's Secrets, without the words that other objects have in their names.
+// secrets returns every revision of the run's Secrets, without the words that other objects have in their kinds and API groups.
 func (r *Observation) secrets() []map[string]any {
 	var all, public []map[string]any
 	add := func(changes []engine.Change) {

@@ -7,11 +7,12 @@ import (
 )
 
 // WithoutPublicWords returns copies of some Secrets without the values that hide nothing, such as "type: rabbitmq". Such a value is
-// a plain word in the name, kind, API group or image of one of the public objects, and its key is not named like a credential.
+// a plain word in the kind or API group of one of the public objects, and its key is not named like a credential.
+// Names and images prove nothing, because an operator may have copied a secret into them.
 func WithoutPublicWords(secrets, public []map[string]any) (all []map[string]any) {
-	var known names
+	known := names{words: map[string]bool{}}
 	for _, o := range public {
-		known.learn(o)
+		known.learnWords(jsonobj.String(o, "kind"), jsonobj.String(o, "apiVersion"))
 	}
 	for _, secret := range secrets {
 		data := maps.Clone(jsonobj.Map(secret, "data"))
