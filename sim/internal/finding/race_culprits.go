@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// foldByCulprit returns one finding for all races that share a culprit. Only views are folded: a report keeps each race
+// foldByCulprit returns one finding for all races that share a culprit. Only summaries are folded: reports and SARIF keep each race
 // under its own ID, so a baseline or a saved file accepts exactly the races that it names.
 func foldByCulprit(all []Finding) (folded []Finding) {
 	isTaken := make([]bool, len(all))
@@ -28,9 +28,12 @@ func foldByCulprit(all []Finding) (folded []Finding) {
 	return folded
 }
 
-// haveOneFix keeps new, known and doubtful races apart, so that none hides another.
+// haveOneFix keeps the classes apart, and also new, known and doubtful races, so that none hides one that fails the command.
 func haveOneFix(a, b *Finding) bool {
-	if a.Race == nil || b.Race == nil || (a.Known == nil) != (b.Known == nil) || a.Doubt != b.Doubt {
+	if a.Race == nil || b.Race == nil {
+		return false
+	}
+	if a.Race.Class != b.Race.Class || (a.Known == nil) != (b.Known == nil) || a.Doubt != b.Doubt {
 		return false
 	}
 	return slices.ContainsFunc(a.Race.Culprits, func(culprit string) bool { return slices.Contains(b.Race.Culprits, culprit) })

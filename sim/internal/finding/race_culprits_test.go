@@ -32,3 +32,12 @@ func TestRacesWithOneCulpritAreOneFinding(t *testing.T) {
 		}
 	}
 }
+
+func TestARaceOfATestHidesNoBug(t *testing.T) {
+	race := func(class string) Finding {
+		return Finding{ID: class, Race: &RaceDetails{Class: class, Culprits: []string{"x"}}}
+	}
+	if got := foldByCulprit([]Finding{race("test"), race("controller")}); len(got) != 2 {
+		t.Errorf("want both findings, got %+v", got)
+	}
+}

@@ -27,7 +27,14 @@ func Text(reports []*Report, verbose bool, width int) string {
 }
 
 // Summarize returns the reports as every format shows them, with the findings ranked and numbered.
-func Summarize(reports []*Report) *render.Summary { return render.Summarize(views(reports)) }
+func Summarize(reports []*Report) *render.Summary {
+	folded := make([]*Report, len(reports))
+	for i, r := range reports {
+		folded[i] = new(*r)
+		folded[i].Findings = foldByCulprit(r.Findings)
+	}
+	return render.Summarize(views(folded))
+}
 
 // Summary writes Markdown: at most ten lines on the findings that are new, gone and known, and then the
 // worst new findings in full.
@@ -77,8 +84,8 @@ func views(reports []*Report) []render.SearchSummary {
 		if len(r.Shards) == r.Of { // only when all shards are merged: a missing shard may have evaluated these checks
 			s.NeverEvaluated, s.NeverTrue = r.Coverage.NeverJudged, r.Coverage.NeverReached
 		}
-		for _, f := range foldByCulprit(r.Findings) {
-			s.Findings = append(s.Findings, *r.View(&f))
+		for i := range r.Findings {
+			s.Findings = append(s.Findings, *r.View(&r.Findings[i]))
 		}
 		for i := range r.NoVerdict {
 			s.Inconclusive = append(s.Inconclusive, *r.noVerdictView(&r.NoVerdict[i]))
