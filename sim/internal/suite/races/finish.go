@@ -21,7 +21,8 @@ func unfinishedRace(s *search, test wire.Test, f *wire.FailedAssertion, schedule
 
 // Finish analyses an unfinished race. The suite must have the seed of the search. The report has either the finished
 // race, whose ID may differ, or the failure among Excused or Unrepeatable. It has neither after an interrupt, if the
-// schedule passes, or if the test now fails in a plain run. Finish uses the options Run and Jobs.
+// schedule passes, if the binary lacks a capability, or if the test now fails in a plain run.
+// Finish uses the options Run and Jobs.
 func Finish(ctx context.Context, built *BuiltSuite, race *Race, o Options) (*SuiteReport, error) {
 	s := newSearch(built, o)
 	o.Run = built.RunnerFor(race, o.Run)
@@ -29,7 +30,10 @@ func Finish(ctx context.Context, built *BuiltSuite, race *Race, o Options) (*Sui
 	err := (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) {
 		r := runSchedule(t, seeker, race.Schedule)
 		test := r.Test(race.Schedule.Last().Name)
-		if test == nil || test.Failure == nil || !r.HasVerdict() || MissingForSearch(r) != nil {
+		if test == nil || test.Failure == nil || !r.HasVerdict() {
+			return
+		}
+		if MissingForSearch(r) != nil || r.Missing.Among(race.Schedule.neededForSimilar()...) != nil { // a bug might be excused
 			return
 		}
 		s.maxOperations = maxGrowth*r.Operations + extraOperations

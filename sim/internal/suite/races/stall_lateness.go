@@ -11,16 +11,14 @@ import (
 // evidenceOfTestRace returns the observation that makes a lasting stall a race of the test, or "". passing is the surveyed
 // test without faults.
 func evidenceOfTestRace(a *analysis, stalls []wire.AppliedStall, passing *suite.TestRun) string {
-	if f := a.failing.Failure; f.IsCrash || f.Deadlock != nil { // the code may have to survive any order of calls
-		return ""
-	}
 	if holdsForAll(stalls, isInTestCodeOnly) {
-		return "only a goroutine of the test is late, outside the code under test, and the test does not wait for that goroutine"
+		return "only a goroutine of the test is late, outside the code under test: the test relies on that goroutine's speed"
 	}
 	if len(stalls) > 1 || !stallsOnlyTest(stalls) {
 		return ""
 	}
-	// The test has stalled within the code under test. If a stall between two calls does as well, no call was torn apart.
+	// The test has stalled within the code under test. If it also fails after a stall at the start of a call, the
+	// failure needs no interleaving within a call.
 	for _, start := range callStarts(stalls[0], a.failing, passing) {
 		moved := fault.Schedule{{Point: start.Point().String(), Delay: stalls[0].Delay}}
 		fails := a.fails(a.schedule.withoutFaults().withFaults(len(a.schedule.Entries)-1, moved))

@@ -72,7 +72,13 @@ func judgeStalls(a *analysis) verdict {
 	if v.class != Undecided {
 		return v
 	}
-	if f := a.failing.Failure; limit.Length == 0 && a.failing.End >= over && !f.IsCrash && f.Deadlock == nil {
+	if f := a.failing.Failure; f.IsCrash || f.Deadlock != nil { // the code may have to survive any order of calls
+		return v
+	}
+	if limit.Length > 0 && !stallsOnlyTest(stalls) { // the test waits in vain, as it would for a wake-up that the code has lost
+		return v
+	}
+	if a.failing.End >= over {
 		isCured := isCuredByWaiting(a, stalls)
 		if isCured {
 			return verdict{class: TestRace, evidence: []string{"the test passes if it gives the late goroutine the time to catch up"}}
