@@ -133,7 +133,7 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 	}
 	for _, a := range found.Advice {
 		l.note(noteAdvice, exitPassed, "%s", a.Text)
-		l.offerReplay(a.Race, "shows when")
+		l.offerReplay(a.Race, "shows its trigger")
 	}
 	// The findings come last, because a full cache drops its oldest entries.
 	for _, race := range found.Races {

@@ -44,7 +44,8 @@ func Replay(ctx context.Context, o Options, idOrFile string) (*SearchOutcome, er
 	f, err = l.finish(ctx, f)
 	if err != nil {
 		return nil, err
-	} else if f == nil {
+	}
+	if f == nil {
 		return conclude(ctx, &o, []*ledger{l}), nil
 	}
 	s.Seed = f.Race.Schedule.Seed

@@ -114,15 +114,11 @@ func adviceIn(r *suite.SuiteResult, s *BuiltSuite, race *Race) *wire.FailedAsser
 // advises on. Shrinking and timelines then treat that conduct like any failure.
 func seekingAdvice(run CaseRunner, s *BuiltSuite, race *Race) CaseRunner {
 	return func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
-		plan := *c.Plan
-		last := plan.Until
-		plan.Until = "" // a controller goes on during the suite's clean-up
-		c.Plan = &plan
-		r, err := run(ctx, c)
+		r, err := run(ctx, withCleanUp(c))
 		if err != nil {
 			return nil, err
 		}
-		test := r.Test(last)
+		test := r.Test(c.Plan.Until)
 		if failure := adviceIn(r, s, race); failure != nil && test != nil && test.State != wire.Skipped {
 			test.State = wire.Failed
 			test.Failure = failure

@@ -42,11 +42,8 @@ func functionsOf(race *wire.DataRace) [2]string {
 // had that race. The first of the criteria that any race meets decides.
 func seekingDataRace(run CaseRunner, criteria ...func(*wire.DataRace) bool) CaseRunner {
 	return func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
-		plan := *c.Plan
-		last := plan.Until
-		plan.Until = "" // the race may be in the suite's clean-up
-		c.Plan = &plan
-		r, err := run(ctx, c)
+		last := c.Plan.Until
+		r, err := run(ctx, withCleanUp(c))
 		if err != nil {
 			return nil, err
 		}
@@ -68,6 +65,13 @@ func seekingDataRace(run CaseRunner, criteria ...func(*wire.DataRace) bool) Case
 	}
 }
 
+// withCleanUp returns a run that goes on after its last test, because the suite's clean-up may have a data race or a hot loop too.
+func withCleanUp(c suite.Invocation) suite.Invocation {
+	c.Plan = new(*c.Plan)
+	c.Plan.Until = ""
+	return c
+}
+
 func failWith(test *suite.TestRun, found suite.DetectedRace) {
 	test.State = wire.Failed
 	test.Failure = found.Failure
@@ -77,9 +81,8 @@ func failWith(test *suite.TestRun, found suite.DetectedRace) {
 // testFor returns the test with which a schedule for a data race ends, or nil if no test has run. For a race in the suite's
 // set-up or clean-up, that is the last test to begin before the report, or else the first.
 func testFor(r *suite.SuiteResult, found suite.DetectedRace) (nearest *suite.TestRun) {
-	for _, test := range r.Tests {
+	for _, test := range testsThatRan(r) {
 		switch {
-		case test.Kind == wire.SuiteNode || test.HasSpecs || test.State == wire.Skipped:
 		case test == found.Test:
 			return test
 		case nearest == nil || test.Start <= found.At:

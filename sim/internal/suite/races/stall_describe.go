@@ -67,7 +67,7 @@ func explainStalls(a *analysis, r *Race) {
 		}
 	}
 	late := sideOfVisit(test, &stall.SyncVisit)
-	assertion := Contender{Text: "the test fails", Stack: f.Stack}
+	assertion := failedAssertion(r)
 	switch {
 	case stall.Overtaker != nil:
 		r.Sides = []Contender{sideOfVisit(test, stall.Overtaker), late}
