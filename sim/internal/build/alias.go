@@ -40,9 +40,13 @@ func (b *Builder) editableDir(files *overlay, module *gocmd.ListedModule, dir st
 	// graph keep their requirements.
 	modules := b.Go.ModuleFiles()
 	if work := modules["go.work"]; work != "" {
-		return alias, editWorkFile(files, work, func(f *modfile.WorkFile) error { return f.AddReplace(module.Path, module.Version, alias, "") })
+		return alias, editModuleFile(files, work, modfile.ParseWork, func(f *modfile.WorkFile) (*modfile.FileSyntax, error) {
+			return f.Syntax, f.AddReplace(module.Path, module.Version, alias, "")
+		})
 	}
-	return alias, editModFile(files, modules["go.mod"], func(f *modfile.File) error { return f.AddReplace(module.Path, module.Version, alias, "") })
+	return alias, editModuleFile(files, modules["go.mod"], modfile.Parse, func(f *modfile.File) (*modfile.FileSyntax, error) {
+		return f.Syntax, f.AddReplace(module.Path, module.Version, alias, "")
+	})
 }
 
 // canAddModule reports whether go.mod alone selects the modules of the build, and can name a module with this path.
@@ -61,42 +65,30 @@ func (b *Builder) addModule(files *overlay, modulePath string) (string, error) {
 	dir := filepath.Join(aliasRoot, path.Base(modulePath))
 	// Any module may require one of this version, and the go command then need not load the whole module graph.
 	files.put(filepath.Join(dir, "go.mod"), []byte("module "+modulePath+"\n\ngo 1.17\n"), "go.mod")
-	return dir, editModFile(files, b.Go.ModuleFiles()["go.mod"], func(f *modfile.File) error {
+	return dir, editModuleFile(files, b.Go.ModuleFiles()["go.mod"], modfile.Parse, func(f *modfile.File) (*modfile.FileSyntax, error) {
 		f.AddNewRequire(modulePath, version, false)
-		return f.AddReplace(modulePath, version, dir, "")
+		return f.Syntax, f.AddReplace(modulePath, version, dir, "")
 	})
 }
 
-func editModFile(files *overlay, path string, edit func(*modfile.File) error) error {
-	text, err := files.read(path)
-	if err != nil {
-		return err
-	}
-	parsed, err := modfile.Parse(path, text, nil)
-	if err != nil {
-		return err
-	}
-	if err := edit(parsed); err != nil {
-		return err
-	}
-	parsed.Cleanup()
-	files.put(path, modfile.Format(parsed.Syntax), path)
-	return nil
-}
+// A moduleParser is modfile.Parse or modfile.ParseWork.
+type moduleParser[F any] func(path string, text []byte, fix modfile.VersionFixer) (F, error)
 
-func editWorkFile(files *overlay, path string, edit func(*modfile.WorkFile) error) error {
+// editModuleFile changes a go.mod or a go.work in the overlay. edit returns the syntax of the file that it has changed.
+func editModuleFile[F any](files *overlay, path string, parse moduleParser[F], edit func(F) (*modfile.FileSyntax, error)) error {
 	text, err := files.read(path)
 	if err != nil {
 		return err
 	}
-	parsed, err := modfile.ParseWork(path, text, nil)
+	parsed, err := parse(path, text, nil)
 	if err != nil {
 		return err
 	}
-	if err := edit(parsed); err != nil {
+	syntax, err := edit(parsed)
+	if err != nil {
 		return err
 	}
-	parsed.Cleanup()
-	files.put(path, modfile.Format(parsed.Syntax), path)
+	syntax.Cleanup()
+	files.put(path, modfile.Format(syntax), path)
 	return nil
 }
