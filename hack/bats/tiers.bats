@@ -75,12 +75,18 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
 
 @test "a target runs at the same time as a command, prints after it, and fails if either does" {
   mkfifo meeting
-  printf 'passes:\n\t@echo target; timeout 60 cat meeting\nfails:\n\t@false\nslow:\n\t@sleep 0.3; echo ended\n' >Makefile
+  printf 'passes:\n\t@echo target; timeout 60 cat meeting\nfails:\n\t@false\nlate:\n\t@echo waiting; timeout 60 cat meeting; echo ended\n' >Makefile
   run -0 "$checkout/hack/beside.sh" passes timeout 60 sh -c ': >meeting; echo command'
   assert_output $'command\ntarget'
   run -1 "$checkout/hack/beside.sh" fails true
   assert_line 'failed: make fails'
-  run -1 "$checkout/hack/beside.sh" slow false
+
+  # The target's first line appears after the command has failed, and only then may the target end.
+  outlast_command() (
+    set -o pipefail
+    "$checkout/hack/beside.sh" late false 2>&1 | { read -r && timeout 60 sh -c ': >meeting' && cat; }
+  )
+  run -1 outlast_command
   assert_output $'ended\nfailed: false'
 }
 
