@@ -138,6 +138,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 		}
 	}
 	in := &bugreport.ReportFiles{Paths: files, Options: bugreport.Options{Stdin: os.Stdin}}
+	in.NeedsText = o.Symptom == "" // a symptom alone can direct a search
 	defer in.Close()
 	if choice, err := a.chooseFlake(c, o, in); err != nil {
 		return err

@@ -126,9 +126,8 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *gote
 	ctx, release := a.untilSignal()
 	defer release()
 	r, err := gotest.Reproduce(ctx, choice, f)
-	if a.pulse.stop(); err != nil && ctx.Err() != nil {
-		return exit(exitInconclusive)
-	} else if err != nil {
+	a.pulse.stop()
+	if err != nil {
 		return err
 	}
 	a.onSignal(finish)

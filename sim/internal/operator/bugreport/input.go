@@ -19,6 +19,8 @@ import (
 
 var errTooLarge = fmt.Errorf("the input is larger than the limit of %d GiB: keep only the minutes around the failure", MaxInputBytes>>30)
 
+var errEmpty = errors.New("expected a bug report or a log, found that the input is empty: save or download it again")
+
 // totalSize returns the size of the files, or 0 if one of them is a stream.
 func totalSize(paths []string) (int64, error) {
 	total, known := int64(0), true
@@ -51,11 +53,14 @@ type meter struct {
 	from                  io.Reader
 	read, reported, total int64
 	progress              func(read, total int64)
+	// hasText reports that some input has more than white space.
+	hasText bool
 }
 
 func (m *meter) Read(p []byte) (int, error) {
 	n, err := m.from.Read(p)
 	m.read += int64(n)
+	m.hasText = m.hasText || len(bytes.TrimSpace(p[:n])) > 0
 	if m.read > MaxInputBytes {
 		return 0, errTooLarge
 	}
@@ -76,6 +81,8 @@ func (m *meter) report() {
 type ReportFiles struct {
 	Paths []string
 	Options
+	// NeedsText makes it an error if all files are empty or blank.
+	NeedsText bool
 	// copies holds what Preview has read from pipes, by the index in Paths.
 	copies map[int]*os.File
 }
@@ -100,13 +107,11 @@ func (in *ReportFiles) each(visit func(name string, text io.Reader) error) error
 		return err
 	}
 	m := &meter{total: total, progress: in.Progress}
-	for i, name := range in.Paths {
+	names := in.names()
+	for i, name := range names {
 		file, err := in.open(i)
 		if err != nil {
 			return err
-		}
-		if name == "-" {
-			name = "stdin"
 		}
 		var text io.Reader
 		if m.from, err = in.copying(i, file); err == nil {
@@ -120,7 +125,21 @@ func (in *ReportFiles) each(visit func(name string, text io.Reader) error) error
 		}
 	}
 	m.report()
+	if in.NeedsText && !m.hasText {
+		return fmt.Errorf("%s: %w", strings.Join(names, ", "), errEmpty)
+	}
 	return nil
+}
+
+// names returns the paths as messages show them.
+func (in *ReportFiles) names() []string {
+	names := slices.Clone(in.Paths)
+	for i, name := range names {
+		if name == "-" {
+			names[i] = "stdin"
+		}
+	}
+	return names
 }
 
 func (in *ReportFiles) open(i int) (io.ReadCloser, error) {

@@ -72,7 +72,7 @@ func Reproduce(ctx context.Context, c *ChosenFailure, o *FlakeOptions) (*FlakeRe
 
 func (s *search) build(ctx context.Context) (release func(), _ error) {
 	o, t, here := s.options.Test, s.choice.LocatedTest, userfile.Absolute(".")
-	o.Args = append([]string{"-C", t.Checkout.Path(t.Module), packageOf(t)}, s.options.goTestFlags(t)...)
+	o.Args = append([]string{"-C", t.Checkout.Path(t.Module), t.PatternInModule()}, s.options.goTestFlags(t)...)
 	o.Simulate = true
 	defer func() { _ = os.Chdir(here) }() // if that folder is gone, no path is relative to it
 	all, release, err := Build(ctx, o)

@@ -121,7 +121,7 @@ func (c *chooser) find(ctx context.Context, f *testlog.LoggedFailure, accepts te
 		case err != nil:
 			return nil, err
 		case isSuite && t.RunsSpecs() && t.HasGinkgoV1:
-			return nil, fmt.Errorf("%s: %w", f.Origin, testlog.ErrGinkgoV1)
+			return nil, t.RejectGinkgoV1()
 		case isSuite && t.RunsSpecs():
 			return nil, fmt.Errorf("%s: expected a failed spec, found only %s, which runs Ginkgo: %w", f.Origin, f.Name, testlog.ErrNoSpec)
 		case isSuite && found != nil:
@@ -157,18 +157,13 @@ func (c *chooser) usesEnvtest(ctx context.Context, t *testlog.LocatedTest) (bool
 			cmd.Args = append(cmd.Args, "-"+name+"="+value)
 		}
 	}
-	cmd.Args, cmd.Dir, cmd.Env, cmd.Stderr = append(cmd.Args, packageOf(t)), c.checkout.Path(t.Module), c.Test.Env, c.Test.Stderr
+	cmd.Args, cmd.Dir, cmd.Env, cmd.Stderr = append(cmd.Args, t.PatternInModule()), c.checkout.Path(t.Module), c.Test.Env, c.Test.Stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return false, fmt.Errorf("go list cannot load %s: %w", testlog.Pattern(t.Dir), err)
 	}
 	c.isSuite[key] = hasPackage(strings.Split(string(out), "\n"), libraries.Envtest)
 	return c.isSuite[key], nil
-}
-
-// packageOf returns a test's package relative to its module.
-func packageOf(t *testlog.LocatedTest) string {
-	return testlog.Pattern(filepath.Clean(strings.TrimPrefix(t.Dir+"/", t.Module+"/")))
 }
 
 // goTestFlags returns the user's flags, after those that the log and the source imply and that the user has not set.

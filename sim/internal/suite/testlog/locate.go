@@ -9,6 +9,9 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // A LocatedTest is a failure of the log in a package of the checkout.
@@ -23,16 +26,40 @@ type LocatedTest struct {
 }
 
 // ErrNoSpec means that the failure is that of a Ginkgo suite as a whole.
-var ErrNoSpec = errors.New("pass the part of the log that names a failed spec, or search all specs with vmreplay test --for 1m")
+var ErrNoSpec = errors.New("pass the part of the log that names a failed spec, or search all specs with vmreplay test ./... --for 1m")
 
-// ErrGinkgoV1 means that the log has a failed spec in a format whose specs cannot be selected.
-var ErrGinkgoV1 = errors.New("expected the output of Ginkgo v2, found that of Ginkgo v1, whose suite counts as one test: " +
-	"search the whole suite with vmreplay test --for 1m, or pass only the spec's name if the checkout has Ginkgo v2")
+// RejectGinkgoV1 returns the error for a log whose failed specs cannot be selected.
+func (t *LocatedTest) RejectGinkgoV1() error {
+	return fmt.Errorf("%s: expected the output of Ginkgo v2, found that of Ginkgo v1, whose suite counts as one test: "+
+		"search the whole suite with %s, or pass only the spec's name if the checkout has Ginkgo v2", t.Origin, t.searchCommand())
+}
+
+// searchCommand returns the command that searches the test's package, or all packages if that is unknown.
+func (t *LocatedTest) searchCommand() string {
+	if t.Dir == "" {
+		return "vmreplay test ./... --for 1m"
+	}
+	command := "vmreplay test"
+	if module := userfile.Relative(t.Checkout.Path(t.Module)); module != "." {
+		command += " -C " + report.Quote(module)
+	}
+	command += " " + report.Quote(t.PatternInModule())
+	if tags := t.Tags(); tags != nil {
+		command += " -tags=" + strings.Join(tags, ",")
+	}
+	return command + " --for 1m"
+}
+
+// PatternInModule returns the test's package relative to its module.
+func (t *LocatedTest) PatternInModule() string {
+	return Pattern(path.Clean(strings.TrimPrefix(t.Dir+"/", t.Module+"/")))
+}
 
 // Find returns a LocatedTest for each package that the failure may be in. dir, if not empty, is the user's choice.
 func (c *Modules) Find(failure *LoggedFailure, dir string) ([]*LocatedTest, error) {
 	if failure.Kind == SpecOfGinkgoV1 {
-		return nil, fmt.Errorf("%s: %w", failure.Origin, ErrGinkgoV1)
+		t := LocatedTest{LoggedFailure: *failure, Checkout: c, Dir: dir, Module: c.moduleOf(dir)}
+		return nil, t.RejectGinkgoV1()
 	}
 	failure, err := c.withRacingTest(failure)
 	if err != nil {

@@ -3,6 +3,9 @@ package suitetest
 import (
 	"encoding/json"
 	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -101,4 +104,58 @@ func TestReproduceSaysHowItReadsItsInput(t *testing.T) {
 		r.Args = []string{r.Args[0], "reproduce", "-", "--format=csv"}
 		r.expect(exitBadInput, want)
 	}
+}
+
+func TestReproduceSaysThatItsInputIsEmpty(t *testing.T) {
+	dir := t.TempDir()
+	write(t, dir, map[string]string{"empty.log": "", "blank.md": " \r\n", "issue.md": "It hangs."})
+	for args, want := range map[string]string{
+		"empty.log":            `\A.*empty.log: .* the input is empty`,
+		"blank.md -":           `blank.md, stdin: .* the input is empty`,
+		"empty.log --operator": `the input is empty`,
+		// These inputs are accepted, so the next mistake ends the command.
+		"issue.md empty.log --format=csv":                  `csv`,
+		"empty.log --symptom=true --scenario=missing.yaml": `missing.yaml`,
+	} {
+		vmreplay(t, dir, strings.Fields("reproduce "+args)...).expect(exitBadInput, want)
+	}
+}
+
+func TestReproduceNamesThePackageOfAGinkgoV1Log(t *testing.T) {
+	const spec, verdict = "[Fail] A cart [It] works\n", "--- FAIL: TestController (1.00s)\nFAIL\texample.com/suite/controller\t1.0s\n"
+	reproduceLog(t, spec).expect(exitBadInput, `vmreplay test \./\.\.\. --for 1m`)
+	reproduceLog(t, spec, "--package=controller").expect(exitBadInput, `vmreplay test \./controller --for 1m`)
+
+	fromAbove := reproduceLog(t, spec+verdict, "--dir=suite")
+	fromAbove.Dir = filepath.Dir(suiteFixture)
+	fromAbove.expect(exitBadInput, `vmreplay test -C suite \./controller --for 1m`)
+}
+
+// interruptingGo is a go command that interrupts vmreplay when its build begins. Only go list runs before that.
+const interruptingGo = `#!/bin/sh
+if [ "$1" != list ]; then
+	kill -INT "$COMMAND_PID"
+	exec sleep 60
+fi
+exec "$REAL_GO" "$@"
+`
+
+func TestReproduceSaysThatItsBuildWasInterrupted(t *testing.T) {
+	realGo, err := exec.LookPath("go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	write(t, dir, map[string]string{
+		"go.mod":    "module cart.example\n\ngo 1.25\n",
+		"a_test.go": "package cart\n\nimport \"testing\"\n\nfunc TestCart(t *testing.T) {}\n",
+		"job.log":   "--- FAIL: TestCart (1.00s)\n",
+	})
+	if err := os.WriteFile(filepath.Join(dir, "go"), []byte(interruptingGo), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	r := vmreplay(t, dir, "reproduce", "job.log").with("REAL_GO="+realGo, "PATH="+dir+":"+os.Getenv("PATH"))
+	r.Path = "/bin/sh"
+	r.Args = append([]string{"sh", "-c", `export COMMAND_PID=$$; exec "$0" "$@"`}, r.Args...)
+	r.expect(exitInconclusive, `^interrupted$`)
 }
