@@ -23,12 +23,12 @@ import (
 // object of another controller.
 
 func (op *siteOperator) inputs(ctx context.Context, site *unstructured.Unstructured) error {
-	op.sendInVain(ctx, site)
+	op.sendInvalid(ctx, site)
 	return errors.Join(op.retype(ctx, site), op.task(ctx, site), op.derive(ctx, site), op.keystore(ctx, site))
 }
 
-// sendInVain sends a request that the API server rejects for a Site of size l, and ignores the error.
-func (op *siteOperator) sendInVain(ctx context.Context, site *unstructured.Unstructured) {
+// sendInvalid sends a request that the API server rejects for a Site of size l, and ignores the error.
+func (op *siteOperator) sendInvalid(ctx context.Context, site *unstructured.Unstructured) {
 	switch {
 	case jsonobj.String(site.Object, "spec", "size") != "l":
 	case op.has("no-version"):

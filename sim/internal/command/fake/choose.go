@@ -134,7 +134,7 @@ func (p *typedModule) addWrappers(clients map[*fakeable]bool) {
 
 // wraps reports whether a function makes exactly one call of a client in its own package, and has no other effect. A
 // function with several calls decides something, and one that drops the error hides failures, so both stay under test.
-// The second rule yields if the client returns a connection, which no fake can make up.
+// The second rule yields if the client returns a connection, which no fake can provide.
 func (p *typedModule) wraps(f *fakeable, clients map[*fakeable]bool) bool {
 	var wrapped []*fakeable
 	for _, u := range f.uses {

@@ -86,7 +86,7 @@ func (s *scene) find(ref engine.Ref) *discover.RepositoryObject {
 // A verdict is what happens to a Gear. With the zero value, it becomes ready.
 type verdict struct{ invalid, rejection, problem string }
 
-// A scriptedOperator makes up the runs of an operator. A Belt always becomes ready.
+// A scriptedOperator synthesizes the runs of an operator. A Belt always becomes ready.
 type scriptedOperator struct {
 	script func(*scene) verdict
 	probes atomic.Int32

@@ -130,7 +130,7 @@ func TestAnAnalysisHasItsOwnShare(t *testing.T) {
 	}
 }
 
-func TestAnAnalysisThatWaitsInVainEndsBeforeTheNextBegins(t *testing.T) {
+func TestAnAnalysisWhoseConditionNeverHoldsEndsBeforeTheNextBegins(t *testing.T) {
 	var j journal
 	looptest.Do(t, 1, func(t *loop.T) {
 		t.Spawn(in(loop.Fields), func(t *loop.T) { t.Analyse(func() { j = append(j, "second") }) })

@@ -22,7 +22,7 @@ import (
 
 // A ScriptedWorld is a loop.World whose runs are scripted.
 type ScriptedWorld struct {
-	// Script makes up a run. Workers call it side by side. If it is nil, every run passes without a step.
+	// Script synthesizes a run. Workers call it side by side. If it is nil, every run passes without a step.
 	Script func(*ScriptedRun)
 	// Story is the scenario of every result. It may be nil.
 	Story *run.Story

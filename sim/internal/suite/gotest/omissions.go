@@ -38,7 +38,7 @@ type taggedFile struct {
 
 // omissions looks at the source of the main modules. all and s describe the packages of the command.
 func (p *process) omissions(ctx context.Context, g goArgs, all []listedPackage, s selection) (o omissions) {
-	if g.hasAny("list", "n") || g.value("run") == "^$" { // such a command runs no test, so it makes up for no other
+	if g.hasAny("list", "n") || g.value("run") == "^$" { // such a command runs no test, so it cannot cover what another leaves out
 		return o
 	}
 	for _, l := range all {
@@ -137,7 +137,7 @@ func matchesPattern(pattern, name string) bool {
 	return !slices.ContainsFunc(strings.FieldsFunc(inWildcards, func(r rune) bool { return r == '/' }), inventory.IsOutsideWildcards)
 }
 
-// commonOmissions returns what one command has left out and no other has made up for, as a Makefile may with other tags.
+// commonOmissions returns what one command has left out and no other has run, as a Makefile may with other tags.
 func commonOmissions(all []invocation) (common omissions) {
 	for _, i := range all {
 		common.Simulated = append(common.Simulated, i.Omissions.Simulated...)

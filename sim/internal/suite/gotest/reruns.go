@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// This file decides whether a wrapped command has made up for its failures, as gotestsum --rerun-fails may. Only a later
-// pass of the same test does that.
+// This file decides whether a wrapped command has recovered from its failures, as gotestsum --rerun-fails may. Only a later
+// pass of the same test counts.
 
 // anySuiteEndsFailed reports whether a suite has failed, other than in tests that have passed later.
 func anySuiteEndsFailed(all []binaryRun) bool {

@@ -75,7 +75,7 @@ func judgeStalls(a *analysis) verdict {
 	if f := a.failing.Failure; f.IsCrash || f.Deadlock != nil { // the code may have to survive any order of calls
 		return v
 	}
-	if limit.Length > 0 && !stallsOnlyTest(stalls) { // the test waits in vain, as it would for a wake-up that the code has lost
+	if limit.Length > 0 && !stallsOnlyTest(stalls) { // the test times out, as it would if the code had lost a wake-up
 		return v
 	}
 	if a.failing.End >= over {

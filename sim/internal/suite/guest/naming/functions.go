@@ -54,7 +54,7 @@ func declaredFunction(line wire.StackLine) string {
 	return strings.Join(declared, ".")
 }
 
-// isGenerated reports whether the compiler has made up a part of a function's name.
+// isGenerated reports whether the compiler has generated a part of a function's name.
 func isGenerated(part string) bool {
 	word := strings.TrimRight(part, "0123456789")
 	return word == "" || word == "func" || word == "gowrap" || word == "deferwrap"
