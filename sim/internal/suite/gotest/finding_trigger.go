@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
-// Without --verbose, a trigger names that many tests that run first, and as many that run in parallel.
-const maxTestClauses = 2
+// Without --verbose, a trigger names at most that many tests that run first, and as many that run in parallel.
+const maxTestClauses = 3
 
 // briefTrigger shortens the lists of other tests in the trigger of a race. It leaves out no fault.
 func briefTrigger(r *races.Race) []string {
@@ -20,7 +20,8 @@ func briefTrigger(r *races.Race) []string {
 	return foldTests(foldTests(r.Trigger, r.Schedule, "first"), r.Schedule, "in parallel")
 }
 
-// foldTests replaces the later clauses that only say when another test runs with their number.
+// foldTests replaces the clauses that only say when another test runs with their number. The last one stays, because the
+// tests before it are mostly set-up.
 func foldTests(trigger []string, s races.Schedule, when string) []string {
 	var naming []int
 	for i, clause := range trigger {
@@ -28,14 +29,14 @@ func foldTests(trigger []string, s races.Schedule, when string) []string {
 			naming = append(naming, i)
 		}
 	}
-	if len(naming) <= maxTestClauses+1 {
+	if len(naming) <= maxTestClauses {
 		return trigger
 	}
-	folded := naming[maxTestClauses:]
+	folded := naming[:len(naming)-1]
 	var brief []string
 	for i, clause := range trigger {
 		if i == folded[0] {
-			brief = append(brief, fmt.Sprintf("%d more tests run %s", len(folded), when))
+			brief = append(brief, fmt.Sprintf("%d other tests run %s", len(folded), when))
 		} else if !slices.Contains(folded, i) {
 			brief = append(brief, clause)
 		}

@@ -15,7 +15,7 @@ func TestEarlierTestsDoNotDisplaceTheFault(t *testing.T) {
 		r.Trigger = append(r.Trigger, fmt.Sprintf("%q runs first", name))
 	}
 	r.Trigger = append(r.Trigger, `"f" resumes 1ms late`, "a goroutine stalls")
-	want := []string{`"a" runs first`, `"b" runs first`, "4 more tests run first", `"f" resumes 1ms late`, "a goroutine stalls"}
+	want := []string{"5 other tests run first", `"f" runs first`, `"f" resumes 1ms late`, "a goroutine stalls"}
 	if got := briefTrigger(&r); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

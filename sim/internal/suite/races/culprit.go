@@ -2,7 +2,7 @@ package races
 
 import "cmp"
 
-// pinpoint replaces the cause of a race with the thing to change, if the runs show one: a loop over a map, an object that
+// pinpoint replaces the cause of a race with the thing to change, if the runs show one: a stale read, a loop over a map, an object that
 // an earlier test has left, or an error that every retry returns. The ID stays, because saved files and baselines have it.
 func pinpoint(a *analysis, r *Race) {
 	if r.Failure.DataRace != nil {
@@ -16,7 +16,7 @@ func pinpoint(a *analysis, r *Race) {
 		withdrawGuess(a.schedule, r)
 		return
 	}
-	for _, explain := range []func(*analysis, *Race) bool{explainMapLoop, explainLeftover, explainRetries} {
+	for _, explain := range []func(*analysis, *Race) bool{explainStaleRead, explainMapLoop, explainLeftover, explainRetries} {
 		isExplained := explain(a, r)
 		if isExplained {
 			return

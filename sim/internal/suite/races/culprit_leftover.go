@@ -28,7 +28,7 @@ func explainLeftover(a *analysis, r *Race) bool {
 		return false
 	}
 	left, meeting := harmfulLeftover(a.failing, leftoversAt(a.failing, a.result))
-	if meeting == nil {
+	if meeting == nil || isMeantToStay(a, left) {
 		return false
 	}
 	tests := treeOf(a.result)
@@ -58,6 +58,16 @@ func explainLeftover(a *analysis, r *Race) bool {
 	}
 	r.Evidence = []string{fmt.Sprintf("the test passes without the %s that leaves %s, so %s", left.creator.Kind, object, remedy)}
 	return true
+}
+
+// isMeantToStay reports whether the test has the same leftover in a run that passes, as a test of idempotence has.
+func isMeantToStay(a *analysis, left leftover) bool {
+	plain := a.run(a.plain(a.schedule))
+	test := a.testIn(plain)
+	if left.isTerminating || test.State != wire.Passed {
+		return false
+	}
+	return slices.ContainsFunc(leftoversAt(test, plain), func(l leftover) bool { return l.object == left.object })
 }
 
 // leftoversAt returns the leftovers at the start of a test. What the set-up or a parent has created is meant to stay.

@@ -192,3 +192,22 @@ func two() { err := store.Open(); store.Go(func() { err = store.Open() }) }`})}
 		expectEqual(t, race.Accesses[0].Line().String(), s.racingVariables(race), want)
 	}
 }
+
+func TestAStaleCacheIsNoLeftover(t *testing.T) {
+	creates := modelSpec{"creates", func(p *play) {
+		p.request(wire.ActorController, engine.VerbDeliver, "Order", "createOrder", p.order())
+		p.End += time.Millisecond
+	}}
+	ensures := modelSpec{"ensures", func(p *play) {
+		origin := &wire.Origin{Actor: wire.ActorTest, Stack: p.stack(wire.ActorTest, "tryService")}
+		read := &suite.Operation{Point: engine.Point{Verb: suite.VerbRead}, Object: engine.Ref{Kind: "Order"}, Origin: origin, Raised: p.End, At: p.End}
+		p.Operations = append(p.Operations, read)
+		if earlier := p.earlier.Test("creates"); earlier != nil && first(earlier.Operations, isEvent).At == 0 {
+			p.order()
+			p.conflict()
+		}
+	}}
+	race := newModel(t, creates, ensures).onlyRace()
+	expectEqual(t, "class", race.Class, TestRace)
+	expectEqual(t, "culprits", race.Culprits, []string{"cached read of Order at model.go:4"})
+}

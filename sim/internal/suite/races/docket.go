@@ -27,7 +27,8 @@ type docket struct {
 	// and of open suspects.
 	urgent int
 	// finished counts the analyses that have come to their end.
-	finished map[failureSort]int
+	finished      map[failureSort]int
+	prerequisites prerequisiteCounts
 }
 
 const (

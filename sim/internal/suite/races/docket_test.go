@@ -111,3 +111,26 @@ func TestATestThatOnlyShiftsChanceLeavesTheTrigger(t *testing.T) {
 	}
 	expectEqual(t, "tests", r.Races[0].Schedule.Plan().Tests, []string{"spec"})
 }
+
+func TestASpecThatNeedsASetUpSpecIsNotExcusedByAnEarlierFailure(t *testing.T) {
+	dependent := func(p *play) {
+		if p.earlier.Test("set-up") == nil {
+			brokenSpec(p)
+			return
+		}
+		awaits("Service", 0)(p)
+	}
+	fragile := func(p *play) {
+		soundSpec(p)
+		if len(p.Faults) > 0 {
+			p.fail("expectSecret")
+		}
+	}
+	m := newModel(t, modelSpec{"set-up", soundSpec}, modelSpec{"fragile", fragile}, modelSpec{"dependent", dependent})
+	r := m.search(Options{Budget: 4})
+	i := slices.IndexFunc(r.Races, func(race *Race) bool { return race.Test.Name == "dependent" })
+	if i < 0 {
+		t.Fatalf("want a race of the dependent spec, got %+v", r)
+	}
+	expectEqual(t, "tests", r.Races[i].Schedule.Plan().Tests, []string{"set-up", "dependent"})
+}

@@ -95,13 +95,16 @@ func (s Schedule) withFaults(i int, faults fault.Schedule) Schedule {
 }
 
 // with gives the last entry one more fault. A delay at the same point stays.
-func (s Schedule) with(added engine.Fault) Schedule {
-	all := slices.Clone(s.Last().Faults)
+func (s Schedule) with(added engine.Fault) Schedule { return s.withIn(len(s.Entries)-1, added) }
+
+// withIn is like with, for any entry.
+func (s Schedule) withIn(entry int, added engine.Fault) Schedule {
+	all := slices.Clone(s.Entries[entry].Faults)
 	if i := slices.IndexFunc(all, func(f engine.Fault) bool { return f.Point == added.Point }); i >= 0 {
 		added.Delay += all[i].Delay
 		all = slices.Delete(all, i, i+1)
 	}
-	return s.withFaults(len(s.Entries)-1, append(all, added))
+	return s.withFaults(entry, append(all, added))
 }
 
 func (s Schedule) withoutFaults() Schedule {

@@ -74,7 +74,7 @@ func newSearch(s *BuiltSuite, o Options) *search {
 		stint:       math.MaxInt,
 		isUnvaried:  map[string]bool{},
 		rounds:      rounds{seed: s.Seed, uses: map[string]int{}, stalls: newStallRounds()},
-		docket:      docket{analysed: map[string]int{}, explained: map[string]*Race{}, finished: map[failureSort]int{}},
+		docket:      docket{analysed: map[string]int{}, explained: map[string]*Race{}, finished: map[failureSort]int{}, prerequisites: prerequisiteCounts{}},
 	}
 }
 

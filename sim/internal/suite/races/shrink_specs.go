@@ -56,7 +56,7 @@ func (t *testShrinker) shrink() (Schedule, bool) {
 	if aloneSuffices || len(t.earlier) == 0 {
 		return alone, aloneSuffices
 	}
-	for _, try := range []func() (Schedule, bool){t.aloneWithLateEvents, t.aloneWithOtherSeed, t.afterFewestTests, t.aloneWithoutFaults} {
+	for _, try := range []func() (Schedule, bool){t.aloneWithLateEvents, t.aloneWithOtherSeed, t.afterPrerequisites, t.afterFewestTests, t.aloneWithoutFaults} {
 		s, fails := try()
 		if fails {
 			return s, true
