@@ -211,3 +211,27 @@ func TestAStaleCacheIsNoLeftover(t *testing.T) {
 	expectEqual(t, "class", race.Class, TestRace)
 	expectEqual(t, "culprits", race.Culprits, []string{"cached read of Order at model.go:4"})
 }
+
+func TestDelaysThatOnlyDrawAMapOrderLeaveTheTrigger(t *testing.T) {
+	const unluckySeed = 20
+	var seed uint64
+	m := newModel(t, modelSpec{"before", soundSpec}, modelSpec{"renders", func(p *play) {
+		p.order()
+		var drawn uint64
+		if before := p.earlier.Test("before"); seed == unluckySeed || before != nil && len(before.Faults) > 0 {
+			drawn = 1
+		}
+		if p.slotOf("createService", drawn) == 1 {
+			p.fail("expectCalls")
+		}
+	}})
+	r := m.search(Options{Budget: 1, Run: func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		seed = c.Seed
+		return m.run(ctx, c)
+	}})
+	if len(r.Races) != 1 {
+		t.Fatalf("want one race, got %+v", r)
+	}
+	expectEqual(t, "schedule", r.Races[0].Schedule, Schedule{Seed: unluckySeed, Entries: []FaultedTest{{Name: "renders"}}})
+	expectEqual(t, "cause", r.Races[0].Cause.Function, "createService")
+}

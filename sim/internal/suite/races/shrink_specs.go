@@ -6,6 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // A testShrinker looks for the fewest tests with which the suspect fails. Its methods make runs and return schedules, but
@@ -56,7 +57,9 @@ func (t *testShrinker) shrink() (Schedule, bool) {
 	if aloneSuffices || len(t.earlier) == 0 {
 		return alone, aloneSuffices
 	}
-	for _, try := range []func() (Schedule, bool){t.aloneWithLateEvents, t.aloneWithOtherSeed, t.afterPrerequisites, t.afterFewestTests, t.aloneWithoutFaults} {
+	for _, try := range []func() (Schedule, bool){
+		t.aloneWithLateEvents, t.aloneWithOtherSeed, t.aloneInOtherMapOrder, t.afterPrerequisites, t.afterFewestTests, t.aloneWithoutFaults,
+	} {
 		s, fails := try()
 		if fails {
 			return s, true
@@ -122,6 +125,32 @@ func (t *testShrinker) aloneWithOtherSeed() (Schedule, bool) {
 	for i := uint64(1); i <= otherSeeds; i++ {
 		s := t.after(nil).reseeded(i)
 		fails := t.analysis.fails(s)
+		if fails {
+			return s, true
+		}
+	}
+	return Schedule{}, false
+}
+
+// mapOrderSeeds is how many seeds may draw an order of a map. One in mapSlots swaps the entries of a map that has two.
+const mapOrderSeeds = 6 * mapSlots
+
+// aloneInOtherMapOrder covers a failure that only needs another order of a map. That order depends on the virtual time, so
+// every earlier test and every delay would seem to be needed. Two runs with fixed orders tell whether seeds are worth trying.
+func (t *testShrinker) aloneInOtherMapOrder() (Schedule, bool) {
+	a := t.analysis
+	plain := a.plain(t.after(nil).withoutFaults())
+	rotated := a.testIn(runInOrder(a, plain, wire.FixedMapOrder{Slot: 1, All: true}))
+	if !a.failsAgain(rotated) {
+		return Schedule{}, false
+	}
+	asInserted := a.testIn(runInOrder(a, plain, wire.FixedMapOrder{All: true}))
+	if asInserted.State != wire.Passed {
+		return Schedule{}, false
+	}
+	for n := range uint64(mapOrderSeeds) {
+		s := plain.reseeded(n)
+		fails := a.fails(s)
 		if fails {
 			return s, true
 		}
