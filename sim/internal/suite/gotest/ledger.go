@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -112,6 +113,10 @@ func (l *ledger) addSearch(found *races.SuiteReport, limits Limits, interrupted 
 		remark := " without any fault, and was not searched"
 		if f.Reason != "" {
 			remark += " (" + f.Reason + ")"
+		}
+		explains := func(race *races.Race) bool { return race.Test == f.Test && race.Failure.Place == f.Failure.Place }
+		if i := slices.IndexFunc(found.Races, explains); i >= 0 {
+			f.Failure = wire.FailedAssertion{Place: f.Failure.Place, Message: "see finding " + found.Races[i].ID}
 		}
 		l.noteFailure(noteBroken, exitFailed, f, remark)
 	}

@@ -20,6 +20,8 @@ type leftover struct {
 	create  *suite.Operation
 	// isTerminating reports that only its finalizers keep the object.
 	isTerminating bool
+	// deletion is the request that has made it terminate, or nil.
+	deletion *suite.Operation
 }
 
 // explainLeftover reports whether a test fails because it meets a leftover. If so, that object becomes the cause.
@@ -44,12 +46,18 @@ func explainLeftover(a *analysis, r *Race) bool {
 		remedy = "wait there until it is gone"
 		condition = "terminating"
 	}
+	blamed := left.create
+	action := "created"
+	if d := left.deletion; d != nil && d.ByTest() && len(d.Stack) > 0 {
+		blamed = d
+		action = "deleted"
+	}
 	r.Class = TestRace
-	r.Sides = slices.Concat(a.sidesOf(left.create), a.sidesOf(meeting), []Contender{failedAssertion(r)})
-	r.Sides[0].Text = fmt.Sprintf("an earlier %s leaves %s %s, which is created", left.creator.Kind, object, condition)
-	r.Cause = left.create.Stack[0]
-	if left.create.ByTest() { // a helper that creates objects does not know when to delete them
-		r.Cause = left.create.Stack[len(left.create.Stack)-1]
+	r.Sides = slices.Concat(a.sidesOf(blamed), a.sidesOf(meeting), []Contender{failedAssertion(r)})
+	r.Sides[0].Text = fmt.Sprintf("an earlier %s leaves %s %s; it is %s", left.creator.Kind, object, condition, action)
+	r.Cause = blamed.Stack[0]
+	if blamed == left.create && blamed.ByTest() { // a helper that creates objects does not know when to delete them
+		r.Cause = blamed.Stack[len(blamed.Stack)-1]
 	}
 	r.Culprits = []string{fmt.Sprintf("%s that %q leaves, from %s", left.object.Kind, left.creator.Name, r.Cause)}
 	if meeting.Object.Name != "" { // two tests with one name for their objects fail in either order
@@ -95,6 +103,9 @@ func leftoversAt(test *suite.TestRun, r *suite.SuiteResult) (all []leftover) {
 			default:
 				object := unstructured.Unstructured{Object: c.After.Content()}
 				all[i].isTerminating = object.GetDeletionTimestamp() != nil
+				if all[i].isTerminating && all[i].deletion == nil {
+					all[i].deletion = w
+				}
 			}
 		}
 	}
