@@ -79,9 +79,17 @@ func (q *inquiry) describeSubject(last *suite.Operation) {
 	if latest.After == nil || last.IsWrite() {
 		return
 	}
+	q.report.IsUnused = q.subject.Name != "" && !q.isUsed(latest.Ref)
 	if metadata := jsonobj.Map(latest.After.Content(), "metadata"); metadata["deletionTimestamp"] != nil {
 		q.report.Finalizers = slices.Sorted(slices.Values(jsonobj.Texts(metadata["finalizers"])))
 	}
+}
+
+// isUsed reports whether other code than a test has written an object, or may have read it during the failed test.
+func (r *record) isUsed(object engine.Ref) bool {
+	isWritten := slices.ContainsFunc(r.lifeOf(object), func(w write) bool { return !w.byTest() })
+	isAskedFor := slices.ContainsFunc(r.operations, func(o *suite.Operation) bool { return !isTestsOwn(o) && covers(o.Object, object) })
+	return isWritten || isAskedFor
 }
 
 // wasGiven reports whether the subject may be one of the objects with which a cluster starts.

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
@@ -108,6 +109,7 @@ func (r *record) access(o *suite.Operation) APIAccess {
 	}
 	a.At = o.At - r.test.Start
 	a.Status = o.Status
+	a.FollowsDeletion = a.Verb == suite.VerbRead && o.Object.Name != "" && r.isDeletedAt(o.Object, o.At)
 	if len(o.Changes) > 0 {
 		a.setChange(o.Changes[0])
 	}
@@ -117,6 +119,16 @@ func (r *record) access(o *suite.Operation) APIAccess {
 		a.Reason = status.Message
 	}
 	return a
+}
+
+// isDeletedAt reports whether the last change of an object up to a time was its deletion.
+func (r *record) isDeletedAt(object engine.Ref, at time.Duration) bool {
+	for _, w := range slices.Backward(r.writes) {
+		if w.step.At <= at && covers(object, w.Ref) {
+			return w.Type == engine.Deleted
+		}
+	}
+	return false
 }
 
 // accessOfWrite describes a write.

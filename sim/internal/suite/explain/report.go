@@ -23,6 +23,8 @@ type FailureReport struct {
 	Last *APIAccess
 	// IsAbsent reports that nothing has ever created the object of Last.
 	IsAbsent bool
+	// IsUnused reports that only tests have written that object, and that the code under test has not asked for it during the test.
+	IsUnused bool
 	// Finalizers are those that keep the object of Last from being deleted.
 	Finalizers []string
 	// Writes holds the last change of that object. If the test has made it, the last change by other code precedes it.
@@ -51,6 +53,8 @@ type APIAccess struct {
 	Status int
 	// Reason is the message with which the API server has refused the request.
 	Reason string
+	// FollowsDeletion reports that the object of a read from a cache was deleted before the read.
+	FollowsDeletion bool
 	// Change is engine.Added, Modified or Deleted, or empty if nothing has changed. Fields describes a modification.
 	Change, Fields string
 }

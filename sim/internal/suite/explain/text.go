@@ -69,6 +69,9 @@ func (r *FailureReport) subjectLines() []string {
 	for _, w := range r.Writes {
 		lines = append(lines, fmt.Sprintf("  last written by the %s %s: %s", w.Actor, w.when(), w))
 	}
+	if r.IsUnused && (len(r.Keys) > 0 || len(r.DirectCall) > 0) {
+		lines = append(lines, "  the recording has no read or write of that object by the code under test")
+	}
 	if len(r.Finalizers) > 0 {
 		lines = append(lines, "  its deletion waits for the finalizers "+strings.Join(r.Finalizers, ", "))
 	}
@@ -93,12 +96,23 @@ func (k KeyOutcome) lines() []string {
 		lines = append(lines, label+a.String())
 	}
 	if k.Error != "" {
-		lines = append(lines, fmt.Sprintf("  the error of %s: %s", render.Plural(k.Repeats, "reconcile"), shorten(k.Error)))
+		lines = append(lines, fmt.Sprintf("  the error of %s: %s", render.Plural(k.Repeats, "reconcile"), k.errorText()))
 	}
 	for _, u := range k.Unheeded {
 		lines = append(lines, "  not enqueued after "+u.describe(controller))
 	}
 	return lines
+}
+
+// errorText abbreviates the message of a refusal that the error wraps, because the line of the request has that message.
+func (k KeyOutcome) errorText() string {
+	text := k.Error
+	for _, a := range k.Accesses {
+		if a.hasMessage() {
+			text = strings.ReplaceAll(text, a.Reason, fmt.Sprintf("[the %d above]", a.Status))
+		}
+	}
+	return shorten(text)
 }
 
 // describe says what was written, and why a receiver has not reacted.
@@ -112,7 +126,20 @@ func (u UnheededWrite) describe(receiver string) string {
 	return fmt.Sprintf("the %s's %s %s%s: %s", u.Actor, u.action(), u.when(), u.result(), reason)
 }
 
-func (a APIAccess) String() string { return a.action() + a.result() + a.source() }
+// String puts the API server's message last, so that a long one does not hide the source line.
+func (a APIAccess) String() string {
+	text := a.action() + a.result() + a.source()
+	if a.hasMessage() {
+		text += ": " + shorten(a.Reason)
+	}
+	return text
+}
+
+// hasMessage reports whether the API server's message adds to the status. A 404 only repeats the object's name, except for a
+// create, where the namespace is missing.
+func (a APIAccess) hasMessage() bool {
+	return a.Reason != "" && (a.Status != http.StatusNotFound || a.Verb == "create")
+}
 
 func (a APIAccess) when() string {
 	if a.At < 0 {
@@ -138,7 +165,9 @@ func (a APIAccess) action() string {
 func (a APIAccess) result() string {
 	switch {
 	case a.Status >= http.StatusBadRequest:
-		return fmt.Sprintf(" (%d: %s)", a.Status, shorten(cmp.Or(a.Reason, http.StatusText(a.Status))))
+		return fmt.Sprintf(" (%d %s)", a.Status, http.StatusText(a.Status))
+	case a.FollowsDeletion:
+		return " (after its deletion)"
 	case a.Fields != "":
 		return " (changes " + a.Fields + ")"
 	case a.Change == engine.Deleted:

@@ -66,10 +66,17 @@ func TestExplanationsOfKeys(t *testing.T) {
 		"retried": {func(s *scriptedTest) {
 			s.queue(lockstep.QueueGet, "")
 			s.request(wire.ActorController, "update", 403, nil)
-			s.Errors = []suite.ReconcileError{{Worker: scriptedWorker, Text: "cannot save", At: s.now}}
+			s.Errors = []suite.ReconcileError{{Worker: scriptedWorker, Text: "cannot save: not allowed", At: s.now}}
 			s.queue(lockstep.QueueRateLimited, "30s")
 			s.queue(lockstep.QueueDone, "")
-		}, []string{"is due at 31s", "back-off of 30s", "(403: not allowed), in save", "the error of 1 reconcile: cannot save"}},
+		}, []string{"is due at 31s", "back-off of 30s", "(403 Forbidden), in save (web.go:7): not allowed", "the error of 1 reconcile: cannot save: [the 403 above]"}},
+		"deleted": {func(s *scriptedTest) {
+			s.request(wire.ActorTest, "delete", 200, scriptedRevision{})
+			s.Operations[0].Changes[0] = engine.Change{Type: engine.Deleted, Ref: scriptedObject, Before: scriptedRevision{}}
+			s.queue(lockstep.QueueGet, "")
+			s.request(wire.ActorController, suite.VerbRead, 0, nil)
+			s.queue(lockstep.QueueDone, "")
+		}, []string{"cached get of Web shop/one (after its deletion)"}},
 		"no assertion": {func(s *scriptedTest) {
 			s.Failure = &wire.FailedAssertion{Message: "timeout"}
 		}, []string{"the test ends 10s after its start without a failed assertion"}},
@@ -81,7 +88,7 @@ func TestExplanationsOfKeys(t *testing.T) {
 			s.now = s.Start
 			s.request(wire.ActorTest, "update", 200, scriptedRevision{"spec": "new"})
 			s.request(wire.ActorController, engine.VerbDeliver, 0, nil)
-		}, []string{"was never enqueued", `(changes spec): the event arrived`}},
+		}, []string{"was never enqueued", "no read or write of that object", `(changes spec): the event arrived`}},
 		"no key": {func(s *scriptedTest) {
 			s.request(wire.ActorController, "watch", 200, nil)
 			s.request(wire.ActorTest, "delete", 200, scriptedRevision{"metadata": map[string]any{"deletionTimestamp": "now", "finalizers": []any{"keep"}}})

@@ -76,7 +76,7 @@ class Viewer {
     return el('div', { class: 'title' },
       el('h2', { id: 'viewer-title', tabindex: -1 }, run.test || (searchPage && run.variant === 'none') ? run.scenario : `${run.scenario}, variant ${run.variant}`),
       el('span', { class: `tag ${run.verdict}${run.surprise ? ' surprise' : ''}` }, run.verdict),
-      el('span', { class: 'soft' }, `${run.surprise ? '' : `${run.note}, `}${run.virtual} of virtual time, ${run.steps} steps, hash ${run.hash}`),
+      el('span', { class: 'soft' }, `${run.surprise ? '' : `${run.note}, `}${run.virtual} of virtual time${run.test ? ' in the whole suite' : ''}, ${run.steps} steps, hash ${run.hash}`),
       run.replay ? el('code', { id: 'replay' }, run.replay) : null);
   }
 

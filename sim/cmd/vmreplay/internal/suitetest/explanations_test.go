@@ -12,7 +12,7 @@ func TestPlainFailuresExplainThemselves(t *testing.T) {
 		_, notes := prebuilt(t, suiteFixture, troubles, "-test.run=Mistake").expect(exitFailed,
 			`its last read: get of Secret default/one \(404`,
 			`controller "configmap": default/one is due at .* with a back-off`,
-			`create of Secret default/One \(422: .*metadata.name.*Reconcile .*`+line("creates here"),
+			`create of Secret default/One \(422 .*Reconcile .*`+line("creates here")+`.*metadata.name`,
 			`the error of \d+ reconciles: cannot copy`,
 			`controller "configmap": default/one is idle`,
 			`cached get of ConfigMap default/one, .*`+line("reads here"),
