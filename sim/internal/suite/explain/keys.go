@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -44,6 +45,7 @@ func (q *inquiry) describeKeys() {
 		}
 		ofLast := filter(s.operations, func(o *suite.Operation) bool { return o.Raised >= since })
 		s.outcome.Accesses = q.showLast(ofLast, maxAccesses)
+		s.outcome.Unchanging = q.unchangingAttempts(s)
 		if s.State() != check.KeyInWork && s.State() != check.KeyQueued {
 			s.outcome.Unheeded = q.unheededBy(s, max(since, q.test.Start+lastWakeUp(s.Key, queues)))
 		}
@@ -52,6 +54,17 @@ func (q *inquiry) describeKeys() {
 	if len(suspects) == 0 && len(q.report.DirectCall) == 0 {
 		q.report.Unheeded = q.unheededByAll(queues)
 	}
+}
+
+// unchangingAttempts implements KeyOutcome.Unchanging.
+func (r *record) unchangingAttempts(s *suspect) int {
+	var lastChange time.Duration
+	for _, o := range s.operations {
+		if len(o.Changes) > 0 {
+			lastChange = o.At - r.test.Start
+		}
+	}
+	return len(filter(s.Attempts, func(a check.Attempt) bool { return a.Start >= lastChange }))
 }
 
 // queuesDuringTest returns a trace with the queue operations of the test, whose times count from its start. Earlier ones may

@@ -33,7 +33,7 @@ type FailureReport struct {
 	DirectCall []APIAccess
 	// Keys begins with the key that is most likely at fault.
 	Keys []KeyOutcome
-	// Unheeded is the test's last write, if controllers run and none has enqueued a key since.
+	// Unheeded is the test's last write, if controllers run and none has enqueued a key or written anything since.
 	Unheeded *UnheededWrite
 	// Refused holds the other requests that the API server has refused, and that have not succeeded later.
 	Refused []APIAccess
@@ -68,6 +68,8 @@ type KeyOutcome struct {
 	// Error is what the last finished reconcile has returned. Repeats counts the key's reconciles with that error.
 	Error   string
 	Repeats int
+	// Unchanging counts the reconciles that have begun since the key's last change of an object.
+	Unchanging int
 	// Accesses are the last ones of the last reconcile.
 	Accesses []APIAccess
 	// Unheeded holds later writes that have not enqueued the key.

@@ -16,6 +16,9 @@ import (
 
 const (
 	maxFrames = 3
+	// stuckReconciles is how many reconciles in a row must change nothing for a key to count as stuck. A controller's own
+	// writes cause a few such reconciles.
+	stuckReconciles = 5
 	// maxMessage is how many bytes of an error are shown. Its end has the cause, so the middle is left out.
 	maxMessage = 360
 )
@@ -29,7 +32,7 @@ func (r *FailureReport) Lines() (lines []string) {
 	lines = append(lines, r.subjectLines()...)
 	if len(r.DirectCall) > 0 {
 		stack := r.DirectCall[0].Stack
-		lines = append(lines, fmt.Sprintf("the test calls the code under test at %s, so no queue retries it; that call ends with:", stack[len(stack)-1]))
+		lines = append(lines, fmt.Sprintf("the test calls the code under test at %s, so no queue retries it; the last API calls in it:", stack[len(stack)-1]))
 	}
 	for _, a := range r.DirectCall {
 		lines = append(lines, "  "+a.String())
@@ -81,17 +84,19 @@ func (r *FailureReport) subjectLines() []string {
 func (k KeyOutcome) lines() []string {
 	controller := fmt.Sprintf("controller %q", k.Queue)
 	fate := cmp.Or(k.Fate, k.Key+" was never enqueued during the test")
-	if k.State == check.KeyWaits {
+	if k.State == check.KeyWaits && k.Unchanging >= stuckReconciles { // more time is unlikely to help
+		fate += fmt.Sprintf("; its last %d reconciles have changed no object", k.Unchanging)
+	} else if k.State == check.KeyWaits {
 		fate += "; the test fails before that"
 	}
 	lines := []string{controller + ": " + fate}
 	for i, a := range k.Accesses {
 		label := "  then: "
 		if i == 0 {
-			label = "  its last reconcile ends with: "
+			label = "  the last API calls of its last reconcile: "
 		}
 		if i == 0 && k.State == check.KeyInWork {
-			label = "  its latest steps: "
+			label = "  its latest API calls: "
 		}
 		lines = append(lines, label+a.String())
 	}

@@ -69,7 +69,15 @@ func TestExplanationsOfKeys(t *testing.T) {
 			s.Errors = []suite.ReconcileError{{Worker: scriptedWorker, Text: "cannot save: not allowed", At: s.now}}
 			s.queue(lockstep.QueueRateLimited, "30s")
 			s.queue(lockstep.QueueDone, "")
-		}, []string{"is due at 31s", "back-off of 30s", "(403 Forbidden), in save (web.go:7): not allowed", "the error of 1 reconcile: cannot save: [the 403 above]"}},
+		}, []string{"is due at 31s", "back-off of 30s; the test fails before that", "(403 Forbidden), in save (web.go:7): not allowed", "the error of 1 reconcile: cannot save: [the 403 above]"}},
+		"stuck": {func(s *scriptedTest) {
+			for _, content := range []scriptedRevision{{"status": "down"}, nil, nil, nil, nil, nil} {
+				s.queue(lockstep.QueueGet, "")
+				s.request(wire.ActorController, "update", 200, content)
+				s.queue(lockstep.QueueAddAfter, "30s")
+				s.queue(lockstep.QueueDone, "")
+			}
+		}, []string{"its last 5 reconciles have changed no object"}},
 		"deleted": {func(s *scriptedTest) {
 			s.request(wire.ActorTest, "delete", 200, scriptedRevision{})
 			s.Operations[0].Changes[0] = engine.Change{Type: engine.Deleted, Ref: scriptedObject, Before: scriptedRevision{}}
@@ -106,6 +114,18 @@ func TestExplanationsOfKeys(t *testing.T) {
 				t.Errorf("%s: expected %q, found\n%s", name, want, text)
 			}
 		}
+	}
+}
+
+func TestCodeThatPollsLacksNoKey(t *testing.T) {
+	s := &scriptedTest{TestRun: suite.TestRun{End: time.Minute, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
+	s.request(wire.ActorController, "watch", 200, nil)
+	s.request(wire.ActorTest, "update", 200, scriptedRevision{"spec": "new"})
+	s.request(wire.ActorController, "update", 200, scriptedRevision{"status": "wrong"})
+	s.request(wire.ActorTest, "get", 200, nil)
+	report := explain.Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun)
+	if report.Unheeded != nil || report.IsUnused {
+		t.Errorf("expected the controller's write to count as a reaction, found %q", report.Lines())
 	}
 }
 
