@@ -6,9 +6,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // Limits that keep a report short enough to read.
@@ -80,9 +80,7 @@ func (q *inquiry) describeSubject(last *suite.Operation) {
 		return
 	}
 	q.report.IsUnused = q.subject.Name != "" && !q.isUsed(latest.Ref)
-	if metadata := jsonobj.Map(latest.After.Content(), "metadata"); metadata["deletionTimestamp"] != nil {
-		q.report.Finalizers = slices.Sorted(slices.Values(jsonobj.Texts(metadata["finalizers"])))
-	}
+	q.report.Finalizers = state.AwaitedFinalizers(latest.After)
 }
 
 // isUsed reports whether other code than a test has written an object, or may have read it during the failed test.

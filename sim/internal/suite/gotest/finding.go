@@ -114,17 +114,19 @@ func replayCommand(idOrFile string) string { return "vmreplay test --replay " + 
 // maxTitle is how many characters of a test's name fit on one line with the class and the ID of a finding.
 const maxTitle = 50
 
-// shortName returns the end of a long name, because the name of a spec or subtest begins with those of its containers.
+// shortName returns the end of a long name, because the name of a spec or subtest begins with those of its containers. It keeps
+// a short first word too, which is all that tells the specs of a scaffold apart.
 func shortName(name string) string {
 	letters := []rune(strings.Join(strings.Fields(name), " "))
 	if len(letters) <= maxTitle {
 		return string(letters)
 	}
-	end := string(letters[len(letters)-maxTitle+1:])
+	start := letters[:slices.Index(letters[:maxTitle/2], ' ')+1]
+	end := string(letters[len(letters)-maxTitle+len(start)+1:])
 	if gap := strings.IndexAny(end, " /"); gap >= 0 && gap < len(end)/2 {
 		end = end[gap:]
 	}
-	return "…" + end
+	return string(start) + "…" + end
 }
 
 func titleOf(r *races.Race) string {

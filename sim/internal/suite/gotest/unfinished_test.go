@@ -25,10 +25,10 @@ func TestReplayedAdviceFailsNothing(t *testing.T) {
 	}
 }
 
-func TestATitleHasTheEndOfALongName(t *testing.T) {
+func TestATitleHasBothEndsOfALongName(t *testing.T) {
 	var race races.Race
 	race.Test.Name = "The reconciler of restores in a namespace with a quota should delete the claim"
-	if got, want := titleOf(&race), `"… a namespace with a quota should delete the claim" fails`; got != want {
+	if got, want := titleOf(&race), `"The … with a quota should delete the claim" fails`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

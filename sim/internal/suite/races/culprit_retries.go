@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
@@ -26,8 +27,8 @@ type lastingError struct {
 	count int
 }
 
-// explainRetries reports whether a controller keeps returning an error that a passing run does not end with. For a bug of
-// the controller, the line of that error becomes the cause, since the fault has merely led there.
+// explainRetries reports whether a controller keeps returning an error that a passing run does not end with. The line
+// of that error becomes the cause, since the fault has merely led there.
 func explainRetries(a *analysis, r *Race) bool {
 	if r.Class == TestRace || len(a.failing.Errors) < minRetries {
 		return false
@@ -43,15 +44,24 @@ func explainRetries(a *analysis, r *Race) bool {
 	if line := lineOfError(a.search.Suite.Module, message, filesOf(a.failing, e.Worker)); line.File != "" {
 		side.Text += ", an error that is made"
 		side.Stack = []wire.StackLine{line}
-		if r.Class == ControllerBug {
-			r.Cause = line
-			r.Culprits = []string{fmt.Sprintf("error at %s: %s", line, state.Blur(endOf(message)))}
-		}
+		r.Cause = line
+		r.Culprits = []string{fmt.Sprintf("error at %s: %s", line, endOf(withoutNames(state.Blur(message), a.failing)))}
 	}
 	assertion := failedAssertion(r)
 	r.Sides = slices.DeleteFunc(r.Sides, func(s Contender) bool { return s.Point == "" && slices.Equal(s.Stack, assertion.Stack) })
 	r.Sides = append(r.Sides, side)
 	return true
+}
+
+// withoutNames removes the names of a test's objects from a message, so that tests with other names have the same error.
+func withoutNames(message string, t *suite.TestRun) string {
+	isName := map[string]bool{}
+	for _, o := range t.Operations {
+		isName[o.Object.Namespace] = true
+		isName[o.Object.Name] = true
+	}
+	words := strings.FieldsFunc(message, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '.' })
+	return strings.Join(slices.DeleteFunc(words, func(word string) bool { return isName[word] }), " ")
 }
 
 // endOf shortens a chain of errors at its start, because the innermost error comes last.

@@ -235,3 +235,26 @@ func TestDelaysThatOnlyDrawAMapOrderLeaveTheTrigger(t *testing.T) {
 	expectEqual(t, "schedule", r.Races[0].Schedule, Schedule{Seed: unluckySeed, Entries: []FaultedTest{{Name: "renders"}}})
 	expectEqual(t, "cause", r.Races[0].Cause.Function, "createService")
 }
+
+func TestErrorsAboutDifferentObjectsAreOneCulprit(t *testing.T) {
+	about := func(name, problem string) string {
+		run := &suite.TestRun{Operations: []*suite.Operation{{Object: engine.Ref{Kind: "Device", Name: name}}}}
+		return withoutNames("cannot get Device/"+name+": "+problem, run)
+	}
+	expectEqual(t, "error", about("test-dns", "not found"), about("e", "not found"))
+	expectEqual(t, "two problems are equal", about("a", "not found") == about("a", "forbidden"), false)
+}
+
+type terminatingOrder struct{ engine.Revision }
+
+func (terminatingOrder) Ref() engine.Ref { return engine.Ref{Kind: "Order", Name: "one"} }
+
+func (terminatingOrder) Content() map[string]any {
+	return map[string]any{"metadata": map[string]any{"deletionTimestamp": "now", "finalizers": []any{"keep"}}}
+}
+
+func TestASurplusObjectNamesItsFinalizer(t *testing.T) {
+	held := []engine.Revision{terminatingOrder{}, terminatingOrder{}}
+	expectEqual(t, "clause", heldDeletion(held, nil), ", and the deletion of one waits for the finalizer keep")
+	expectEqual(t, "clause if a passing run has such an object", heldDeletion(held, held[:1]), "")
+}

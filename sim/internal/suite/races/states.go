@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
@@ -39,13 +40,23 @@ func stateDifference(failing, passing *suite.TestRun) string {
 	}
 	for _, kind := range kinds {
 		if len(own[kind]) != len(usual[kind]) {
-			return fmt.Sprintf("the number of %s objects is %d instead of %d", kind, len(own[kind]), len(usual[kind]))
+			return fmt.Sprintf("the number of %s objects is %d instead of %d", kind, len(own[kind]), len(usual[kind])) + heldDeletion(own[kind], usual[kind])
 		}
 		if text := fieldDifference(own[kind], usual[kind]); text != "" {
 			return text
 		}
 	}
 	return ""
+}
+
+// heldDeletion returns a clause about a surplus object that finalizers keep, or "".
+func heldDeletion(own, usual []engine.Revision) string {
+	isHeld := func(r engine.Revision) bool { return len(state.AwaitedFinalizers(r)) > 0 }
+	i := slices.IndexFunc(own, isHeld)
+	if i < 0 || len(own) < len(usual) || slices.ContainsFunc(usual, isHeld) {
+		return ""
+	}
+	return fmt.Sprintf(", and the deletion of %s waits for the finalizer %s", own[i].Ref().Name, strings.Join(state.AwaitedFinalizers(own[i]), " and "))
 }
 
 // fieldDifference compares two lists of equally many objects, whose generated names may have put them in different orders.

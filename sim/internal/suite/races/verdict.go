@@ -183,7 +183,7 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 	case passes && wrong == "":
 		return a.blameTest(cmp.Or(hasty, failedRead(a.failing)), passing, "the cluster ends as in a passing run", curedByWaiting)
 	case passes:
-		return verdict{class: Undecided, hasty: hasty, rival: rivalOf(hasty, stuck, passing), evidence: append(stays, curedByWaiting+", but a user need not wait")}
+		return verdict{class: Undecided, hasty: hasty, rival: rivalOf(hasty, stuck, passing), evidence: append(stays, curedByWaiting+", but a user need not wait: if users may act as the test does, fix the controller")}
 	case wrong == "":
 		return verdict{class: Undecided, endsRight: true, evidence: []string{"the cluster ends as in a passing run, so the test objects to something else, such as a count of calls, an Event or a metric"}}
 	case a.failsAgain(inStep) && a.getsFurther(a.inStep(a.plain(a.schedule), short)):
