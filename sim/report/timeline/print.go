@@ -275,7 +275,8 @@ func compare(path string, before, after any, out *[]string) {
 		}
 		return
 	}
-	*out = append(*out, fmt.Sprintf("%s: %s -> %s", path, value(before), value(after)))
+	old, now := clipBoth(value(before), value(after))
+	*out = append(*out, fmt.Sprintf("%s: %s -> %s", path, old, now))
 }
 
 func join(path, key string) string {
@@ -293,13 +294,27 @@ func value(v any) string {
 		return "none"
 	}
 	if s, ok := v.(string); ok {
-		return clip(s)
+		return s
 	}
 	b, err := json.Marshal(v)
 	if err != nil {
-		return clip(fmt.Sprint(v))
+		return fmt.Sprint(v)
 	}
-	return clip(string(b))
+	return string(b)
+}
+
+// clipBoth shortens two values. If their starts alone look equal, it shows the place where they begin to differ.
+func clipBoth(before, after string) (old, now string) {
+	a, b := []rune(before), []rune(after)
+	common := 0
+	for common < min(len(a), len(b)) && a[common] == b[common] {
+		common++
+	}
+	start := common - maxValueLength/3
+	if start <= 0 || clip(before) != clip(after) {
+		return clip(before), clip(after)
+	}
+	return clip("…" + string(a[start:])), clip("…" + string(b[start:]))
 }
 
 func clip(s string) string {

@@ -143,6 +143,10 @@ func TestFields(t *testing.T) {
 		{"an empty map comes", map[string]any{}, map[string]any{"spec": map[string]any{}}, []string{"spec: none -> {}"}},
 		{"a key with dots", map[string]any{}, map[string]any{"labels": map[string]any{"a.b/c": "1"}}, []string{`labels."a.b/c": none -> 1`}},
 		{"an item of a list", map[string]any{"l": []any{int64(1), int64(2)}}, map[string]any{"l": []any{int64(1), int64(3)}}, []string{"l[1]: 2 -> 3"}},
+		{
+			"long texts that differ at the end", map[string]any{"m": strings.Repeat("é", 80) + "a"}, map[string]any{"m": strings.Repeat("é", 80) + "b"},
+			[]string{"m: …" + strings.Repeat("é", 20) + "a -> …" + strings.Repeat("é", 20) + "b"},
+		},
 		{"a longer list", map[string]any{"l": []any{"a"}}, map[string]any{"l": []any{"a", "b"}}, []string{`l: ["a"] -> ["a","b"]`}},
 	}
 	for _, test := range tests {

@@ -50,7 +50,7 @@ func TestOutcomeOfASearch(t *testing.T) {
 		code    int
 		pattern string
 	}{
-		{races.SuiteReport{Rounds: 2, Tried: 2, Stuck: 1}, Judging{}, 0, "1 got stuck; tried 2 of the 9 .* nothing was found$"},
+		{races.SuiteReport{Rounds: 2, Tried: 2, Stuck: 1}, Judging{}, 0, "1 got stuck; tried 2 of the 9 .* nothing was found next .* raise --for or --budget, or select fewer tests$"},
 		{races.SuiteReport{}, Judging{}, 3, "no round with faults has finished"},
 		{races.SuiteReport{Rounds: 2, Stuck: 2}, Judging{}, 3, "every round"},
 		{races.SuiteReport{NoVerdict: "it spins"}, Judging{}, 3, "no verdict it spins"},

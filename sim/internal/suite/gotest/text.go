@@ -168,6 +168,9 @@ func (out *SearchOutcome) headline() string {
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
 	}
+	if len(out.Summary.Findings) == 0 && out.notes(noteAdvice) != nil {
+		text += "; see the advice above"
+	}
 	if untested := out.notes(noteUntested); untested != nil {
 		text += "; " + render.Plural(len(untested), "saved finding") + " could not be replayed, which fails --strict"
 	}
@@ -183,9 +186,17 @@ func (out *SearchOutcome) headline() string {
 	return text
 }
 
-// next says what the user can do about the first finding.
+// hasUntriedSchedules reports whether a whole search, as opposed to a shard, has not covered each place once.
+func hasUntriedSchedules(r *finding.Report) bool {
+	return len(r.Shards) >= r.Of && r.Suite.Tried < r.Suite.Trials
+}
+
+// next says what the user can do about the first finding, or to find one.
 func (out *SearchOutcome) next() []string {
 	all := out.Summary.Findings
+	if len(all) == 0 && out.nothing() == render.NothingFound && slices.ContainsFunc(out.Reports, hasUntriedSchedules) {
+		return []string{"some requests and events have not had each fault yet: raise --for or --budget, or select fewer tests"}
+	}
 	if len(all) == 0 || !all[0].Fails() || out.judging.AcceptsAll || all[0].Replay != replayCommand(all[0].ID) {
 		return nil
 	}

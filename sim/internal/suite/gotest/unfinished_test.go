@@ -18,7 +18,7 @@ func TestAnUnsettledFailureNamesItsReplay(t *testing.T) {
 func TestReplayedAdviceFailsNothing(t *testing.T) {
 	race := sampleRace("aaaaaaaa", races.ControllerBug, time.Second)
 	race.Advice = "hot loop"
-	for outcome, pattern := range map[races.RaceStatus]string{races.Fails: `^advice .*Pod.* show a{8}`, races.Passes: `no longer shows`} {
+	for outcome, pattern := range map[races.RaceStatus]string{races.Fails: `^advice .*Pod.* show a{8}.*; see the advice above$`, races.Passes: `no longer shows`} {
 		l := sampleLedger(t, Judging{})
 		l.addReplayed(l.built, racefile.Of(l.built, race), races.Replayed{Outcome: outcome, Race: race, Failure: &race.Failure})
 		expectOutcome(t, l, exitPassed, pattern)
