@@ -258,3 +258,14 @@ func TestASurplusObjectNamesItsFinalizer(t *testing.T) {
 	expectEqual(t, "clause", heldDeletion(held, nil), ", and the deletion of one waits for the finalizer keep")
 	expectEqual(t, "clause if a passing run has such an object", heldDeletion(held, held[:1]), "")
 }
+
+func TestOnlyAPollThatRunsOutHasAShortLimit(t *testing.T) {
+	stack := []wire.StackLine{{File: "a_test.go", Line: 1}}
+	run := &suite.TestRun{End: 5 * time.Second, Failure: &wire.FailedAssertion{Stack: stack}}
+	for _, at := range []time.Duration{0, 2 * time.Second, 4 * time.Second} {
+		run.Operations = append(run.Operations, &suite.Operation{Raised: at, Origin: &wire.Origin{Actor: wire.ActorTest, Stack: stack}})
+	}
+	expectEqual(t, "wait", exhaustedWait(run, run.End), run.End)
+	run.Operations = run.Operations[1:]
+	expectEqual(t, "wait that ends early", exhaustedWait(run, run.End), 0)
+}

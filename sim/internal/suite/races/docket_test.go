@@ -134,3 +134,17 @@ func TestASpecThatNeedsASetUpSpecIsNotExcusedByAnEarlierFailure(t *testing.T) {
 	}
 	expectEqual(t, "tests", r.Races[i].Schedule.Plan().Tests, []string{"set-up", "dependent"})
 }
+
+func TestAnExcuseNamesTheEarlierFailure(t *testing.T) {
+	m := newModel(t, modelSpec{"hasty", hastySpec}, modelSpec{"victim", func(p *play) {
+		p.order()
+		if failsIn(p.earlier, "hasty") {
+			p.fail("expectCalls")
+		}
+	}})
+	r := m.search(Options{Budget: ampleBudget})
+	if len(r.Excused) != 1 {
+		t.Fatalf("want one excuse, got %+v", r)
+	}
+	expectEqual(t, "reason", r.Excused[0].Reason, "it has followed the failure of another test at model.go:8, and does not repeat without that")
+}

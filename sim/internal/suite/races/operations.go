@@ -94,6 +94,27 @@ func failedRead(t *suite.TestRun) *suite.Operation {
 	return &judged
 }
 
+// exhaustedWait returns for how long a test has repeated the read at which it fails, or 0 if that is below its shortest limit.
+// The limit must come from a passing run, because a run that ends at its failure reports none.
+func exhaustedWait(t *suite.TestRun, limit time.Duration) time.Duration {
+	if failedRead(t) == nil || limit == 0 {
+		return 0
+	}
+	own := filter(t.Operations, byTest)
+	final := own[len(own)-1]
+	since := final.Raised
+	for _, o := range slices.Backward(own) {
+		if !slices.Equal(o.Stack, final.Stack) {
+			break
+		}
+		since = o.Raised
+	}
+	if since == final.Raised || t.End-since < limit {
+		return 0
+	}
+	return t.End - since
+}
+
 // delaysAWrite reports whether a test whose own requests are late makes any write later for it.
 func delaysAWrite(t *suite.TestRun) bool {
 	late, write := first(t.Operations, hasFault), last(t.Operations, isTestWrite)

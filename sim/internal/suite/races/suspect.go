@@ -20,6 +20,8 @@ type suspect struct {
 	group []string
 	// followsFailure reports that another test has failed earlier in the round, and may have left something behind.
 	followsFailure bool
+	// earlierFailure is the line of the last such failure, if it is known.
+	earlierFailure wire.StackLine
 	// isUnprovoked reports that the round is the reference run, or that the failure is a data race.
 	isUnprovoked bool
 	// isNarrowed reports that the round has left out the tests in which it had nothing to vary.
@@ -36,6 +38,9 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 	s.tests = treeOf(r)
 	own := slices.Index(r.Tests, test)
 	for i, other := range r.Tests {
+		if i < own && other.Failure != nil {
+			s.earlierFailure = other.Failure.Place
+		}
 		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || s.tests.beginsDuring(other, test)) {
 			s.schedule.Entries = append(s.schedule.Entries, FaultedTest{other.Name, other.Faults})
 		}
@@ -64,6 +69,15 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 	}
 	s.places, test.Operations = faultPlaces(test), nil // the analysis makes runs of its own
 	return s
+}
+
+// excuseAsSequel says which failure to fix instead of one that only follows from it.
+func (s *suspect) excuseAsSequel() string {
+	earlier := "the failure of another test"
+	if s.earlierFailure.File != "" {
+		earlier += " at " + s.earlierFailure.String()
+	}
+	return "it has followed " + earlier + ", and does not repeat without that"
 }
 
 // passesLater reports whether Ginkgo's FlakeAttempts has repeated the spec with success.

@@ -114,6 +114,8 @@ func (a *analysis) control() verdict {
 			if waited := rounded(a.failing.End - quietSince(a.failing)); longer == patience && waited > time.Second {
 				v.class, v.endsRight = Undecided, true
 				v.evidence = append(v.evidence, fmt.Sprintf("the test has already waited %v after the fault, so the controller may be too slow to recover", waited))
+			} else if polled := exhaustedWait(a.failing, passing.Waits.ShortestLimit); polled > 0 {
+				v.evidence = append(v.evidence, fmt.Sprintf("it already polls there for %v, so that limit may be too short", rounded(polled)))
 			}
 			return v
 		}
