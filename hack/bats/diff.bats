@@ -177,6 +177,7 @@ Vmreplay-Accept: $accepted there is no way back"
   assert_line --index 0 --regexp '^done .*Reconcile behaves differently'
   assert_line --regexp '^  - +is retried with back-off'
   assert_line --regexp '^  \+ +is requeued after 5s'
+  refute_output --partial exercised
   (($(wc -l <<<"$output") <= 40)) || fail "expected at most 40 lines in: $output"
 }
 

@@ -33,5 +33,5 @@ func (r *DiffResult) withdrawnSections() []render.Section {
 	if len(r.Withdrawn) == 0 {
 		return nil
 	}
-	return []render.Section{{Label: "not asked", Text: "--verbose has " + render.Plural(len(r.Withdrawn), "question") + " that this answer does not need"}}
+	return []render.Section{{Label: "not asked", Text: "--verbose has " + render.Plural(len(r.Withdrawn), "question") + " that the changed code does not wait for"}}
 }

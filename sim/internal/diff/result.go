@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
@@ -60,10 +61,16 @@ func (c *OperatorPair) result(takeovers int, fixed []*finding.Finding) *DiffResu
 		about.Interrupted = about.Interrupted && (len(c.tracker.cut) == 0 || p.Clock.Expired || p.Scope.Interrupted())
 	}
 	sum.AddCoverage(r.SessionResult)
+	if slices.ContainsFunc(sum.Covered().Kinds, func(k coverage.KindProgress) bool { return k.State == coverage.Idle }) {
+		sum.ActiveKinds = c.kindsWithExample()
+	}
 	sum.Summarize(r.SessionResult)
 	c.withdrawQuestions(r)
 	if !sum.Covered().Exercised() {
 		c.Sheet.Unblock = p.Asker.Step()
+		if !p.Coverage.Own { // specs may still have compared a part of the change
+			r.Summary.Nothing = "no verdict: no sample was exercised"
+		}
 	}
 	r.Unsaved = errors.Join(r.Unsaved, p.CloseJournals(true))
 	var sections []render.Section
@@ -91,6 +98,21 @@ func (c *OperatorPair) result(takeovers int, fixed []*finding.Finding) *DiffResu
 	}
 	c.suggest(r, sum.Unblock())
 	return r
+}
+
+// kindsWithExample returns each kind that is the only way to a function which behaves differently, and which runs outside specs.
+func (c *OperatorPair) kindsWithExample() (all []string) {
+	unanswered := c.Sheet.Unanswered()
+	for _, f := range c.Sheet.Code.Functions {
+		if slices.Contains(unanswered, f) || c.Sheet.RunsOnlyInSpecs(f) {
+			continue
+		}
+		code := &coverage.ChangedCode{Programs: c.Sheet.Code.Programs, Functions: []*coverage.ChangedFunction{f}}
+		if kinds := pipeline.KindsOf(c.Head.Subject.Operator, code); len(kinds) == 1 {
+			all = append(all, kinds[0])
+		}
+	}
+	return all
 }
 
 // coverageSections puts the figures of the whole operator into the background, because the answer counts the changed lines.

@@ -25,7 +25,10 @@ func explain(sheet *effect.Sheet, misses [2][]coverage.Miss) {
 		for _, b := range f.Blocks {
 			if !sheet.Ran(b) && !sheet.IsExplained(b) {
 				target, side := aimAt(b, entry, ran)
-				sheet.Explain(b, obstacleOf(target, side, ran[side], misses[side]))
+				start, needsSpec := newCaseFor(target, sheet.RunsOnlyInSpecs(f))
+				obstacle := obstacleOf(target, side, ran[side], misses[side], start)
+				obstacle.NeedsSpec = needsSpec
+				sheet.Explain(b, obstacle)
 			}
 		}
 	}
@@ -51,20 +54,32 @@ func (s *search) misses(t *loop.T, o *discover.Operator) (all [2][]coverage.Miss
 	return all
 }
 
-// obstacleOf says what has kept all runs of a revision from a target.
-func obstacleOf(target *coverage.TargetLine, side coverage.Side, ran coverage.BlockSet, misses []coverage.Miss) effect.Hindrance {
+// newCaseFor says how the user can begin a case for a target. A scenario only gets where the main function leads.
+func newCaseFor(target *coverage.TargetLine, runsOnlyInSpecs bool) (step string, isSpec bool) {
+	const newScenario = "vmreplay new scenario NAME"
+	switch owners := target.Owners(); {
+	case hasOnlyUnusedOwners(target):
+		return "write a spec that starts " + owners[0].Name, true
+	case runsOnlyInSpecs:
+		return "write another spec", true
+	case len(owners) > 0 && owners[0].Kind != "":
+		return newScenario + " --kind " + owners[0].Kind, false
+	}
+	return newScenario, false
+}
+
+func hasOnlyUnusedOwners(target *coverage.TargetLine) bool {
+	owners := target.Owners()
+	return len(owners) > 0 && !slices.ContainsFunc(owners, func(o coverage.ReachingController) bool { return !o.IsUnused(target) })
+}
+
+// obstacleOf says what has kept all runs of a revision from a target. scenario is the step of newCaseFor.
+func obstacleOf(target *coverage.TargetLine, side coverage.Side, ran coverage.BlockSet, misses []coverage.Miss, scenario string) effect.Hindrance {
 	where := [2]string{" of the base", ""}[side]
 	if len(ran) == 0 {
 		return effect.Hindrance{Text: "no code" + where + " ran", Next: "vmreplay try asks for what the operator needs to start"}
 	}
-	scenario, owners, forks := "vmreplay new scenario NAME", target.Owners(), target.Forks(ran)
-	if len(owners) > 0 && owners[0].Kind != "" {
-		scenario += " --kind " + owners[0].Kind
-	}
-	needsSpec := len(owners) > 0 && !slices.ContainsFunc(owners, func(o coverage.ReachingController) bool { return !o.IsUnused(target) })
-	if needsSpec { // a scenario runs the main function
-		scenario = "write a spec that starts " + owners[0].Name
-	}
+	owners, forks := target.Owners(), target.Forks(ran)
 	if len(forks) > 0 {
 		if b := forks[0].Blocker(misses); b != nil {
 			text := fmt.Sprintf("%s%s %s", b.Position, where, b.Outcome.Text())
@@ -82,7 +97,7 @@ func obstacleOf(target *coverage.TargetLine, side coverage.Side, ran coverage.Bl
 			Text: "it belongs to the program in " + strings.Join(folders, " and ") + ", which did not run",
 			Next: "if that program is a controller, add --main " + strings.TrimSuffix("./"+folders[0], "/.") + "; otherwise write a Go test",
 		}
-	case isIdle && needsSpec:
+	case isIdle && hasOnlyUnusedOwners(target):
 		return effect.Hindrance{Text: "no program starts its controller " + owners[0].Name, Next: scenario}
 	case isIdle:
 		return effect.Hindrance{Text: "its controller " + owners[0].Name + " never reconciled an object", Next: scenario + ", and create such an object in it"}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
@@ -131,6 +132,26 @@ func TestExplainNeedsOnlyBlocks(t *testing.T) {
 		Explain(sheet)
 		if got := sheet.Report().Functions[0].Untested[0].Needs; !strings.Contains(got.Text, c.text) || !strings.Contains(got.Next, c.next) {
 			t.Errorf("expected %q and %q, found %+v", c.text, c.next, got)
+		}
+	}
+}
+
+func TestTheNextStepIsASpecIfOnlySpecsEnterTheFunction(t *testing.T) {
+	for runsInMain, want := range map[bool]string{false: "write another spec, and set spec.mode in it", true: "answer the question"} {
+		code, blocks := operator{source: regressions["a text"].source}.load()
+		sheet := effect.NewSheet(code)
+		sheet.Unblock = "answer the question"
+		for _, side := range coverage.Sides {
+			sheet.AddSpecRun(side, []uint64{blocks[side]["entry"]})
+		}
+		if runsInMain {
+			sheet.AddRun(coverage.Head, []uint64{blocks[coverage.Head]["entry"]})
+		}
+		Explain(sheet)
+		summary := &render.Summary{}
+		sheet.Report().AddTo(summary)
+		if summary.Next[0] != want {
+			t.Errorf("expected %q first, found %q", want, summary.Next)
 		}
 	}
 }

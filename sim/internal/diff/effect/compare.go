@@ -82,9 +82,13 @@ func (s *Sheet) firstAttempt(t *loop.T, c SharedCase, runs behaviour.SeededPair)
 	if !slices.ContainsFunc(runs[:], func(r *behaviour.Observation) bool { return r != nil && !r.Comparable() }) {
 		t.All(missingRuns(c, 0, &runs)...)
 	}
+	addRun := s.AddRun
+	if c.Input().Source == Spec {
+		addRun = s.AddSpecRun
+	}
 	for _, side := range coverage.Sides {
 		if runs[side] != nil {
-			s.AddRun(side, runs[side].Blocks)
+			addRun(side, runs[side].Blocks)
 		}
 	}
 	return runs

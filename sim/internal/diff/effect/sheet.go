@@ -33,6 +33,8 @@ type Sheet struct {
 	ran map[*coverage.ChangedBlock]bool
 	// executed holds all blocks that ran on each revision, changed or not.
 	executed [2]coverage.BlockSet
+	// outsideSpecs holds the blocks of the working tree that scenarios and histories have executed.
+	outsideSpecs coverage.BlockSet
 	// compared holds the changed blocks of each case that ran on both revisions, and alike those of the cases without a difference.
 	compared, alike []footprint
 	obstacles       map[*coverage.ChangedBlock]Hindrance
@@ -65,11 +67,19 @@ type Hindrance struct {
 	Blocker *coverage.Blocker `json:"condition,omitempty"`
 	// Next says what the user can do, as a command if there is one.
 	Next string `json:"next,omitempty"`
+	// NeedsSpec reports that specs are the only known way to the block, so Next does not wait for Sheet.Unblock.
+	NeedsSpec bool `json:"-"`
 }
 
 // NewSheet returns the sheet of a change of which nothing has run.
 func NewSheet(code *coverage.ChangedCode) *Sheet {
-	return &Sheet{Code: code, ran: map[*coverage.ChangedBlock]bool{}, executed: [2]coverage.BlockSet{{}, {}}, obstacles: map[*coverage.ChangedBlock]Hindrance{}}
+	return &Sheet{
+		Code:         code,
+		ran:          map[*coverage.ChangedBlock]bool{},
+		executed:     [2]coverage.BlockSet{{}, {}},
+		outsideSpecs: coverage.BlockSet{},
+		obstacles:    map[*coverage.ChangedBlock]Hindrance{},
+	}
 }
 
 // A footprint holds the changed blocks that a case has executed, by function.
@@ -94,6 +104,14 @@ func (s *Sheet) record(blocks [2][]uint64) footprint {
 
 // AddRun records the blocks of one revision's run, and reports whether the run is the first to execute some changed block.
 func (s *Sheet) AddRun(side coverage.Side, blocks []uint64) (isFirst bool) {
+	if side == coverage.Head {
+		s.outsideSpecs.Add(blocks)
+	}
+	return s.AddSpecRun(side, blocks)
+}
+
+// AddSpecRun is AddRun for a spec, which may start controllers that the operator's main function does not.
+func (s *Sheet) AddSpecRun(side coverage.Side, blocks []uint64) (isFirst bool) {
 	var both [2][]uint64
 	both[side] = blocks
 	before := len(s.ran)
@@ -125,6 +143,12 @@ func (s *Sheet) Executed() [2]coverage.BlockSet { return s.executed }
 
 // Ran reports whether any case has executed a block.
 func (s *Sheet) Ran(b *coverage.ChangedBlock) bool { return s.ran[b] }
+
+// RunsOnlyInSpecs reports whether a spec has entered a function, and no other case has.
+func (s *Sheet) RunsOnlyInSpecs(f *coverage.ChangedFunction) bool {
+	head := f.Versions[coverage.Head]
+	return head != nil && head.Entered(s.executed[coverage.Head]) && !head.Entered(s.outsideSpecs)
+}
 
 // Missed returns the changed blocks that no case has executed.
 func (s *Sheet) Missed() (all []*coverage.ChangedBlock) {

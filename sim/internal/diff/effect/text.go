@@ -173,8 +173,14 @@ func (r *ChangeReport) nextSteps() (steps []string) {
 	if len(r.Examples) > 0 {
 		add("check that you intend the differences above; --save FOLDER keeps them as scenarios")
 	}
+	open := slices.Concat(r.with(NotRun), r.with(NoDifference), r.with(NotCompared))
+	for _, f := range open {
+		if len(f.Untested) > 0 && f.Untested[0].Needs.NeedsSpec {
+			add(f.Untested[0].Needs.Next)
+		}
+	}
 	add(r.unblock)
-	for _, f := range slices.Concat(r.with(NotRun), r.with(NoDifference), r.with(NotCompared)) {
+	for _, f := range open {
 		if len(f.Untested) > 0 {
 			add(f.Untested[0].Needs.Next)
 		}

@@ -37,7 +37,7 @@ func (p *tester) failRequests(t *loop.T) {
 		b := p.newBatch([]*spec{s})
 		b.plan.Enough, b.plan.Until, b.plan.Faults = 0, name, map[string]fault.Schedule{name: {{Point: point, Effect: refusal}}}
 		if head := (specCase{batch: b, name: name}).Run(t, coverage.Head, 0); head != nil && p.code.MayReach(head.Blocks) {
-			if p.sheet.AddRun(coverage.Head, head.Blocks); p.hasBase(t) && s.isOnBase() {
+			if p.sheet.AddSpecRun(coverage.Head, head.Blocks); p.hasBase(t) && s.isOnBase() {
 				b.compare(t, s)
 			}
 		}

@@ -109,7 +109,7 @@ func (s *spec) takeHead(r *run) bool {
 	matters := s.edit != unedited && s.state(coverage.Head) == wire.Passed
 	for _, part := range s.runs[coverage.Head] {
 		if usesCluster(part) {
-			p.sheet.AddRun(coverage.Head, part.Blocks)
+			p.sheet.AddSpecRun(coverage.Head, part.Blocks)
 		}
 		matters = matters || (usesCluster(part) || part.Failure != nil) && p.code.MayReach(part.Blocks)
 	}

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
@@ -69,6 +70,9 @@ func (p *tester) compare(t *loop.T) {
 	if p.builder.suites[coverage.Head], err = p.builder.build(t.Context(), coverage.Head, nil); err != nil {
 		p.failBuild(t, coverage.Head, err)
 		return
+	}
+	if p.OnNotice != nil {
+		p.OnNotice(render.Notice{Topic: render.Searching, Text: "the tests of " + p.String()})
 	}
 	if !p.list(t) {
 		return

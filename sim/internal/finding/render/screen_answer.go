@@ -47,7 +47,9 @@ func (s *Screen) writeAnswer(summary *Summary, gaps []Section, details string) {
 		}
 	}
 	for _, section := range onePerLabel(gaps) {
-		s.write(section.Shortened(s.Layout, 1))
+		if section.Label != string(Configure) { // that advice is about try
+			s.write(section.Shortened(s.Layout, 1))
+		}
 	}
 	s.write(detailsSection(details).String())
 	if len(summary.Next) > 0 {

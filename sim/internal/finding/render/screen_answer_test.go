@@ -22,6 +22,7 @@ func TestTheAnswerComesFirst(t *testing.T) {
 		s.Notify(QuestionNotice(&Question{Text: "unrelated"}))
 		s.Notify(QuestionNotice(&Question{Text: "blocking"}))
 		s.Print("\n1. A finding\n\n")
+		s.Notify(Notice{Topic: Configure, Text: "try --write"})
 		s.Withdraw([]Question{{Text: "unrelated"}})
 		s.Conclude(summary)
 	})

@@ -21,6 +21,9 @@ import (
 // names what blocked the operator, and lists the inputs that were guessed.
 type Conclusion struct {
 	*campaign.Stages
+	// ActiveKinds are kinds for which some case has shown the operator's work, whatever the operator did for their samples.
+	ActiveKinds []string
+
 	options   *Options
 	histories *campaign.Histories
 	health    *campaign.Health

@@ -64,13 +64,25 @@ func lacksTime(kinds []coverage.KindProgress) bool {
 	return len(kinds) == 0 || slices.ContainsFunc(kinds, func(k coverage.KindProgress) bool { return k.State == coverage.NotRun })
 }
 
+// untestedKinds returns the kinds that were not exercised, except active ones whose samples only needed no work. A controller of
+// Nodes, for example, may do nothing until a Node gets a label.
+func untestedKinds(report *coverage.Measurement, active []string) (names []string) {
+	for _, k := range report.Kinds {
+		needsNoWork := k.State == coverage.Idle && slices.Contains(active, k.Name)
+		if !k.State.Exercised() && !needsNoWork {
+			names = append(names, k.Name)
+		}
+	}
+	return names
+}
+
 // verdictWithoutFindings returns the verdict of a search that has no finding.
 func (s *Conclusion) verdictWithoutFindings() string {
 	if !s.exercised() {
 		return "no verdict: nothing was exercised"
 	}
 	var gaps []string
-	switch kinds := s.Covered().NotExercised(); {
+	switch kinds := untestedKinds(s.Covered(), s.ActiveKinds); {
 	case len(kinds) > 2:
 		gaps = []string{render.Plural(len(kinds), "kind") + " were not exercised"}
 	case len(kinds) == 2:
@@ -94,7 +106,7 @@ func (s *Conclusion) verdictWithoutFindings() string {
 // the step that failed in every run. The headline of a search without findings names that step itself.
 func (s *Conclusion) gaps(hasFindings bool) (all []render.Section) {
 	report := s.Covered()
-	if kinds := report.NotExercised(); len(kinds) > 0 {
+	if kinds := untestedKinds(report, s.ActiveKinds); len(kinds) > 0 {
 		all = append(all, render.Section{Label: "untested", Text: "not exercised: " + Listed(kinds)})
 	}
 	inHeadline := !hasFindings && s.exercised()
