@@ -140,13 +140,13 @@ func (c *comparison) brief(text string) string {
 // conclude says what has run, and what was left out although it might have shown a difference.
 func (p *tester) conclude(t *loop.T) {
 	left := 0
-	var broken []string
+	var broken []*spec
 	for _, s := range p.specs {
 		switch state := s.state(coverage.Head); {
 		case !s.isDone && !s.isWidened || len(s.runs[coverage.Head]) == 0:
 			left++
 		case state == wire.Running || state == wire.Failed && s.state(coverage.Base) != wire.Passed:
-			broken = append(broken, s.name+": "+cmp.Or(p.failureOf(s.runs[coverage.Head]), unfinished))
+			broken = append(broken, s)
 		}
 	}
 	total := render.Plural(len(p.specs), "test") + " of " + p.String()
@@ -156,8 +156,19 @@ func (p *tester) conclude(t *loop.T) {
 	}
 	if len(broken) > 0 && p.mayAnswer() {
 		p.sheet.Gaps = append(p.sheet.Gaps, effect.Gap{
-			Text: fmt.Sprintf("%d of the %s did not pass", len(broken), total), Details: broken[:min(len(broken), 3)],
+			Text: fmt.Sprintf("%d of the %s did not pass", len(broken), total), Details: p.describeBroken(broken),
 			Next: "export the variables with which " + p.command() + " passes",
 		})
 	}
+}
+
+// describeBroken says why the first few specs did not pass. It leaves out new and edited ones, which the answer lists as guards.
+func (p *tester) describeBroken(broken []*spec) (lines []string) {
+	const maxDescribed = 3
+	for _, s := range broken {
+		if s.edit == unedited && len(lines) < maxDescribed {
+			lines = append(lines, s.name+": "+cmp.Or(p.failureOf(s.runs[coverage.Head]), unfinished))
+		}
+	}
+	return lines
 }

@@ -26,3 +26,10 @@ func TestCapabilitiesThatAComparisonNeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestAGapDoesNotRepeatTheFailureOfANewSpec(t *testing.T) {
+	broken := []*spec{{name: "new", declaration: &declaration{edit: isNew}}, {name: "old", declaration: &declaration{edit: unedited}}}
+	if got := new(tester).describeBroken(broken); len(got) != 1 || got[0] != "old: "+unfinished {
+		t.Errorf("want only the old spec, got %q", got)
+	}
+}

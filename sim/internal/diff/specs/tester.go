@@ -71,9 +71,7 @@ func (p *tester) compare(t *loop.T) {
 		p.failBuild(t, coverage.Head, err)
 		return
 	}
-	if p.OnNotice != nil {
-		p.OnNotice(render.Notice{Topic: render.Searching, Text: "the tests of " + p.String()})
-	}
+	p.showProgress()
 	if !p.list(t) {
 		return
 	}
@@ -91,6 +89,12 @@ func (p *tester) compare(t *loop.T) {
 	if p.IsSuite() {
 		p.spent += buildCost
 	}
+}
+
+// showProgress names the package in the progress line, which each build overwrites.
+func (p *tester) showProgress() {
+	log := &render.Log{OnNotice: p.OnNotice}
+	log.Notify(render.Searching, "the tests of "+p.String())
 }
 
 // mayRun reports whether the binary is to be built, and otherwise records the reason.
@@ -135,6 +139,7 @@ func (p *tester) hasBase(t *loop.T) bool {
 		if err := p.builder.buildBase(t.Context()); err != nil {
 			p.failBuild(t, coverage.Base, err)
 		}
+		p.showProgress()
 	}
 	return p.skipped == ""
 }
