@@ -6,14 +6,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // maxRunnerCandidates bounds the runs of findRunner, because a dry run executes an ordinary Go test in full.
 const maxRunnerCandidates = 5
 
 // dryRun returns the run in which Ginkgo lists the specs of a Go test.
-func (p *tester) dryRun(test string) suite.Invocation {
-	c := p.builder.suites[coverage.Head].Case(p.Seed, &suite.FaultPlan{})
+func dryRun(built *races.BuiltSuite, seed uint64, test string) suite.Invocation {
+	c := built.Case(seed, &suite.FaultPlan{})
 	c.Args = suite.Args{"-test.run=^" + test + "$", "-ginkgo.dry-run"}
 	return c
 }
@@ -28,7 +29,7 @@ func (p *tester) findRunner(t *loop.T) {
 	tests := slices.DeleteFunc(p.builder.declarations(p.files), declaresSpec)
 	slices.SortStableFunc(tests, func(a, b *declaration) int { return len(a.own) - len(b.own) })
 	for _, test := range tests[:min(len(tests), maxRunnerCandidates)] {
-		r := p.simulate(t, p.dryRun(test.title))[0]
+		r := p.simulate(t, dryRun(p.builder.suites[coverage.Head], p.Seed, test.title))[0]
 		if r == nil {
 			return
 		}

@@ -37,7 +37,7 @@ func (p *tester) list(t *loop.T) bool {
 	if len(p.runners) == 0 {
 		return true
 	}
-	c := p.dryRun(p.runners[0])
+	c := dryRun(p.builder.suites[coverage.Head], p.Seed, p.runners[0])
 	r := p.simulate(t, c)[0]
 	if !p.started(t, coverage.Head, r) {
 		return false

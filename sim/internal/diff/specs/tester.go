@@ -57,13 +57,13 @@ func (p *tester) mayAnswer() bool {
 	return (p.isChosen || p.IsSuite() && len(p.Suites) == 0) && slices.ContainsFunc(open, func(f *coverage.ChangedFunction) bool { return p.Imports[f.Package] })
 }
 
-func (p *tester) hasEdits() bool {
-	return slices.ContainsFunc(p.declared, func(d *declaration) bool { return d.edit != unedited })
+func hasEdits(declared []*declaration) bool {
+	return slices.ContainsFunc(declared, func(d *declaration) bool { return d.edit != unedited })
 }
 
 // compare is the task of one binary.
 func (p *tester) compare(t *loop.T) {
-	if !p.mayAnswer() && !p.hasEdits() || !p.mayRun(t) {
+	if !p.mayAnswer() && !hasEdits(p.declared) || !p.mayRun(t) {
 		return
 	}
 	var err error
@@ -110,7 +110,7 @@ func (p *tester) mayRun(t *loop.T) bool {
 		p.skip("need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
 	case p.NeedsCluster():
 		p.skipExistingCluster()
-	case t.Stopped() || !p.hasEdits() && !p.affordsUnedited():
+	case t.Stopped() || !hasEdits(p.declared) && !p.affordsUnedited():
 		p.skipForTime(t)
 	}
 	return p.skipped == ""

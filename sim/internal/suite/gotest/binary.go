@@ -77,13 +77,17 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	if err := s.save(runs, record); err != nil {
 		return 0, err
 	}
+	return exitCodeOfBinary(r), nil
+}
+
+func exitCodeOfBinary(r *suite.SuiteResult) int {
 	switch {
 	case !r.HasVerdict():
-		return exitNoVerdict, nil
+		return exitNoVerdict
 	case r.ExitCode == 0 && !r.Passed():
-		return exitFailed, nil
+		return exitFailed
 	}
-	return r.ExitCode, nil
+	return r.ExitCode
 }
 
 // takeSwitch reports whether a variable is set, and unsets it, so that no other test binary inherits it.

@@ -24,7 +24,7 @@ const (
 func (s *search) surveyRivals(t *loop.T, reference *suite.SuiteResult) parallelCompany {
 	name := s.options.Goal.test()
 	outer := treeOf(reference).outermostParallel(name)
-	if outer == nil || len(reference.Order) > 0 || !s.isSubject(name) {
+	if outer == nil || len(reference.Order) > 0 || !s.rounds.isSubject(name) {
 		return nil
 	}
 	plan := &suite.FaultPlan{SearchSettings: wire.SearchSettings{SurveysStalls: true}, KeepsPassed: true}

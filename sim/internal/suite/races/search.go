@@ -163,7 +163,7 @@ func (s *search) prepare(t *loop.T) bool {
 	if g := s.options.Goal; g != nil {
 		s.rivals = s.surveyRivals(t, r)
 		s.rounds.company = g.company(r.Order, s.Suite.Seed)
-		return s.isSubject(g.test())
+		return s.rounds.isSubject(g.test())
 	}
 	s.checkUnits(t)
 	return len(s.rounds.subjects) > 0
@@ -261,8 +261,8 @@ func withFailedAttempts(r *suite.SuiteResult) *suite.SuiteResult {
 	return &first
 }
 
-func (s *search) isSubject(name string) bool {
-	return slices.ContainsFunc(s.rounds.subjects, func(one *subject) bool { return one.name == name })
+func (all *rounds) isSubject(name string) bool {
+	return slices.ContainsFunc(all.subjects, func(one *subject) bool { return one.name == name })
 }
 
 // examine counts the trials of a round, and passes its failures on to the analysts.
@@ -276,7 +276,7 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	followsFailure, dealt := of.isRest, len(of.covers)
 	for _, test := range r.Tests {
 		failsUnvaried := test.Failure != nil && s.isUnvaried[test.Name] // as after a stall in its parent
-		if !s.isSubject(test.Name) && !failsUnvaried {
+		if !s.rounds.isSubject(test.Name) && !failsUnvaried {
 			isSetUp := test.Kind == wire.SuiteNode || test.HasSpecs
 			if isSetUp && test.Failure != nil && !slices.ContainsFunc(s.Broken, func(f Failed) bool { return f.Test == test.Test }) {
 				s.Excused = withFailed(s.Excused, failedOf(test, "the set-up and the clean-up of a suite are not searched"))

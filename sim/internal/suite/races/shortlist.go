@@ -91,7 +91,7 @@ func (s *search) checkShortlist(t *loop.T) {
 		list.checkedCost = cost
 		return
 	}
-	passes := r.Ending == suite.Finished && !s.failsSubject(r)
+	passes := r.Ending == suite.Finished && !s.rounds.failsSubject(r)
 	for _, one := range s.rounds.subjectsThat((*subject).hasTrials) {
 		test := cmp.Or(r.Test(one.name), new(suite.TestRun))
 		if test.Failure != nil {

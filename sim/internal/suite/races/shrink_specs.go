@@ -227,6 +227,6 @@ func (a *analysis) siblingsIn(all []FaultedTest) []FaultedTest {
 // hasOtherFailure reports whether a searched test other than the suspect has failed in a run.
 func (a *analysis) hasOtherFailure(r *suite.SuiteResult) bool {
 	return slices.ContainsFunc(r.Tests, func(t *suite.TestRun) bool {
-		return t.Failure != nil && t.Name != a.suspect.test.Name && a.search.isSubject(t.Name)
+		return t.Failure != nil && t.Name != a.suspect.test.Name && a.search.rounds.isSubject(t.Name)
 	})
 }

@@ -120,12 +120,12 @@ func (s *search) checkUnits(t *loop.T) {
 	plan := &suite.FaultPlan{}
 	plan.Tests = testsIn(units)
 	r := s.run(t, s.Suite.Case(s.Suite.Seed, plan))
-	if r != nil && s.failsSubject(r) {
+	if r != nil && s.rounds.failsSubject(r) {
 		s.rounds.units = nil
 	}
 }
 
 // failsSubject reports whether a searched test has failed in a run.
-func (s *search) failsSubject(r *suite.SuiteResult) bool {
-	return slices.ContainsFunc(r.Tests, func(test *suite.TestRun) bool { return test.Failure != nil && s.isSubject(test.Name) })
+func (all *rounds) failsSubject(run *suite.SuiteResult) bool {
+	return slices.ContainsFunc(run.Tests, func(test *suite.TestRun) bool { return test.Failure != nil && all.isSubject(test.Name) })
 }
