@@ -21,7 +21,7 @@ func dryRun(built *races.BuiltSuite, seed uint64, test string) suite.Invocation 
 
 // findRunner finds the Go test that runs the specs through a helper outside the package's test files. It tries the shortest
 // tests first.
-func (p *tester) findRunner(t *loop.T) {
+func findRunner(t *loop.T, p *tester) {
 	declaresSpec := func(d *declaration) bool { return d.isSpec }
 	if len(p.runners) > 0 || !slices.ContainsFunc(p.declared, declaresSpec) {
 		return

@@ -28,7 +28,7 @@ type spec struct {
 
 // list finds the specs of the working tree's binary, and reports whether that binary starts.
 func (p *tester) list(t *loop.T) bool {
-	p.findRunner(t)
+	findRunner(t, p)
 	for _, d := range p.declared {
 		if !d.isSpec && !d.runsSpecs {
 			p.specs = append(p.specs, &spec{declaration: d, tester: p, name: d.title})

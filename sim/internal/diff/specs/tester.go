@@ -71,7 +71,7 @@ func (p *tester) compare(t *loop.T) {
 		p.failBuild(t, coverage.Head, err)
 		return
 	}
-	p.showProgress()
+	showProgress(p)
 	if !p.list(t) {
 		return
 	}
@@ -92,7 +92,7 @@ func (p *tester) compare(t *loop.T) {
 }
 
 // showProgress names the package in the progress line, which each build overwrites.
-func (p *tester) showProgress() {
+func showProgress(p *tester) {
 	log := &render.Log{OnNotice: p.OnNotice}
 	log.Notify(render.Searching, "the tests of "+p.String())
 }
@@ -139,7 +139,7 @@ func (p *tester) hasBase(t *loop.T) bool {
 		if err := p.builder.buildBase(t.Context()); err != nil {
 			p.failBuild(t, coverage.Base, err)
 		}
-		p.showProgress()
+		showProgress(p)
 	}
 	return p.skipped == ""
 }
