@@ -127,7 +127,8 @@ func (t *raceTarget) rehearse(ctx context.Context, r *Replay, normal *racefile.V
 		if r.options.At != "" || !endAlike(v.Test, normal.Test) {
 			return false, nil
 		}
-		r.Hash, r.Drift = result.Hash, "the test ends in the same way, but names or the order of steps differ from those of vmreplay show"
+		r.Hash = result.Hash
+		r.Drift = "the test ends in the same way, but names or the order of steps differ from those of vmreplay show"
 	}
 	stop, err := t.choose(v, r.options.At)
 	if err != nil {
