@@ -17,12 +17,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
-// takesTrace is like takesRace, for the trace that vmreplay test has printed. It adds the flag --test. The command must take
-// exactly one argument.
+// takesTrace is like takesRace, for the trace that vmreplay test has printed. It adds the flag --test.
 func (a *app) takesTrace(c *cobra.Command, s *scenario.Selection, flags []string, run func(*plainrun.ChosenTest, gotest.Options) error) {
 	name := c.Flags().String("test", "", "for a trace of vmreplay test: the `NAME` of a test or spec, or a part of it (default: the first that failed)")
 	usual := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
+		if len(args) != 1 && c.Flags().Changed("test") {
+			return fmt.Errorf("--test: expected one trace, found %d arguments: pass the trace that vmreplay test has printed", len(args))
+		}
+		if len(args) != 1 {
+			return usual(c, args)
+		}
 		traced, err := plainrun.Find(args[0])
 		switch {
 		case err != nil:
