@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strings"
 	"time"
@@ -40,6 +41,16 @@ func operatorFlag(c *cobra.Command) (name string) {
 	return name
 }
 
+// readTestLog reads the input. An argument that is no file may be a test's name, so the error says how to pass one.
+func readTestLog(in *bugreport.ReportFiles, log *testlog.TestLog) error {
+	err := in.Preview(log.Add)
+	var missing *fs.PathError
+	if errors.Is(err, fs.ErrNotExist) && errors.As(err, &missing) && slices.Contains(in.Paths, missing.Path) {
+		return fmt.Errorf("%w; if that is the name of a test, run: echo %s | vmreplay reproduce -", err, report.Quote(missing.Path))
+	}
+	return err
+}
+
 // chooseFlake returns the failed test that the input is about. If the input is about an operator, chooseFlake says why and
 // returns nil. It may set o.Report.
 func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) (*gotest.ChosenFailure, error) {
@@ -48,7 +59,7 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.R
 		return nil, nil
 	}
 	var log testlog.TestLog
-	if err := in.Preview(log.Add); err != nil {
+	if err := readTestLog(in, &log); err != nil {
 		return nil, err
 	}
 	if checkout, err := testlog.OpenModules(o.Dir); err == nil { // a report about a model needs no checkout

@@ -90,6 +90,7 @@ func TestReproduceRefusesBadInput(t *testing.T) {
 		"a flag of explore": {cniReport, []string{"--variant=none"}, "--variant needs a scenario to start from"},
 		"a baseline":        {cniReport, []string{"--baseline=a.yaml"}, "--baseline does not apply to reproduce"},
 		"a missing file":    {cniReport, append([]string{"missing.log"}, model...), "missing.log"},
+		"a test's name":     {cniReport, []string{"TestOrder"}, "echo TestOrder | vmreplay reproduce -"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, _, log := call(t, append([]string{"reproduce", writeReport(t, test.report)}, test.flags...)...)
