@@ -21,6 +21,7 @@ func explainStaleRead(a *analysis, r *Race) bool {
 	if !a.getsFurther(patient) {
 		return false
 	}
+	r.Culprits = []string{fmt.Sprintf("cached read of %s at %s", read.Object.Kind, read.Stack[0])}
 	isNamed := slices.ContainsFunc(r.Sides, func(s Contender) bool { return s.Point == read.Point.String() })
 	if isNamed {
 		return true
@@ -28,7 +29,6 @@ func explainStaleRead(a *analysis, r *Race) bool {
 	r.Class = TestRace
 	r.Sides = a.sidesOf(read, event)
 	r.Cause = read.Stack[max(slices.IndexFunc(read.Stack, wire.StackLine.InTestFile), 0)]
-	r.Culprits = []string{fmt.Sprintf("cached read of %s at %s", read.Object.Kind, read.Stack[0])}
 	r.Evidence = []string{"the test passes if it waits before that read, so wait until the cached client sees the change, or use a client without a cache"}
 	return true
 }

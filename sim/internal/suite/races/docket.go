@@ -168,7 +168,7 @@ func (s *search) analyse(t *loop.T, a *analysis) {
 		case a.isCutShort:
 			s.interrupted = append(s.interrupted, found)
 		case found.followsFailure:
-			s.Excused = withFailed(s.Excused, failedOf(found.test, found.excuseAsSequel()))
+			s.Excused = withFailed(s.Excused, found.excuseAsSequel())
 		default:
 			s.Unrepeatable = withFailed(s.Unrepeatable, failedOf(found.test, ""))
 		}

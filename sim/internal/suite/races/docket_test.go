@@ -148,3 +148,13 @@ func TestAnExcuseNamesTheEarlierFailure(t *testing.T) {
 	}
 	expectEqual(t, "reason", r.Excused[0].Reason, "it has followed the failure of another test at model.go:8, and does not repeat without that")
 }
+
+func TestASequelOfSeveralFailuresIsExcusedOnce(t *testing.T) {
+	victim := &suite.TestRun{Failure: &wire.FailedAssertion{Place: wire.StackLine{File: "a_test.go", Line: 9}}}
+	var excused []Failed
+	for _, line := range []int{1, 2} {
+		found := &suspect{test: victim, earlierFailure: wire.StackLine{File: "a_test.go", Line: line}}
+		excused = withFailed(excused, found.excuseAsSequel())
+	}
+	expectEqual(t, "excuses", len(excused), 1)
+}

@@ -95,6 +95,7 @@ func finishFailure(t *loop.T, s *search, schedule Schedule, r *suite.SuiteResult
 		s.rounds.subjects = append(s.rounds.subjects, &subject{name: test.Name, parents: test.Parents})
 		if test.Name != name && failsIn(r, test.Name) {
 			found.followsFailure = true
+			found.earlierFailure = r.Test(test.Name).Failure.Place
 		}
 	}
 	s.settle(t, found)

@@ -157,6 +157,8 @@ type Failed struct {
 	Reason     string
 	// Race, if set, lets Finish analyse an unsettled failure. Its ID is provisional.
 	Race *Race
+	// isSequel reports that the reason is an earlier failure.
+	isSequel bool
 }
 
 func failedOf(t *suite.TestRun, reason string) Failed {
@@ -178,7 +180,8 @@ func siteOf(t wire.Test, f *wire.FailedAssertion) string {
 // withFailed adds a failure to a list that has one entry for each line and reason.
 func withFailed(all []Failed, f Failed) []Failed {
 	if slices.ContainsFunc(all, func(known Failed) bool {
-		return siteOf(known.Test, &known.Failure) == siteOf(f.Test, &f.Failure) && known.Reason == f.Reason && known.NeedsError == f.NeedsError
+		hasSameReason := known.Reason == f.Reason || known.isSequel && f.isSequel
+		return siteOf(known.Test, &known.Failure) == siteOf(f.Test, &f.Failure) && hasSameReason && known.NeedsError == f.NeedsError
 	}) {
 		return all
 	}

@@ -274,6 +274,7 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	s.fileDataRaces(t, of, r)
 	r = withFailedAttempts(r)
 	followsFailure, dealt := of.isRest, len(of.covers)
+	var lastFailure wire.StackLine
 	for _, test := range r.Tests {
 		failsUnvaried := test.Failure != nil && s.isUnvaried[test.Name] // as after a stall in its parent
 		if !s.rounds.isSubject(test.Name) && !failsUnvaried {
@@ -291,8 +292,11 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 			delete(of.covers, test.Name)
 		}
 		if test.Failure != nil {
-			s.file(t, newSuspect(of, r, test, followsFailure))
+			found := newSuspect(of, r, test, followsFailure)
+			found.earlierFailure = lastFailure
+			s.file(t, found)
 			followsFailure = true
+			lastFailure = test.Failure.Place
 		}
 	}
 	if left := len(of.covers); left > 0 && left < dealt {

@@ -88,9 +88,14 @@ func Simulate(t *testing.T) CaseRunner {
 		if len(r.EndedBy) > 0 { // the binary has named the test
 			return r, nil
 		}
+		message := "the test binary ends with exit code " + strconv.Itoa(r.ExitCode)
+		if last.String() != "" {
+			message += ":\n" + last.String()
+		}
 		for _, unfinished := range r.Unfinished {
 			if test := r.Test(unfinished.Name); test != nil && test.Failure == nil {
-				test.End, test.Failure = r.Elapsed, &wire.FailedAssertion{Message: "the test binary ends with exit code " + strconv.Itoa(r.ExitCode) + ":\n" + last.String()}
+				test.End = r.Elapsed
+				test.Failure = &wire.FailedAssertion{Message: message}
 			}
 		}
 		return r, nil

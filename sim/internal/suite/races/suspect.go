@@ -38,9 +38,6 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 	s.tests = treeOf(r)
 	own := slices.Index(r.Tests, test)
 	for i, other := range r.Tests {
-		if i < own && other.Failure != nil {
-			s.earlierFailure = other.Failure.Place
-		}
 		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || s.tests.beginsDuring(other, test)) {
 			s.schedule.Entries = append(s.schedule.Entries, FaultedTest{other.Name, other.Faults})
 		}
@@ -72,12 +69,14 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 }
 
 // excuseAsSequel says which failure to fix instead of one that only follows from it.
-func (s *suspect) excuseAsSequel() string {
+func (s *suspect) excuseAsSequel() Failed {
 	earlier := "the failure of another test"
 	if s.earlierFailure.File != "" {
 		earlier += " at " + s.earlierFailure.String()
 	}
-	return "it has followed " + earlier + ", and does not repeat without that"
+	excused := failedOf(s.test, "it has followed "+earlier+", and does not repeat without that")
+	excused.isSequel = true
+	return excused
 }
 
 // passesLater reports whether Ginkgo's FlakeAttempts has repeated the spec with success.
