@@ -62,11 +62,23 @@ func NewView(s *races.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View
 		return nil, fmt.Errorf("finding %s: expected %s to run the test %q, found that %s", race.ID, s.Package(), name, whyAbsent(r))
 	}
 	v.unfolded, v.notes = rowsOf(r, v.Test)
+	if race.Advice != "" {
+		v.markAdvice()
+	}
 	if v.FailsAsFound() {
 		v.markSides()
 	}
 	v.Rows = fold(v.unfolded)
 	return v, nil
+}
+
+// markAdvice corrects the end of the test, whose failure only stands in for the controller's conduct.
+func (v *View) markAdvice() {
+	for _, r := range v.unfolded {
+		if r.Test == v.Test && r.isFailure() {
+			r.Outcome = "advice: " + v.race.Advice
+		}
+	}
 }
 
 // Repeat runs the schedule until it has run n times, and a failing one at least twice. If a run differs, Result says so.

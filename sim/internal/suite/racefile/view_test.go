@@ -72,6 +72,22 @@ func TestSidesAreFoundByTestAndPoint(t *testing.T) {
 	}
 }
 
+func TestAdviceIsNotShownAsAFailedTest(t *testing.T) {
+	race, run := polling()
+	race.Advice = "hot loop"
+	v, err := NewView(&races.BuiltSuite{}, race, run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var text strings.Builder
+	if err := v.Print(&text, timeline.Options{}); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(text.String(), "failed") || !strings.Contains(text.String(), "advice: hot loop") {
+		t.Errorf("want advice instead of a failure, got:\n%s", &text)
+	}
+}
+
 func TestSpecTextsStayText(t *testing.T) {
 	v := pollingView(t)
 	var terminal, html strings.Builder
