@@ -24,6 +24,19 @@ type ChosenTest struct {
 
 func (t *ChosenTest) qualifiedName() string { return t.Suite.Package() + " " + t.Name }
 
+// normalized prepares a name for a comparison with this test's. Go replaces the spaces in the name of a subtest.
+func (t *ChosenTest) normalized(name string) string {
+	if t.Kind == wire.GoTest {
+		return strings.ReplaceAll(name, " ", "_")
+	}
+	return name
+}
+
+func (t *ChosenTest) isNamed(name string) bool {
+	name = t.normalized(name)
+	return name == t.Name || name == t.normalized(t.qualifiedName())
+}
+
 // flag returns the flag that chooses the test.
 func (t *ChosenTest) flag() string {
 	if t.isNameShared {
@@ -70,9 +83,9 @@ func (c *TracedCommand) Choose(name string) (*ChosenTest, error) {
 	case name == "":
 		return nil, fmt.Errorf("trace %s: expected a failed test, found %d that pass: choose one by a part of its name%s", c.Trace, len(all), list(all))
 	}
-	matches := filter(all, func(t *ChosenTest) bool { return t.Name == name || t.qualifiedName() == name })
+	matches := filter(all, func(t *ChosenTest) bool { return t.isNamed(name) })
 	if len(matches) == 0 {
-		matches = filter(all, func(t *ChosenTest) bool { return strings.Contains(t.qualifiedName(), name) })
+		matches = filter(all, func(t *ChosenTest) bool { return strings.Contains(t.normalized(t.qualifiedName()), t.normalized(name)) })
 	}
 	switch len(matches) {
 	case 0:

@@ -3,6 +3,7 @@ package plainrun
 import (
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -53,7 +54,11 @@ func Find(arg string) (*TracedCommand, error) {
 		return nil, err
 	}
 	c := new(TracedCommand)
-	if err := json.Unmarshal(text, c); err != nil {
+	err = json.Unmarshal(text, c)
+	if err == nil && (c.Trace != arg || slices.Contains(c.Suites, nil)) {
+		err = errors.New("its fields are incomplete")
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%s: expected the record of trace %s, found a damaged file (%w): run vmreplay test again", path, arg, err)
 	}
 	return c, nil
