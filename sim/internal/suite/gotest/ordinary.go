@@ -36,6 +36,7 @@ func (p *process) testOrdinary(ctx context.Context, b *goBuild, g goArgs, record
 	if err != nil {
 		return 0, err
 	}
+	record.Results.Failed = code != 0 && !record.RunsNothing
 	if code > 1 || code == 1 && !p.compiles(ctx, b, g) {
 		record.Broken = true
 		b.distrust()
@@ -83,7 +84,6 @@ func (p *process) runOrdinary(ctx context.Context, b *goBuild, g goArgs, record 
 	cmd.Stdout = io.MultiWriter(reader, cmd.Stdout)
 	code, err := p.wait(ctx, cmd)
 	record.Results = reader.results
-	record.Results.Failed = code != 0
 	return code, err
 }
 

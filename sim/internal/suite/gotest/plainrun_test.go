@@ -11,7 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // suiteWithTests returns the run of a package in which the tests fail whose names contain "Bad".
@@ -44,6 +46,55 @@ func TestATestOfATraceIsChosenByName(t *testing.T) {
 	for name, want := range map[string]string{"TestBoth": "pass  --test './a TestBoth'", "One": "found 2", "None": "fail  --test TestBad"} {
 		if _, err := c.Choose(name); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want an error with %q", name, err, want)
+		}
+	}
+}
+
+func TestASubtestIsChosenAsItsSourceNamesIt(t *testing.T) {
+	c := commandWithSuites(suiteWithTests("a", "TestOne/no_pod", "TestOne/no_pod_yet"))
+	for name, want := range map[string]string{"TestOne/no pod": "TestOne/no_pod", "pod yet": "TestOne/no_pod_yet"} {
+		if got, err := c.Choose(name); err != nil || got.Name != want {
+			t.Errorf("%q: got %v and %v, want %s", name, got, err, want)
+		}
+	}
+}
+
+func TestAnIncompleteTraceIsDamaged(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	for _, text := range []string{"{}", "null", `{"Trace": "0123abcd", "Suites": [null]}`} {
+		if err := diskcache.SaveTestRun("0123abcd-0.json", []byte(text)); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := plainrun.Find("0123abcd"); err == nil || !strings.Contains(err.Error(), "damaged") {
+			t.Errorf("%s: got %v, want an error about a damaged file", text, err)
+		}
+	}
+}
+
+func TestAReportHasEveryReasonToFail(t *testing.T) {
+	failed := []page.Run{{Result: report.Result{Scenario: "TestBad", Verdict: report.Fail, Expected: report.Pass}}}
+	crashed := binaryRun{Package: "./crashes", SuiteResult: suite.SuiteResult{Ending: suite.Crashed}}
+	exits := binaryRun{Package: "./exits", SuiteResult: suite.SuiteResult{Ending: suite.Finished, ExitCode: 1}}
+	for want, test := range map[string]struct {
+		invocation invocation
+		runs       []binaryRun
+		tests      []page.Run
+		replayCode int
+	}{
+		"TestBad":                     {tests: failed},
+		"build, vet, TestBad":         {tests: failed, invocation: invocation{Broken: true, FailsVet: true}},
+		"ordinary tests, TestBad":     {tests: failed, invocation: invocation{Results: ordinaryResults{Failed: true}}},
+		"./crashes, ./exits, TestBad": {tests: failed, runs: []binaryRun{crashed, exits}},
+		"saved findings, TestBad":     {tests: failed, replayCode: exitFailed},
+		"vmreplay test":               {},
+	} {
+		s := summary{options: &Options{}, invocations: []invocation{test.invocation}, runs: test.runs, exitCode: 1}
+		var names []string
+		for _, r := range s.reportedRuns(test.tests, test.replayCode) {
+			names = append(names, r.Scenario)
+		}
+		if got := strings.Join(names, ", "); got != want {
+			t.Errorf("got the entries %q, want %q", got, want)
 		}
 	}
 }

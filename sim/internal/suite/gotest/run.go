@@ -133,15 +133,16 @@ func Run(ctx context.Context, o Options) (code int, reported []page.Run, err err
 	}
 	total := sum.total()
 	runsNothing := total.RunsNothing && len(sum.runs) == 0 && len(total.Omissions.BuiltForReplays) == 0
+	replayed := exitPassed
 	if (code == exitPassed || code == exitFailed) && !runsNothing {
-		replayed, err := s.replayAfterTests(ctx, o.withoutReports(), total.Omissions)
+		replayed, err = s.replayAfterTests(ctx, o.withoutReports(), total.Omissions)
 		if err != nil {
 			return 0, nil, err
 		}
 		code = cmp.Or(code, replayed)
 	}
 	if s.WritesReports {
-		reported = reportedRuns(ctx, &o, traced, code)
+		reported = sum.reportedRuns(traced.Runs(ctx, o.Runner, o.Files.NeedsRecords()), replayed)
 	}
 	return code, reported, nil
 }

@@ -11,8 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // This file connects the runs of a session with package plainrun.
@@ -61,20 +59,6 @@ func (r *binaryRun) explanationOf(test plainrun.TracedTest, workDir string) []st
 		return append([]string{describeEnding(&r.SuiteResult, workDir)}, describeHangs(r.Hangs, workDir)...)
 	}
 	return nil
-}
-
-// reportedRuns returns what the report files of a plain run list. They must not be green if the command fails.
-func reportedRuns(ctx context.Context, o *Options, c *plainrun.TracedCommand, exitCode int) []page.Run {
-	all := c.Runs(ctx, o.Runner, o.Files.NeedsRecords())
-	hasFailure := slices.ContainsFunc(all, func(r page.Run) bool { return !r.AsExpected() })
-	if exitCode == exitPassed || hasFailure {
-		return all
-	}
-	whole := report.Result{
-		IsTest: true, Scenario: "vmreplay test", Path: ".", Controller: "command", Variant: fmt.Sprint("seed ", o.Seed), Verdict: report.Fail, Expected: report.Pass,
-		Detail: fmt.Sprintf("the command ends with exit code %d for another reason than a simulated test, such as a build error, an ordinary test or a saved finding: see its output", exitCode),
-	}
-	return slices.Insert(all, 0, page.Run{Result: whole})
 }
 
 // OpenTest builds the package of a test from the current code, and gives the test's suite that binary until release is
