@@ -17,10 +17,10 @@ import (
 
 // A batch is some specs that run together, once for each side and attempt.
 type batch struct {
-	tester *tester
-	specs  []*spec
-	plan   suite.FaultPlan
-	runs   map[attempt]*run
+	catalog *catalog
+	specs   []*spec
+	plan    suite.FaultPlan
+	runs    map[attempt]*run
 }
 
 type attempt struct {
@@ -42,9 +42,9 @@ func (r *run) partsOf(s *spec) []*suite.TestRun {
 }
 
 // newBatch adds what the specs need, apart from specs that fail, after which Ginkgo would skip the rest of their container.
-func (p *tester) newBatch(specs []*spec) *batch {
-	b := &batch{tester: p, runs: map[attempt]*run{}, plan: suite.FaultPlan{KeepsPassed: true, KeepsTrace: true, KeepsPanics: true, FailsAny: true, AwaitsRetries: true, MaxOperations: 10 * budget}}
-	for _, s := range p.specs {
+func (c *catalog) newBatch(specs []*spec) *batch {
+	b := &batch{catalog: c, runs: map[attempt]*run{}, plan: suite.FaultPlan{KeepsPassed: true, KeepsTrace: true, KeepsPanics: true, FailsAny: true, AwaitsRetries: true, MaxOperations: 10 * budget}}
+	for _, s := range c.specs {
 		isNeeded := s.state(coverage.Head) != wire.Failed && slices.ContainsFunc(specs, func(later *spec) bool {
 			return slices.Contains(later.needs, s) && (later.isWidened || s.state(coverage.Base) != wire.Failed)
 		})
@@ -54,12 +54,12 @@ func (p *tester) newBatch(specs []*spec) *batch {
 			continue
 		}
 		if s.isSpec {
-			b.plan.Tests = append(b.plan.Tests, p.runners[0], s.name)
+			b.plan.Tests = append(b.plan.Tests, c.runners[0], s.name)
 		} else {
 			b.plan.Tests = append(b.plan.Tests, s.name+wire.WithSubtests)
 		}
 	}
-	if len(p.Suites) == 0 && !slices.ContainsFunc(specs, func(s *spec) bool { return s.edit != unedited && !s.isWidened }) {
+	if len(c.Suites) == 0 && !slices.ContainsFunc(specs, func(s *spec) bool { return s.edit != unedited && !s.isWidened }) {
 		b.plan.Enough, b.plan.MaxOperations = budget/4, budget
 	}
 	return b
@@ -68,7 +68,7 @@ func (p *tester) newBatch(specs []*spec) *batch {
 // narrow returns a batch with only some of the specs, if that saves much and they end as they did among the others. Otherwise
 // it returns b, whose further runs end after the last of those specs.
 func (b *batch) narrow(t *loop.T, specs []*spec) *batch {
-	head, smaller := b.runs[attempt{side: coverage.Head}], b.tester.newBatch(specs)
+	head, smaller := b.runs[attempt{side: coverage.Head}], b.catalog.newBatch(specs)
 	steps, until := 0, ""
 	for _, one := range head.Tests {
 		top, _, _ := strings.Cut(one.Name, "/")
@@ -88,7 +88,7 @@ func (b *batch) narrow(t *loop.T, specs []*spec) *batch {
 	again := smaller.run(t, coverage.Head, 0)
 	if again == nil || slices.ContainsFunc(specs, func(s *spec) bool {
 		return !slices.EqualFunc(again.partsOf(s), head.partsOf(s), func(x, y *suite.TestRun) bool {
-			return stateOf(x) == stateOf(y) && b.tester.code.MayReach(x.Blocks) == b.tester.code.MayReach(y.Blocks)
+			return stateOf(x) == stateOf(y) && b.catalog.code.MayReach(x.Blocks) == b.catalog.code.MayReach(y.Blocks)
 		})
 	}) {
 		return b
@@ -107,13 +107,13 @@ func (b *batch) run(t *loop.T, side coverage.Side, number uint64) *run {
 		var cases []suite.Invocation
 		for _, one := range sides {
 			plan := b.plan
-			c := b.tester.builder.suites[one].Case(b.tester.Seed+number, &plan)
+			c := b.catalog.builder.suites[one].Case(b.catalog.Seed+number, &plan)
 			if number >= behaviour.Attempts { // a slow test gives the operator the time to win every race against it
 				c.Timing = suite.SlowTest
 			}
 			cases = append(cases, c)
 		}
-		for i, r := range b.tester.simulate(t, cases...) {
+		for i, r := range b.catalog.simulate(t, cases...) {
 			b.runs[attempt{sides[i], number}] = r
 		}
 	}

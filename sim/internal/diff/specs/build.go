@@ -13,11 +13,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build"
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/build/instrument"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // A builder builds one test binary for both sides.
@@ -166,4 +169,22 @@ func (b *builder) declarations(fromHead []string) []*declaration {
 		}
 	}
 	return declarationsIn(texts)
+}
+
+// command returns the command that runs the binary's tests from the working directory.
+func (b *builder) command(args ...string) string {
+	words := slices.Concat([]string{b.String()}, b.buildFlags(), args)
+	if dir := userfile.Relative(b.module.Dir); dir != "." {
+		words = append([]string{"-C", dir}, words...)
+	}
+	for i := range words {
+		words[i] = report.Quote(words[i])
+	}
+	return "vmreplay test " + strings.Join(words, " ")
+}
+
+// showProgress names the package in the progress line, which each build overwrites.
+func (b *builder) showProgress() {
+	log := &render.Log{OnNotice: b.OnNotice}
+	log.Notify(render.Searching, "the tests of "+b.String())
 }

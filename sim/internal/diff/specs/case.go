@@ -24,7 +24,7 @@ type specCase struct {
 
 // compare gives the sheet each part of a spec that reaches the change, and reports whether there is one.
 func (b *batch) compare(t *loop.T, s *spec) (found bool) {
-	sheet, base, head := b.tester.sheet, b.run(t, coverage.Base, 0), b.run(t, coverage.Head, 0)
+	sheet, base, head := b.catalog.sheet, b.run(t, coverage.Base, 0), b.run(t, coverage.Head, 0)
 	if base == nil || head == nil {
 		return false
 	}
@@ -35,7 +35,7 @@ func (b *batch) compare(t *loop.T, s *spec) (found bool) {
 		}
 		c := specCase{batch: b, name: part.Name, size: 1 + len(part.Faults)}
 		for _, o := range part.Operations {
-			if o.IsWrite() && !b.tester.byOperator(o) {
+			if o.IsWrite() && !b.catalog.byOperator(o) {
 				c.size++
 			}
 		}
@@ -56,7 +56,7 @@ func (c specCase) Input() effect.CaseInput {
 
 // Run implements effect.SharedCase.
 func (c specCase) Run(t *loop.T, side coverage.Side, attempt uint64) *behaviour.Observation {
-	p, r := c.batch.tester, c.batch.run(t, side, attempt)
+	tests, r := c.batch.catalog, c.batch.run(t, side, attempt)
 	if r == nil {
 		return nil
 	}
@@ -66,10 +66,10 @@ func (c specCase) Run(t *loop.T, side coverage.Side, attempt uint64) *behaviour.
 	}
 	made := &behaviour.Observation{
 		Trace: &engine.Trace{}, Processes: []string{wire.ActorController}, Blocks: part.Blocks,
-		Outcomes: []behaviour.Passing{{Name: "the " + string(part.Kind), Failed: part.Failure != nil, Message: p.failureOf([]*suite.TestRun{part})}},
+		Outcomes: []behaviour.Passing{{Name: "the " + string(part.Kind), Failed: part.Failure != nil, Message: tests.failureOf([]*suite.TestRun{part})}},
 	}
 	if usesCluster(part) {
-		whole := *r.traceOf(clusterOf(part), p.byOperator)
+		whole := *r.traceOf(clusterOf(part), tests.byOperator)
 		after := func(at time.Duration) int {
 			return sort.Search(len(whole.Steps), func(i int) bool { return whole.Steps[i].At > at })
 		}

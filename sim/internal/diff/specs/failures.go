@@ -29,12 +29,12 @@ func (p *tester) failRequests(t *loop.T) {
 		if p.sheet.Ran(block) || !slices.Contains(p.sheet.Unanswered(), block.Function) || t.Stopped() {
 			continue
 		}
-		s, name, point := p.requestBefore(block)
+		s, name, point := p.catalog.requestBefore(block)
 		if s == nil || tried[name+point] || len(tried) >= maxFailures && len(p.Suites) == 0 {
 			continue
 		}
 		tried[name+point] = true
-		b := p.newBatch([]*spec{s})
+		b := p.catalog.newBatch([]*spec{s})
 		b.plan.Enough, b.plan.Until, b.plan.Faults = 0, name, map[string]fault.Schedule{name: {{Point: point, Effect: refusal}}}
 		if head := (specCase{batch: b, name: name}).Run(t, coverage.Head, 0); head != nil && p.code.MayReach(head.Blocks) {
 			if p.sheet.AddSpecRun(coverage.Head, head.Blocks); p.hasBase(t) && s.isOnBase() {
@@ -45,16 +45,16 @@ func (p *tester) failRequests(t *loop.T) {
 }
 
 // requestBefore finds a request whose success has kept a test from a block, in the closest and then the shortest test.
-func (p *tester) requestBefore(block *coverage.ChangedBlock) (found *spec, name, point string) {
+func (c *catalog) requestBefore(block *coverage.ChangedBlock) (found *spec, name, point string) {
 	best := []int{math.MaxInt}
-	for _, s := range p.specs {
+	for _, s := range c.specs {
 		for _, part := range s.runs[block.Side] {
 			distance, leads := block.Distance(part.Blocks)
 			rank := []int{distance, len(s.needs), len(part.Operations)}
 			if !leads || part.State != wire.Passed || slices.Compare(rank, best) >= 0 {
 				continue
 			}
-			if o := requestOf(p.code.Modules[block.Side], block.Blocker(part.Blocks), part); o != nil {
+			if o := requestOf(c.code.Modules[block.Side], block.Blocker(part.Blocks), part); o != nil {
 				best, found, name, point = rank, s, part.Name, o.Point.String()
 			}
 		}

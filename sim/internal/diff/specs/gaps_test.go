@@ -8,7 +8,7 @@ import (
 )
 
 func TestCapabilitiesThatAComparisonNeeds(t *testing.T) {
-	p := &tester{runners: []string{"TestControllers"}}
+	runners := []string{"TestControllers"}
 	for _, c := range []struct {
 		missing  capability.Capability
 		exitCode int
@@ -21,7 +21,7 @@ func TestCapabilitiesThatAComparisonNeeds(t *testing.T) {
 		{capability.LeakChecks, 1, true},
 	} {
 		r := &run{SuiteResult: &suite.SuiteResult{ExitCode: c.exitCode, Missing: capability.MissingSet{c.missing}}}
-		if got := p.missingToCompare(r); got.Contains(c.missing) != c.isNeeded {
+		if got := new(gapRecorder).missingToCompare(r, runners); got.Contains(c.missing) != c.isNeeded {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}
@@ -29,7 +29,7 @@ func TestCapabilitiesThatAComparisonNeeds(t *testing.T) {
 
 func TestAGapDoesNotRepeatTheFailureOfANewSpec(t *testing.T) {
 	broken := []*spec{{name: "new", declaration: &declaration{edit: isNew}}, {name: "old", declaration: &declaration{edit: unedited}}}
-	if got := new(tester).describeBroken(broken); len(got) != 1 || got[0] != "old: "+unfinished {
+	if got := new(gapRecorder).describeBroken(broken); len(got) != 1 || got[0] != "old: "+unfinished {
 		t.Errorf("want only the old spec, got %q", got)
 	}
 }

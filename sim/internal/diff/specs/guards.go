@@ -19,41 +19,41 @@ import (
 
 const unfinished = "the simulation ended before the test did"
 
-// guards returns what is known about the binary's new and edited tests.
-func (p *tester) guards() (all []effect.ChangedTest) {
-	for _, d := range slices.SortedStableFunc(slices.Values(p.declared), func(a, b *declaration) int { return cmp.Compare(b.edit, a.edit) }) {
+// guards returns what is known about the binary's new and edited tests. skipped is as in gapRecorder.
+func (c *catalog) guards(skipped string) (all []effect.ChangedTest) {
+	for _, d := range slices.SortedStableFunc(slices.Values(c.declared), func(a, b *declaration) int { return cmp.Compare(b.edit, a.edit) }) {
 		if d.edit == unedited {
 			break
 		}
-		made := slices.DeleteFunc(slices.Clone(p.specs), func(s *spec) bool { return s.declaration != d })
+		made := slices.DeleteFunc(slices.Clone(c.specs), func(s *spec) bool { return s.declaration != d })
 		if len(made) == 0 {
-			made = []*spec{{declaration: d, tester: p, name: d.title, isDone: true}}
+			made = []*spec{{declaration: d, catalog: c, name: d.title, isDone: true}}
 		}
 		for _, s := range made {
-			guard, detail := s.guard()
+			guard, detail := s.guard(skipped)
 			all = append(all, effect.ChangedTest{Name: s.name, File: d.file, Line: d.first, Guard: guard, Detail: detail, Flaky: s.flaky})
 		}
 	}
 	return all
 }
 
-func (s *spec) guard() (_ effect.Guard, detail string) {
-	p, base, head := s.tester, s.state(coverage.Base), s.state(coverage.Head)
+func (s *spec) guard(skipped string) (_ effect.Guard, detail string) {
+	c, base, head := s.catalog, s.state(coverage.Base), s.state(coverage.Head)
 	switch {
 	case head == wire.Failed:
-		return effect.FailsHere, p.failureOf(s.runs[coverage.Head])
+		return effect.FailsHere, c.failureOf(s.runs[coverage.Head])
 	case head == wire.Passed && base == wire.Failed:
-		return effect.FailsOnBase, p.failureOf(s.runs[coverage.Base])
+		return effect.FailsOnBase, c.failureOf(s.runs[coverage.Base])
 	case head == wire.Passed && base == wire.Passed:
 		return effect.PassesOnBase, ""
-	case head == wire.Passed && len(p.builder.rejections) > 0 && !s.isOnBase():
-		return effect.NotBuiltOnBase, p.builder.rejections[max(0, slices.IndexFunc(p.builder.rejections, func(m message) bool { return m.file == s.file }))].text
-	case p.skipped != "":
-		return effect.TestNotRun, p.skipped
-	case s.isSpec && len(p.runners) == 0:
-		return effect.TestNotRun, "diff found no Go test in " + p.String() + " that calls Ginkgo's RunSpecs"
+	case head == wire.Passed && len(c.builder.rejections) > 0 && !s.isOnBase():
+		return effect.NotBuiltOnBase, c.builder.rejections[max(0, slices.IndexFunc(c.builder.rejections, func(m message) bool { return m.file == s.file }))].text
+	case skipped != "":
+		return effect.TestNotRun, skipped
+	case s.isSpec && len(c.runners) == 0:
+		return effect.TestNotRun, "diff found no Go test in " + c.String() + " that calls Ginkgo's RunSpecs"
 	case !s.isDone:
-		return effect.TestNotRun, "the test was left out to save time: " + p.choice()
+		return effect.TestNotRun, "the test was left out to save time: " + c.choice()
 	case head == wire.Running || base == wire.Running:
 		return effect.TestNotRun, unfinished
 	case head == wire.Passed:
@@ -75,7 +75,7 @@ func (c *comparison) searchFlakes(ctx context.Context) error {
 	for _, s := range searched {
 		part := slices.MaxFunc(s.runs[coverage.Head], func(a, b *suite.TestRun) int { return len(a.Operations) - len(b.Operations) })
 		goal := &races.ReportedFailure{Tests: append(slices.Clip(part.Parents), part.Name), Matches: func(*wire.FailedAssertion) bool { return true }}
-		reports, err := races.Search(ctx, s.tester.builder.suites[coverage.Head:], races.Options{Run: c.runConfined, Jobs: c.Jobs, Budget: flakeRounds / len(searched), Goal: goal})
+		reports, err := races.Search(ctx, s.catalog.builder.suites[coverage.Head:], races.Options{Run: c.runConfined, Jobs: c.Jobs, Budget: flakeRounds / len(searched), Goal: goal})
 		if err != nil {
 			return err
 		}
@@ -89,7 +89,7 @@ func (c *comparison) searchFlakes(ctx context.Context) error {
 			filter = "-ginkgo.focus=" + regexp.QuoteMeta(s.name)
 		}
 		if r := reports[0]; len(r.Races) > 0 && len(r.Broken) == 0 {
-			s.flaky = fmt.Sprintf("it fails at %s if %s: %s", r.Races[0].Failure.Place, gotest.Gist(strings.Join(r.Races[0].Trigger, ", and "), maxDetail), s.tester.command(filter, "--for", "1m"))
+			s.flaky = fmt.Sprintf("it fails at %s if %s: %s", r.Races[0].Failure.Place, gotest.Gist(strings.Join(r.Races[0].Trigger, ", and "), maxDetail), s.catalog.builder.command(filter, "--for", "1m"))
 		}
 	}
 	if judged > 0 && ctx.Err() == nil {

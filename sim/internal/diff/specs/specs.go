@@ -23,6 +23,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // None runs no test if it is the only element of Options.Suites.
@@ -80,6 +81,9 @@ type binary struct {
 	isChosen bool
 }
 
+// choice returns the step that selects the binary.
+func (b *binary) choice() string { return "add --suites " + report.Quote(b.String()) }
+
 // Compare adds to a sheet what the tests show about its change. A package that cannot be used becomes a gap, and is no error.
 func Compare(ctx context.Context, o Options, sheet *effect.Sheet) error {
 	if slices.Equal(o.Suites, []string{None}) {
@@ -105,7 +109,7 @@ func Compare(ctx context.Context, o Options, sheet *effect.Sheet) error {
 		err = c.searchFlakes(ctx)
 	}
 	for _, p := range packages {
-		sheet.Tests = append(sheet.Tests, p.guards()...)
+		sheet.Tests = append(sheet.Tests, p.catalog.guards(p.gaps.skipped)...)
 	}
 	return err
 }
@@ -145,12 +149,12 @@ func (c *comparison) open(ctx context.Context, dir string) (all []*tester, _ err
 	var declared []*declaration
 	for _, b := range binaries {
 		if p := newTester(c, b); p != nil {
-			all, declared = append(all, p), append(declared, p.declared...)
+			all, declared = append(all, p), append(declared, p.catalog.declared...)
 		}
 	}
 	rate(declared, c.code)
 	slices.SortStableFunc(all, func(a, b *tester) int {
-		return nearerFirst(slices.MinFunc(a.declared, nearerFirst), slices.MinFunc(b.declared, nearerFirst))
+		return nearerFirst(slices.MinFunc(a.catalog.declared, nearerFirst), slices.MinFunc(b.catalog.declared, nearerFirst))
 	})
 	return all, nil
 }

@@ -9,20 +9,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A tester compares the revisions with the tests of one binary.
+// A tester decides which tests of one binary run on which revision, and in which order.
 type tester struct {
 	*comparison
 	*binary
-	// declared holds the tests that the binary owns, and runners names the Go tests that run Ginkgo.
-	declared []*declaration
-	runners  []string
 	builder  *builder
-	// specs are in the order in which the suite runs them.
-	specs []*spec
-	// skipped says why the remaining tests have not run.
-	skipped  string
+	catalog  *catalog
+	gaps     *gapRecorder
 	compared int
 }
 
@@ -32,18 +28,11 @@ func newTester(c *comparison, b *binary) *tester {
 	if !p.mayAnswer() && !slices.ContainsFunc(c.code.Tests, func(name string) bool { return path.Dir(name) == b.Dir }) {
 		return nil
 	}
-	for _, d := range p.builder.declarations(c.files) {
-		if d.runsSpecs {
-			p.runners = append(p.runners, d.title)
-		}
-		if b.Owns[d.file] {
-			p.declared = append(p.declared, d)
-		}
-	}
-	if len(p.declared) == 0 {
+	p.catalog = newCatalog(p.builder)
+	if len(p.catalog.declared) == 0 {
 		return nil
 	}
-	markEdits(p.declared, p.builder.declarations(nil))
+	p.gaps = &gapRecorder{comparison: c, binary: b, builder: p.builder}
 	return p
 }
 
@@ -57,32 +46,28 @@ func (p *tester) mayAnswer() bool {
 	return (p.isChosen || p.IsSuite() && len(p.Suites) == 0) && slices.ContainsFunc(open, func(f *coverage.ChangedFunction) bool { return p.Imports[f.Package] })
 }
 
-func hasEdits(declared []*declaration) bool {
-	return slices.ContainsFunc(declared, func(d *declaration) bool { return d.edit != unedited })
-}
-
 // compare is the task of one binary.
 func (p *tester) compare(t *loop.T) {
-	if !p.mayAnswer() && !hasEdits(p.declared) || !p.mayRun(t) {
+	if !p.mayAnswer() && !p.catalog.hasEdits() || !p.mayRun(t) {
 		return
 	}
 	var err error
 	if p.builder.suites[coverage.Head], err = p.builder.build(t.Context(), coverage.Head, nil); err != nil {
-		p.failBuild(t, coverage.Head, err)
+		p.gaps.failBuild(t, coverage.Head, err)
 		return
 	}
-	showProgress(p)
-	if !p.list(t) {
+	p.builder.showProgress()
+	if !p.catalog.list(t, p.gaps) {
 		return
 	}
-	for size := firstBatch; p.skipped == "" && !t.Stopped(); size = min(3*size, firstBatch+len(p.specs)) {
+	for size := firstBatch; p.gaps.skipped == "" && !t.Stopped(); size = min(3*size, firstBatch+len(p.catalog.specs)) {
 		next := p.next(size)
 		if len(next) == 0 {
 			break
 		}
 		p.compareBatch(t, next)
 	}
-	if p.skipped == "" {
+	if p.gaps.skipped == "" {
 		p.failRequests(t)
 		p.conclude(t)
 	}
@@ -91,29 +76,23 @@ func (p *tester) compare(t *loop.T) {
 	}
 }
 
-// showProgress names the package in the progress line, which each build overwrites.
-func showProgress(p *tester) {
-	log := &render.Log{OnNotice: p.OnNotice}
-	log.Notify(render.Searching, "the tests of "+p.String())
-}
-
 // mayRun reports whether the binary is to be built, and otherwise records the reason.
 func (p *tester) mayRun(t *loop.T) bool {
 	switch {
 	case len(p.Suites) > 0 && !p.isChosen:
-		p.skipped = "--suites leaves out " + p.String()
+		p.gaps.skipped = "--suites leaves out " + p.String()
 	case p.IsEndToEnd() && !(p.isChosen && p.IsSuite()):
-		p.skip("are end-to-end tests", "if they need only envtest, "+p.choice())
+		p.gaps.skip("are end-to-end tests", "if they need only envtest, "+p.choice())
 	case !p.IsSuite() && !p.isChosen && !p.module.Linked[path.Join(p.module.Path, p.Dir)] && !slices.Contains(p.changedFolders(), p.Dir):
-		p.skipped = p.String() + " is neither an envtest suite nor a package of the operator"
+		p.gaps.skipped = p.String() + " is neither an envtest suite nor a package of the operator"
 	case p.sandbox.OnRealEnvtest(filepath.Join(p.module.Dir, p.Dir)):
-		p.skip("need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
+		p.gaps.skip("need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
 	case p.NeedsCluster():
-		p.skipExistingCluster()
-	case t.Stopped() || !hasEdits(p.declared) && !p.affordsUnedited():
-		p.skipForTime(t)
+		p.gaps.skipExistingCluster()
+	case t.Stopped() || !p.catalog.hasEdits() && !p.affordsUnedited():
+		p.gaps.skipForTime(t)
 	}
-	return p.skipped == ""
+	return p.gaps.skipped == ""
 }
 
 // firstBatch is how many specs run first. Each batch is three times as large as the last, because the nearest specs often answer.
@@ -122,8 +101,8 @@ const firstBatch = 6
 // next returns the nearest specs that are still worth a run.
 func (p *tester) next(size int) []*spec {
 	wantsAll, wantsEdited := p.mayAnswer() && p.affordsUnedited(), p.affords(2*budget) || size == firstBatch
-	open := slices.DeleteFunc(slices.Clone(p.specs), func(s *spec) bool { return s.isDone || !wantsAll && (s.edit == unedited || !wantsEdited) })
-	priority := containerPriorities(p.specs, p.code)
+	open := slices.DeleteFunc(slices.Clone(p.catalog.specs), func(s *spec) bool { return s.isDone || !wantsAll && (s.edit == unedited || !wantsEdited) })
+	priority := containerPriorities(p.catalog.specs, p.code)
 	slices.SortStableFunc(open, func(a, b *spec) int {
 		return cmp.Or(cmp.Compare(b.edit, a.edit), priority[b.container]-priority[a.container], cmp.Compare(b.nearness, a.nearness))
 	})
@@ -135,21 +114,21 @@ func (p *tester) next(size int) []*spec {
 
 // hasBase builds the base's binary when it is first needed.
 func (p *tester) hasBase(t *loop.T) bool {
-	if p.builder.suites[coverage.Base] == nil && p.skipped == "" {
+	if p.builder.suites[coverage.Base] == nil && p.gaps.skipped == "" {
 		if err := p.builder.buildBase(t.Context()); err != nil {
-			p.failBuild(t, coverage.Base, err)
+			p.gaps.failBuild(t, coverage.Base, err)
 		}
-		showProgress(p)
+		p.builder.showProgress()
 	}
-	return p.skipped == ""
+	return p.gaps.skipped == ""
 }
 
 // compareBatch runs some specs on the working tree, and compares those that matter with the base. It finishes at least one
 // spec or widens what one needs, and leaves those open whose runs an earlier spec has spoiled or prevented.
 func (p *tester) compareBatch(t *loop.T, specs []*spec) {
-	b := p.newBatch(specs)
+	b := p.catalog.newBatch(specs)
 	head := b.run(t, coverage.Head, 0)
-	if !p.started(t, coverage.Head, head) {
+	if !p.gaps.started(t, coverage.Head, head, p.catalog.runners) {
 		return
 	}
 	defer func() {
@@ -173,7 +152,7 @@ func (p *tester) compareBatch(t *loop.T, specs []*spec) {
 	}
 	b = b.narrow(t, matter)
 	base := b.run(t, coverage.Base, 0)
-	if !p.started(t, coverage.Base, base) {
+	if !p.gaps.started(t, coverage.Base, base, p.catalog.runners) {
 		return
 	}
 	isSpoiled := false
@@ -188,5 +167,25 @@ func (p *tester) compareBatch(t *loop.T, specs []*spec) {
 		}
 		// A failure leaves objects behind, and shifts the clock for the later specs.
 		isSpoiled = s.state(coverage.Base) != s.state(coverage.Head) && slices.ContainsFunc(s.runs[coverage.Base], usesCluster)
+	}
+}
+
+// conclude says what has run, and what was left out although it might have shown a difference.
+func (p *tester) conclude(t *loop.T) {
+	left := 0
+	var broken []*spec
+	for _, s := range p.catalog.specs {
+		switch state := s.state(coverage.Head); {
+		case !s.isDone && !s.isWidened || len(s.runs[coverage.Head]) == 0:
+			left++
+		case state == wire.Running || state == wire.Failed && s.state(coverage.Base) != wire.Passed:
+			broken = append(broken, s)
+		}
+	}
+	total := render.Plural(len(p.catalog.specs), "test") + " of " + p.String()
+	(&render.Log{OnNotice: p.OnNotice}).Notifyf(render.Ran, "%d of the %s, and compared %d with the base", len(p.catalog.specs)-left, total, p.compared)
+	if p.mayAnswer() {
+		p.gaps.addLeftOut(t, left, total)
+		p.gaps.addBroken(broken, total)
 	}
 }
