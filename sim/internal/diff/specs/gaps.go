@@ -55,6 +55,10 @@ func (g *gapRecorder) moreTime(t *loop.T) string {
 	return g.choice() + " to run all its specs"
 }
 
+func (g *gapRecorder) makePass(side coverage.Side) string {
+	return "make " + g.builder.command() + " pass" + onSide[side]
+}
+
 func (g *gapRecorder) failBuild(t *loop.T, side coverage.Side, err error) {
 	if _, isPatchError := errors.AsType[*build.PatchError](err); isPatchError { // the user cannot repair the tests
 		details := strings.Split(g.Base.Relative(err.Error()), "\n")
@@ -72,7 +76,7 @@ func (g *gapRecorder) failBuild(t *loop.T, side coverage.Side, err error) {
 	if all := g.builder.compilerMessages(side, err); len(all) > 0 {
 		detail = all[0].text
 	}
-	g.skip("do not build"+onSide[side], "make "+g.builder.command()+" pass"+onSide[side], detail)
+	g.skip("do not build"+onSide[side], g.makePass(side), detail)
 }
 
 // started reports whether a run has got through the suite's set-up, and otherwise records the reason. runners is as in catalog.
@@ -88,7 +92,7 @@ func (g *gapRecorder) started(t *loop.T, side coverage.Side, r *run, runners []s
 		return one.Kind != wire.SuiteNode && !slices.Contains(runners, one.Name)
 	}):
 		detail := cmp.Or(g.failureOf(r.Tests), g.brief(cmp.Or(r.Detail, r.output.String())))
-		g.skip("do not start"+onSide[side], "export the variables and create the files with which "+g.builder.command()+" passes"+onSide[side], detail)
+		g.skip("do not start"+onSide[side], g.makePass(side)+"; if the suite needs variables or generated files, provide them to diff too", detail)
 	}
 	if g.skipped != "" {
 		return false
@@ -136,7 +140,8 @@ func (g *gapRecorder) addLeftOut(t *loop.T, left int, total string) {
 	}
 }
 
-// addBroken records the specs that did not pass, if any. total is as in addLeftOut.
+// addBroken records the specs that did not pass, if any. total is as in addLeftOut. The cause is unknown: such a spec may
+// be wrong, lack an input, or rely on a spec that has not run.
 func (g *gapRecorder) addBroken(broken []*spec, total string) {
 	if len(broken) == 0 {
 		return
@@ -144,7 +149,7 @@ func (g *gapRecorder) addBroken(broken []*spec, total string) {
 	g.sheet.Gaps = append(g.sheet.Gaps, effect.Gap{
 		Text:    fmt.Sprintf("%d of the %s did not pass", len(broken), total),
 		Details: g.describeBroken(broken),
-		Next:    "export the variables with which " + g.builder.command() + " passes",
+		Next:    "run " + g.builder.command() + " to see whether and why these tests fail in the whole suite",
 	})
 }
 

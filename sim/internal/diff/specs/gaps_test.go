@@ -1,10 +1,13 @@
 package specs
 
 import (
+	"os"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 )
 
 func TestCapabilitiesThatAComparisonNeeds(t *testing.T) {
@@ -25,6 +28,16 @@ func TestCapabilitiesThatAComparisonNeeds(t *testing.T) {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}
+}
+
+func TestAGapDoesNotGuessWhyASpecFails(t *testing.T) {
+	c := &comparison{sheet: &effect.Sheet{}, module: &inventory.SourceModule{}}
+	c.module.Dir = must(os.Getwd())
+	b := &binary{TestBinary: &inventory.TestBinary{}}
+	b.Dir = "controller"
+	gaps := &gapRecorder{comparison: c, binary: b, builder: &builder{comparison: c, binary: b}}
+	gaps.addBroken([]*spec{{name: "old", declaration: &declaration{}}}, "2 tests")
+	expect(t, c.sheet.Gaps[0].Next, `^run vmreplay test ./controller to see whether and why`)
 }
 
 func TestAGapDoesNotRepeatTheFailureOfANewSpec(t *testing.T) {
