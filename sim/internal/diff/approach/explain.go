@@ -25,9 +25,9 @@ func explain(sheet *effect.Sheet, misses [2][]coverage.Miss) {
 		for _, b := range f.Blocks {
 			if !sheet.Ran(b) && !sheet.IsExplained(b) {
 				target, side := aimAt(b, entry, ran)
-				start, needsSpec := newCaseFor(target, sheet.RunsOnlyInSpecs(f))
+				start := newCaseFor(target, sheet.RunsOnlyInSpecs(f))
 				obstacle := obstacleOf(target, side, ran[side], misses[side], start)
-				obstacle.NeedsSpec = needsSpec
+				obstacle.NeedsSpec = start.isSpec
 				sheet.Explain(b, obstacle)
 			}
 		}
@@ -54,18 +54,26 @@ func (s *search) misses(t *loop.T, o *discover.Operator) (all [2][]coverage.Miss
 	return all
 }
 
-// newCaseFor says how the user can begin a case for a target. A scenario only gets where the main function leads.
-func newCaseFor(target *coverage.TargetLine, runsOnlyInSpecs bool) (step string, isSpec bool) {
+// A newCase is the way in which the user can begin a case for a target.
+type newCase struct {
+	step   string
+	isSpec bool
+	// startsController reports that the case must start the target's controller, because no program does.
+	startsController bool
+}
+
+// newCaseFor chooses between a spec and a scenario. A scenario only gets where the main function leads.
+func newCaseFor(target *coverage.TargetLine, runsOnlyInSpecs bool) newCase {
 	const newScenario = "vmreplay new scenario NAME"
 	switch owners := target.Owners(); {
 	case hasOnlyUnusedOwners(target):
-		return "write a spec that starts " + owners[0].Name, true
+		return newCase{step: "write a spec that starts " + owners[0].Name, isSpec: true, startsController: true}
 	case runsOnlyInSpecs:
-		return "write another spec", true
+		return newCase{step: "write another spec", isSpec: true}
 	case len(owners) > 0 && owners[0].Kind != "":
-		return newScenario + " --kind " + owners[0].Kind, false
+		return newCase{step: newScenario + " --kind " + owners[0].Kind}
 	}
-	return newScenario, false
+	return newCase{step: newScenario}
 }
 
 func hasOnlyUnusedOwners(target *coverage.TargetLine) bool {
@@ -73,8 +81,8 @@ func hasOnlyUnusedOwners(target *coverage.TargetLine) bool {
 	return len(owners) > 0 && !slices.ContainsFunc(owners, func(o coverage.ReachingController) bool { return !o.IsUnused(target) })
 }
 
-// obstacleOf says what has kept all runs of a revision from a target. scenario is the step of newCaseFor.
-func obstacleOf(target *coverage.TargetLine, side coverage.Side, ran coverage.BlockSet, misses []coverage.Miss, scenario string) effect.Hindrance {
+// obstacleOf says what has kept all runs of a revision from a target.
+func obstacleOf(target *coverage.TargetLine, side coverage.Side, ran coverage.BlockSet, misses []coverage.Miss, start newCase) effect.Hindrance {
 	where := [2]string{" of the base", ""}[side]
 	if len(ran) == 0 {
 		return effect.Hindrance{Text: "no code" + where + " ran", Next: "vmreplay try asks for what the operator needs to start"}
@@ -86,7 +94,7 @@ func obstacleOf(target *coverage.TargetLine, side coverage.Side, ran coverage.Bl
 			if needs := b.NeedsText(); needs != "" {
 				text += " (" + needs + ")"
 			}
-			return effect.Hindrance{Text: text, Blocker: b, Next: remedy(b, scenario)}
+			return effect.Hindrance{Text: text, Blocker: b, Next: remedy(b, start.step)}
 		}
 	}
 	blocks := slices.Collect(maps.Keys(ran))
@@ -97,18 +105,18 @@ func obstacleOf(target *coverage.TargetLine, side coverage.Side, ran coverage.Bl
 			Text: "it belongs to the program in " + strings.Join(folders, " and ") + ", which did not run",
 			Next: "if that program is a controller, add --main " + strings.TrimSuffix("./"+folders[0], "/.") + "; otherwise write a Go test",
 		}
-	case isIdle && hasOnlyUnusedOwners(target):
-		return effect.Hindrance{Text: "no program starts its controller " + owners[0].Name, Next: scenario}
+	case isIdle && start.startsController:
+		return effect.Hindrance{Text: "no program starts its controller " + owners[0].Name, Next: start.step}
 	case isIdle:
-		return effect.Hindrance{Text: "its controller " + owners[0].Name + " never reconciled an object", Next: scenario + ", and create such an object in it"}
+		return effect.Hindrance{Text: "its controller " + owners[0].Name + " never reconciled an object", Next: start.step + ", and create such an object in it"}
 	case len(forks) > 0:
 		return effect.Hindrance{
-			Text: fmt.Sprintf("the function at %s%s was never called", forks[0].Position(), where), Next: scenario + ", and add the event that this function handles",
+			Text: fmt.Sprintf("the function at %s%s was never called", forks[0].Position(), where), Next: start.step + ", and add the event that this function handles",
 		}
 	case !hasCaller:
 		return effect.Hindrance{Text: "nothing in the module calls it by name", Next: "write a Go test that calls it"}
 	}
-	return effect.Hindrance{Text: "none of its callers ran", Next: scenario + ", or write a Go test that calls it"}
+	return effect.Hindrance{Text: "none of its callers ran", Next: start.step + ", or write a Go test that calls it"}
 }
 
 // remedy says how the user can give a condition its other outcome. scenario is the command that starts a scenario.

@@ -107,11 +107,16 @@ func (s *Sheet) AddRun(side coverage.Side, blocks []uint64) (isFirst bool) {
 	if side == coverage.Head {
 		s.outsideSpecs.Add(blocks)
 	}
-	return s.AddSpecRun(side, blocks)
+	return s.recordSide(side, blocks)
 }
 
 // AddSpecRun is AddRun for a spec, which may start controllers that the operator's main function does not.
 func (s *Sheet) AddSpecRun(side coverage.Side, blocks []uint64) (isFirst bool) {
+	return s.recordSide(side, blocks)
+}
+
+// recordSide is record for one revision. It reports whether some changed block has run for the first time.
+func (s *Sheet) recordSide(side coverage.Side, blocks []uint64) (isFirst bool) {
 	var both [2][]uint64
 	both[side] = blocks
 	before := len(s.ran)

@@ -66,14 +66,10 @@ func lacksTime(kinds []coverage.KindProgress) bool {
 
 // untestedKinds returns the kinds that were not exercised, except active ones whose samples only needed no work. A controller of
 // Nodes, for example, may do nothing until a Node gets a label.
-func untestedKinds(report *coverage.Measurement, active []string) (names []string) {
-	for _, k := range report.Kinds {
-		needsNoWork := k.State == coverage.Idle && slices.Contains(active, k.Name)
-		if !k.State.Exercised() && !needsNoWork {
-			names = append(names, k.Name)
-		}
-	}
-	return names
+func untestedKinds(report *coverage.Measurement, active []string) []string {
+	needsNoWork := func(k coverage.KindProgress) bool { return k.State == coverage.Idle && slices.Contains(active, k.Name) }
+	rest := coverage.Measurement{Kinds: slices.DeleteFunc(slices.Clone(report.Kinds), needsNoWork)}
+	return rest.NotExercised()
 }
 
 // verdictWithoutFindings returns the verdict of a search that has no finding.
