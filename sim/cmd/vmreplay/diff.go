@@ -152,13 +152,8 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	}
 	o.Search.Options.Baseline = append(o.Search.Options.Baseline, accepted...)
 	result, err := run(ctx, o.scenarios)
-	if err != nil && ctx.Err() != nil { // the signal has killed a build
-		a.screen.Reveal()
-		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
-		return exit(exitInconclusive)
-	}
 	if err != nil {
-		return a.searchError(err)
+		return a.diffError(ctx, err)
 	}
 	a.screen.Withdraw(result.Withdrawn)
 	answer := o.answer(result, a.verbose)
@@ -166,6 +161,16 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	defer a.annotateNeverRan(result.NeverRan(), result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
 	return a.concludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, o.writer(write, result.Changes, answer))
+}
+
+// diffError ends a comparison that has no answer. It first prints the findings and warnings that have waited for that answer.
+func (a *app) diffError(ctx context.Context, err error) error {
+	a.screen.Reveal()
+	if ctx.Err() != nil { // the signal has killed a build
+		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
+		return exit(exitInconclusive)
+	}
+	return a.searchError(err)
 }
 
 // boundTree returns the tree with a binding that the flags or the project select, or nil for an operator that try runs.
