@@ -37,9 +37,12 @@ func (p *Pipeline) Focus(code *coverage.ChangedCode) {
 	p.Chooser.Err = cmp.Or(p.Chooser.Err, p.Scratch.WriteInputs()) // the samples decide about the namespaces
 }
 
-// KindsOf returns the kinds that are known to lead to some changed code.
+// KindsOf returns the kinds that lead to some changed code, or nil if any kind may lead to a part of that code.
 func KindsOf(o *discover.Operator, code *coverage.ChangedCode) []string {
-	return focusOf(o, code).Kinds
+	if focus := focusOf(o, code); focus.Only {
+		return focus.Kinds
+	}
+	return nil
 }
 
 // focusOf returns the kinds that lead to the changed functions. Other kinds stay if the change may affect them too.
