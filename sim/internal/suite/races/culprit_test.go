@@ -56,6 +56,28 @@ func (p *play) conflict() {
 	p.fail("createOrder")
 }
 
+func TestAnInterruptLeavesAMapLoopUnfinished(t *testing.T) {
+	m := newModel(t, modelSpec{"renders", func(p *play) {
+		p.order()
+		if p.slotOf("createService", min(p.plan.Goroutines, 1)) == 1 {
+			p.fail("expectCalls")
+		}
+	}})
+	ctx, interrupt := m.interrupted(0)
+	untilMapOrder := func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		if c.Plan.MapOrder != nil {
+			return interrupt(ctx, c)
+		}
+		return m.run(ctx, c)
+	}
+	reports, _ := Search(ctx, []*BuiltSuite{m.BuiltSuite}, Options{Jobs: 1, Budget: ampleBudget, Run: untilMapOrder})
+	found := reports[0].Races
+	if len(found) != 1 || !found[0].IsUnfinished {
+		t.Fatalf("want one unfinished race, got %+v", reports[0])
+	}
+	expectEqual(t, "class", m.finished(found[0]).Class, ControllerBug)
+}
+
 func TestALeftoverIsTheCauseOnlyIfTheTestMeetsIt(t *testing.T) {
 	untidy := modelSpec{"untidy", func(p *play) { p.order() }}
 	m := newModel(t, modelSpec{"victim", func(p *play) {
@@ -207,9 +229,15 @@ func TestAStaleCacheIsNoLeftover(t *testing.T) {
 			p.conflict()
 		}
 	}}
-	race := newModel(t, creates, ensures).onlyRace()
+	m := newModel(t, creates, ensures)
+	race := m.onlyRace()
 	expectEqual(t, "class", race.Class, TestRace)
 	expectEqual(t, "culprits", race.Culprits, []string{"cached read of Order at model.go:4"})
+
+	// A fix that does not work changes the blamed line and the order of the events.
+	race.ID = "00000000"
+	race.Schedule.Entries[0].Faults[0].Point += "0"
+	expectEqual(t, "replay", m.replay(race, m.run).Outcome, FailsNearby)
 }
 
 func TestDelaysThatOnlyDrawAMapOrderLeaveTheTrigger(t *testing.T) {

@@ -243,6 +243,9 @@ func (s *search) add(a *analysis, race *Race) {
 	}
 	s.Races = append(s.Races, race)
 	pinpoint(a, race)
+	if a.isCutShort && race.Class == Undecided { // the remaining runs may decide the class
+		race.IsUnfinished = true
+	}
 	judged := a.result
 	a.shortenDelays()
 	a.relocate(race.Sides, judged)

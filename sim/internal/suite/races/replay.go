@@ -199,12 +199,13 @@ func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
 			r.Other = test.Failure
 		default:
 			a := s.analysisOf(t, near[i], result)
-			switch v := a.judge(); {
+			v := a.judge()
+			isSaved := r.recognizes(a, v)
+			switch {
 			case a.isCutShort:
 				return r
 			case v.excuse != "":
-			case a.race(v).ID == r.Race.ID || r.Race.mayHaveClass(v.class) && (len(r.Unapplied) > 0 || failsInSavedFile(test.Failure, &r.Race.Failure)):
-				// A fix that does not work may still have changed the lines that the ID digests.
+			case isSaved:
 				r.AddFailure()
 				return r.failing(FailsNearby, near[i], test.Failure)
 			default:
@@ -221,12 +222,32 @@ func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
 	return r
 }
 
+// recognizes reports whether the failure of a similar schedule may be the saved race. It may make further runs.
+func (r Replayed) recognizes(a *analysis, v verdict) bool {
+	if a.isCutShort || v.excuse != "" {
+		return false
+	}
+	found := a.race(v)
+	if found.ID == r.Race.ID {
+		return true
+	}
+	// A fix that does not work may still have changed the lines that the ID digests.
+	if len(r.Unapplied) == 0 && !failsInSavedFile(a.failing.Failure, &r.Race.Failure) {
+		return false
+	}
+	if r.Race.mayHaveClass(found.Class) {
+		return true
+	}
+	pinpoint(a, found) // the saved class may be one that pinpoint has corrected
+	return found.Class == r.Race.Class
+}
+
 // mayHaveClass reports whether a failure of some class may be the saved race. Another stall may decide what the saved one has not.
 func (r *Race) mayHaveClass(class RaceClass) bool {
 	if r.Class == ControllerBug && class == Undecided && !changesTiming(r.Schedule) { // only pinpoint decides the class of a map loop
 		return true
 	}
-	return r.Class == class || r.Class == Undecided && r.Schedule.hasOnlyStalls()
+	return r.Class == class || r.Class == Undecided && (r.IsUnfinished || r.Schedule.hasOnlyStalls())
 }
 
 // analysisOf returns the analysis of a schedule that needs no shrinking. Its last test has failed in the run r.

@@ -335,6 +335,8 @@ func (s *search) conclude() *SuiteReport {
 	s.Excused = slices.DeleteFunc(s.Excused, isExplained)
 	slices.SortFunc(s.Races, Compare)
 	s.accountForMissing()
-	s.listOnce()
+	if s.options.Goal == nil { // another failure at the same line must not displace the reported one
+		s.listOnce()
+	}
 	return &s.SuiteReport
 }
