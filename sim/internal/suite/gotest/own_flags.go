@@ -41,7 +41,8 @@ func (p *process) listLinked(ctx context.Context, g goArgs) ([]listedPackage, er
 	return p.goList(ctx, slices.Concat(g.only(loadFlags...), []string{"-e", "-test", "-deps", "-json=Dir,Imports,DepOnly"}, g.packages))
 }
 
-// mayDefineFlag reports whether a file that imports a package of flags has a name as an argument or a constant.
+// mayDefineFlag reports whether a name is an argument or a constant in the tested packages, or in another file that imports
+// a package of flags.
 func mayDefineFlag(all []listedPackage, name string) bool {
 	use := regexp.MustCompile(`[(,=]\s*"` + regexp.QuoteMeta(name) + `"`)
 	for _, p := range slices.Backward(all) { // the user's packages follow their dependencies
@@ -54,7 +55,8 @@ func mayDefineFlag(all []listedPackage, name string) bool {
 				continue
 			}
 			text, _ := os.ReadFile(filepath.Join(p.Dir, file.Name()))
-			if bytes.Contains(text, []byte(`flag"`)) && use.Match(text) {
+			isCandidate := !p.DepOnly || bytes.Contains(text, []byte(`flag"`))
+			if isCandidate && use.Match(text) {
 				return true
 			}
 		}

@@ -11,12 +11,13 @@ import (
 func TestOneDashIsAMistakeUnlessTheTestsDefineTheFlag(t *testing.T) {
 	dir := t.TempDir()
 	testfiles.Write(t, filepath.Join(dir, "a_test.go"), `package a; import "flag"; var seed = flag.Int("seed", 1, "")`)
+	testfiles.Write(t, filepath.Join(dir, "names.go"), `package a; const formatFlag = "format"`)
 	list := func() ([]listedPackage, error) { return []listedPackage{{Dir: dir}}, nil }
 	for args, isMistake := range map[string]bool{
 		"-budget 5 ./...": true, ". -v -budget=5": true,
-		". -seed=5": false, ". -args -budget=5": false, ". -ginkgo.focus budget": false,
+		". -seed=5": false, ". -format=x": false, ". -args -budget=5": false, ". -ginkgo.focus budget": false,
 	} {
-		err := checkDashes(parseGoArgs(strings.Fields(args)), []string{"budget", "seed"}, list)
+		err := checkDashes(parseGoArgs(strings.Fields(args)), []string{"budget", "format", "seed"}, list)
 		if (err != nil) != isMistake {
 			t.Errorf("%s: got the error %v, want one: %t", args, err, isMistake)
 		}
