@@ -100,8 +100,8 @@ func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	if !d.hasTimeout && now-d.lastChange > d.silenceLimit {
 		d.fail(fmt.Sprintf("no test has started or ended for %v of virtual time, which suggests a deadlock: pass -timeout to see where the tests wait, or to allow more", d.silenceLimit))
 	}
-	if r := d.recorder; r != nil && r.MaxOperations > 0 && r.operations > r.MaxOperations {
-		d.fail(fmt.Sprintf("the run has taken more than %d steps", r.MaxOperations))
+	if excess := d.recorder.excess(); excess != "" {
+		d.fail(excess)
 	}
 	if d.done || d.recorder != nil && d.recorder.isDone {
 		return lockstep.Turn{Done: true}

@@ -33,6 +33,8 @@ type recorder struct {
 	parallelLeft int
 	// shownLeft counts the unfinished tests that FaultPlan.Shown selects.
 	shownLeft int
+	// shownOperations counts the operations during those tests.
+	shownOperations int
 	// listed is SuiteResult.Listed, and setUp holds the blocks that ran outside the tests.
 	listed []wire.Test
 	setUp  []uint64

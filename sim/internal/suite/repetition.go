@@ -10,9 +10,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// maxRecordedSteps bounds the memory of Record, which keeps every revision of every object.
-const maxRecordedSteps = 200_000
-
 // Repetition returns an invocation with a FaultPlan that repeats a plain run without output. A process of ginkgo -p
 // repeats its share of the specs by itself, because the ginkgo command would take its reports for the real ones.
 func (c Invocation) Repetition(r *SuiteResult) Invocation {

@@ -23,3 +23,16 @@ func TestATraceKeepsOnlyTheTurnsOfShownTests(t *testing.T) {
 		t.Errorf("the trace has the turns %d, want %d", kept, want)
 	}
 }
+
+func TestOnlyTheStepsOfShownTestsAreLimited(t *testing.T) {
+	r := newRecorder(&FaultPlan{Shown: []string{"TestOne"}}, Module{})
+	for _, running := range []int{0, 1} {
+		r.shownLeft = running
+		for range maxRecordedSteps + 1 {
+			r.countOperation()
+		}
+		if got := r.excess(); (got != "") != (running > 0) {
+			t.Errorf("with %d shown tests in progress, the excess is %q", running, got)
+		}
+	}
+}

@@ -20,7 +20,7 @@ type tap struct {
 
 // inject implements engine.Config.Inject. Only the operations of a test get a fault: see package naming.
 func (t *tap) inject(p engine.Point, request *engine.Request) engine.Fault {
-	t.operations++
+	t.countOperation()
 	if request == nil && p.Verb != engine.VerbDeliver {
 		return engine.Fault{}
 	}

@@ -135,6 +135,8 @@ func (t *ChosenTest) Difference(v *racefile.View) string {
 	passes := v.Test.State == wire.Passed && v.Test.Failure == nil
 	const causes = ": the code, a variable or a file differs, or the verdict depends on the order of goroutines, which recording can change"
 	switch {
+	case !v.Run.HasVerdict() && v.Test.State == wire.Running && t.Suite.Ending < suite.Hung:
+		return "the recorded repetition has ended before the test: " + v.Run.Detail
 	case passes && t.State != wire.Passed:
 		return "the test failed in trace " + t.Trace + ", and passes in this repetition" + causes
 	case !passes && t.State == wire.Passed:
