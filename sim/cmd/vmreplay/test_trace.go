@@ -95,9 +95,10 @@ func (a *app) printTest(r report.Result) error {
 // runTests makes a plain run, and writes its reports.
 func (a *app) runTests(ctx context.Context, o gotest.Options, reports *replay.Reports) (int, error) {
 	code, runs, err := gotest.Run(ctx, o)
-	if err != nil || len(reports.Files) == 0 {
+	if err != nil && len(runs) == 0 || len(reports.Files) == 0 {
 		return code, err
 	}
 	a.onSignal(finish)
-	return code, a.conclude(reports, runs, replay.Passed, func() error { return nil }) // the summary has the verdict
+	unwritten := a.conclude(reports, runs, replay.Passed, func() error { return nil }) // the summary has the verdict
+	return code, errors.Join(err, unwritten)
 }

@@ -99,6 +99,28 @@ func TestAReportHasEveryReasonToFail(t *testing.T) {
 	}
 }
 
+func TestAReportOfARecoveredCommandIsGreen(t *testing.T) {
+	rerun := suiteWithTests("a", "TestBad")
+	rerun.Tests[0].State = wire.Passed
+	c := commandWithSuites(suiteWithTests("a", "TestBad"), rerun)
+	c.ForgetFailures()
+	if runs := c.Runs(t.Context(), nil, false); len(runs) != 1 || !runs[0].Green() {
+		t.Errorf("got %+v, want one pass", runs)
+	}
+}
+
+func TestAnAbandonedRepetitionChangesNoVerdict(t *testing.T) {
+	abandon := func(_ context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		return &suite.SuiteResult{Ending: suite.Abandoned, Detail: "too many steps", Tests: []*suite.TestRun{{Test: c.Control[0], State: wire.Running}}}, nil
+	}
+	for name, want := range map[string]string{"TestOne": report.Pass, "TestBad": report.Fail} {
+		got := commandWithSuites(suiteWithTests("a", name)).Runs(t.Context(), abandon, true)[0]
+		if got.Verdict != want || got.Status != "" || !strings.Contains(got.Detail, "too many steps") {
+			t.Errorf("%s: got %+v, want the verdict %s and the reason", name, got.Result, want)
+		}
+	}
+}
+
 func TestATraceIsStoredWithoutVariables(t *testing.T) {
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	s := suiteWithTests("a", "TestOne")

@@ -102,6 +102,7 @@ func (p *process) start(ctx context.Context, o *Options) (int, error) {
 }
 
 // Run runs the tests, prints the summary and replays the saved findings. It returns the exit code, and the runs for o.Files.
+// An error of the replay comes with those runs, so that the results of the tests are not lost.
 func Run(ctx context.Context, o Options) (code int, reported []page.Run, err error) {
 	o.replaysSaved = true
 	p, release, err := begin(ctx, &o, runsTests)
@@ -137,14 +138,16 @@ func Run(ctx context.Context, o Options) (code int, reported []page.Run, err err
 	if (code == exitPassed || code == exitFailed) && !runsNothing {
 		replayed, err = s.replayAfterTests(ctx, o.withoutReports(), total.Omissions)
 		if err != nil {
-			return 0, nil, err
+			replayed = exitBadInput
 		}
-		code = cmp.Or(code, replayed)
 	}
 	if s.WritesReports {
+		if code == exitPassed {
+			traced.ForgetFailures()
+		}
 		reported = sum.reportedRuns(traced.Runs(ctx, o.Runner, o.Files.NeedsRecords()), replayed)
 	}
-	return code, reported, nil
+	return cmp.Or(code, replayed), reported, err
 }
 
 func (o *Options) withoutReports() *Options {

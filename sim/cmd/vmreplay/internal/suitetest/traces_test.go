@@ -70,7 +70,17 @@ func TestShowPrintsTheRequestsOfOneTest(t *testing.T) {
 }
 
 func TestAReportFailsWithAnOrdinaryTest(t *testing.T) {
-	vmreplayTest(t, dependentModule(t), "--report=github").expect(exitFailed, `^::error .*exit code 1`)
+	vmreplayTest(t, dependentModule(t), "--report=github").expect(exitFailed, `^::error .*a package outside the simulation did not pass`)
+}
+
+func TestADamagedFindingKeepsTheReportOfTheTests(t *testing.T) {
+	dir := dependentModule(t)
+	write(t, dir, map[string]string{"testdata/vmreplay/0123abcd.yaml": "{"})
+	vmreplayTest(t, dir, "--simulate", "--report=junit=out.xml").expect(exitBadInput, `0123abcd.yaml`)
+	junit := contentOf(t, filepath.Join(dir, "out.xml"))
+	if !strings.Contains(junit, `name="TestLeaves"`) || !strings.Contains(junit, `name="saved findings"`) {
+		t.Errorf("want the tests and the failed replay, got:\n%s", junit)
+	}
 }
 
 func TestAFlagWithOneDashGetsAHint(t *testing.T) {
