@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
+	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 )
 
@@ -30,8 +31,25 @@ func (p *process) sharesPackages(g goArgs, s selection) bool {
 		return false
 	case g.hasAny("c", "o") && (!p.isWrapped || g.hasAny("gcflags")): // the binary is for the user or a debugger
 		return false
+	case testsPatchedDependency(s): // the patched copy of a downloaded module has no test files
+		return false
 	}
 	return len(s.suites) > 0 || p.moduleHasSuites(g)
+}
+
+// testsPatchedDependency reports whether tests outside the simulation belong to a patched module other than the current one,
+// as in vmreplay test k8s.io/client-go/util/workqueue.
+func testsPatchedDependency(s selection) bool {
+	here, _ := os.Getwd() // go list has worked in it
+	current := moduleOf(here).Path
+	for _, importPath := range slices.Concat(s.ordinary, s.onRealEnvtest) {
+		for _, library := range libraries.Patches {
+			if library.Module != current && strings.HasPrefix(importPath+"/", library.Module+"/") {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // moduleHasSuites reports whether another command may build a suite of the current module, as in a Makefile with two targets.

@@ -26,3 +26,18 @@ func TestWhichOrdinaryTestsShareCompiledPackages(t *testing.T) {
 		}
 	}
 }
+
+func TestStockGoBuildsTheTestsOfAPatchedDependency(t *testing.T) {
+	shares := map[string]bool{
+		"k8s.io/client-go/util/workqueue": false,
+		"sigs.k8s.io/json":                false,
+		"sigs.k8s.io/jsonpath":            true,
+		"k8s.io/api/core/v1":              true,
+	}
+	for importPath, want := range shares {
+		s := selection{suites: []string{"example/suite"}, ordinary: []string{"example/plain", importPath}}
+		if got := new(process).sharesPackages(parseGoArgs(nil), s); got != want {
+			t.Errorf("%s: expected sharing to be %t, found %t", importPath, want, got)
+		}
+	}
+}
