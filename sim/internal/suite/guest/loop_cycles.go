@@ -14,6 +14,8 @@ const (
 	cycleStart = 10
 	// cycleRevisits is how many passes must repeat an earlier one for a cycle.
 	cycleRevisits = 10
+	// progressPasses is how many new passes in a row show that a key has left its cycle, for example to begin a job.
+	progressPasses = 3
 )
 
 // A cycle recognizes a loop that makes no progress: a pass changes objects with the same requests as an earlier pass, although
@@ -22,19 +24,21 @@ const (
 type cycle struct {
 	// pass covers the writes of the current reconcile. It is nil if there are none.
 	pass hash.Hash64
-	// seen holds the hashes of the passes since the loop has started or a test has written.
-	seen       []uint64
-	revisits   int
+	// seen holds the hashes of the latest passes since the loop has started or a test has written.
+	seen     []uint64
+	revisits int
+	// newPasses counts the latest passes in a row that have repeated no earlier one.
+	newPasses  int
 	isReported bool
 }
 
 func (c *cycle) isFound() bool { return c.revisits >= cycleRevisits }
 
+// isRunning reports whether the key is still in the cycle that was found.
+func (c *cycle) isRunning() bool { return c.isFound() && c.newPasses < progressPasses }
+
 // addWrite adds a request that has changed an object to the current pass.
 func (c *cycle) addWrite(r *http.Request) {
-	if c.isFound() {
-		return
-	}
 	body := comparableBody(r)
 	if body == nil {
 		*c = cycle{}
@@ -48,14 +52,21 @@ func (c *cycle) addWrite(r *http.Request) {
 }
 
 func (c *cycle) endPass() {
-	switch {
-	case c.pass == nil:
-	case slices.Contains(c.seen, c.pass.Sum64()):
-		c.revisits++
-	case len(c.seen) < loopLength:
-		c.seen = append(c.seen, c.pass.Sum64())
+	if c.pass == nil {
+		return
 	}
+	sum := c.pass.Sum64()
 	c.pass = nil
+	if slices.Contains(c.seen, sum) {
+		c.revisits++
+		c.newPasses = 0
+		return
+	}
+	c.newPasses++
+	if len(c.seen) == loopLength {
+		c.seen = c.seen[1:]
+	}
+	c.seen = append(c.seen, sum)
 }
 
 // comparableBody returns the body of a write, without the resourceVersion if it is JSON. It returns nil if the body cannot be

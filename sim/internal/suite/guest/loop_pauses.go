@@ -35,10 +35,10 @@ func (e eventually) isUrgent() bool {
 // mayPause reports whether a key counts as looping now.
 func (l *loops) mayPause(s *streak) bool {
 	isLong := s.repeats >= loopLength
-	if !isLong && !s.cycle.isFound() {
+	if !isLong && !s.cycle.isRunning() {
 		return false
 	}
-	isEndless := isLong && s.cycle.isFound() || s.repeats >= longestJob
+	isEndless := isLong && s.cycle.isRunning() || s.repeats >= longestJob
 	return isEndless || !slices.ContainsFunc(l.assertions, eventually.isUrgent)
 }
 

@@ -174,7 +174,7 @@ func (l *loops) observeWrite(r *http.Request, actor string) {
 		s.repeats = 0
 		s.cycle = cycle{}
 	}
-	if s.repeats >= cycleStart {
+	if s.repeats >= cycleStart || s.cycle.isFound() {
 		s.cycle.addWrite(r)
 	}
 	if !s.counts {

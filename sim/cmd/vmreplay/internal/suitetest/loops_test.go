@@ -9,7 +9,7 @@ import (
 func TestLoopsPauseAndJobsEndInTime(t *testing.T) {
 	run := func() (trace string) {
 		_, notes := prebuilt(t, suiteFixture, troubles, "-test.run=Pauses").
-			expect(exitOK, `4 passed, 0 failed`, `"TestPausesSlowACycle" reconciles default/one in a loop.*pauses_test.go`)
+			expect(exitOK, `5 passed, 0 failed`, `"TestPausesSlowACycle" reconciles default/one in a loop.*pauses_test.go`)
 		if strings.Contains(notes, "TestPausesSpareAShortJob") {
 			t.Errorf("a short job counts as a loop:\n%s", notes)
 		}
