@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
@@ -35,6 +36,8 @@ type app struct {
 	uses           isolation.UsageLog
 	profiler       profiler
 
+	// flags holds the flags and arguments of the command that runs.
+	flags *pflag.FlagSet
 	// stderr is the standard error of the process, which receives the progress of builds even in tests.
 	stderr  io.Writer
 	pulse   *pulse

@@ -125,6 +125,7 @@ func trimmedText(t diskcache.Trimmed) string {
 // prepare runs before every command. It rejects a bad limit of the cache here, because a search would otherwise
 // report it for each scenario.
 func (a *app) prepare(c *cobra.Command, args []string) error {
+	a.flags = c.Flags()
 	if _, err := diskcache.Limit(); err != nil {
 		return err
 	}

@@ -1,10 +1,15 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"os"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
@@ -22,12 +27,42 @@ func (a *app) reportFlag(c *cobra.Command) {
 // prepareReports parses --report and checks that the files can be written.
 func (a *app) prepareReports(r *replay.Reports) (err error) {
 	if r.Files, err = files.Parse(a.reportSpecs); err == nil {
-		err = r.Files.Check()
+		err = cmp.Or(checkInputsSurvive(a.reportSpecs, a.flags), r.Files.Check())
 	}
 	if err != nil {
 		return fmt.Errorf("--report: %w", err)
 	}
 	return nil
+}
+
+// checkInputsSurvive returns an error if a report would replace a file that the command line names as an input, such as the
+// log of reproduce. specs are valid values of --report.
+func checkInputsSurvive(specs []string, flags *pflag.FlagSet) error {
+	if len(specs) == 0 {
+		return nil
+	}
+	inputs := slices.Clone(flags.Args())
+	if dash := flags.ArgsLenAtDash(); dash >= 0 { // the rest belongs to another program
+		inputs = inputs[:dash]
+	}
+	for _, name := range []string{"replay", "baseline"} {
+		if flag := flags.Lookup(name); flag != nil {
+			inputs = append(inputs, flag.Value.String())
+		}
+	}
+	for spec := range strings.SplitSeq(strings.Join(specs, ","), ",") {
+		_, path, _ := strings.Cut(strings.TrimSpace(spec), "=")
+		if slices.ContainsFunc(inputs, func(input string) bool { return isSameRegularFile(input, path) }) {
+			return fmt.Errorf("%s: expected a file for the report, found an input of this command: give the report another path", spec)
+		}
+	}
+	return nil
+}
+
+func isSameRegularFile(a, b string) bool {
+	first, errFirst := os.Stat(a)
+	second, errSecond := os.Stat(b)
+	return errFirst == nil && errSecond == nil && first.Mode().IsRegular() && os.SameFile(first, second)
 }
 
 // conclude writes the report files, then calls show to print the results, and returns the exit
