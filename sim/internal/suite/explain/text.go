@@ -54,7 +54,7 @@ func (r *FailureReport) failureLine() string {
 	if r.Place.File == "" { // the recording learns of such a failure only when the test has ended
 		return fmt.Sprintf("the test ends %s after its start without a failed assertion, as with a SpecTimeout, so the steps below may be those of its clean-up", at)
 	}
-	return fmt.Sprintf("the test fails at %s, %s after its start", r.Place, at)
+	return fmt.Sprintf("the test fails at %s, %s after its start, from which the times below count", r.Place, at)
 }
 
 func (r *FailureReport) subjectLines() []string {
