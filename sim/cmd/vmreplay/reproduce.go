@@ -146,7 +146,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 		return a.reproduceFlake(c, o, choice)
 	}
 	if i := slices.IndexFunc(onlyForTests, c.Flags().Changed); i >= 0 {
-		return fmt.Errorf("--%s applies only to the log of a failed test in an envtest suite, and this search is for an operator's lines: leave it out", onlyForTests[i])
+		return fmt.Errorf("--%s applies only to the log of a failed test, and the input was read as a bug report: pass the whole log of the test, or leave the flag out", onlyForTests[i])
 	}
 	return a.reproduceReport(c, o, in)
 }

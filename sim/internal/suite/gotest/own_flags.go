@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // checkDashes returns an error for a flag of vmreplay with one dash, which each test binary would reject with its whole usage
@@ -34,6 +36,21 @@ func checkDashes(g goArgs, ownFlags []string, listLinked func() ([]listedPackage
 		}
 	}
 	return nil
+}
+
+// adviseOnFlags says what to do after a test binary has rejected its flags. A misspelled flag of vmreplay reaches that binary,
+// because the tests may define any flag.
+func adviseOnFlags(args, ownFlags []string) string {
+	for _, arg := range parseGoArgs(args).rest {
+		if !strings.HasPrefix(arg, "--") {
+			continue
+		}
+		name := flagName(arg)
+		if meant := nearest.Word(name, ownFlags); meant != "" && meant != name {
+			return fmt.Sprintf("--%s is no flag of vmreplay (did you mean --%s?)", name, meant)
+		}
+	}
+	return "see above, and write those of vmreplay with two dashes, as in --seed"
 }
 
 // listLinked returns the packages of a command, and all that their tests link.

@@ -23,3 +23,16 @@ func TestOneDashIsAMistakeUnlessTheTestsDefineTheFlag(t *testing.T) {
 		}
 	}
 }
+
+func TestAMisspelledFlagGetsASuggestion(t *testing.T) {
+	for args, want := range map[string]string{
+		". --budgt 3":        "--budgt is no flag of vmreplay (did you mean --budget?)",
+		". -v --sede=3":      "did you mean --seed?",
+		". --ginkgo.focsu=a": "see above",
+		". -args --seed=3":   "see above",
+	} {
+		if got := adviseOnFlags(strings.Fields(args), []string{"budget", "seed"}); !strings.Contains(got, want) {
+			t.Errorf("%s: expected %q, found %q", args, want, got)
+		}
+	}
+}

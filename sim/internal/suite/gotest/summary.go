@@ -107,7 +107,7 @@ func (s *summary) verdict(all invocation) (code int, reason string) {
 	case all.Broken:
 		return exitBadInput, "some tests did not run, because a package does not build or go test rejects an argument: see above"
 	case anyRun(rejectsFlags):
-		return exitBadInput, "a test binary rejects its flags: see above, and write those of vmreplay with two dashes, as in --seed"
+		return exitBadInput, "a test binary rejects its flags: " + adviseOnFlags(s.options.Args, s.options.OwnFlags)
 	case anyRun(func(r binaryRun) bool { return !r.HasVerdict() }):
 		return exitNoVerdict, "no verdict: a suite did not run to its end"
 	case len(s.invocations)+len(s.runs) == 0 && s.exitCode != 0:
