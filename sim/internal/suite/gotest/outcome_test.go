@@ -56,6 +56,7 @@ func TestOutcomeOfASearch(t *testing.T) {
 		{races.SuiteReport{NoVerdict: "it spins"}, Judging{}, 3, "no verdict it spins"},
 		{races.SuiteReport{Rounds: 2, Broken: failed}, Judging{AcceptsAll: true}, 1, "without any fault, and was not searched"},
 		{races.SuiteReport{Rounds: 2, Unsettled: failed}, known, 3, "^unsettled .* done no verdict$"},
+		{races.SuiteReport{Rounds: 2, Unsettled: afterError}, Judging{}, 0, "done nothing was found; the search ended before it had analysed 1 failure"},
 		{races.SuiteReport{Rounds: 2, Unrepeatable: failed}, Judging{}, 3, "^not again"},
 		{races.SuiteReport{Rounds: 2, Unsettled: afterError, Excused: failed, Advice: []races.Caution{{Text: "a loop"}}}, Judging{}, 0, "injected error.*it counts calls.*advice a loop"},
 		{races.SuiteReport{Rounds: 2, Races: []*races.Race{rare, likely, bug}, Unsettled: failed}, onlyBugs, 1, "controller c{8}.*error: no occurred.*undecided race b{8}.*race of the test a{8}"},

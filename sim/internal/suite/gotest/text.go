@@ -168,6 +168,9 @@ func (out *SearchOutcome) headline() string {
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
 	}
+	if unsettled := out.notes(noteUnsettled); unsettled != nil && out.Verdict() == replay.Passed { // any may be a bug
+		text += "; the search ended before it had analysed " + render.Plural(len(unsettled), "failure")
+	}
 	if len(out.Summary.Findings) == 0 && out.notes(noteAdvice) != nil {
 		text += "; see the advice above"
 	}
