@@ -41,8 +41,8 @@
 //
 // # Limits
 //
-//   - Reads from a cache are recorded only with controller-runtime, and not in a Go workspace. Any other operator is
-//     taken to read all that its informers hold.
+//   - Reads from a cache are recorded only with controller-runtime. Any other operator is taken to read all that its
+//     informers hold.
 //   - Only the operator knows what an index holds. An index is matched by its name, which must have the words of the
 //     indexed field.
 //   - Constants come from the repository's source. The value of a dependency's constant is derived from its name, as
