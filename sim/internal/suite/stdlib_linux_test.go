@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -61,8 +62,12 @@ func TestGoConformance(t *testing.T) {
 	}
 	// This variable makes Go skip the tests that build programs, which would not have the patches.
 	t.Setenv("GO_GCFLAGS", "-dwarf=false")
-	if signal.Ignored(os.Interrupt) { // as in a background job; the tests that interrupt their children would inherit that
-		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	// A background job ignores SIGINT, and nohup ignores SIGHUP. Children inherit that, but some of Go's tests expect these
+	// signals to end a child. A signal that this process catches has its default action in a child.
+	for _, inherited := range []os.Signal{syscall.SIGINT, syscall.SIGHUP} {
+		if signal.Ignored(inherited) {
+			signal.Notify(make(chan os.Signal, 1), inherited)
+		}
 	}
 	differences := readGoDifferences(t)
 	for _, p := range patchedPackages(t) {
