@@ -4,12 +4,9 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"time"
 
 	v1 "k8s.io/api/core/v1"
-	"k8s.io/client-go/util/flowcontrol"
 	"k8s.io/kubernetes/pkg/controller/cronjob"
-	"k8s.io/kubernetes/pkg/controller/daemon"
 	"k8s.io/kubernetes/pkg/controller/deployment"
 	"k8s.io/kubernetes/pkg/controller/disruption"
 	"k8s.io/kubernetes/pkg/controller/endpoint"
@@ -43,12 +40,7 @@ var table = []struct {
 		return statefulset.NewStatefulSetController(c, c.core().Pods(), c.apps().StatefulSets(), c.core().PersistentVolumeClaims(),
 			c.apps().ControllerRevisions(), setClient{c.client, &sync.Map{}}).Run, nil
 	}},
-	{"daemonset-controller", "DaemonSet", anyObject, func(c *controllerContext) (loop, error) {
-		c.informers.holdUntilWorkersRun(&v1.Node{})
-		d, err := daemon.NewDaemonSetsController(c, c.apps().DaemonSets(), c.apps().ControllerRevisions(), c.core().Pods(), c.core().Nodes(),
-			c.client, flowcontrol.NewBackOff(time.Second, 15*time.Minute))
-		return d.Run, err
-	}},
+	{"daemonset-controller", "DaemonSet", anyObject, daemonSets},
 	{"job-controller", "Job", anyObject, func(c *controllerContext) (loop, error) {
 		j, err := job.NewController(c, c.client, c.core().Pods(), c.batch().Jobs(), nil, nil)
 		return j.Run, err
