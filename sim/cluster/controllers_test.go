@@ -43,6 +43,19 @@ func passTwice(t *testing.T, text string) *sim.Result {
 	return first
 }
 
+// passRepeatedly is passTwice with more runs, for a scenario in which two runs can agree by chance.
+func passRepeatedly(t *testing.T, text string, runs int) {
+	t.Helper()
+	first := passTwice(t, text)
+	scenario := load(t, text)
+	for range runs - 2 {
+		r := sim.Confirm(first, sim.Run(t, scenario, "none", sim.Options{Seed: 7}))
+		if r.Status != sim.Judged {
+			t.Fatal(r.Status, r.Detail)
+		}
+	}
+}
+
 // started returns the controllers that a run started.
 func started(r *sim.Result) (all []string) {
 	for _, s := range r.Trace.Steps {
@@ -206,6 +219,31 @@ func TestServicesOfOnePod(t *testing.T) {
 			t.Fatal(r.Status, r.Detail)
 		}
 	}
+}
+
+// Creating five pods and their claims makes ten different Events, from which on the recorder combines
+// them. The rolling update then repeats five of the messages.
+func TestCombinedEventsRepeat(t *testing.T) {
+	const text = `
+timeline:
+  - at: 1s
+    apply:
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {namespace: default, name: db}
+      spec:
+        serviceName: db
+        replicas: 5
+        selector: {matchLabels: {app: db}}
+        template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: "db:1"}]}}
+        volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]
+  - at: 1m
+    name: updated
+    patch: {kind: StatefulSet, name: default/db, merge: {spec: {template: {spec: {containers: [{name: db, image: "db:2"}]}}}}}
+expect:
+  - {name: rolled, eventually: 'pods().size() == 5 && pods().all(p, p.spec.containers[0].image == "db:2")', within: 1m, of: updated}
+`
+	passRepeatedly(t, text, 8)
 }
 
 // TestFailingWorkloads checks that Jobs complete, retry and finally fail, that slow and crashing

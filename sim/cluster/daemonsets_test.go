@@ -3,8 +3,6 @@ package cluster_test
 import (
 	"fmt"
 	"testing"
-
-	"github.com/vmreplay/vmreplay/sim"
 )
 
 // agentRollout is a scenario in which a DaemonSet on six nodes gets a new template after 20 s.
@@ -69,15 +67,7 @@ func TestDaemonSetRolloutRepeats(t *testing.T) {
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			text := fmt.Sprintf(agentRollout, c.strategy, c.oldPodsReady, c.moreEvents, c.finalVersion, c.violation)
-			first := passTwice(t, text)
-			// Two runs can choose the same pods by chance.
-			scenario := load(t, text)
-			for range 3 {
-				r := sim.Confirm(first, sim.Run(t, scenario, "none", sim.Options{Seed: 7}))
-				if r.Status != sim.Judged {
-					t.Fatal(r.Status, r.Detail)
-				}
-			}
+			passRepeatedly(t, text, 5)
 		})
 	}
 }

@@ -31,7 +31,7 @@ func binder(c *controllerContext) (loop, error) {
 	field := reflect.ValueOf(b).Elem().FieldByName("volumes").FieldByName("store")
 	volumes := reflect.NewAt(field.Type(), field.Addr().UnsafePointer()).Interface().(*cache.Indexer)
 	*volumes = orderedIndexer{*volumes, c.informers.seed}
-	return func(ctx context.Context, _ int) { b.Run(ctx) }, nil
+	return func(ctx context.Context, _ int) { b.Run(ctx) }, combineEventsDeterministically(b)
 }
 
 // The binder has a claim worker, a volume worker and a resync loop. They add to each other's queues

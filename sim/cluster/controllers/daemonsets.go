@@ -2,8 +2,6 @@ package controllers
 
 import (
 	"context"
-	"fmt"
-	"reflect"
 	"sync"
 	"time"
 
@@ -27,11 +25,11 @@ func daemonSets(c *controllerContext) (loop, error) {
 	if err != nil {
 		return nil, err
 	}
-	podControl, err := fieldOf[controller.PodControlInterface](d, "podControl")
+	podControl, err := fieldOf[controller.PodControlInterface](d)
 	if err != nil {
 		return nil, err
 	}
-	podIndexer, err := fieldOf[cache.Indexer](d, "podIndexer")
+	podIndexer, err := fieldOf[cache.Indexer](d)
 	if err != nil {
 		return nil, err
 	}
@@ -42,18 +40,7 @@ func daemonSets(c *controllerContext) (loop, error) {
 	}
 	*podControl = control
 	*podIndexer = reportingIndexer{*podIndexer, control}
-	return d.Run, nil
-}
-
-// fieldOf returns the address of an unexported field of the DaemonSet controller, whose constructor
-// has no parameter for the field.
-func fieldOf[T any](d *daemon.DaemonSetsController, name string) (*T, error) {
-	field := reflect.ValueOf(d).Elem().FieldByName(name)
-	expected := reflect.TypeFor[T]()
-	if !field.IsValid() || field.Type() != expected {
-		return nil, fmt.Errorf("expected a field %s of type %s in Kubernetes' DaemonSet controller, found none: adapt daemonSets to this version", name, expected)
-	}
-	return (*T)(field.Addr().UnsafePointer()), nil
+	return recordingEvents(d, nil)
 }
 
 // A rolloutControl creates and deletes pods for the DaemonSet controller.

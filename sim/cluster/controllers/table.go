@@ -30,44 +30,43 @@ var table = []struct {
 	start       func(*controllerContext) (loop, error)
 }{
 	{"deployment-controller", "Deployment", anyObject, func(c *controllerContext) (loop, error) {
-		d, err := deployment.NewDeploymentController(c, c.apps().Deployments(), c.apps().ReplicaSets(), c.core().Pods(), c.client)
-		return d.Run, err
+		return recordingEvents(deployment.NewDeploymentController(c, c.apps().Deployments(), c.apps().ReplicaSets(), c.core().Pods(), c.client))
 	}},
 	{"replicaset-controller", "ReplicaSet", anyObject, func(c *controllerContext) (loop, error) {
-		return replicaset.NewReplicaSetController(c, c.apps().ReplicaSets(), c.core().Pods(), c.client, replicaset.BurstReplicas).Run, nil
+		return recordingEvents(replicaset.NewReplicaSetController(c, c.apps().ReplicaSets(), c.core().Pods(), c.client, replicaset.BurstReplicas), nil)
 	}},
 	{"statefulset-controller", "StatefulSet", anyObject, func(c *controllerContext) (loop, error) {
-		return statefulset.NewStatefulSetController(c, c.core().Pods(), c.apps().StatefulSets(), c.core().PersistentVolumeClaims(),
-			c.apps().ControllerRevisions(), setClient{c.client, &sync.Map{}}).Run, nil
+		return recordingEvents(statefulset.NewStatefulSetController(c, c.core().Pods(), c.apps().StatefulSets(), c.core().PersistentVolumeClaims(),
+			c.apps().ControllerRevisions(), setClient{c.client, &sync.Map{}}), nil)
 	}},
 	{"daemonset-controller", "DaemonSet", anyObject, daemonSets},
 	{"job-controller", "Job", anyObject, func(c *controllerContext) (loop, error) {
-		j, err := job.NewController(c, c.client, c.core().Pods(), c.batch().Jobs(), nil, nil)
-		return j.Run, err
+		return recordingEvents(job.NewController(c, c.client, c.core().Pods(), c.batch().Jobs(), nil, nil))
 	}},
 	{"cronjob-controller", "CronJob", anyObject, func(c *controllerContext) (loop, error) {
-		j, err := cronjob.NewControllerV2(c, c.batch().Jobs(), c.batch().CronJobs(), c.client)
-		return j.Run, err
+		return recordingEvents(cronjob.NewControllerV2(c, c.batch().Jobs(), c.batch().CronJobs(), c.client))
 	}},
 	{"ttl-after-finished-controller", "Job", objectWhere(hasTTL), func(c *controllerContext) (loop, error) {
 		return ttlafterfinished.New(c, c.batch().Jobs(), c.client).Run, nil
 	}},
 	{"replicationcontroller-controller", "ReplicationController", anyObject, func(c *controllerContext) (loop, error) {
-		return replication.NewReplicationManager(c, c.core().Pods(), c.core().ReplicationControllers(), c.client, replication.BurstReplicas).Run, nil
+		return recordingEvents(replication.NewReplicationManager(c, c.core().Pods(), c.core().ReplicationControllers(), c.client, replication.BurstReplicas), nil)
 	}},
 	{"disruption-controller", "PodDisruptionBudget", anyObject, func(c *controllerContext) (loop, error) {
 		scales, kinds, err := c.scales()
-		return disruption.NewDisruptionController(c, c.core().Pods(), c.policy().PodDisruptionBudgets(), c.core().ReplicationControllers(),
-			c.apps().ReplicaSets(), c.apps().Deployments(), c.apps().StatefulSets(), c.client, kinds, scales, c.client.Discovery()).Run, err
+		return recordingEvents(disruption.NewDisruptionController(c, c.core().Pods(), c.policy().PodDisruptionBudgets(), c.core().ReplicationControllers(),
+			c.apps().ReplicaSets(), c.apps().Deployments(), c.apps().StatefulSets(), c.client, kinds, scales, c.client.Discovery()), err)
 	}},
 	{"endpoints-controller", "Service", objectWhere(hasSelector), func(c *controllerContext) (loop, error) {
 		c.informers.holdUntilWorkersRun(&v1.Pod{})
-		return withParallelWorkers(endpoint.NewEndpointController(c, c.core().Pods(), c.core().Services(), c.core().Endpoints(), c.client, 0).Run), nil
+		e := endpoint.NewEndpointController(c, c.core().Pods(), c.core().Services(), c.core().Endpoints(), c.client, 0)
+		return withParallelWorkers(e.Run), combineEventsDeterministically(e)
 	}},
 	{"endpointslice-controller", "Service", objectWhere(hasSelector), func(c *controllerContext) (loop, error) {
 		c.informers.holdUntilWorkersRun(&v1.Pod{})
-		return withParallelWorkers(endpointslice.NewController(c, c.core().Pods(), c.core().Services(), c.core().Nodes(), c.discovery().EndpointSlices(),
-			100, sliceClient{c.client}, 0).Run), nil
+		e := endpointslice.NewController(c, c.core().Pods(), c.core().Services(), c.core().Nodes(), c.discovery().EndpointSlices(),
+			100, sliceClient{c.client}, 0)
+		return withParallelWorkers(e.Run), combineEventsDeterministically(e)
 	}},
 	{"persistentvolume-binder-controller", "PersistentVolumeClaim PersistentVolume", anyObject, binder},
 	{"ephemeral-volume-controller", "Pod", objectWhere(hasEphemeralVolume), func(c *controllerContext) (loop, error) {
