@@ -422,3 +422,27 @@ func BenchmarkManyPods(b *testing.B) {
 		}
 	}
 }
+
+// When a pod loses its owner, one event handler enqueues the owner twice. A worker must not be able
+// to take the key in between, because the owner would then be reconciled once more.
+func TestOrphaningRepeats(t *testing.T) {
+	if os.Getenv("VMREPLAY_NIGHT") == "" {
+		t.Skip("nightly: the race shows once in hundreds of runs")
+	}
+	const text = `
+timeline:
+  - at: 1s
+    apply:
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {namespace: default, name: db}
+      spec:
+        serviceName: db
+        selector: {matchLabels: {app: db}}
+        template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: db}]}}
+  - {at: 10s, name: deleted, delete: {kind: StatefulSet, name: default/db, propagation: Orphan}}
+expect:
+  - {name: orphaned, eventually: 'statefulset("default/db") == null && pods().size() == 1', within: 5s, of: deleted}
+`
+	passRepeatedly(t, text, 1000)
+}

@@ -40,7 +40,7 @@ func daemonSets(c *controllerContext) (loop, error) {
 	}
 	*podControl = control
 	*podIndexer = reportingIndexer{*podIndexer, control}
-	return recordingEvents(d, nil)
+	return c.loopOf(d, nil)
 }
 
 // A rolloutControl creates and deletes pods for the DaemonSet controller.

@@ -1,7 +1,6 @@
 package controllers
 
 import (
-	"context"
 	"strconv"
 	"time"
 
@@ -16,20 +15,6 @@ const (
 	combineAtMessages = 10
 	forgetEventsAfter = 10 * time.Minute
 )
-
-// A runner is a controller of Kubernetes.
-type runner interface {
-	Run(ctx context.Context, workers int)
-}
-
-// recordingEvents takes the results of the constructor of a controller that records Events, and
-// returns the controller's loop.
-func recordingEvents(controller runner, err error) (loop, error) {
-	if err != nil {
-		return nil, err
-	}
-	return controller.Run, combineEventsDeterministically(controller)
-}
 
 // combineEventsDeterministically configures the recorder of a controller that has not started yet.
 //

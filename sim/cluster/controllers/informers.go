@@ -18,6 +18,7 @@ type informers struct {
 	seed    uint64
 	all     []*informer
 	running sync.WaitGroup
+	batch   enqueueBatch
 
 	// held is the kind whose event handlers wait until workersRun is closed, or nil.
 	held       reflect.Type
@@ -46,6 +47,7 @@ func (f *informers) InformerFor(object runtime.Object, create internalinterfaces
 	if of == f.held {
 		made = heldInformer{made, f.workersRun}
 	}
+	made = batchedInformer{made, &f.batch}
 	i := &informer{made, of, orderedIndexer{made.GetIndexer(), f.seed}}
 	f.all = append(f.all, i)
 	return i

@@ -60,6 +60,23 @@ func (c *controllerContext) scales() (scale.ScalesGetter, meta.RESTMapper, error
 	return scales, kinds, err
 }
 
+// A runner is a controller of Kubernetes.
+type runner interface {
+	Run(ctx context.Context, workers int)
+}
+
+// loopOf takes the results of the constructor of a controller that has work queues and records
+// Events. It makes both deterministic, and returns the controller's loop.
+func (c *controllerContext) loopOf(controller runner, err error) (loop, error) {
+	if err != nil {
+		return nil, err
+	}
+	if err := c.informers.batch.interceptQueues(controller); err != nil {
+		return nil, err
+	}
+	return controller.Run, combineEventsDeterministically(controller)
+}
+
 // run runs one controller process. It uses one worker, except under withParallelWorkers, because
 // several workers would write to one object in a nondeterministic order.
 func run(ctx context.Context, config *rest.Config, seed uint64, start func(*controllerContext) (loop, error)) error {

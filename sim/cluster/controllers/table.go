@@ -30,31 +30,31 @@ var table = []struct {
 	start       func(*controllerContext) (loop, error)
 }{
 	{"deployment-controller", "Deployment", anyObject, func(c *controllerContext) (loop, error) {
-		return recordingEvents(deployment.NewDeploymentController(c, c.apps().Deployments(), c.apps().ReplicaSets(), c.core().Pods(), c.client))
+		return c.loopOf(deployment.NewDeploymentController(c, c.apps().Deployments(), c.apps().ReplicaSets(), c.core().Pods(), c.client))
 	}},
 	{"replicaset-controller", "ReplicaSet", anyObject, func(c *controllerContext) (loop, error) {
-		return recordingEvents(replicaset.NewReplicaSetController(c, c.apps().ReplicaSets(), c.core().Pods(), c.client, replicaset.BurstReplicas), nil)
+		return c.loopOf(replicaset.NewReplicaSetController(c, c.apps().ReplicaSets(), c.core().Pods(), c.client, replicaset.BurstReplicas), nil)
 	}},
 	{"statefulset-controller", "StatefulSet", anyObject, func(c *controllerContext) (loop, error) {
-		return recordingEvents(statefulset.NewStatefulSetController(c, c.core().Pods(), c.apps().StatefulSets(), c.core().PersistentVolumeClaims(),
+		return c.loopOf(statefulset.NewStatefulSetController(c, c.core().Pods(), c.apps().StatefulSets(), c.core().PersistentVolumeClaims(),
 			c.apps().ControllerRevisions(), setClient{c.client, &sync.Map{}}), nil)
 	}},
 	{"daemonset-controller", "DaemonSet", anyObject, daemonSets},
 	{"job-controller", "Job", anyObject, func(c *controllerContext) (loop, error) {
-		return recordingEvents(job.NewController(c, c.client, c.core().Pods(), c.batch().Jobs(), nil, nil))
+		return c.loopOf(job.NewController(c, c.client, c.core().Pods(), c.batch().Jobs(), nil, nil))
 	}},
 	{"cronjob-controller", "CronJob", anyObject, func(c *controllerContext) (loop, error) {
-		return recordingEvents(cronjob.NewControllerV2(c, c.batch().Jobs(), c.batch().CronJobs(), c.client))
+		return c.loopOf(cronjob.NewControllerV2(c, c.batch().Jobs(), c.batch().CronJobs(), c.client))
 	}},
 	{"ttl-after-finished-controller", "Job", objectWhere(hasTTL), func(c *controllerContext) (loop, error) {
 		return ttlafterfinished.New(c, c.batch().Jobs(), c.client).Run, nil
 	}},
 	{"replicationcontroller-controller", "ReplicationController", anyObject, func(c *controllerContext) (loop, error) {
-		return recordingEvents(replication.NewReplicationManager(c, c.core().Pods(), c.core().ReplicationControllers(), c.client, replication.BurstReplicas), nil)
+		return c.loopOf(replication.NewReplicationManager(c, c.core().Pods(), c.core().ReplicationControllers(), c.client, replication.BurstReplicas), nil)
 	}},
 	{"disruption-controller", "PodDisruptionBudget", anyObject, func(c *controllerContext) (loop, error) {
 		scales, kinds, err := c.scales()
-		return recordingEvents(disruption.NewDisruptionController(c, c.core().Pods(), c.policy().PodDisruptionBudgets(), c.core().ReplicationControllers(),
+		return c.loopOf(disruption.NewDisruptionController(c, c.core().Pods(), c.policy().PodDisruptionBudgets(), c.core().ReplicationControllers(),
 			c.apps().ReplicaSets(), c.apps().Deployments(), c.apps().StatefulSets(), c.client, kinds, scales, c.client.Discovery()), err)
 	}},
 	{"endpoints-controller", "Service", objectWhere(hasSelector), func(c *controllerContext) (loop, error) {
