@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // load compiles a scenario, given without its header, that runs all simulated cluster components.
@@ -426,7 +427,7 @@ func BenchmarkManyPods(b *testing.B) {
 // When a pod loses its owner, one event handler enqueues the owner twice. A worker must not be able
 // to take the key in between, because the owner would then be reconciled once more.
 func TestOrphaningRepeats(t *testing.T) {
-	if os.Getenv("VMREPLAY_NIGHT") == "" {
+	if !night.Enabled() {
 		t.Skip("nightly: the race shows once in hundreds of runs")
 	}
 	const text = `
