@@ -51,6 +51,10 @@
     runtime: [TestGetgThreadSwitch, TestProfBuf*, TestSPWrite, TestScavenger, TestSchedLocalQueueEmpty, TestSemaHandoff,
       TestWeakToStrongMarkTermination]
 
+- reason: The virtual clock does not wait for a thread that the test starts outside Go's scheduler, so the test times out on a busy machine.
+  inside:
+    runtime: [TestNewOSProc0]
+
 - reason: A goroutine that blocks in a system call keeps the turn, so no other goroutine can end its wait.
   inside:
     net: [TestCopyFromTTY]
