@@ -213,13 +213,7 @@ func TestServicesOfOnePod(t *testing.T) {
 		services.WriteString("  - {at: 1s, apply: {apiVersion: v1, kind: Service, metadata: {namespace: default, name: " + name + "}, spec: {selector: {app: web}, ports: [{port: 80}]}}}\n")
 	}
 	services.WriteString("  - {at: 2s, apply: {apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web, labels: {app: web}}, spec: {containers: [{name: c, image: c}]}}}\nuntil: 20s\n")
-	scenario := load(t, services.String())
-	first := sim.Run(t, scenario, "none", sim.Options{Seed: 7})
-	for range 20 {
-		if r := sim.Confirm(first, sim.Run(t, scenario, "none", sim.Options{Seed: 7})); r.Status != sim.Judged {
-			t.Fatal(r.Status, r.Detail)
-		}
-	}
+	passRepeatedly(t, services.String(), 21)
 }
 
 // Creating five pods and their claims makes ten different Events, from which on the recorder combines
