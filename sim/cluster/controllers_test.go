@@ -45,7 +45,7 @@ func passTwice(t *testing.T, text string) *sim.Result {
 }
 
 // passRepeatedly is passTwice with more runs, for a scenario in which two runs can agree by chance.
-func passRepeatedly(t *testing.T, text string, runs int) {
+func passRepeatedly(t *testing.T, text string, runs int) *sim.Result {
 	t.Helper()
 	first := passTwice(t, text)
 	scenario := load(t, text)
@@ -55,6 +55,7 @@ func passRepeatedly(t *testing.T, text string, runs int) {
 			t.Fatal(r.Status, r.Detail)
 		}
 	}
+	return first
 }
 
 // started returns the controllers that a run started.
@@ -350,7 +351,7 @@ func TestStatefulSetClaimOrder(t *testing.T) {
 
 func testClaimOrder(t *testing.T, moreEvents string) {
 	t.Helper()
-	scenario := load(t, `
+	text := `
 timeline:
   - at: 1s
     apply:
@@ -366,23 +367,18 @@ timeline:
           - {metadata: {name: data}, spec: &disk {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
           - {metadata: {name: conf}, spec: *disk}
           - {metadata: {name: logs}, spec: *disk}
-          - {metadata: {name: temp}, spec: *disk}`+moreEvents+`
+          - {metadata: {name: temp}, spec: *disk}` + moreEvents + `
 expect:
   - {name: ready, eventually: 'statefulset("default/db").status.?readyReplicas.orValue(0) == 2 && persistentvolumeclaims().size() == 8', within: 2m}
   - {name: comes-to-rest, settles: 30s}
-`)
-	first := sim.Run(t, scenario, "none", sim.Options{Seed: 7})
+`
+	first := passRepeatedly(t, text, 9)
 	if first.Red() {
 		t.Fatal(first.Failed())
 	}
 	events := count(first, func(p engine.Point) bool { return p.Process == "statefulset-controller" && p.Kind == "Event" })
 	if events != 2 {
 		t.Errorf("want one Event per pod and none for claims, got %d", events)
-	}
-	for range 8 {
-		if r := sim.Confirm(first, sim.Run(t, scenario, "none", sim.Options{Seed: 7})); r.Status != sim.Judged {
-			t.Fatal(r.Status, r.Detail)
-		}
 	}
 }
 
