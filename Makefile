@@ -2,7 +2,7 @@
 #   make test    go test with the tag tools, and the bats tests
 #   .ci/run      make test, the linter, the race detector and the conformance tests
 #   make night   what is too slow for every change
-# Every target builds the Go tools that it needs. hack/programs.sh installs or names other missing programs.
+# Every target builds the Go tools that it needs. hack/ci/programs.sh installs or names other missing programs.
 
 SHELL := bash
 .SHELLFLAGS := -eu -o pipefail -c
@@ -39,7 +39,7 @@ BROWSER := hack/browser/node_modules/.package-lock.json
 # The race detector needs a C compiler, and makes tests three times slower.
 RACE ?= -race
 C_COMPILER = $(firstword $(shell $(GO) env CC)):build-essential
-RACE_PACKAGES ?= $(shell hack/race-packages.sh)
+RACE_PACKAGES ?= $(shell hack/ci/race-packages.sh)
 
 # `vmreplay version` prints the commit if git can read the checkout.
 STAMP := $(shell git status >/dev/null 2>&1 && echo true || echo false)
@@ -59,7 +59,7 @@ BUILD_TOOL := $(GC_ENV) $(GO) build -gcflags=all=-dwarf=false -gcflags=std= -ldf
 
 # The linter is built once for each go.sum and Go version. Its cache stays in the user's cache
 # directory, so that a new checkout does not analyze Kubernetes again.
-LINT_KEY := $(shell { $(GO) version; cat hack/lint/go.sum; } | git hash-object --stdin | cut -c1-16)
+LINT_KEY := $(shell { $(GO) version; cat hack/tools/lint/go.sum; } | git hash-object --stdin | cut -c1-16)
 LINT := $(CACHE)/bin/golangci-lint-$(LINT_KEY)
 
 # $(call go-test,NAME,ARGUMENTS[,VARIABLES]) runs go test and saves the summary line for .ci/run. A skip that is
@@ -69,7 +69,7 @@ define go-test
 status=0; $(3) $(GOTESTSUM) --format pkgname-and-test-fails --hide-summary=skipped --jsonfile $(RESULTS)/$(1).json \
   --raw-command -- $(GO) test -json $(GC_FLAG) -vet=off -timeout 60m $(2) | tee $(RESULTS)/$(1).log || status=$$?; \
   grep ^DONE $(RESULTS)/$(1).log >$(RESULTS)/$(1).txt; exit $$status
-@hack/unexpected-skips.sh $(RESULTS)/$(1).json
+@hack/ci/unexpected-skips.sh $(RESULTS)/$(1).json
 @! grep -q '^DONE 0 tests' $(RESULTS)/$(1).txt || { echo "$(1): expected tests to run, found none"; false; }
 endef
 # Without this variable, each package that needs the command links it again.
@@ -106,18 +106,18 @@ matrix: build ## print which variant of a controller passes which scenario
 
 .PHONY: check
 check: build $(LINT) ## before a push: format, lint and short tests of the packages changed since main (or BASE=COMMIT), and one scenario per pack
-	@$(TEST_ENV) hack/check.sh $(LINT) $(GC_FLAG) -tags $(TAGS)
+	@$(TEST_ENV) hack/ci/check.sh $(LINT) $(GC_FLAG) -tags $(TAGS)
 
 # The recipe does not use the variable MAKE, with which a dry run would execute it and overwrite the log.
 .PHONY: test
 test: programs fixture-libraries $(GOTESTSUM) $(DELVE) $(BATS) $(BROWSER) ## the Go tests and the bats tests side by side, except the nightly ones
-	hack/beside.sh test-bats make --no-print-directory --assume-old=build test-go
+	hack/ci/beside.sh test-bats make --no-print-directory --assume-old=build test-go
 
 # Go commands that run at the same time do not wait for each other, so with an empty cache several tests would each compile
 # the fixtures' client-go for the patched runtime. This target compiles it once. A failure is left for the tests to report.
 .PHONY: fixture-libraries
 fixture-libraries: build
-	-bin/vmreplay test -C fixtures/suite -c -o "$(CURDIR)/$(CACHE)/bin/suite.test" ./controller
+	-bin/vmreplay test -C fixtures/examples/suite -c -o "$(CURDIR)/$(CACHE)/bin/suite.test" ./controller
 
 .PHONY: test-go
 test-go: build $(GOTESTSUM) $(DELVE) ## go test, with the tests that need Delve or make (PACKAGES=./sim/engine for all tests of a package)
@@ -125,12 +125,12 @@ test-go: build $(GOTESTSUM) $(DELVE) ## go test, with the tests that need Delve 
 
 .PHONY: night-go
 night-go: build $(GOTESTSUM) $(DELVE) ## the Go tests that run only if VMREPLAY_NIGHT is set
-	$(call go-test,night-go,-tags $(TEST_TAGS) $$(hack/nightly-tests.sh),$(TEST_ENV) $(NIGHT_ENV))
+	$(call go-test,night-go,-tags $(TEST_TAGS) $$(hack/ci/nightly-tests.sh),$(TEST_ENV) $(NIGHT_ENV))
 	$(MAKE) bench-runtime
 
 .PHONY: test-race
 test-race: $(GOTESTSUM) ## race detector on the small packages that start goroutines (RACE_PACKAGES=./... for all)
-	@hack/programs.sh $(C_COMPILER)
+	@hack/ci/programs.sh $(C_COMPILER)
 	$(call go-test,race,$(RACE) $(RACE_PACKAGES))
 
 .PHONY: times
@@ -163,20 +163,20 @@ test-bats: programs build $(BATS) $(BROWSER) ## bats tests of the command line a
 
 .PHONY: programs
 programs:
-	@hack/programs.sh tests $(C_COMPILER)
+	@hack/ci/programs.sh tests $(C_COMPILER)
 
 # prepare does what `make test` and `make conformance` cannot do at the same time: build the
 # programs and libraries that both use, and call apt-get.
 .PHONY: prepare
 prepare:
-	@hack/programs.sh tests $(C_COMPILER) ovsdb-tool:openvswitch-common
+	@hack/ci/programs.sh tests $(C_COMPILER) ovsdb-tool:openvswitch-common
 	hack/envtest/ovn.sh >/dev/null
 	$(MAKE) build fixture-libraries $(GOTESTSUM) $(DELVE)
 
 .PHONY: picture
 picture: programs build $(BROWSER) ## regenerate the screenshot of a timeline
 	bin/vmreplay run scenarios/ovn/target-pod-not-created.yaml --variant none --quiet --report html=$(CACHE)/picture.html
-	node hack/picture/picture.mjs $(CACHE)/picture.html docs/timeline.png
+	node hack/generate/picture.mjs $(CACHE)/picture.html docs/timeline.png
 
 # With an empty cache, the linter analyzes the source of every dependency, and needs more memory than a compiler.
 .PHONY: lint
@@ -210,7 +210,7 @@ bench-conformance: servers ## measure how much faster a scenario runs in the sim
 
 .PHONY: fuzz
 fuzz: ## run every fuzz target briefly (FUZZ_TIME=10s)
-	hack/fuzz.sh $(FUZZ_TIME)
+	hack/ci/fuzz.sh $(FUZZ_TIME)
 
 include hack/night/night.mk
 
@@ -222,16 +222,16 @@ release: ## build the release artifacts of a tagged commit into out/release (VER
 clean: ## remove everything that the targets above created
 	rm -rf bin out $(CACHE) hack/bats/node_modules hack/browser/node_modules
 
-$(GOTESTSUM): hack/gotestsum/go.mod hack/gotestsum/go.sum
-	cd hack/gotestsum && $(BUILD_TOOL) -o $(CURDIR)/$@ gotest.tools/gotestsum
+$(GOTESTSUM): hack/tools/gotestsum/go.mod hack/tools/gotestsum/go.sum
+	cd hack/tools/gotestsum && $(BUILD_TOOL) -o $(CURDIR)/$@ gotest.tools/gotestsum
 	@touch $@
 
-$(DELVE): hack/delve/go.mod hack/delve/go.sum
-	cd hack/delve && $(BUILD_TOOL) -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
+$(DELVE): hack/tools/delve/go.mod hack/tools/delve/go.sum
+	cd hack/tools/delve && $(BUILD_TOOL) -o $(CURDIR)/$@ github.com/go-delve/delve/cmd/dlv
 	@touch $@
 
-$(LINT): hack/lint/go.mod hack/lint/go.sum
-	cd hack/lint && $(BUILD_TOOL) -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
+$(LINT): hack/tools/lint/go.mod hack/tools/lint/go.sum
+	cd hack/tools/lint && $(BUILD_TOOL) -o $(CURDIR)/$@ github.com/golangci/golangci-lint/v2/cmd/golangci-lint
 	@touch $@
 
 $(BATS): hack/bats/package.json hack/bats/package-lock.json | programs

@@ -95,7 +95,11 @@ func brokenLinks(t *testing.T, files fs.FS, page string) (broken []string) {
 }
 
 func TestLinksResolve(t *testing.T) {
-	for _, page := range append(pages(t), "README.md", ".github/CONTRIBUTING.md", "fixtures/bindings/README.md") {
+	outsideManual := []string{
+		"README.md", ".github/CONTRIBUTING.md", "hack/README.md",
+		"fixtures/README.md", "fixtures/examples/README.md", "fixtures/examples/bindings/README.md",
+	}
+	for _, page := range append(pages(t), outsideManual...) {
 		for _, link := range brokenLinks(t, checkout, page) {
 			t.Errorf("%s links to %s: expected that file or heading, found none", page, link)
 		}

@@ -1,10 +1,10 @@
-# fixtures/cache is an operator with mistakes that a fresh object has too. It has the module versions of
-# fixtures/webapp, so both share their compiled dependencies. mistakes.bats has the whole searches.
+# fixtures/examples/cache is an operator with mistakes that a fresh object has too. It has the module versions of
+# fixtures/examples/webapp, so both share their compiled dependencies. mistakes.bats has the whole searches.
 
 setup() {
   load helpers
   load gate
-  cd "$checkout/fixtures/cache"
+  cd "$checkout/fixtures/examples/cache"
 }
 
 @test "a claim that stays small after an edit fails later-work-follows, and one that grows passes" {

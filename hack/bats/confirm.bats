@@ -14,7 +14,7 @@ setup() {
 
 # confirm_each FIXTURE confirms each scenario with the mistake of its name, and expects no confirmation without it.
 confirm_each() {
-  cd "$checkout/fixtures/$1"
+  cd "$checkout/fixtures/examples/$1"
   local file name
   for file in scenarios/*.yaml; do
     name=$(basename "$file" .yaml)
@@ -31,7 +31,7 @@ confirm_each() {
 
 # confirm_found FIXTURE ID ARGUMENT... confirms a finding of try by its ID.
 confirm_found() {
-  cd "$checkout/fixtures/$1"
+  cd "$checkout/fixtures/examples/$1"
   local id=$2
   shift 2
   vmreplay try --upgrade-from none "$@"
@@ -57,14 +57,14 @@ confirm_found() {
 
 @test "the samples of webapp and cache end the same on real servers" {
   for fixture in webapp cache; do
-    vmreplay confirm --samples "$checkout/fixtures/$fixture"
+    vmreplay confirm --samples "$checkout/fixtures/examples/$fixture"
     assert_exit 0
     assert_line --regexp ': no difference in [0-9]+ objects$'
   done
 }
 
 @test "real servers have aggregated roles, given owners and the check of ServiceAccounts" {
-  cd "$checkout/fixtures/webapp"
+  cd "$checkout/fixtures/examples/webapp"
   vmreplay confirm "$BATS_TEST_DIRNAME/testdata/real-servers.yaml" --trees test/trees.yaml --tree correct --timeline
   assert_exit 0
   assert_output --partial 'clusterrole-aggregation-controller'
@@ -72,14 +72,14 @@ confirm_found() {
 }
 
 @test "confirm says how much real time a schedule would need" {
-  cd "$checkout/fixtures/cache"
+  cd "$checkout/fixtures/examples/cache"
   vmreplay confirm scenarios/failed-job-blocks.yaml --trees test/trees.yaml --tree correct --for 1m
   assert_exit 3
   assert_output --regexp 'cannot be tried.*waits .* for a timer of its own'
 }
 
 @test "Ctrl-C leaves no server, no operator and no file" {
-  cd "$checkout/fixtures/webapp"
+  cd "$checkout/fixtures/examples/webapp"
   mkdir "$BATS_TEST_TMPDIR/tmp"
   set -m # a job without job control ignores SIGINT
   TMPDIR=$BATS_TEST_TMPDIR/tmp "$VMREPLAY" confirm scenarios/sticky-field.yaml --trees test/trees.yaml --tree correct --settle 1m 2>"$BATS_TEST_TMPDIR/log" 3>&- &

@@ -17,7 +17,7 @@ assert_same_report() {
 }
 
 @test "--jobs does not change the report of try" {
-  cp -r "$checkout/fixtures/operator" "$tree"
+  cp -r "$checkout/fixtures/examples/operator" "$tree"
   cd "$tree"
   shrink_operator .
   assert_same_report --budget 1 --scenario widget-created --histories 6 -- -mistake=order
@@ -26,6 +26,6 @@ assert_same_report() {
 # The Deployment involves Kubernetes' own controllers, whose runs then overlap.
 # bats test_tags=night,repeat
 @test "--jobs does not change the report of try for an operator with a Deployment" {
-  cd "$checkout/fixtures/webapp"
+  cd "$checkout/fixtures/examples/webapp"
   assert_same_report --kind WebApp --budget 3 --histories 8 -- --mistake=unwatched-child
 }

@@ -1,4 +1,4 @@
-# diff --save on fixtures/webapp.
+# diff --save on fixtures/examples/webapp.
 
 setup() {
   load helpers
@@ -7,7 +7,7 @@ setup() {
 }
 
 @test "diff saves a difference as a scenario that passes strictly and proves the change" {
-  cp -r "$checkout/fixtures/webapp" "$BATS_TEST_TMPDIR/webapp"
+  cp -r "$checkout/fixtures/examples/webapp" "$BATS_TEST_TMPDIR/webapp"
   cd "$BATS_TEST_TMPDIR/webapp"
   git init --quiet --initial-branch=main
   git add --all

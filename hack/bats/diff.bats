@@ -1,5 +1,5 @@
-# diff on git repositories of the fixtures. A search of fixtures/webapp is expensive, so `make test` has the cases on
-# fixtures/operator, and the hazards that need pods in sim/internal/history/tasktest/hazards_test.go.
+# diff on git repositories of the fixtures. A search of fixtures/examples/webapp is expensive, so `make test` has the cases on
+# fixtures/examples/operator, and the hazards that need pods in sim/internal/history/tasktest/hazards_test.go.
 
 setup() {
   load helpers
@@ -11,7 +11,7 @@ setup() {
 
 # repository FIXTURE [small] enters a new repository with a copy of the fixture, on a branch for the change.
 repository() {
-  cp -r "$checkout/fixtures/$1" "$BATS_TEST_TMPDIR/$1"
+  cp -r "$checkout/fixtures/examples/$1" "$BATS_TEST_TMPDIR/$1"
   cd "$BATS_TEST_TMPDIR/$1"
   if [[ ${2:-} == small ]]; then shrink_operator .; fi
   git init --quiet --initial-branch=main
@@ -21,7 +21,7 @@ repository() {
 
 code=internal/controller/webapp.go
 small=(--kind WebApp --budget 1 --histories 4 --jobs 1)
-# These arguments run fixtures/operator without its mistake.
+# These arguments run fixtures/examples/operator without its mistake.
 correct=(--budget 1 --histories 1 --jobs 1 -- -mistake=)
 
 commit() {
@@ -60,7 +60,7 @@ add_pod_label() {
   edit "$code" 't.Labels, t.Annotations = selector(app), annotations' 't.Labels, t.Annotations = labels.Merge(selector(app), labels.Set{"tier": "web"}), annotations'
 }
 
-# rename_parts gives the ConfigMaps of fixtures/operator other names.
+# rename_parts gives the ConfigMaps of fixtures/examples/operator other names.
 rename_parts() { edit cmd/widgets.go '"%s-%d", w.Metadata.Name' '"%s-part%d", w.Metadata.Name'; }
 
 # Only this test has the hazards of a Deployment and a Service.

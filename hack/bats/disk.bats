@@ -37,9 +37,9 @@ assert_no_files() { assert_equal "$(find "$out" -type f -not -path '*/vmreplay/c
 
 @test "a full disk leaves no partial binding" {
   # bind calls the go command. Fill its cache first, without the size limit.
-  vmreplay bind --tree "$checkout/fixtures/tree" --package ./migration
+  vmreplay bind --tree "$checkout/fixtures/examples/tree" --package ./migration
   assert_exit 0
-  on_full_disk bind --tree "$checkout/fixtures/tree" --package ./migration --out "$out/binding_test.go"
+  on_full_disk bind --tree "$checkout/fixtures/examples/tree" --package ./migration --out "$out/binding_test.go"
   assert_not_written "$out/binding_test.go"
   assert_no_files
 }
@@ -79,7 +79,7 @@ assert_no_files() { assert_equal "$(find "$out" -type f -not -path '*/vmreplay/c
 @test "a read-only repository can be searched, and init says that it cannot write" {
   local as=()
   load gate
-  cp -r "$checkout/fixtures/operator" "$out"
+  cp -r "$checkout/fixtures/examples/operator" "$out"
   cd "$out/operator"
   git init --quiet
   shrink_operator .
@@ -111,8 +111,8 @@ assert_no_files() { assert_equal "$(find "$out" -type f -not -path '*/vmreplay/c
 @test "an unwritable --out is reported before the gate builds anything" {
   local path
   for path in "$out" "$file/below" /proc/gate.md; do
-    HOME=$out vmreplay gate --tree "$checkout/fixtures/tree" --package ./migration \
-      --binding "$checkout/fixtures/bindings/portmover_test.go.txt" --scenarios "$checkout/fixtures/tree/scenarios" --out "$path"
+    HOME=$out vmreplay gate --tree "$checkout/fixtures/examples/tree" --package ./migration \
+      --binding "$checkout/fixtures/examples/bindings/portmover_test.go.txt" --scenarios "$checkout/fixtures/examples/tree/scenarios" --out "$path"
     assert_exit 2
     assert_equal "$output" ""
     [[ $stderr == "--out: "*"$path"* ]] || fail "$stderr"

@@ -15,9 +15,9 @@ setup() {
 }
 
 @test "the README's examples, and the targets that it tells to make" {
-  local first='$ vmreplay try fixtures/webapp'
+  local first='$ vmreplay try fixtures/examples/webapp'
   # 18 histories change every field. The next test runs the commands without these flags.
-  add_flags 'vmreplay try fixtures/webapp' --scenario webapp-created --budget 1 --histories 18 --jobs 1
+  add_flags 'vmreplay try fixtures/examples/webapp' --scenario webapp-created --budget 1 --histories 18 --jobs 1
   page_block README.md "$first" >"$BATS_TEST_TMPDIR/block.console"
   run_block "$BATS_TEST_TMPDIR/block.console"
   assert_line --regexp '^done +1 new finding,' # no oracle objects to the rest of the operator
@@ -44,7 +44,7 @@ setup() {
 # In make test: tutorial.bats, which runs these commands with a smaller budget.
 # bats test_tags=night,guides
 @test "the README's commands for an operator's repository" {
-  cd fixtures/operator
+  cd fixtures/examples/operator
   page_block README.md 'vmreplay init' >"$BATS_TEST_TMPDIR/block.sh"
   run_block "$BATS_TEST_TMPDIR/block.sh"
   read_details
@@ -111,7 +111,7 @@ setup() {
     /^            required:/ { in_spec = 0 }
     /^              [a-zA-Z]+:$/ { other = in_spec && $1 !~ /^(eviction|image|networkPolicy|replicas|storage|threads):/ }
     !(in_spec && other)
-  ' "$checkout/fixtures/cache/config/crd/caches.yaml" >fixtures/cache/config/crd/caches.yaml
+  ' "$checkout/fixtures/examples/cache/config/crd/caches.yaml" >fixtures/examples/cache/config/crd/caches.yaml
   run_part docs/reference/try-output.md 'The map of fields' ''
 }
 
@@ -131,7 +131,7 @@ setup() {
 @test "docs/guides/fakes.md: applications" { run_part docs/guides/fakes.md '' 'Faking functions'; }
 
 @test "fake writes a fake for a call that gets no answer, and keeps it" {
-  cd fixtures/store
+  cd fixtures/examples/store
   vmreplay fake --kind Store
   assert_success
   assert_line --regexp '^wrote +[0-9]+ fakes? in cmd/vmreplay_fakes.go:$'
@@ -207,7 +207,7 @@ EOF
   mkdir -p ../release/{hack,sim/cmd/vmreplay}
   cd ../release
   cp -r "$checkout"/{Makefile,README.md,LICENSE} .
-  cp -r "$checkout"/hack/{release,lint,night} hack/
+  cp -r "$checkout"/hack/{release,tools,night} hack/
   cp -r "$checkout/sim/lockstep" sim/
   printf 'module github.com/vmreplay/vmreplay\n\ngo 1.25\n' >go.mod
   printf 'package main\n\nfunc main() {}\n' >sim/cmd/vmreplay/main.go

@@ -1,5 +1,5 @@
-# fixtures/fleet is an operator whose mistakes need something around the sample. It has the module versions of
-# fixtures/webapp, so both share their compiled dependencies. try reports each mistake exactly once, under a title that
+# fixtures/examples/fleet is an operator whose mistakes need something around the sample. It has the module versions of
+# fixtures/examples/webapp, so both share their compiled dependencies. try reports each mistake exactly once, under a title that
 # names it, and nothing else.
 
 # bats file_tags=night,mistakes-fleet
@@ -7,7 +7,7 @@
 setup() {
   load helpers
   load gate
-  cd "$checkout/fixtures/fleet"
+  cd "$checkout/fixtures/examples/fleet"
 }
 
 @test "fleet passes all of its scenarios without a mistake" {

@@ -35,11 +35,11 @@ END
   local version pair
   for pair in 0.35:0.23 0.36:0.24 0.37:0.25; do
     version=${pair%:*}
-    grep -q "k8s.io/client-go v$version\." "$checkout/fixtures/manager/go-$version.mod" || fail "$version"
-    grep -q "sigs.k8s.io/controller-runtime v${pair#*:}\." "$checkout/fixtures/manager/go-$version.mod" || fail "$pair"
+    grep -q "k8s.io/client-go v$version\." "$checkout/fixtures/examples/manager/go-$version.mod" || fail "$version"
+    grep -q "sigs.k8s.io/controller-runtime v${pair#*:}\." "$checkout/fixtures/examples/manager/go-$version.mod" || fail "$pair"
   done
-  grep -q 'k8s.io/client-go v0.34\.' "$checkout/fixtures/manager/go.mod"
-  grep -q 'sigs.k8s.io/controller-runtime v0.22\.' "$checkout/fixtures/manager/go.mod"
+  grep -q 'k8s.io/client-go v0.34\.' "$checkout/fixtures/examples/manager/go.mod"
+  grep -q 'sigs.k8s.io/controller-runtime v0.22\.' "$checkout/fixtures/examples/manager/go.mod"
 }
 
 @test "the binding that bind generates for controller-runtime compiles and runs" {

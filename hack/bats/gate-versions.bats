@@ -18,9 +18,9 @@ setup() {
 @test "each go.mod requires the client-go version in its file name" {
   local version
   for version in 0.35 0.36 0.37; do
-    grep -q "k8s.io/client-go v$version\." "$checkout/fixtures/tree/go-$version.mod" || fail "$version"
+    grep -q "k8s.io/client-go v$version\." "$checkout/fixtures/examples/tree/go-$version.mod" || fail "$version"
   done
-  grep -q 'k8s.io/client-go v0.34\.' "$checkout/fixtures/tree/go.mod"
+  grep -q 'k8s.io/client-go v0.34\.' "$checkout/fixtures/examples/tree/go.mod"
 }
 
 # requirements FILE prints the modules that a go.mod requires, with their versions.
@@ -28,7 +28,7 @@ requirements() { sed -nE 's/^(require )?\s*([^ ]+) (v[0-9][^ ]*).*/\2 \3/p' "$1"
 
 @test "the real servers and the newest trees use vmreplay's module versions, so nothing is compiled twice" {
   local other
-  for other in hack/envtest/go.mod fixtures/tree/go-0.37.mod fixtures/manager/go-0.37.mod; do
+  for other in hack/envtest/go.mod fixtures/examples/tree/go-0.37.mod fixtures/examples/manager/go-0.37.mod; do
     run awk '{ n++ } $2 != $3; END { if (n < 20) print "only", n, "in common" }' <(join <(requirements "$checkout/go.mod") <(requirements "$checkout/$other"))
     assert_output ''
   done

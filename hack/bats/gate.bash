@@ -1,4 +1,4 @@
-# Helpers for tests that build source trees: the port mover in fixtures/tree, and a tiny tree that
+# Helpers for tests that build source trees: the port mover in fixtures/examples/tree, and a tiny tree that
 # builds in a second.
 
 # Keep the Go build cache where it is, because filling a new one takes minutes.
@@ -13,11 +13,11 @@ if [[ ! -e $XDG_CACHE_HOME/vmreplay/gate ]]; then
 fi
 
 portmover=(
-  --tree "$checkout/fixtures/tree" --package ./migration
-  --binding "$checkout/fixtures/bindings/portmover_test.go.txt"
-  --patches "$checkout/fixtures/patches/*.diff"
+  --tree "$checkout/fixtures/examples/tree" --package ./migration
+  --binding "$checkout/fixtures/examples/bindings/portmover_test.go.txt"
+  --patches "$checkout/fixtures/examples/patches/*.diff"
 )
-portmover_scenarios=$checkout/fixtures/tree/scenarios
+portmover_scenarios=$checkout/fixtures/examples/tree/scenarios
 
 # small_tree writes a source tree, two patches, a binding and two scenarios into $work. The
 # controller sets the source and target chassis of one port from two functions. Both functions are

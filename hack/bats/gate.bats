@@ -185,9 +185,9 @@ red_sets() { cells | awk -v s="$1" '$1 == s && $3 == "red" { print $2 }' | xargs
 }
 
 @test "bind writes a binding and never overwrites a file" {
-  vmreplay bind --tree "$checkout/fixtures/tree" --package ./migration --out "$work/new_test.go"
+  vmreplay bind --tree "$checkout/fixtures/examples/tree" --package ./migration --out "$work/new_test.go"
   assert_exit 0
   grep -q '^package migration$' "$work/new_test.go"
-  vmreplay bind --tree "$checkout/fixtures/tree" --package ./migration --out "$work/new_test.go"
+  vmreplay bind --tree "$checkout/fixtures/examples/tree" --package ./migration --out "$work/new_test.go"
   assert_rejected 'already exists: nothing was written'
 }

@@ -58,10 +58,10 @@ setup() {
 
 # new_module DIR copies the guide's module and enters it.
 new_module() {
-  cp -r "$checkout/fixtures/widgets" "$1"
+  cp -r "$checkout/fixtures/examples/widgets" "$1"
   cd "$1"
   mkdir config
-  cp -r "$checkout/fixtures/operator/config/crd" config/
+  cp -r "$checkout/fixtures/examples/operator/config/crd" config/
 }
 
 # use_compiled_example turns the module into that of compile_example, and names the command, so that nothing is built.
@@ -102,7 +102,7 @@ hashes() { go test -count=1 -v -short . | grep -o 'hash [0-9a-f]*'; }
   assert_output --partial "Widget one gets one ConfigMap too many"
 
   go mod tidy
-  assert_equal "$(diff "$checkout/fixtures/widgets/go.mod" go.mod | grep '^[<>] .')" "> require github.com/vmreplay/vmreplay/sim/lockstep v1.2.3"
+  assert_equal "$(diff "$checkout/fixtures/examples/widgets/go.mod" go.mod | grep '^[<>] .')" "> require github.com/vmreplay/vmreplay/sim/lockstep v1.2.3"
 
   fix_bug
   sed -i 's/"testdata", 200,/"testdata", 10,/' widgets_test.go

@@ -2,7 +2,7 @@
 
 # copy_fixture NAME enters a copy of a fixture.
 copy_fixture() {
-  cp -r "$checkout/fixtures/$1" "$BATS_TEST_TMPDIR/$1"
+  cp -r "$checkout/fixtures/examples/$1" "$BATS_TEST_TMPDIR/$1"
   cd "$BATS_TEST_TMPDIR/$1" || return
 }
 

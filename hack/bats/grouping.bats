@@ -66,7 +66,7 @@ setup() {
 @test "explore reports one mistake once, and accepts the IDs of its differing writes" {
   local search=(explore scenarios/conflict-returns-nil.yaml --trees test/trees.yaml --tree conflict-event-dropped --by-mistake --budget 16 --jobs 1 --format json)
   local known=$BATS_TEST_TMPDIR/known.yaml
-  cd "$checkout/fixtures/webapp"
+  cd "$checkout/fixtures/examples/webapp"
   printf 'apiVersion: vmreplay/v1alpha1\nkind: Baseline\ncauses:\n' >"$known"
   printf '  - {id: %s, scenario: conflict-returns-nil, reason: known}\n' 38f42bea 4ff17b36 >>"$known"
   vmreplay "${search[@]}" --baseline "$known" --update-baseline

@@ -110,7 +110,7 @@ expect:
 END
 }
 
-# remove_webhook DIR removes the webhook from the installation of a copy of fixtures/operator. Its calls take a third of
+# remove_webhook DIR removes the webhook from the installation of a copy of fixtures/examples/operator. Its calls take a third of
 # the time of a run. The guides in docs.bats, and TestTryWithCompanions in sim/cmd/vmreplay, run with the webhook.
 remove_webhook() {
   rm "$1/config/manager/webhook.yaml"
@@ -118,7 +118,7 @@ remove_webhook() {
 }
 
 # shrink_operator DIR removes the webhook, the optional reference and the other sizes and colors from a copy of
-# fixtures/operator. try then generates five scenarios instead of nine.
+# fixtures/examples/operator. try then generates five scenarios instead of nine.
 shrink_operator() {
   remove_webhook "$1"
   sed -i '/labelSecretRef:/,+3d; s/maximum: 5/maximum: 1/; s/, enum: .*]//' "$1/config/crd/widgets.yaml"

@@ -1,10 +1,10 @@
-# try finds the mistakes of fixtures/webapp with generated histories. Each search is just large enough
+# try finds the mistakes of fixtures/examples/webapp with generated histories. Each search is just large enough
 # for its mistake, and runs to its end. mistakes.bats has the other mistakes.
 
 setup() {
   load helpers
   load gate
-  cd "$checkout/fixtures/webapp"
+  cd "$checkout/fixtures/examples/webapp"
 }
 
 webapp=(--kind WebApp --budget 1 --jobs 1)
@@ -69,12 +69,12 @@ assert_kept() {
   assert_exit 0
 }
 
-# try_order FLAG... searches a copy of fixtures/operator that does not restore a deleted ConfigMap.
+# try_order FLAG... searches a copy of fixtures/examples/operator that does not restore a deleted ConfigMap.
 try_order() { vmreplay try --budget 1 --scenario widget-created --histories 6 --jobs 1 "$@" -- -mistake=order; }
 
-# enter_operator enters a small copy of fixtures/operator.
+# enter_operator enters a small copy of fixtures/examples/operator.
 enter_operator() {
-  cp -r "$checkout/fixtures/operator" "$BATS_TEST_TMPDIR/operator"
+  cp -r "$checkout/fixtures/examples/operator" "$BATS_TEST_TMPDIR/operator"
   cd "$BATS_TEST_TMPDIR/operator"
   shrink_operator .
 }

@@ -1,7 +1,7 @@
-# elected_webapp copies fixtures/webapp into the test's directory, enters it, and installs it with
+# elected_webapp copies fixtures/examples/webapp into the test's directory, enters it, and installs it with
 # controller-runtime's leader election, as kubebuilder does.
 elected_webapp() {
-  cp -r "$checkout/fixtures/webapp" "$BATS_TEST_TMPDIR/webapp"
+  cp -r "$checkout/fixtures/examples/webapp" "$BATS_TEST_TMPDIR/webapp"
   cd "$BATS_TEST_TMPDIR/webapp" || return
   sed -i 's/^\tflag.Parse()/\telect := flag.Bool("leader-elect", false, "")\n&/; s/ctrl.Options{/&LeaderElection: *elect, LeaderElectionID: "webapp", /' cmd/main.go
   echo '          args: [--leader-elect]' >>config/manager/manager.yaml

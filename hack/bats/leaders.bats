@@ -1,4 +1,4 @@
-# controller-runtime's own leader election, with two replicas of fixtures/webapp.
+# controller-runtime's own leader election, with two replicas of fixtures/examples/webapp.
 
 setup() {
   load helpers

@@ -1,6 +1,6 @@
-# The flags and files of fixtures/manager, a controller on controller-runtime.
+# The flags and files of fixtures/examples/manager, a controller on controller-runtime.
 
-manager=(--tree "$checkout/fixtures/manager" --package ./annotate)
-binding=$checkout/fixtures/bindings/nodenote_test.go.txt
-series="$checkout/fixtures/manager/patches/*.diff"
-scenarios=$checkout/fixtures/manager/scenarios
+manager=(--tree "$checkout/fixtures/examples/manager" --package ./annotate)
+binding=$checkout/fixtures/examples/bindings/nodenote_test.go.txt
+series="$checkout/fixtures/examples/manager/patches/*.diff"
+scenarios=$checkout/fixtures/examples/manager/scenarios

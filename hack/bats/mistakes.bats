@@ -11,7 +11,7 @@ setup() {
 
 # in_fixture NAME COMMAND... runs a command in the folder of a fixture, so that one build serves all of its mistakes.
 in_fixture() {
-  cd "$checkout/fixtures/$1"
+  cd "$checkout/fixtures/examples/$1"
   "${@:2}"
 }
 

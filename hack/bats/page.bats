@@ -68,7 +68,7 @@ markup='</textarea></script><img src=x onerror=window.broken=1>'
 
 # tried_page FOLDER PAGE writes the report of try for an operator whose comments contain HTML.
 tried_page() {
-  cp -r "$checkout/fixtures/operator" "$1/operator"
+  cp -r "$checkout/fixtures/examples/operator" "$1/operator"
   shrink_operator "$1/operator"
   sed -i "s|{\$|{ // $markup|" "$1"/operator/cmd/*.go
   mkdir "$1/temporary"
@@ -87,7 +87,7 @@ differs_page() {
 # tests_page FOLDER PAGE writes the report of a plain run in which a test has HTML in its name and in its message.
 tests_page() {
   mkdir "$1/tests"
-  cp "$checkout/fixtures/goroutines/go.mod" "$1/tests"
+  cp "$checkout/fixtures/examples/goroutines/go.mod" "$1/tests"
   cat >"$1/tests/markup_test.go" <<END
 package markup
 
@@ -171,7 +171,7 @@ passed() {
 @test "the first screen of a failed suite has the message, the explanation and the timeline" {
   load helpers
   cd "$BATS_TEST_TMPDIR"
-  "$VMREPLAY" test -C "$checkout/fixtures/suite" ./testdata/troubles -run Mistake --report "html=$PWD/mistakes.html" || [[ $? == 1 ]]
+  "$VMREPLAY" test -C "$checkout/fixtures/examples/suite" ./testdata/troubles -run Mistake --report "html=$PWD/mistakes.html" || [[ $? == 1 ]]
   node "$checkout/hack/browser/run.mjs" . outcomes "$checkout/.cache/screenshots" explains-the-failed-test
   OUTCOMES=outcomes passed explains-the-failed-test
 }

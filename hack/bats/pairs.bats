@@ -1,11 +1,11 @@
-# fixtures/pairs has pairs of mistakes with one symptom. Accepting one must not hide the other.
+# fixtures/examples/pairs has pairs of mistakes with one symptom. Accepting one must not hide the other.
 
 # bats file_tags=night,mistakes
 
 setup() {
   load helpers
   load gate
-  cd "$checkout/fixtures/pairs"
+  cd "$checkout/fixtures/examples/pairs"
   baseline=$BATS_TEST_TMPDIR/baseline.yaml
 }
 

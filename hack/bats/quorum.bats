@@ -1,12 +1,12 @@
-# fixtures/quorum is a correct operator that cannot work unless its pods answer. It has the module
-# versions of fixtures/webapp, so both share their compiled dependencies.
+# fixtures/examples/quorum is a correct operator that cannot work unless its pods answer. It has the module
+# versions of fixtures/examples/webapp, so both share their compiled dependencies.
 
 # bats file_tags=night,mistakes
 
 setup() {
   load helpers
   load gate
-  cd "$checkout/fixtures/quorum"
+  cd "$checkout/fixtures/examples/quorum"
 }
 
 search=(--budget 3 --histories 10 --upgrade-from none)

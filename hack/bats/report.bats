@@ -268,7 +268,7 @@ wait_for() { timeout 20 bash -c "until grep -q -- '$2' '$1'; do sleep 0.1; done"
 
 @test "watch replays a scenario when only a CRD has changed" {
   cd "$BATS_TEST_TMPDIR"
-  cp "$checkout/fixtures/operator/config/crd/widgets.yaml" .
+  cp "$checkout/fixtures/examples/operator/config/crd/widgets.yaml" .
   cat >>"$file" <<'END'
 timeline:
   - {at: 1s, apply: {apiVersion: operator.example/v1, kind: Widget, metadata: {name: w, namespace: default}, spec: {size: 1}}}

@@ -1,4 +1,4 @@
-# Each report of fixtures/reports is reproduced on the program with its mistake, and not without it.
+# Each report of fixtures/examples/reports is reproduced on the program with its mistake, and not without it.
 # reproduce.bats has the report half.
 
 # bats file_tags=night,commands

@@ -5,8 +5,8 @@
 reproduce() {
   local program=$1 report=$2 mistake=$3
   shift 3
-  [[ -f $report ]] || report=$checkout/fixtures/reports/$report.md
-  vmreplay reproduce --dir "${programs:-$checkout/fixtures}/$program" "$report" "$@" -- "--mistake=$mistake"
+  [[ -f $report ]] || report=$checkout/fixtures/examples/reports/$report.md
+  vmreplay reproduce --dir "${programs:-$checkout/fixtures/examples}/$program" "$report" "$@" -- "--mistake=$mistake"
 }
 
 # only_with_mistake PROGRAM MISTAKE [BUDGET] expects that the report of a mistake is reproduced, that its finding replays,

@@ -1,9 +1,9 @@
-# reproduce on fixtures/operator. reproduce-reports.bats has the other reports.
+# reproduce on fixtures/examples/operator. reproduce-reports.bats has the other reports.
 
 setup_file() {
   load helpers
   export programs=$BATS_FILE_TMPDIR
-  cp -r "$checkout/fixtures/"{operator,webapp} "$programs/"
+  cp -r "$checkout/fixtures/examples/"{operator,webapp} "$programs/"
   remove_webhook "$programs/operator"
 }
 
@@ -52,7 +52,7 @@ setup() {
   assert_line --regexp '^skipped +NodeRule, which'
   refute_line --regexp '^added +Node ' # the NodeRule was not even tried
   assert_line 'lines      1 of 1 appear'
-  cp -r "$checkout/fixtures/webapp" webapp
+  cp -r "$checkout/fixtures/examples/webapp" webapp
   sed -i.bak 's/^\(.\)\(must((&controller.WebApps.*\)/\1if *mistake != "" { \2 }/' webapp/cmd/main.go
   vmreplay reproduce --dir webapp report.log
   assert_exit 0
@@ -63,7 +63,7 @@ setup() {
 
 @test "--from-dump starts from the reported objects, and --symptom says what is wrong with the end" {
   local symptom='!configmaps().exists(c, c.metadata.name.startsWith("sprocket"))'
-  sed '/^<details>/,/^<\/details>/{/DEBUG\|Internal Server/d}' "$checkout/fixtures/reports/half.md" >dump.md
+  sed '/^<details>/,/^<\/details>/{/DEBUG\|Internal Server/d}' "$checkout/fixtures/examples/reports/half.md" >dump.md
   reproduce operator dump.md half --from-dump --symptom "$symptom && widgets().size() == 1" --budget 2 --format json
   assert_exit 1
   assert_equal "$(json 'd.reports[0].findings.map(f => [f.cause.check, f.schedule.length].join())')" symptom,0
@@ -80,14 +80,14 @@ setup() {
 }
 
 @test "a saved scenario is a start, and its finding is kept as a test" {
-  cp -r "$checkout/fixtures/operator" operator
+  cp -r "$checkout/fixtures/examples/operator" operator
   cd operator
   shrink_operator .
   sed -i 's/value: stale/value: ""/' config/manager/manager.yaml
   vmreplay try --budget 1 --scenario widget-created --jobs 1 --keep kept
   assert_exit 0
   sed -i 's/-mistake=/&forgets/' kept/trees.yaml
-  vmreplay reproduce "$checkout/fixtures/reports/forgets.md" --scenario kept/scenarios/widget-created.yaml --trees kept/trees.yaml --out kept/found
+  vmreplay reproduce "$checkout/fixtures/examples/reports/forgets.md" --scenario kept/scenarios/widget-created.yaml --trees kept/trees.yaml --out kept/found
   assert_exit 1
   vmreplay run kept/found --trees kept/trees.yaml
   assert_exit 1

@@ -52,7 +52,7 @@ controller_suite() {
 @test "the flags of serve apply to each isolated cluster" {
   controller_suite Nodes --isolate --bare
   assert_output --partial ": 0 nodes"
-  controller_suite Nodes --isolate --crds fixtures/operator/config/crd
+  controller_suite Nodes --isolate --crds fixtures/examples/operator/config/crd
   assert_output --partial ": 3 nodes"
 }
 

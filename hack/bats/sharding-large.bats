@@ -5,7 +5,7 @@
 setup() {
   load helpers
   export CGO_ENABLED=0
-  cp -r "$checkout/fixtures/operator" "$BATS_TEST_TMPDIR/widgets"
+  cp -r "$checkout/fixtures/examples/operator" "$BATS_TEST_TMPDIR/widgets"
   cd "$BATS_TEST_TMPDIR/widgets"
 }
 

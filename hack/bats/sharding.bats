@@ -10,7 +10,7 @@ setup_file() {
   export CGO_ENABLED=$(go env CGO_ENABLED)
   mkdir -p "$XDG_CACHE_HOME/vmreplay"
   ln -s "$SHARED_BUILDS" "$XDG_CACHE_HOME/vmreplay/gate"
-  cp -r "$checkout/fixtures/operator" widgets
+  cp -r "$checkout/fixtures/examples/operator" widgets
   cd widgets
   shrink_operator .
   echo .env >.gitignore

@@ -3,7 +3,7 @@
 
 setup_file() {
   load helpers
-  cp -r "$checkout/fixtures/operator" "$BATS_FILE_TMPDIR/slow"
+  cp -r "$checkout/fixtures/examples/operator" "$BATS_FILE_TMPDIR/slow"
   cd "$BATS_FILE_TMPDIR/slow"
   sed -i 's/^\to.elect()$/\tgo crawl()\n&/' cmd/main.go
   cat >cmd/crawl.go <<'END'
@@ -76,7 +76,7 @@ stop_when() {
 }
 
 @test "a search that ends before it has changed a field advises more time, and not a CI check" {
-  vmreplay try "$checkout/fixtures/operator" --for 1ms
+  vmreplay try "$checkout/fixtures/examples/operator" --for 1ms
   assert_line --regexp '^tested +[0-9]+ runs?; 0 of [0-9]+ fields changed'
   assert_line --regexp '^next +give --for more time'
 }

@@ -1,4 +1,4 @@
-# envtest suites with the versions in fixtures/suite/versions, and for other platforms. Each test compiles the standard
+# envtest suites with the versions in fixtures/examples/suite/versions, and for other platforms. Each test compiles the standard
 # library and client-go again, which takes minutes.
 
 # bats file_tags=night,builds
@@ -6,7 +6,7 @@
 setup() {
   load helpers
   load gate
-  cp -r "$checkout/fixtures/suite" "$tree"
+  cp -r "$checkout/fixtures/examples/suite" "$tree"
   cd "$tree"
   binary=$BATS_TEST_TMPDIR/controller.test
 }
@@ -62,7 +62,7 @@ check_search() {
 
 # check_goroutines finds a race that needs a stall, and a data race.
 check_goroutines() {
-  fully_patched_test 1 -C "$checkout/fixtures/goroutines" -race --budget 12 ./testdata/tickets
+  fully_patched_test 1 -C "$checkout/fixtures/examples/goroutines" -race --budget 12 ./testdata/tickets
   assert_output --partial 'stalls for'
   assert_output --partial 'has a data race'
 }

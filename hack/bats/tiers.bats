@@ -17,7 +17,7 @@ machine() {
   find path -type f -exec chmod +x {} +
 }
 
-programs() { run --separate-stderr env -u CHROMIUM PATH="$PWD/path" "$checkout/hack/programs.sh" tests "$@"; }
+programs() { run --separate-stderr env -u CHROMIUM PATH="$PWD/path" "$checkout/hack/ci/programs.sh" tests "$@"; }
 
 usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
 
@@ -57,12 +57,12 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
     event skip a TestA/slow '"Elapsed":0'
     echo '{"Action":"skip","Package":"without/tests","Elapsed":0}'
   } >events
-  run -0 "$checkout/hack/unexpected-skips.sh" events
+  run -0 "$checkout/hack/ci/unexpected-skips.sh" events
   {
     event output b TestA/slow '"Output":"    b_test.go:9: not nightly: no server\n"'
     event skip b TestA/slow '"Elapsed":0'
   } >>events
-  run -1 "$checkout/hack/unexpected-skips.sh" events
+  run -1 "$checkout/hack/ci/unexpected-skips.sh" events
   assert_output --partial '"Package":"b","Test":"TestA/slow"'
   refute_output --partial '"Package":"a"'
 }
@@ -70,21 +70,21 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
 @test "make test checks the programs before it compiles anything" {
   run make --no-print-directory -C "$checkout" --dry-run --always-make test JOBS=1
   assert_success
-  assert_line --index 0 --regexp '^hack/programs.sh tests [^ ]+:build-essential$'
+  assert_line --index 0 --regexp '^hack/ci/programs.sh tests [^ ]+:build-essential$'
 }
 
 @test "a target runs at the same time as a command, prints after it, and fails if either does" {
   mkfifo meeting
   printf 'passes:\n\t@echo target; timeout 60 cat meeting\nfails:\n\t@false\nlate:\n\t@echo waiting; timeout 60 cat meeting; echo ended\n' >Makefile
-  run -0 "$checkout/hack/beside.sh" passes timeout 60 sh -c ': >meeting; echo command'
+  run -0 "$checkout/hack/ci/beside.sh" passes timeout 60 sh -c ': >meeting; echo command'
   assert_output $'command\ntarget'
-  run -1 "$checkout/hack/beside.sh" fails true
+  run -1 "$checkout/hack/ci/beside.sh" fails true
   assert_line 'failed: make fails'
 
   # The target's first line appears after the command has failed, and only then may the target end.
   outlast_command() (
     set -o pipefail
-    "$checkout/hack/beside.sh" late false 2>&1 | { read -r && timeout 60 sh -c ': >meeting' && cat; }
+    "$checkout/hack/ci/beside.sh" late false 2>&1 | { read -r && timeout 60 sh -c ': >meeting' && cat; }
   )
   run -1 outlast_command
   assert_output $'ended\nfailed: false'
@@ -94,7 +94,7 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   mkdir -p a/testdata a/inner b unchanged
   printf 'module check.example\n\ngo 1.25\n' >go.mod
   echo 'package p' | tee {a,a/testdata,a/inner,b,unchanged}/p.go
-  run -0 "$checkout/hack/changed-packages.sh" < <(printf '%s\n' README.md a/testdata/p.go b/p.go b/deleted.go deleted/p.go)
+  run -0 "$checkout/hack/ci/changed-packages.sh" < <(printf '%s\n' README.md a/testdata/p.go b/p.go b/deleted.go deleted/p.go)
   assert_output $'./a\n./b'
 }
 
@@ -121,9 +121,9 @@ usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
   git init -q . && mkdir a b
   printf 'func TestQuick(t *testing.T) {\n}\nfunc TestSlow(t *testing.T) {\n\tt.Skip("nightly: slow")\n}\n' >a/a_test.go
   printf 'func TestOther(t *testing.T) {\n}\n' >b/b_test.go
-  run -0 "$checkout/hack/nightly-tests.sh"
+  run -0 "$checkout/hack/ci/nightly-tests.sh"
   assert_output '-run=^(TestSlow)$ ./a'
   printf 'func helper(t *testing.T) {\n\tt.Skip("nightly: slow")\n}\n' >>b/b_test.go
-  run -1 "$checkout/hack/nightly-tests.sh"
+  run -1 "$checkout/hack/ci/nightly-tests.sh"
   assert_output --partial 'b/b_test.go:4: expected'
 }

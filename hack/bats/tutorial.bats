@@ -4,11 +4,11 @@ setup() {
   load helpers
   load gate
   load docs
-  mkdir -p "$BATS_TEST_TMPDIR/vmreplay/fixtures" "$BATS_TEST_TMPDIR/path"
+  mkdir -p "$BATS_TEST_TMPDIR/vmreplay/fixtures/examples" "$BATS_TEST_TMPDIR/path"
   ln -s "$(realpath "$VMREPLAY")" "$BATS_TEST_TMPDIR/path/vmreplay"
   PATH=$BATS_TEST_TMPDIR/path:$PATH
   cd "$BATS_TEST_TMPDIR/vmreplay"
-  cp -r "$checkout/fixtures/operator" fixtures/
+  cp -r "$checkout/fixtures/examples/operator" fixtures/examples/
   # The page saves a finding, so the test shares only the builds with other tests.
   export XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache
   mkdir -p "$XDG_CACHE_HOME/vmreplay"
@@ -43,8 +43,8 @@ follow_tutorial() {
 
 @test "the tutorial leads from a first try to a green pull request, with smaller searches" {
   # The page edits the sample itself.
-  shrink_operator fixtures/operator
-  cp "$checkout/fixtures/operator/config/samples/widget.yaml" fixtures/operator/config/samples/
+  shrink_operator fixtures/examples/operator
+  cp "$checkout/fixtures/examples/operator/config/samples/widget.yaml" fixtures/examples/operator/config/samples/
   add_flags 'vmreplay try --budget' --scenario widget-created --jobs 1
   follow_tutorial
 }

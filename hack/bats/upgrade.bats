@@ -26,8 +26,8 @@ setup() {
 # use_compiled_versions gives the example controller the module versions that other tests have compiled. Only that of logr
 # differs, and nearly every library imports it. The nightly test keeps the old version.
 use_compiled_versions() {
-  cp "$checkout"/fixtures/tree/go.{mod,sum} fixtures/tree/
-  cp "$checkout"/fixtures/tree/go.{mod,sum} "$HOME/portmover/"
+  cp "$checkout"/fixtures/examples/tree/go.{mod,sum} fixtures/tree/
+  cp "$checkout"/fixtures/examples/tree/go.{mod,sum} "$HOME/portmover/"
 }
 
 # line START prints the one command of the old README that starts with START.

@@ -59,8 +59,8 @@ check_portmover() {
 @test "generated scenarios stream their lists, and scenarios without the setting do not" {
   load leaders
   elected_webapp
-  sed 's|^module .*|module example.com/webapp|' "$checkout/fixtures/manager/go-0.37.mod" >go.mod
-  cp "$checkout/fixtures/manager/go-0.37.sum" go.sum
+  sed 's|^module .*|module example.com/webapp|' "$checkout/fixtures/examples/manager/go-0.37.mod" >go.mod
+  cp "$checkout/fixtures/examples/manager/go-0.37.sum" go.sum
   vmreplay try --kind WebApp --histories 0 --budget 7 --keep kept
   assert_exit 0
   local scenario=kept/scenarios/webapp-restarted.yaml

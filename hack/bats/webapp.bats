@@ -1,10 +1,10 @@
-# fixtures/webapp is an operator on controller-runtime with one switch for each mistake. It has the
-# module versions of fixtures/manager, so both share their compiled dependencies.
+# fixtures/examples/webapp is an operator on controller-runtime with one switch for each mistake. It has the
+# module versions of fixtures/examples/manager, so both share their compiled dependencies.
 
 setup() {
   load helpers
   load gate
-  cd "$checkout/fixtures/webapp"
+  cd "$checkout/fixtures/examples/webapp"
 }
 
 @test "the operators on controller-runtime have the module versions of the manager fixture" {
@@ -101,10 +101,10 @@ setup() {
   assert_output --partial "races with another client's write of the same object"
 }
 
-# The webapp is expensive to search, so this test gives fixtures/operator a role. That operator gets a ConfigMap only
+# The webapp is expensive to search, so this test gives fixtures/examples/operator a role. That operator gets a ConfigMap only
 # after it has failed to create one.
 @test "try reports a denied request and sees the fix, and explore finds a verb that only an error path needs" {
-  cp -r "$checkout/fixtures/operator" "$BATS_TEST_TMPDIR/operator"
+  cp -r "$checkout/fixtures/examples/operator" "$BATS_TEST_TMPDIR/operator"
   cd "$BATS_TEST_TMPDIR/operator"
   shrink_operator .
   local manager=config/manager/manager.yaml

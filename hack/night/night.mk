@@ -27,7 +27,7 @@ endef
 night-mistakes: programs build $(BATS) ## try finds each planted mistake once, and nothing in a correct fixture
 	$(night-bats)
 
-night-mistakes-fleet: programs build $(BATS) ## the same for fixtures/fleet, whose searches are the largest
+night-mistakes-fleet: programs build $(BATS) ## the same for fixtures/examples/fleet, whose searches are the largest
 	$(night-bats)
 
 night-mutants: build $(GOTESTSUM) ## explore finds the mutants of the built-in controllers, and nothing in their fixed variants (NIGHT="BUDGET SEED")
@@ -49,7 +49,7 @@ night-builds: programs build $(BATS) ## other versions of Go and of the librarie
 
 # These packages link Kubernetes, which takes a quarter of an hour to compile for the race detector. So test-race leaves them out.
 night-race: build $(GOTESTSUM) ## the race detector on the worker pools
-	@hack/programs.sh $(C_COMPILER)
+	@hack/ci/programs.sh $(C_COMPILER)
 	$(call go-test,race-loop,$(RACE) ./sim/internal/search/loop)
 	$(call go-test,race-pools,$(RACE) -tags $(TAGS) -run '^TestWorkerPools$$' ./sim/cmd/vmreplay,$(TEST_ENV) $(NIGHT_ENV))
 

@@ -13,8 +13,8 @@ type target struct {
 }
 
 const (
-	widgets = "fixtures/operator"
-	webapp  = "fixtures/webapp"
+	widgets = "fixtures/examples/operator"
+	webapp  = "fixtures/examples/webapp"
 )
 
 // sizes are correct operators of three sizes: one on net/http, one on controller-runtime that only

@@ -45,8 +45,8 @@ func TestConfirm(t *testing.T) {
 	} {
 		t.Run(c.scenario+"/"+c.tree, func(t *testing.T) {
 			s := scenario.Selection{DefaultVariant: true}
-			s.Trees.File, s.Trees.Dir = "../../fixtures/webapp/test/trees.yaml", c.tree
-			p, err := s.Plan([]string{"../../fixtures/webapp/scenarios/" + c.scenario + ".yaml"})
+			s.Trees.File, s.Trees.Dir = "../../fixtures/examples/webapp/test/trees.yaml", c.tree
+			p, err := s.Plan([]string{"../../fixtures/examples/webapp/scenarios/" + c.scenario + ".yaml"})
 			if err != nil {
 				t.Fatal(err)
 			}

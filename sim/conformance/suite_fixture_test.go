@@ -15,11 +15,11 @@ import (
 
 const suiteModule = "example.com/suite"
 
-// inSuiteFixture runs a command in fixtures/suite, and returns its output.
+// inSuiteFixture runs a command in fixtures/examples/suite, and returns its output.
 func inSuiteFixture(tb testing.TB, folder string, command ...string) string {
 	tb.Helper()
 	cmd := exec.Command(command[0], command[1:]...)
-	cmd.Dir = filepath.Join("../../fixtures/suite", folder)
+	cmd.Dir = filepath.Join("../../fixtures/examples/suite", folder)
 	cmd.Env = append(cmd.Environ(), "KUBEBUILDER_CONTROLPLANE_START_TIMEOUT=2m", "KUBEBUILDER_CONTROLPLANE_STOP_TIMEOUT=1m",
 		"TEST_ASSET_KUBE_APISERVER="+launcher(tb, "kube-apiserver"), "TEST_ASSET_ETCD="+launcher(tb, "etcd"))
 	cmd.SysProcAttr = proctree.DiesWithParent()

@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// An electionEngine answers the requests of the package election in fixtures/tree, each after a
+// An electionEngine answers the requests of the package election in fixtures/examples/tree, each after a
 // millisecond, and logs every message from the program.
 type electionEngine struct {
 	log    strings.Builder
@@ -53,8 +53,8 @@ func TestPatchedRuntimeIsDeterministic(t *testing.T) {
 		t.Skip("compiles client-go with the patched runtime")
 	}
 	s := open(t, Config{
-		Tree:    Tree{Dir: "../../fixtures/tree", Package: "./election"},
-		Binding: "../../fixtures/bindings/election_test.go.txt", Kinds: []string{None}, Cache: t.TempDir(),
+		Tree:    Tree{Dir: "../../fixtures/examples/tree", Package: "./election"},
+		Binding: "../../fixtures/examples/bindings/election_test.go.txt", Kinds: []string{None}, Cache: t.TempDir(),
 	})
 	if err := s.Build(s.Sets); err != nil || s.Warning != "" {
 		t.Fatal(err, s.Warning)

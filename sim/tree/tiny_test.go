@@ -106,7 +106,7 @@ func tiny(t *testing.T) Config {
 }
 
 // withWebappModules writes a module with the given files, and returns its directory. It requires the modules of
-// fixtures/webapp, which other tests compile anyway. more is added to its go.mod.
+// fixtures/examples/webapp, which other tests compile anyway. more is added to its go.mod.
 func withWebappModules(t *testing.T, more string, files map[string]string) string {
 	t.Helper()
 	if testing.Short() {
@@ -114,7 +114,7 @@ func withWebappModules(t *testing.T, more string, files map[string]string) strin
 	}
 	dir := testfiles.New(t, files)
 	for name, end := range map[string]string{"go.mod": more, "go.sum": ""} {
-		text, err := os.ReadFile("../../fixtures/webapp/" + name)
+		text, err := os.ReadFile("../../fixtures/examples/webapp/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}

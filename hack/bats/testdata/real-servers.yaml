@@ -4,7 +4,7 @@ metadata: {name: real-servers}
 description: >
   The checks need what a kube-apiserver does not do on its own: aggregated roles, given UIDs, and the check of ServiceAccounts.
 given:
-  crds: [../../../fixtures/webapp/config/crd]
+  crds: [../../../fixtures/examples/webapp/config/crd]
   fakes: cluster
   settings: {kube-apiserver.serviceAccounts: true}
   rbac: {enforce: true, serviceAccounts: {operator: default/operator}}

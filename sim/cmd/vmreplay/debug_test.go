@@ -52,7 +52,7 @@ trees: [{name: operator, dir: ., package: ./cmd, main: {args: [-mistake=half], n
 `
 )
 
-// enterOperator changes to a copy of fixtures/operator in which lost-create.yaml fails.
+// enterOperator changes to a copy of fixtures/examples/operator in which lost-create.yaml fails.
 func enterOperator(t *testing.T) *repository {
 	t.Helper()
 	clitest.UsePinnedDelve(t, checkoutDir)
@@ -244,7 +244,7 @@ func TestBinding(t *testing.T) {
 }
 `
 
-	// staleCache makes fixtures/widgets create a second ConfigMap.
+	// staleCache makes fixtures/examples/widgets create a second ConfigMap.
 	staleCache = `apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata: {name: stale-cache}
@@ -325,7 +325,7 @@ func TestDebugBindingInEditor(t *testing.T) {
 	clitest.UsePinnedDelve(t, checkoutDir)
 	shareBuildCache(t)
 	dir, err := filepath.EvalSymlinks(t.TempDir())
-	if err := errors.Join(err, os.CopyFS(dir, os.DirFS("../../../fixtures/widgets")), os.CopyFS(filepath.Join(dir, "crd"), os.DirFS("../../../fixtures/operator/config/crd"))); err != nil {
+	if err := errors.Join(err, os.CopyFS(dir, os.DirFS("../../../fixtures/examples/widgets")), os.CopyFS(filepath.Join(dir, "crd"), os.DirFS("../../../fixtures/examples/operator/config/crd"))); err != nil {
 		t.Fatal(err)
 	}
 	write(t, dir, map[string]string{"binding.go.txt": widgetsBinding, "stale-cache.yaml": staleCache})

@@ -11,7 +11,7 @@ import (
 func newStoreRepository(t *testing.T) *repository {
 	t.Helper()
 	shareBuildCache(t)
-	r := &repository{t, copyFixture(t, "../../../fixtures/store", "my operator")}
+	r := &repository{t, copyFixture(t, "../../../fixtures/examples/store", "my operator")}
 	t.Chdir(r.dir)
 	return r
 }

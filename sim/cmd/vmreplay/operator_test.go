@@ -43,7 +43,7 @@ func copyFixture(t *testing.T, fixture, name string) string {
 	return dir
 }
 
-// A repository is a copy of fixtures/operator that a test may change.
+// A repository is a copy of fixtures/examples/operator that a test may change.
 type repository struct {
 	t   *testing.T
 	dir string
@@ -59,7 +59,7 @@ const (
 func newRepository(t *testing.T, mistake string) *repository {
 	t.Helper()
 	shareBuildCache(t)
-	r := &repository{t, copyFixture(t, "../../../fixtures/operator", "my operator")}
+	r := &repository{t, copyFixture(t, "../../../fixtures/examples/operator", "my operator")}
 	r.replace(managerFile, "value: stale", "value: "+strconv.Quote(mistake))
 	return r
 }

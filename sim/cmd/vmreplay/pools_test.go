@@ -44,7 +44,7 @@ func TestWorkerPools(t *testing.T) {
 	t.Run("source tree", func(t *testing.T) {
 		t.Setenv("XDG_CACHE_HOME", t.TempDir())
 		dir := t.TempDir()
-		if err := os.CopyFS(dir, os.DirFS("../../../fixtures/operator")); err != nil {
+		if err := os.CopyFS(dir, os.DirFS("../../../fixtures/examples/operator")); err != nil {
 			t.Fatal(err)
 		}
 		t.Chdir(dir)

@@ -21,7 +21,7 @@ func newMachinesRepository(t *testing.T) *repository {
 	t.Helper()
 	shareBuildCache(t)
 	r := &repository{t, filepath.Join(t.TempDir(), "machines")}
-	if err := os.CopyFS(r.dir, os.DirFS("../../../fixtures/machines")); err != nil {
+	if err := os.CopyFS(r.dir, os.DirFS("../../../fixtures/examples/machines")); err != nil {
 		t.Fatal(err)
 	}
 	for _, args := range []string{"init", "add .", "-c user.name=me -c user.email=me@example.com -c commit.gpgsign=false commit -m machines"} {

@@ -17,11 +17,11 @@ const portNotSetUp = "port is not set up for the target node"
 func newSwitchesRepository(t *testing.T) *repository {
 	t.Helper()
 	shareBuildCache(t)
-	return &repository{t, copyFixture(t, "../../../fixtures/switches", "switches")}
+	return &repository{t, copyFixture(t, "../../../fixtures/examples/switches", "switches")}
 }
 
 // switchesPatches holds the two patches that correct the fixture.
-var switchesPatches, _ = filepath.Abs("../../../fixtures/switches-patches")
+var switchesPatches, _ = filepath.Abs("../../../fixtures/examples/switches-patches")
 
 func (r *repository) applyPatch(name string) {
 	r.t.Helper()

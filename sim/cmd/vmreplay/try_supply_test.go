@@ -16,7 +16,7 @@ func TestTrySuppliesWhatTheOperatorLooksFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"go.mod", "go.sum"} {
-		r.write(name, readFile(t, "../../../fixtures/webapp/"+name))
+		r.write(name, readFile(t, "../../../fixtures/examples/webapp/"+name))
 	}
 	out := r.try("--budget 1 --scenario backup-created,backup-deleted --kind Backup --main cmd --keep "+kept, exitOK,
 		`a Node that matches "disk=ssd,!disk" for the Backup, but nothing can match that selector`,

@@ -334,7 +334,7 @@ func TestTryKindThatTheOperatorDefines(t *testing.T) {
 }
 
 func TestTryRejectsBadInput(t *testing.T) {
-	const operator = "../../../fixtures/operator"
+	const operator = "../../../fixtures/examples/operator"
 	newer := t.TempDir()
 	write(t, newer, map[string]string{"known.yaml": "{apiVersion: vmreplay/v2, kind: Baseline, findings: []}"})
 	for _, wrong := range []struct{ args, text string }{

@@ -1,4 +1,4 @@
-# A finding for fixtures/suite with every kind of fault. Only the last fault makes its spec fail.
+# A finding for fixtures/examples/suite with every kind of fault. Only the last fault makes its spec fail.
 apiVersion: vmreplay/v1alpha1
 kind: SuiteFinding
 id: 0123abcd

@@ -59,7 +59,7 @@ func TestEachPatchDescribesItself(t *testing.T) {
 	}
 }
 
-var checkout = flag.String("checkout", "../../../fixtures/suite", "the module whose Go and libraries TestPatchesMatch checks")
+var checkout = flag.String("checkout", "../../../fixtures/examples/suite", "the module whose Go and libraries TestPatchesMatch checks")
 
 // TestPatchesMatch compiles nothing, and lists every patch that does not match. See docs/contributing/patches.md.
 func TestPatchesMatch(t *testing.T) {
@@ -83,7 +83,7 @@ func TestPatchesMatch(t *testing.T) {
 
 // Go's build cache shares a package between two builds if they have the same files for it and for its dependencies.
 func TestSuitesAndOperatorsShareTheirDependencies(t *testing.T) {
-	b, _ := openIn(t, "../../../fixtures/suite")
+	b, _ := openIn(t, "../../../fixtures/examples/suite")
 	ofOperator, err := b.overlayFor(&target{files: b.newOverlay()})
 	if err != nil {
 		t.Fatal(err)

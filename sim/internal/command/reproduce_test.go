@@ -21,9 +21,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
 
-const fixturesDir = "../../../fixtures"
+const fixturesDir = "../../../fixtures/examples"
 
-// reportedMistakes are the mistakes that have a file in fixtures/reports, each after its program.
+// reportedMistakes are the mistakes that have a file in fixtures/examples/reports, each after its program.
 var reportedMistakes = []string{
 	"operator forgets", "operator stale", "operator hasty", "operator half", "operator order", "operator deaf",
 	"webapp node-error-dropped", "webapp conflict-event-dropped", "webapp nil-field", "webapp missing-verb",

@@ -13,7 +13,7 @@ import (
 
 func findWidgets(t *testing.T) *discover.Operator {
 	t.Helper()
-	o, err := discover.Find("../../../fixtures/operator", discover.Options{})
+	o, err := discover.Find("../../../fixtures/examples/operator", discover.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -72,7 +72,7 @@ func (p stdPackage) buildPatched(tb testing.TB) stdBinary {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	builder, err := build.Open(gocmd.Options{Dir: "../../../fixtures/suite", Package: "."})
+	builder, err := build.Open(gocmd.Options{Dir: "../../../fixtures/examples/suite", Package: "."})
 	if err != nil {
 		tb.Fatal(err)
 	}

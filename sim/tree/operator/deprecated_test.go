@@ -13,7 +13,7 @@ import (
 
 func find(t *testing.T) *Operator {
 	t.Helper()
-	o, err := Find("../../../fixtures/operator", Choice{})
+	o, err := Find("../../../fixtures/examples/operator", Choice{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -70,7 +70,7 @@ func TestSpecsAreComparedAndJudgedAsGuards(t *testing.T) {
 		t.Skip("compiles controller-runtime with the patched runtime")
 	}
 	dir := t.TempDir()
-	must(0, os.CopyFS(dir, os.DirFS("../../../../fixtures/suite")))
+	must(0, os.CopyFS(dir, os.DirFS("../../../../fixtures/examples/suite")))
 	must(0, os.RemoveAll(filepath.Join(dir, "features")))
 	replace := func(name string, pairs ...string) {
 		write(dir, map[string]string{name: strings.NewReplacer(pairs...).Replace(string(must(os.ReadFile(filepath.Join(dir, name)))))})
@@ -120,8 +120,8 @@ func TestSpecsRunIfAHelperCallsRunSpecs(t *testing.T) {
 	const imports = `package size; import ("testing"; . "github.com/onsi/ginkgo/v2")` + "\n"
 	dir := t.TempDir()
 	write(dir, map[string]string{
-		"go.mod":       string(must(os.ReadFile("../../../../fixtures/suite/go.mod"))),
-		"go.sum":       string(must(os.ReadFile("../../../../fixtures/suite/go.sum"))),
+		"go.mod":       string(must(os.ReadFile("../../../../fixtures/examples/suite/go.mod"))),
+		"go.sum":       string(must(os.ReadFile("../../../../fixtures/examples/suite/go.sum"))),
 		"size/size.go": imports + `func runAll(t *testing.T) { RunSpecs(t, "Size") }`,
 	})
 	commit(t, dir)

@@ -39,7 +39,7 @@ import (
 
 var (
 	rewrite = flag.Bool("rewrite", false, "rewrite the golden files in testdata/recorded")
-	record  = flag.Bool("record", false, "build fixtures/operator, and record the runs in testdata/recorded again")
+	record  = flag.Bool("record", false, "build fixtures/examples/operator, and record the runs in testdata/recorded again")
 )
 
 // A plantedMistake is a value of the fixture's flag -mistake.
@@ -51,9 +51,9 @@ type plantedMistake struct {
 	args []string
 	// like names the scenario of the passing run, if that is not the failing scenario with one fault less.
 	like string
-	// scenario is set for a mistake of fixtures/pairs, and names the scenario that it shares with its twin.
+	// scenario is set for a mistake of fixtures/examples/pairs, and names the scenario that it shares with its twin.
 	scenario string
-	// inWebApp is set for a mistake of fixtures/webapp, which has a scenario too.
+	// inWebApp is set for a mistake of fixtures/examples/webapp, which has a scenario too.
 	inWebApp bool
 	// beside is a further value for that fixture's flag, such as noisy.
 	beside string

@@ -43,7 +43,7 @@ trees:
       services: {"hooks.widgets.svc:443": "9443"}
 `
 
-// pairsProject is like fixtureProject for fixtures/pairs and fixtures/webapp.
+// pairsProject is like fixtureProject for fixtures/examples/pairs and fixtures/examples/webapp.
 const pairsProject = `apiVersion: vmreplay/v1alpha1
 kind: Project
 trees:
@@ -58,12 +58,12 @@ func recordRuns(t *testing.T, m plantedMistake) {
 	}
 	root := userfile.RepositoryRoot(here)
 	args := strings.Join(append([]string{"-mistake=" + m.name}, m.args...), ", ")
-	project, fixture := fixtureProject, filepath.Join(root, "fixtures", "operator")
+	project, fixture := fixtureProject, filepath.Join(root, "fixtures", "examples", "operator")
 	switch {
 	case m.inWebApp:
-		project, fixture = pairsProject, filepath.Join(root, "fixtures", "webapp")
+		project, fixture = pairsProject, filepath.Join(root, "fixtures", "examples", "webapp")
 	case m.scenario != "":
-		project, fixture, args = pairsProject, filepath.Join(root, "fixtures", "pairs"), strconv.Quote("-mistake="+m.name+","+m.beside)
+		project, fixture, args = pairsProject, filepath.Join(root, "fixtures", "examples", "pairs"), strconv.Quote("-mistake="+m.name+","+m.beside)
 	}
 	dir := testfiles.New(t, map[string]string{"trees.yaml": fmt.Sprintf(project, fixture, args)})
 	selection := scenario.Selection{CodeSource: scenario.CodeSource{Trees: scenario.Trees{File: filepath.Join(dir, "trees.yaml"), Dir: "operator"}}}

@@ -15,7 +15,7 @@ import (
 func TestTheBaseGetsTheStoredChoices(t *testing.T) {
 	head, old := t.TempDir(), t.TempDir()
 	for _, dir := range []string{head, old} {
-		if err := os.CopyFS(dir, os.DirFS("../../../../fixtures/operator")); err != nil {
+		if err := os.CopyFS(dir, os.DirFS("../../../../fixtures/examples/operator")); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // every file is marked as generated, so that the build adds nothing to it.
 func webappRun(t *testing.T, instrumented bool) func() *run.Result {
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("../../../../fixtures/webapp")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS("../../../../fixtures/examples/webapp")); err != nil {
 		t.Fatal(err)
 	}
 	err := filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 )
 
-const focusFixture = "../../../../fixtures/webapp"
+const focusFixture = "../../../../fixtures/examples/webapp"
 
 // selectorOfWebApp returns a function to which only a WebApp leads, with its program.
 func selectorOfWebApp(t *testing.T) (*coverage.Codebase, *coverage.Callable) {

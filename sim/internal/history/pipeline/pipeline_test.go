@@ -10,7 +10,7 @@ import (
 
 // A dependency that Open forgets would otherwise show only as a panic, in the rare search that needs it.
 func TestOpenConnectsEveryStage(t *testing.T) {
-	p, err := Open(t.Context(), &Options{Dir: "../../../../fixtures/operator", Search: &explore.Session{T: t}}, Role{})
+	p, err := Open(t.Context(), &Options{Dir: "../../../../fixtures/examples/operator", Search: &explore.Session{T: t}}, Role{})
 	if err != nil {
 		t.Fatal(err)
 	}

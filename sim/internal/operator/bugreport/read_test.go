@@ -316,7 +316,7 @@ func BenchmarkRead(b *testing.B) {
 }
 
 func FuzzRead(f *testing.F) {
-	reports, _ := filepath.Glob("../../../../fixtures/reports/*.md")
+	reports, _ := filepath.Glob("../../../../fixtures/examples/reports/*.md")
 	for _, path := range reports {
 		text, _ := os.ReadFile(path)
 		f.Add(string(text))

@@ -14,7 +14,7 @@ import (
 )
 
 func TestFind(t *testing.T) {
-	o, err := Find("../../../../fixtures/operator", Options{})
+	o, err := Find("../../../../fixtures/examples/operator", Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

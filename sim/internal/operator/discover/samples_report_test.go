@@ -17,7 +17,7 @@ func TestUnusableSamples(t *testing.T) {
 		"apiVersion: operator.example/v1\nkind: widget\nmetadata: {name: a}\n":                                                   `a CRD for the kind "widget", which the sample in config/samples/widget.yaml uses`,
 	} {
 		dir := t.TempDir()
-		if err := os.CopyFS(dir, os.DirFS("../../../../fixtures/operator")); err != nil {
+		if err := os.CopyFS(dir, os.DirFS("../../../../fixtures/examples/operator")); err != nil {
 			t.Fatal(err)
 		}
 		if err := os.WriteFile(filepath.Join(dir, "config/samples/widget.yaml"), []byte(text), 0o600); err != nil {

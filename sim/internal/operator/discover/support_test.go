@@ -42,7 +42,7 @@ const (
 	widgetBefore = "apiVersion: operator.example/v1\nkind: Widget\nmetadata: {name: example}\nspec: "
 )
 
-// A gitRepository is a copy of fixtures/operator with a git history.
+// A gitRepository is a copy of fixtures/examples/operator with a git history.
 type gitRepository struct {
 	*testing.T
 	dir string
@@ -50,7 +50,7 @@ type gitRepository struct {
 
 func newGitRepository(t *testing.T) gitRepository {
 	r := gitRepository{t, filepath.Join(t.TempDir(), "operator")}
-	if err := os.CopyFS(r.dir, os.DirFS("../../../../fixtures/operator")); err != nil {
+	if err := os.CopyFS(r.dir, os.DirFS("../../../../fixtures/examples/operator")); err != nil {
 		t.Fatal(err)
 	}
 	return r

@@ -11,7 +11,7 @@ import (
 
 // TestFixtureReports checks that the example reports quote what the example operators log.
 func TestFixtureReports(t *testing.T) {
-	const fixtures = "../../../../fixtures/"
+	const fixtures = "../../../../fixtures/examples/"
 	for program, reports := range map[string]map[string]string{
 		"operator": {
 			"forgets": "server-error; 1 0", "stale": "make make make make; 1 0", "hasty": "make reconcile make; 0 0",

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 )
 
-const fixtures = "../../../../fixtures/"
+const fixtures = "../../../../fixtures/examples/"
 
 func openCheckout(t *testing.T, dir string) *Modules {
 	t.Helper()
@@ -61,7 +61,7 @@ func readingOf(t *testing.T, checkout *Modules, file, stdin string) string {
 	return text + found[0].Reading()
 }
 
-// The files of testdata have the shapes of public issues, and the names and lines of fixtures/suite.
+// The files of testdata have the shapes of public issues, and the names and lines of fixtures/examples/suite.
 func TestPastedReports(t *testing.T) {
 	const account, parallel = "testdata/races: An account ", "testdata/lookalikes: TestParallel"
 	const pods = account + "may read pods | "

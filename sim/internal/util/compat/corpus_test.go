@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os"
@@ -19,7 +20,7 @@ import (
 )
 
 // The files that a release wrote keep their meaning. Each txtar file of a release holds such
-// files and a script that uses them; hack/record-release.sh writes both.
+// files and a script that uses them; hack/release/record.sh writes both.
 func TestReleasedFiles(t *testing.T) {
 	run := scriptRunner(t)
 	if !testing.Short() {
@@ -54,9 +55,9 @@ func TestReleasedFiles(t *testing.T) {
 // downloadSuiteModules fetches the modules that the recorded suites import, because scripts have no module proxy.
 func downloadSuiteModules(t *testing.T) {
 	t.Helper()
-	download := exec.CommandContext(t.Context(), "go", "-C", filepath.Join(checkout, "fixtures/suite"), "mod", "download")
+	download := exec.CommandContext(t.Context(), "go", "-C", filepath.Join(checkout, "fixtures/examples/suite"), "mod", "download")
 	if out, err := download.CombinedOutput(); err != nil {
-		t.Fatalf("download the modules of fixtures/suite: %v\n%s", err, out)
+		t.Fatalf("download the modules of fixtures/examples/suite: %v\n%s", err, out)
 	}
 }
 
@@ -119,9 +120,17 @@ func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []str
 	}
 }
 
+// movedFolders maps the folders that the scripts of releases name to their current paths.
+var movedFolders = map[string]string{
+	"fixtures/operator": "fixtures/examples/operator",
+	"fixtures/store":    "fixtures/examples/store",
+	"fixtures/suite":    "fixtures/examples/suite",
+}
+
 // cmdCheckout implements "checkout DIR": it copies the files of a directory of the checkout.
 func cmdCheckout(ts *testscript.TestScript, _ bool, args []string) {
-	ts.Check(os.CopyFS(ts.MkAbs("."), os.DirFS(filepath.Join(checkout, args[0]))))
+	folder := cmp.Or(movedFolders[args[0]], args[0])
+	ts.Check(os.CopyFS(ts.MkAbs("."), os.DirFS(filepath.Join(checkout, folder))))
 }
 
 // explained holds the keywords that vmreplay is known to explain. Each release asks for over 200, mostly the same.

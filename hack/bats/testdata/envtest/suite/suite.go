@@ -17,7 +17,7 @@ import (
 // Start starts env with the Widget CRD and returns a client for it.
 func Start(t *testing.T, env *envtest.Environment) client.Client {
 	t.Helper()
-	env.CRDDirectoryPaths, env.ErrorIfCRDPathMissing = []string{"../../../../../fixtures/operator/config/crd"}, true
+	env.CRDDirectoryPaths, env.ErrorIfCRDPathMissing = []string{"../../../../../fixtures/examples/operator/config/crd"}, true
 	config, err := env.Start()
 	Must(t, err)
 	t.Cleanup(func() { Must(t, env.Stop()) })

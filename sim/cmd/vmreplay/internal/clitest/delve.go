@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// pinnedDelve is where the Makefile builds the version of hack/delve.
+// pinnedDelve is where the Makefile builds the version of hack/tools/delve.
 const pinnedDelve = ".cache/bin/dlv"
 
 // UseDelve puts a dlv on the PATH that runs a shell command.

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-// A stubbedProject is fixtures/operator with the files of testdata/stubbed: a suite, a binding, scenarios, and stubs of the
+// A stubbedProject is fixtures/examples/operator with the files of testdata/stubbed: a suite, a binding, scenarios, and stubs of the
 // patched libraries. All patches fit the stubs, which compile in a moment.
 type stubbedProject struct {
 	t   *testing.T
@@ -33,7 +33,7 @@ func newStubbedProject(t *testing.T, changes ...sourceChange) stubbedProject {
 	t.Cleanup(func() { os.RemoveAll(p.dir) })
 	p.add("testdata/stubbed", ".")
 	for _, folder := range []string{"cmd", "config/crd"} {
-		p.add(filepath.Join(checkout, "fixtures/operator", folder), folder)
+		p.add(filepath.Join(checkout, "fixtures/examples/operator", folder), folder)
 	}
 	// These edits leave no values to vary, which saves runs.
 	p.apply(sourceChange{"config/crd/widgets.yaml", "maximum: 5", "maximum: 1"})

@@ -28,7 +28,7 @@ const (
 var checkout, _ = filepath.Abs("../../../../..")
 
 // goroutinesFixture needs only the standard library, so it builds quickly.
-var goroutinesFixture = filepath.Join(checkout, "fixtures/goroutines")
+var goroutinesFixture = filepath.Join(checkout, "fixtures/examples/goroutines")
 
 // binary is the path of the command. TestMain builds the command unless make has.
 var binary = os.Getenv("VMREPLAY_UNDER_TEST")
@@ -60,7 +60,7 @@ func TestMain(m *testing.M) {
 // and would otherwise reuse a result after an edit.
 var dependOnSources = sync.OnceValue(func() error {
 	_, err := os.Stat(filepath.Join(checkout, "go.mod"))
-	for _, dir := range []string{"sim", "fixtures/suite", "fixtures/goroutines"} {
+	for _, dir := range []string{"sim", "fixtures/examples/suite", "fixtures/examples/goroutines"} {
 		err = errors.Join(err, filepath.WalkDir(filepath.Join(checkout, dir), func(_ string, _ fs.DirEntry, err error) error { return err }))
 	}
 	return err

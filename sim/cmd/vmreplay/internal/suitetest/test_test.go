@@ -23,7 +23,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
-const suiteFixture, troubles = "../../../../../fixtures/suite", "./testdata/troubles"
+const suiteFixture, troubles = "../../../../../fixtures/examples/suite", "./testdata/troubles"
 
 // troubleLine returns "file:line" for the line of a file in troubles that ends with a comment.
 func troubleLine(t *testing.T, file, comment string) string {

@@ -12,7 +12,7 @@ func ordinaryModule(t *testing.T) string {
 	dir := t.TempDir()
 	write(t, dir, map[string]string{
 		"go.mod":                    "module example.com/plain\n\ngo 1.25\n",
-		"ordinary/ordinary_test.go": contentOf(t, filepath.Join(checkout, "fixtures/goroutines/testdata/ordinary/ordinary_test.go")),
+		"ordinary/ordinary_test.go": contentOf(t, filepath.Join(checkout, "fixtures/examples/goroutines/testdata/ordinary/ordinary_test.go")),
 	})
 	return dir
 }

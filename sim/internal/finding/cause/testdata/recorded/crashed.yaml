@@ -3,7 +3,7 @@ kind: Scenario
 metadata: {name: crashed}
 description: The operator crashes between two creations.
 given:
-  crds: [../../../../../../fixtures/pairs/config/crd]
+  crds: [../../../../../../fixtures/examples/pairs/config/crd]
 controllers: [{name: operator, type: tree}]
 timeline:
   - at: 1s

@@ -3,7 +3,7 @@ kind: Scenario
 metadata: {name: deleted}
 description: A Site is deleted.
 given:
-  crds: [../../../../../../fixtures/pairs/config/crd]
+  crds: [../../../../../../fixtures/examples/pairs/config/crd]
   fakes: cluster
   objects:
     - {apiVersion: v1, kind: ConfigMap, metadata: {name: audit, namespace: default}}

@@ -3,7 +3,7 @@ kind: Scenario
 metadata: {name: drained}
 description: A drain evicts the agent of a Site, and the node returns.
 given:
-  crds: [../../../../../../fixtures/pairs/config/crd]
+  crds: [../../../../../../fixtures/examples/pairs/config/crd]
   fakes: cluster
   objects:
     - {apiVersion: v1, kind: ConfigMap, metadata: {name: audit, namespace: default}}

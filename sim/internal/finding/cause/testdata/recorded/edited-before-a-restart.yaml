@@ -3,7 +3,7 @@ kind: Scenario
 metadata: {name: edited-before-a-restart}
 description: The PodDisruptionBudget of a WebApp is edited, and the operator restarts. The budget must be right again.
 given:
-  crds: [../../../../../../fixtures/webapp/config/crd]
+  crds: [../../../../../../fixtures/examples/webapp/config/crd]
   fakes: cluster
 controllers: [{name: operator, type: tree}]
 timeline:

@@ -3,7 +3,7 @@ kind: Scenario
 metadata: {name: edited}
 description: The image and the placement of a Site change.
 given:
-  crds: [../../../../../../fixtures/pairs/config/crd]
+  crds: [../../../../../../fixtures/examples/pairs/config/crd]
   fakes: cluster
   objects:
     - {apiVersion: v1, kind: ConfigMap, metadata: {name: audit, namespace: default}}

@@ -3,7 +3,7 @@ kind: Scenario
 metadata: {name: lagging}
 description: The event for the Secret of a Site is late.
 given:
-  crds: [../../../../../../fixtures/pairs/config/crd]
+  crds: [../../../../../../fixtures/examples/pairs/config/crd]
 controllers: [{name: operator, type: tree}]
 timeline:
   - at: 1s
