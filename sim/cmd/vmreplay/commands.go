@@ -6,26 +6,17 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
-const manual = `vmreplay runs real Kubernetes controller code against a simulated cluster in virtual time.
-It injects stale caches, failed requests and crashes, and repeats any run exactly.
-In your operator's repository:
-
-    Run your tests fast   vmreplay test ./...
-    Reproduce a race      vmreplay test ./... --for 1m, or vmreplay reproduce job.log
-    Keep a bug fixed      vmreplay new scenario NAME, then vmreplay run
-    Check a patch         vmreplay diff
-
-PATH is a scenario file or a folder of scenarios. The default is the scenarios that
-vmreplay.yaml lists, or else the built-in ones.
-
-Exit codes: 0 every run went as expected, 1 one did not, 2 bad input, 3 a run hung or was
-nondeterministic.`
+// Titles of groups of commands.
+const (
+	mainGroup  = "Main commands" // the only group on the first screen of the help
+	toolsGroup = "Tools"
+)
 
 func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:           "vmreplay",
 		Short:         "find and replay the schedules that break Kubernetes controllers",
-		Long:          manual,
+		Long:          aboutVMReplay,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Args:          isCommand,
@@ -37,23 +28,23 @@ func (a *app) root() *cobra.Command {
 	root.SetErr(a.err)
 	versionFlag(root)
 	a.profiler.addFlag(root.PersistentFlags())
-	addGroup(root, "Run your tests fast", a.testCommand())
-	addGroup(root, "Reproduce a race", a.reproduceCommand(), a.exploreCommand())
-	addGroup(root, "Keep a bug fixed", a.newCommand(), a.runCommand(), a.initCommand())
-	addGroup(root, "Check a patch", a.diffCommand(), a.gateCommand(), a.compareCommand())
-	addGroup(root, "Look for bugs with nothing written", a.tryCommand(), a.fieldsCommand(), a.fakeCommand())
-	addGroup(root, "Understand a failing run", a.showCommand(), a.debugCommand())
-	addGroup(root, "Convince a maintainer", a.confirmCommand(), a.exportCommand())
-	addGroup(root, "Work on scenarios",
-		a.explainCommand(), a.schemaCommand(), a.validateCommand(), a.watchCommand(), a.listCommand(), a.matrixCommand(), a.bindCommand())
-	addGroup(root, "Search on several machines", a.bundleCommand(), a.mergeCommand())
-	addGroup(root, "Use the simulated cluster from other tools", a.serveCommand())
-	root.AddCommand(a.cacheCommand(), a.versionCommand(), a.workerCommand(), a.goTestCommand())
+	addGroup(root, mainGroup,
+		a.testCommand(), a.runCommand(), a.reproduceCommand(), a.diffCommand(), a.tryCommand(), a.showCommand(), a.newCommand())
+	addGroup(root, "After a failure", a.debugCommand(), a.confirmCommand(), a.exportCommand())
+	addGroup(root, "For CI", a.initCommand(), a.bundleCommand(), a.mergeCommand())
+	addGroup(root, "For scenarios",
+		a.explainCommand(), a.schemaCommand(), a.validateCommand(), a.watchCommand(), a.listCommand(), a.matrixCommand(), a.exploreCommand())
+	addGroup(root, "For an operator that try runs", a.fieldsCommand(), a.fakeCommand())
+	addGroup(root, "For patches that you carry over another project", a.gateCommand(), a.bindCommand(), a.compareCommand())
+	addGroup(root, toolsGroup, a.serveCommand(), a.cacheCommand(), a.versionCommand())
+	root.SetCompletionCommandGroupID(toolsGroup)
+	root.AddCommand(a.workerCommand(), a.goTestCommand())
 	root.AddCommand(a.testHelpers()...)
+	addHelp(root)
 	return root
 }
 
-// addGroup adds commands that --help lists under a title, which says what the user wants to do.
+// addGroup adds commands that "help all" lists under a title.
 func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 	root.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
 	for _, c := range commands {
@@ -67,11 +58,16 @@ func isCommand(root *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
+	return scenario.UnknownValue("vmreplay", "command", args[0], commandNames(root))
+}
+
+// commandNames returns the names of the commands directly below parent, except the hidden ones.
+func commandNames(parent *cobra.Command) []string {
 	var names []string
-	for _, c := range root.Commands() {
+	for _, c := range parent.Commands() {
 		if c.IsAvailableCommand() {
 			names = append(names, c.Name())
 		}
 	}
-	return scenario.UnknownValue("vmreplay", "command", args[0], names)
+	return names
 }

@@ -1,0 +1,130 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+)
+
+const aboutVMReplay = `vmreplay tests Kubernetes controllers. It runs their real code against a simulated cluster in
+virtual time, so tests do not wait, races can be forced, and every run can be repeated exactly.`
+
+// firstScreen is what vmreplay --help prints. It describes the commands of mainGroup for a reader who knows none of
+// vmreplay's terms, whereas the Short of a command may use them.
+const firstScreen = aboutVMReplay + `
+
+Usage: vmreplay COMMAND [flags], in your operator's repository
+
+  test       run your Go tests and envtest suites unchanged; with --for, search them for races
+  run        run scenarios, which are YAML tests of the whole operator; with --for, search them
+  reproduce  make the failure in a CI log or in a bug report happen again
+  diff       show what your change does differently, and whether a test guards it
+  try        look for bugs in an operator, without any test or configuration
+  show       print the steps of a failed test or a finding, or the objects at one step
+  new        write a scenario to start from, such as the regression test for a bug
+
+Examples:
+  vmreplay test ./...                  run the tests, with the flags of go test
+  vmreplay test ./... --for 1m         find the races that make tests flaky; each gets an ID
+  vmreplay reproduce job.log           repeat the failure of a CI job
+  vmreplay show ID                     see what happened, step by step
+  vmreplay test --replay ID --save     keep a race as a regression test
+  vmreplay new scenario NAME           start a regression test for a bug, to edit and run
+  vmreplay diff HEAD --prove NAME      check that it fails without your fix, and passes with it
+  vmreplay diff                        review your branch against the default branch
+
+Exit codes:
+  0  everything that was planned ran and passed
+  1  a test or scenario failed, or a search has a new finding
+  2  bad input, or code that does not build
+  3  no verdict: something did not run, or did not finish
+
+"vmreplay help COMMAND" prints the flags of a command, and the commands that usually follow it.
+"vmreplay help all" lists the other commands, such as debug, confirm, init (for CI) and version.
+`
+
+const aboutPaths = `PATH is a scenario file or a folder of scenarios. The default is the scenarios that
+vmreplay.yaml lists, or else the built-in ones.`
+
+// allTopic is the argument with which help lists every command.
+const allTopic = "all"
+
+// addHelp replaces cobra's list of all commands with the first screen, and ends the help of a command with its next steps.
+// No function here checks its writes, because app.main reports a failed write to standard output.
+func addHelp(root *cobra.Command) {
+	printUsage := root.HelpFunc()
+	root.SetHelpFunc(func(c *cobra.Command, args []string) {
+		if c == root {
+			fmt.Fprint(c.OutOrStdout(), firstScreen)
+			return
+		}
+		printUsage(c, args)
+		printNextSteps(c.OutOrStdout(), c)
+	})
+	root.SetHelpCommand(&cobra.Command{
+		Use:               "help [COMMAND | all]",
+		Short:             "print the help of a command, or list all commands",
+		ValidArgsFunction: completeHelp,
+		RunE:              func(_ *cobra.Command, topic []string) error { return printHelp(root, topic) },
+	})
+}
+
+// printHelp prints the help of the command that topic names, such as "cache trim".
+func printHelp(root *cobra.Command, topic []string) error {
+	if len(topic) == 0 {
+		return root.Help()
+	}
+	if topic[0] == allTopic {
+		printAllCommands(root.OutOrStdout(), root)
+		return nil
+	}
+	c, _, err := root.Find(topic)
+	if err != nil {
+		return err
+	}
+	c.InitDefaultHelpFlag() // so that the list of flags has --help
+	if err := c.Help(); err != nil {
+		return err
+	}
+	if c == root { // releases print the first screen for an unknown topic and succeed, so this is only a hint
+		fmt.Fprintln(root.ErrOrStderr(), scenario.UnknownValue("help", "command", topic[0], helpTopics(root)))
+	}
+	return nil
+}
+
+func helpTopics(root *cobra.Command) []string { return append(commandNames(root), allTopic) }
+
+func printAllCommands(w io.Writer, root *cobra.Command) {
+	for _, group := range root.Groups() {
+		fmt.Fprintln(w, group.Title)
+		for _, c := range root.Commands() {
+			if c.GroupID == group.ID {
+				fmt.Fprintf(w, "  %-*s  %s\n", c.NamePadding(), c.Name(), c.Short)
+			}
+		}
+		fmt.Fprintln(w)
+	}
+	fmt.Fprintf(w, "%s\n\n\"vmreplay help COMMAND\" prints the flags of a command.\n", aboutPaths)
+}
+
+// completeHelp completes the arguments of help: a topic, and then the commands below it.
+func completeHelp(help *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+	root := help.Root()
+	var names []string
+	if len(args) == 0 {
+		names = helpTopics(root)
+	} else if parent, rest, _ := root.Find(args); len(rest) == 0 {
+		names = commandNames(parent)
+	}
+	var matches []string
+	for _, name := range names {
+		if strings.HasPrefix(name, typed) {
+			matches = append(matches, name)
+		}
+	}
+	return matches, cobra.ShellCompDirectiveNoFileComp
+}
