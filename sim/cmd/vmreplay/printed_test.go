@@ -41,8 +41,6 @@ func (c printedCase) run(t *testing.T) string {
 func TestHelpListsCommandsAndFlags(t *testing.T) {
 	const quiet, verbose = `-q, --quiet +[a-z]`, `-v, --verbose +[a-z]`
 	for line, has := range map[string][]string{
-		"": {"^ +run +", "^ +list +", "^ +matrix +", "^ +show +", "^ +validate +", "^ +version +", `Understand a failing run:\n +debug +.+\n +show +`,
-			`(?s)Run your tests fast:.+Reproduce a race:.+Keep a bug fixed:.+Check a patch:.+Look for bugs`},
 		"run":      {quiet, verbose, "--controller", "--variant", "--seed", "--repeat", "--jobs", "--format"},
 		"matrix":   {quiet, verbose},
 		"show":     {quiet},

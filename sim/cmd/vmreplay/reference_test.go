@@ -66,7 +66,9 @@ func projectPage(topic story.Topic) string {
 func commandsPage(root *cobra.Command) string {
 	root.InitDefaultCompletionCmd()
 	var b strings.Builder
-	fmt.Fprintf(&b, "# Commands\n\n%s\n\nEvery command has `--help`. It also prints the default of `--jobs`, which can depend on the machine.\n\n", root.Long)
+	fmt.Fprintf(&b, "# Commands\n\n```text\n%s```\n\n%s\n\n", firstScreen, aboutPaths)
+	b.WriteString("[Verdicts and exit codes](verdict.md) explains when a command passes.\n")
+	b.WriteString("The `--help` of a command also prints the default of `--jobs`, which can depend on the machine.\n\n")
 	b.WriteString("| Command | What it does |\n|---|---|\n")
 	commands := visibleCommands(root)
 	for _, c := range commands {
@@ -89,7 +91,7 @@ func commandsPage(root *cobra.Command) string {
 	return b.String()
 }
 
-// visibleCommands returns the commands below parent that --help lists, at any depth.
+// visibleCommands returns the commands below parent that are not hidden, at any depth.
 func visibleCommands(parent *cobra.Command) (all []*cobra.Command) {
 	for _, c := range parent.Commands() {
 		if c.IsAvailableCommand() {

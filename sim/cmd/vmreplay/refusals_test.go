@@ -47,7 +47,7 @@ func TestEveryCommandReportsAFullStdout(t *testing.T) {
 	for _, line := range []string{
 		"run IDLE", "run IDLE --format json", "run IDLE --format junit", "matrix IDLE", "show IDLE --variant none", "validate IDLE",
 		"explore IDLE --variant wake --budget 3 --jobs 1", "explain", "explain backoff", "schema", "cache", "version", "--version",
-		"completion bash", "", "help", "help run", "explore --help", "completion --help", "new", "version --help", "__complete run --variant",
+		"completion bash", "", "help", "help all", "help run", "explore --help", "completion --help", "new", "version --help", "__complete run --variant",
 	} {
 		t.Run(line, func(t *testing.T) {
 			var said bytes.Buffer
