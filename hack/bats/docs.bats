@@ -15,13 +15,7 @@ setup() {
 }
 
 @test "the README's examples, and the targets that it tells to make" {
-  local first='$ vmreplay try fixtures/examples/webapp'
-  # 18 histories change every field. The next test runs the commands without these flags.
-  add_flags 'vmreplay try fixtures/examples/webapp' --scenario webapp-created --budget 1 --histories 18 --jobs 1
-  page_block README.md "$first" >"$BATS_TEST_TMPDIR/block.console"
-  run_block "$BATS_TEST_TMPDIR/block.console"
-  assert_line --regexp '^done +1 new finding,' # no oracle objects to the rest of the operator
-  run_page README.md 'make run' "$first" 'vmreplay init'
+  run_page README.md 'make run' 'export PATH'
 
   cd "$checkout"
   page_block README.md 'make run' | sed 's/^make run/make --dry-run run/' >"$BATS_TEST_TMPDIR/block.sh"
@@ -31,25 +25,32 @@ setup() {
   assert_line --partial '--report html=out/report.html'
 }
 
-# In make test: "the README's examples...". The Ginkgo suite in scenarios has the runs of `make run`, and page.bats
-# its page.
+# In make test: "the README's examples...". The Ginkgo suite in scenarios has the runs of `make run`, page.bats
+# its page, and "docs/start/test.md: running the tests" a part of `vmreplay test ./...`.
 # bats test_tags=night,guides
 @test "the README's commands for a checkout" {
   cd "$checkout"
   rm -f out/report.html
-  run_page README.md 'vmreplay init'
-  assert [ -s out/report.html ]
+  run_part README.md '' 'What `make run` shows: two bugs in VM controllers'
+  assert [ -s "$checkout/out/report.html" ]
 }
 
-# In make test: tutorial.bats, which runs these commands with a smaller budget.
+@test "docs/start/test.md: running the tests" { run_part docs/start/test.md '' '2. Read a failure'; }
+
+# In make test: the test above, the README's search, and docs/guides/reproduce.md, which saves a finding.
 # bats test_tags=night,guides
-@test "the README's commands for an operator's repository" {
-  cd fixtures/examples/operator
-  page_block README.md 'vmreplay init' >"$BATS_TEST_TMPDIR/block.sh"
-  run_block "$BATS_TEST_TMPDIR/block.sh"
-  read_details
-  assert_output --partial "still fails, as finding"
+@test "docs/start/test.md" { run_page docs/start/test.md; }
+
+@test "docs/start/findings.md: the example" {
+  # 18 histories change every field. The next test runs the command without these flags.
+  add_flags 'vmreplay try' --scenario webapp-created --budget 1 --histories 18 --jobs 1
+  run_part docs/start/findings.md '' Causes
+  assert_line --regexp '^done +1 new finding,' # no oracle objects to the rest of the operator
 }
+
+# In make test: the test above.
+# bats test_tags=night,guides
+@test "docs/start/findings.md: the example, with all its histories" { run_part docs/start/findings.md '' Causes; }
 
 # bats test_tags=night,guides
 @test "docs/start/try.md, after its tutorial" {
