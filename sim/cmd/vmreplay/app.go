@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -13,16 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
-)
-
-// Exit codes.
-const (
-	exitOK           = 0 // every run went as expected, or a search found nothing new
-	exitFailed       = 1 // a run did not go as expected, or a search found something new
-	exitBadInput     = 2 // bad input or usage
-	exitInconclusive = 3 // a run hung or was nondeterministic
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // An app holds the state of one invocation.
@@ -34,6 +25,13 @@ type app struct {
 	deprecations   scenario.Deprecations
 	uses           isolation.UsageLog
 	profiler       profiler
+
+	// record holds what the command has planned, and the results. It decides the exit code.
+	record verdict.Record
+	// relayed is the exit code of the program for which the command stands in, or nil.
+	relayed *verdict.Code
+	// published is nil until the report files are written.
+	published *publication
 
 	// flags holds the flags and arguments of the command that runs.
 	flags *pflag.FlagSet
@@ -47,49 +45,42 @@ type app struct {
 	exiting sync.Mutex
 }
 
-// An exit is an error that sets the exit code and prints nothing.
-type exit int
-
-// exitFor returns the exit for a verdict, or nil for exit code 0.
-func exitFor(v replay.Verdict) error {
-	switch v {
-	case replay.Failed:
-		return exit(exitFailed)
-	case replay.Inconclusive:
-		return exit(exitInconclusive)
-	}
-	return nil
-}
-
-func (e exit) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
-
 // main runs the command line and returns the exit code.
 func (a *app) main(args []string) int {
 	out := &output{Writer: a.out}
 	a.out, a.stderr = out, os.Stderr
 	root := a.root()
-	root.SetArgs(append([]string{}, args...)) // nil would mean the arguments of the process
-	err := root.Execute()
+	root.SetArgs(withBareSave(root, args))
+	c, err := root.ExecuteC()
 	if unwritten := a.profiler.finish(); unwritten != nil {
 		fmt.Fprintln(a.err, "--profile:", unwritten)
 	}
 	a.pulse.stop()
 	a.deprecations.Flush()
 	a.reportUses()
-	var code exit
-	finished := err == nil || errors.As(err, &code)
 	switch {
-	case finished && out.failed != nil:
-		err = out.failed
-	case finished:
-		return int(code)
+	case err == nil && out.failed != nil:
+		a.reject(out.failed)
+	case err == nil:
 	case a.signals.interrupted.Load() && !a.responds(finish): // the signal has killed git or a build
 		fmt.Fprintln(a.err, "interrupted")
-		return exitInconclusive
+		a.record.Set(wholeCommand, verdict.Unfinished, "interrupted")
+	default:
+		a.reject(err)
 	}
+	code := a.exitCode(c)
+	if code != verdict.Passed.Code() && a.relayed == nil {
+		a.reportFailure()
+	}
+	return code.Int()
+}
+
+// reject prints the error that has ended the command, and records it as bad input.
+func (a *app) reject(err error) {
 	if a.screen != nil {
 		a.screen.Reveal()
 	}
-	a.fail(diskcache.ExplainMissingTempDir(err))
-	return exitBadInput
+	err = diskcache.ExplainMissingTempDir(err)
+	a.fail(err)
+	a.record.Set(wholeCommand, verdict.Rejected, err.Error())
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -124,8 +123,7 @@ func TestExitCodeOfResults(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			code, _ := errors.AsType[exit](exitFor(replay.VerdictOf(test.results)))
-			if int(code) != test.code {
+			if code := replay.RecordOf(test.results...).Code().Int(); code != test.code {
 				t.Errorf("exit code %d, want %d", code, test.code)
 			}
 		})

@@ -36,14 +36,12 @@ hung or was nondeterministic.`,
 		Example: `  vmreplay compare scenarios/together --trees fixtures/together/vmreplay.yaml
   vmreplay compare --trees fixtures/together/vmreplay.yaml --real kubevirt --quiet`,
 		RunE: func(_ *cobra.Command, paths []string) error {
-			pairs, verdict, err := r.Compare(&s, paths)
-			if err == nil {
-				err = report.Compare(a.out, pairs, a.tableOptions(false))
-			}
+			pairs, record, err := r.Compare(&s, paths)
 			if err != nil {
 				return err
 			}
-			return exitFor(verdict)
+			a.record.Add(record)
+			return report.Compare(a.out, pairs, a.tableOptions(false))
 		},
 	}
 	a.selectionFlags(c.Flags(), &s, &r.Seed)

@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
@@ -68,7 +69,7 @@ func (a *app) confirmCommand() *cobra.Command {
 		}
 		if why != "" {
 			a.printIndented(string(confirm.Untried), []string{why})
-			return exit(exitInconclusive)
+			return a.stopped(why)
 		}
 		if o.Assets, err = realtime.FindBinaries(); err != nil {
 			return err
@@ -166,7 +167,7 @@ func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, file *racefile.R
 	return a.printConfirmation(outcome)
 }
 
-// printConfirmation returns the verdict's exit code as an error.
+// printConfirmation prints and records an outcome. A finding that is confirmed fails the command.
 func (a *app) printConfirmation(outcome *confirm.Confirmation) error {
 	heading := string(outcome.Verdict)
 	if outcome.Server != "" {
@@ -177,14 +178,15 @@ func (a *app) printConfirmation(outcome *confirm.Confirmation) error {
 		outcome.Evidence = append(outcome.Evidence, "times are those of the scenario's clock, which skips the rest of each wait")
 	}
 	a.printIndented(heading, outcome.Evidence)
+	result := verdict.Passed
 	switch outcome.Verdict {
 	case confirm.Confirmed:
-		return exit(exitFailed)
+		result = verdict.Failed
 	case confirm.Untried:
-		return exit(exitInconclusive)
-	default:
-		return nil
+		result = verdict.NotStarted
 	}
+	a.record.Set(verdict.Item{Kind: verdict.Finding, Name: "the replay on real servers"}, result, heading)
+	return nil
 }
 
 func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options, steps bool) error {
@@ -194,32 +196,27 @@ func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options, st
 			o.Notify(n)
 		}
 	}
-	var status error
-	err := confirm.Samples(context.Background(), o, discovery, func(s *confirm.SampleAgreement) {
+	return confirm.Samples(context.Background(), o, discovery, func(s *confirm.SampleAgreement) {
 		if steps && s.Trace != nil {
 			_ = timeline.Print(a.out, s.Trace, a.realTimeline()) // fails only if the output is closed
 		}
+		item := verdict.Item{Kind: verdict.Scenario, Name: s.Name}
 		switch {
 		case s.Untried != "":
 			a.printIndented(s.Name+": "+string(confirm.Untried), []string{s.Untried})
-			if status == nil {
-				status = exit(exitInconclusive)
-			}
+			a.record.Set(item, verdict.NotStarted, s.Untried)
 		case len(s.Differences) == 0:
 			a.printIndented(fmt.Sprintf("%s: no difference in %s", s.Name, render.Plural(s.Objects, "object")), nil)
+			a.record.Set(item, verdict.Passed, "")
 		default:
 			lines := s.Differences
 			if len(s.Fakes) > 0 {
 				lines = append(lines, "only the simulation has fakes for "+strings.Join(s.Fakes, ", ")+", which may explain this")
 			}
 			a.printIndented(fmt.Sprintf("%s: %s in %s", s.Name, render.Plural(len(s.Differences), "difference"), render.Plural(s.Objects, "object")), lines)
-			status = exit(exitFailed)
+			a.record.Set(item, verdict.Failed, "")
 		}
 	})
-	if err != nil {
-		return err
-	}
-	return status
 }
 
 func (a *app) realTimeline() timeline.Options {

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/debug"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
@@ -106,7 +107,7 @@ func (a *app) debug(r *debug.Replay) error {
 		say("The run ended with hash %016x, as it does without a debugger.", outcome.Hash)
 	default:
 		say("The run ended with hash %016x, and without a debugger with %016x. Setting a variable or calling a function changes a run.", outcome.Hash, r.Hash)
-		return exit(exitInconclusive)
+		a.record.Set(wholeCommand, verdict.Unreliable, "the run has changed under the debugger")
 	}
 	return nil
 }

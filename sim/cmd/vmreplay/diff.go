@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
+	comparison "github.com/vmreplay/vmreplay/sim/internal/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -19,6 +23,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -43,22 +48,22 @@ nothing else.
 --prove checks a fix. It runs only the scenarios that it names, and passes only if each is
 red on the base, because a check saw the bug, and green here. See docs/guides/diff.md.
 
-Exit codes: 0 no new finding, 1 a failing scenario, a new finding, an upgrade hazard or no
-proof, 2 bad input or a revision that does not build, 3 no verdict. With --fail-on, a finding
-or hazard of a lower rank does not count. A difference fails the command only with
---fail-on-behaviour, and an untested change only with --min-changed-lines.`
+Exit codes: 0 no new finding, 1 a failing scenario, a new or edited test that fails, a new
+finding, an upgrade hazard or no proof, 2 bad input or a revision that does not build, 3 no
+verdict. With --fail-on, a finding or hazard of a lower rank does not count. A difference fails
+the command only with --fail-on-difference, or with --fail-on-behaviour if it is in objects. An
+untested change fails it only with --min-changed-lines.`
 
 // diffOptions are the flags of diff that try does not have.
 type diffOptions struct {
 	*pipeline.Options
-	format          string
-	accept          []string
-	scenarios       []string
-	prove           []string
-	suites          []string
-	failOnBehaviour bool
-	minChangedLines float64
-	save            string
+	format    string
+	accept    []string
+	scenarios []string
+	prove     []string
+	suites    []string
+	required  comparison.Requirements
+	save      string
 }
 
 func (a *app) diffCommand() *cobra.Command {
@@ -69,7 +74,7 @@ func (a *app) diffCommand() *cobra.Command {
 		Long:  diffHelp,
 		Example: `  vmreplay diff
   vmreplay diff HEAD~1 --prove vmreplay/scenarios/secret-deleted.yaml
-  vmreplay diff --min-changed-lines 80 --save vmreplay/scenarios
+  vmreplay diff --min-changed-lines 80 --save
   vmreplay diff v1.4.0 --rollback
   vmreplay diff --format summary --report github
   vmreplay diff HEAD~1 --tree . --package ./pkg/controller --binding binding_test.go --scenarios scenarios`,
@@ -83,9 +88,10 @@ func (a *app) diffCommand() *cobra.Command {
 	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
 	f.BoolVar(&o.Upgrade.Rollback, "rollback", false, "also let the base take over again after the upgrade")
 	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+finding.AcceptTrailer+" of a commit")
-	f.BoolVar(&o.failOnBehaviour, "fail-on-behaviour", false, "exit with 1 if any input gives other objects than on the base")
-	percentFlag(f, "min-changed-lines", "exit with 1 unless this `percent` of the changed lines ran", func(percent float64) { o.minChangedLines = percent })
-	f.StringVar(&o.save, "save", "", "write each difference into this `folder`, as a scenario that is green here and red on the base")
+	f.BoolVar(&o.required.SameObjects, "fail-on-behaviour", false, "exit with 1 if any input gives other objects than on the base")
+	f.BoolVar(&o.required.SameBehaviour, "fail-on-difference", false, "exit with 1 for any difference from the base, also in requeues, calls, events or crashes")
+	percentFlag(f, "min-changed-lines", "exit with 1 unless this `percent` of the changed lines ran", func(percent float64) { o.required.MinChangedLines = percent })
+	f.StringVar(&o.save, "save", "", "write each difference into this `folder`, as a scenario that is green here and red on the base; without a folder, use "+scenario.DefaultScenarios+" and keep the findings too")
 	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on both revisions, instead of the project's scenarios and the search; may be repeated")
 	f.StringArrayVar(&o.prove, "prove", nil, "the file, folder or name of a `scenario` that must be red on the base and green here; may be repeated")
 	f.StringSliceVar(&o.suites, "suites", nil, "the only `packages` whose tests run, without a budget, such as ./internal/...; or none (default: those near the change)")
@@ -110,6 +116,10 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	}
 	if _, err := os.Stat(o.Search.Baseline); o.Search.Baseline != "" && err != nil {
 		return fmt.Errorf("--baseline: expected a baseline file, found none at %s: vmreplay try --update-baseline writes one, and --accept needs none", o.Search.Baseline)
+	}
+	if o.save == usualFolder {
+		o.save = checkout.ScenariosFolder(o.Dir)
+		o.Search.Saves = o.Search.Out == ""
 	}
 	if o.save != "" {
 		if err := wholefile.CheckFolder(o.save); err != nil {
@@ -142,8 +152,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	if change.Repository.IsCheckedOut(ctx, change.Base) {
 		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", render.OnOneLine(change.Base.String()))
 		if run = change.RunScenarios; len(o.scenarios) == 0 {
-			empty := &explore.SessionResult{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
-			return o.writer(write, behaviour.NewChanges(change.Base.Commit), effect.NewSheet(&coverage.ChangedCode{}).Report())(a.out, empty)
+			return a.concludeUnchanged(o, change.Base, write)
 		}
 	}
 	accepted, err := finding.Accepted(ctx, o.accept, change.Repository, change.Base, func(text string) { o.OnNotice(render.Notice{Topic: render.Warning, Text: text}) })
@@ -163,12 +172,39 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	return a.concludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, o.writer(write, result.Changes, answer))
 }
 
+// concludeUnchanged ends a comparison of the base with itself, in a project without scenarios. It passes, because the equal code
+// proves that nothing differs.
+func (a *app) concludeUnchanged(o *diffOptions, base revision.Revision, write func(io.Writer, *explore.SessionResult) error) error {
+	empty := &explore.SessionResult{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
+	empty.Require("the working tree is the base", verdict.Passed, "")
+	answer := effect.NewSheet(&coverage.ChangedCode{}).Report()
+	return a.concludeSearch(o.Search, empty, false, o.writer(write, behaviour.NewChanges(base.Commit), answer))
+}
+
+// usualFolder is the value of diff's --save if the user names no folder. No argument of a process can contain it.
+const usualFolder = "\x00"
+
+// withBareSave returns the arguments with a value for a --save of diff that has none. The flag parser knows only flags that always
+// take the next argument and flags that never do, and --save FOLDER must keep working.
+func withBareSave(root *cobra.Command, args []string) []string {
+	args = append([]string{}, args...) // to cobra, nil would mean the arguments of the process
+	if c, _, err := root.Find(args); err != nil || c.Name() != "diff" {
+		return args
+	}
+	for i := 0; i < len(args) && args[i] != "--"; i++ {
+		hasValue := i+1 < len(args) && !strings.HasPrefix(args[i+1], "-")
+		if args[i] == "--save" && !hasValue {
+			args[i] += "=" + usualFolder
+		}
+	}
+	return args
+}
+
 // diffError ends a comparison that has no answer. It first prints the findings and warnings that have waited for that answer.
 func (a *app) diffError(ctx context.Context, err error) error {
 	a.screen.Reveal()
 	if ctx.Err() != nil { // the signal has killed a build
-		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
-		return exit(exitInconclusive)
+		return a.interrupted("the results are incomplete")
 	}
 	return a.searchError(err)
 }

@@ -11,30 +11,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // answer adds the answer about the change to a result, and applies the flags that judge or save that answer.
 func (o *diffOptions) answer(result *diff.DiffResult, verbose bool) *effect.ChangeReport {
-	answer, summary := result.Sheet.Report(), result.Summary
+	answer := result.Sheet.Report()
 	answer.Verbose = verbose
-	answer.AddTo(summary)
-	for _, e := range answer.Examples {
-		ofObjects := slices.DeleteFunc(slices.Clone(e.Differences), func(d behaviour.ShownDifference) bool { return d.Aspect != behaviour.Objects })
-		result.Differences = append(result.Differences, ofObjects...)
-	}
-	if o.failOnBehaviour && len(result.Differences) > 0 {
-		result.Shortfall = max(result.Shortfall, replay.Failed)
-	}
-	if lines := answer.Lines; !lines.Reaches(o.minChangedLines) {
-		result.Shortfall = max(result.Shortfall, replay.Failed)
-		summary.Sections = append(summary.Sections, render.Section{
-			Label: "short", Role: render.Outcome,
-			Text: fmt.Sprintf("--min-changed-lines: expected at least %g%% of the changed lines to run, found %d of %d", o.minChangedLines, lines.Ran, lines.Changed),
-		})
-	}
+	answer.AddTo(result.Summary)
+	result.Judge(answer, o.required)
 	if o.save != "" {
 		o.saveExamples(result)
 	}
@@ -71,8 +57,9 @@ func (o *diffOptions) writer(write func(io.Writer, *explore.SessionResult) error
 	return func(w io.Writer, r *explore.SessionResult) error {
 		return report.WriteJSON(w, struct {
 			behaviour.Changes
+			explore.JSONOutcome
 			Change  *effect.ChangeReport `json:"change"`
 			Reports []*search.Report     `json:"reports"`
-		}{c, answer, r.Reports})
+		}{c, r.Outcome, answer, r.Reports})
 	}
 }

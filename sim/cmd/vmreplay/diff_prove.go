@@ -12,7 +12,7 @@ import (
 
 // prove carries out diff --prove.
 func (a *app) prove(c *cobra.Command, o *diffOptions) error {
-	for _, name := range []string{"scenarios", "kind", "for", "budget", "histories", "rollback", "accept", "baseline", "fail-on", "fail-on-behaviour", "min-changed-lines", "save", "suites", "out"} {
+	for _, name := range []string{"scenarios", "kind", "for", "budget", "histories", "rollback", "accept", "baseline", "fail-on", "fail-on-behaviour", "fail-on-difference", "min-changed-lines", "save", "suites", "out"} {
 		if c.Flags().Changed(name) {
 			return fmt.Errorf("--%s does not apply to --prove, which only runs the scenarios that it names: leave out one of the two", name)
 		}
@@ -37,8 +37,7 @@ func (a *app) prove(c *cobra.Command, o *diffOptions) error {
 	}
 	proof, err := change.Prove(ctx, o.prove)
 	if ctx.Err() != nil {
-		fmt.Fprintln(a.err, "interrupted: the fix is not proven")
-		return exit(exitInconclusive)
+		return a.interrupted("the fix is not proven")
 	}
 	if err != nil {
 		return err
@@ -46,5 +45,5 @@ func (a *app) prove(c *cobra.Command, o *diffOptions) error {
 	a.onSignal(finish)
 	reports := &o.Search.Reports
 	reports.Files = reports.Files.WithMarkdown(proof.WriteMarkdown)
-	return a.conclude(reports, proof.Runs, proof.Verdict, func() error { return write(a.out, proof) })
+	return a.conclude(reports, proof.Runs, proof.Record, func() error { return write(a.out, proof) })
 }

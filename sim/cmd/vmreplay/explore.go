@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -15,7 +16,8 @@ import (
 const exploreHelp = `explore runs a scenario under many schedules of injected faults: late watch events, broken
 watches, slow or failed requests, lost responses, crashes, stale restarts, clock skew and
 stolen leases. Every check must hold within --bound of the last fault. Failing runs are
-grouped by cause, and each cause is shrunk to its fewest faults.
+grouped by cause, and each cause is shrunk to its fewest faults. vmreplay run --for makes the
+same search, and explore has its less common flags.
 
 With --vary, explore also edits, deletes and disturbs the scenario's objects, and evaluates
 oracles that need no written check. See docs/reference/oracles.md#histories.
@@ -33,12 +35,12 @@ func (a *app) exploreCommand() *cobra.Command {
 		Use:   "explore PATH...",
 		Short: "search for combinations of faults and delays that break a scenario",
 		Long:  exploreHelp,
-		Example: `  vmreplay explore scenarios/ovn/live-migration.yaml --variant none --out found
+		Example: `  vmreplay explore scenarios/ovn/live-migration.yaml --variant none --save
   vmreplay explore scenarios/deckhouse/plain-vm.yaml --variant none --vary
   vmreplay explore scenarios/ovn --variant wake --budget 40000 --jobs 2
   vmreplay explore scenarios/ovn --variant wake --shard 1/4 --format json > 1.json
   vmreplay explore scenarios --variant all --tree ~/portmover --package ./migration \
-    --binding binding_test.go --patches 'patches/*.diff' --out found`,
+    --binding binding_test.go --patches 'patches/*.diff' --save`,
 		Args: atLeastOne(aScenario),
 		RunE: func(c *cobra.Command, paths []string) (err error) {
 			s.Options.Regression = !expectRed
@@ -62,6 +64,7 @@ func (a *app) exploreCommand() *cobra.Command {
 		},
 	}
 	a.searchFlags(c, s, search.DefaultBudget, &format)
+	saveFlag(c, s)
 	failOnFlag(c, s, false)
 	f := c.Flags()
 	f.StringVar(&s.Selection.Variant, "variant", "", oneVariantUsage)
@@ -88,6 +91,9 @@ func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, form
 	if err != nil {
 		return err
 	}
+	if err := chooseFolder(s); err != nil {
+		return err
+	}
 	if err := a.prepareSearch(c, s); err != nil {
 		return err
 	}
@@ -102,21 +108,20 @@ func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, form
 	if err != nil {
 		return a.searchError(err)
 	}
-	if format != "table" && !a.quiet { // keep standard output machine-readable
-		fmt.Fprint(a.err, result.Summary.Render(a.layout()))
+	show := func(w io.Writer, result *explore.SessionResult) error {
+		if format != "table" && !a.quiet { // keep standard output machine-readable
+			fmt.Fprint(a.err, result.Summary.Render(a.layout()))
+		}
+		return write(w, result)
 	}
-	code := a.concludeSearch(s, result, ctx.Err() != nil, write)
-	if s.Coverage == "" {
-		return code
+	if err := a.concludeSearch(s, result, ctx.Err() != nil, show); err != nil || s.Coverage == "" {
+		return err
 	}
 	w := a.out
 	if format != "table" { // keep standard output machine-readable
 		w = a.err
 	}
-	if err := explore.WriteCoverage(w, s.Coverage); err != nil {
-		return err
-	}
-	return code
+	return explore.WriteCoverage(w, s.Coverage)
 }
 
 func (a *app) workerCommand() *cobra.Command {

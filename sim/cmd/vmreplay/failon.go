@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // failOnFlag adds the flag that sets the gate of a search. runsProject reports that the command runs the project's scenarios.
@@ -31,9 +31,9 @@ func failOnFlag(c *cobra.Command, s *explore.Session, runsProject bool) {
 }
 
 // explainGate says why the new findings of a result that passes do not fail the command.
-func (a *app) explainGate(result *explore.SessionResult, gate consequence.Level) {
+func (a *app) explainGate(result *explore.SessionResult, record *verdict.Record, gate consequence.Level) {
 	switch fresh, _, _ := result.Summary.Counts(); {
-	case fresh == 0 || a.quiet || result.Shortfall == replay.Failed:
+	case fresh == 0 || a.quiet || record.Result() >= verdict.Failed:
 	case gate == consequence.Regression:
 		fmt.Fprintf(a.err, "--fail-on %s lets %s pass as advice\n", gate, render.Plural(fresh, "new finding"))
 	default:

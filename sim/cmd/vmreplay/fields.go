@@ -57,7 +57,7 @@ func (a *app) fieldsCommand() *cobra.Command {
 		if err := write(a.out, m); err != nil || ctx.Err() == nil {
 			return err
 		}
-		return exit(exitInconclusive)
+		return a.stopped("interrupted")
 	})
 	c.Flags().DurationVar(&o.Search.For, "for", 5*time.Minute, "stop after this time, not counting the build; 0 means no limit")
 	c.Flags().IntVar(&o.Search.Jobs, "jobs", runtime.NumCPU(), "the number of parallel runs, at most one per core")

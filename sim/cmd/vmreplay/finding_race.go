@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -49,7 +50,7 @@ func (a *app) takesRace(c *cobra.Command, s *scenario.Selection, flags []string,
 		}
 		err = run(namedRace{f, args[0], a.suiteBuild(s)})
 		if errors.Is(err, context.Canceled) {
-			return exit(exitInconclusive)
+			return a.stopped("interrupted")
 		}
 		return err
 	}
@@ -103,15 +104,14 @@ func (a *app) withRace(f namedRace, strict bool, use func(context.Context, *race
 	if err != nil {
 		return err
 	}
-	switch err := use(ctx, s, v); {
-	case err != nil:
-		return err
+	item := verdict.Item{Kind: verdict.Finding, Name: f.argument}
+	switch {
 	case r.Outcome == races.Inconclusive:
-		return exit(exitInconclusive)
+		a.record.Set(item, verdict.Unfinished, "the replay has no verdict")
 	case strict && (r.Untested() || r.Outcome == races.Absent):
-		return exit(exitFailed)
+		a.record.Set(item, verdict.Failed, "--strict: the replay has tested nothing")
 	}
-	return nil
+	return use(ctx, s, v)
 }
 
 // describe returns the finding with a command that works even if only its file is at hand.
@@ -147,7 +147,8 @@ func (a *app) showRace(f namedRace, o timeline.Options) error {
 		if err != nil {
 			return err
 		}
-		return exitFor(replay.VerdictOf([]report.Result{result}))
+		replay.RecordResults(&a.record, result)
+		return nil
 	})
 }
 
@@ -172,7 +173,7 @@ func (a *app) runRace(f namedRace, r *replay.PlanRunner, write func(io.Writer, [
 			r.Reports.Search = (&explore.SessionResult{Summary: summary, Runs: runs}).Overview()
 		}
 		results := page.Results(runs[:1])
-		return a.conclude(&r.Reports, runs, replay.VerdictOf(results), func() error {
+		return a.conclude(&r.Reports, runs, replay.RecordOf(results...), func() error {
 			if write != nil {
 				return write(a.out, results)
 			}

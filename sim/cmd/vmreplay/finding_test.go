@@ -63,5 +63,5 @@ func TestExploreSavesItsFindingsInTheCache(t *testing.T) {
 	write(t, cache, map[string]string{"file": ""})
 	t.Setenv("XDG_CACHE_HOME", filepath.Join(cache, "file"))
 	t.Setenv("HOME", filepath.Join(cache, "file"))
-	expect(t, search, exitFailed, "not saved, so add --out DIR")
+	expect(t, search, exitFailed, "not saved, so add --save")
 }

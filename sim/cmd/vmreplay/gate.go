@@ -27,8 +27,8 @@ may also fail with only some of them.
 
 A scenario's verdicts name patch sets: all, none, only-X and without-X, where X is a
 patch's file name without its number and extension. In a checkout that a pack knows,
-gate needs only --patches: it runs the pack's scenarios, and a scenario may fail if it
-fails without patches too. See docs/guides/patches.md.
+gate needs only --patches: it runs the pack's scenarios, and one of those may fail if it
+fails without patches too. Your own scenarios get no such excuse. See docs/guides/patches.md.
 
 Exit codes: 0 the gate passes, 1 it fails, 2 bad input (also a patch that does not apply
 or a tree that does not compile), 3 a run hung or was nondeterministic.`
@@ -57,7 +57,7 @@ func (a *app) gateCommand() *cobra.Command {
 				return err
 			}
 			defer chosen.Close()
-			if chosen.Unrated && s.Trees.Patches == "" { // every failure would count as one of the unpatched tree
+			if chosen.Unrated != "" && s.Trees.Patches == "" { // every failure would count as one of the unpatched tree
 				return errors.New("--patches: expected the patches to check, found none; vmreplay run runs the pack's scenarios on the checkout as it is")
 			}
 			g.CodeSource, g.Scenarios, g.Unrated = s.CodeSource, chosen.Paths, chosen.Unrated
@@ -108,7 +108,7 @@ func (a *app) gate(r *replay.PlanRunner, g *replay.Gate, format, output string) 
 	if err != nil {
 		return err
 	}
-	return a.conclude(&r.Reports, result.Runs, result.Verdict, func() error {
+	return a.conclude(&r.Reports, result.Runs, result.Record, func() error {
 		return a.emit(output, func(w io.Writer) error { return write(w, result.Ownership) })
 	})
 }

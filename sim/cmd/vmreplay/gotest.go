@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // goTestCommand is the command that package replaytest starts from a Go test.
@@ -19,17 +20,16 @@ func (a *app) goTestCommand() *cobra.Command {
 		Args:   cobra.MinimumNArgs(2),
 		RunE: func(_ *cobra.Command, args []string) error {
 			if t.Argv = args[1:]; worker {
+				a.relay(0) // the parent process judges the runs
 				return t.Serve(os.Stdin, a.out)
 			}
 			go func() { // exit when the test does
 				_, _ = io.Copy(io.Discard, os.Stdin)
-				os.Exit(exitInconclusive)
+				os.Exit(verdict.Unfinished.Code().Int())
 			}()
-			verdict, err := t.Run(args[0])
-			if err != nil {
-				return err
-			}
-			return exitFor(verdict)
+			result, err := t.Run(args[0])
+			a.record.Set(verdict.Item{Kind: verdict.Scenario, Name: args[0]}, result, "")
+			return err
 		},
 	}
 	c.Flags().IntVar(&t.Budget, "orders", 0, "the number of schedules to search")

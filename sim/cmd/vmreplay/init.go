@@ -43,8 +43,7 @@ See docs/guides/ci.md.`,
 		defer stop()
 		setup, failed, err := command.Init(ctx, o, folder)
 		if ctx.Err() != nil {
-			fmt.Fprintln(a.err, "interrupted: run vmreplay init again")
-			return exit(exitInconclusive)
+			return a.interrupted("run vmreplay init again")
 		}
 		if err != nil {
 			return err
@@ -56,7 +55,8 @@ See docs/guides/ci.md.`,
 			}
 			a.screen.Close("\n" + table.String())
 			fmt.Fprintln(a.err, "the files are written, but these scenarios do not pass: fix the operator or answer its question, and run vmreplay init again")
-			return exitFor(replay.VerdictOf(failed))
+			replay.RecordResults(&a.record, failed...)
+			return nil
 		}
 		a.screen.Close("\n" + setup.Instructions())
 		return nil

@@ -16,7 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -43,14 +42,14 @@ func (a *app) mergeCommand() *cobra.Command {
 		Use:   "merge DIR... | REPORT...",
 		Short: "report the findings of a sharded search",
 		Long:  mergeHelp,
-		Example: `  vmreplay merge shards --baseline vmreplay/baseline.yaml --out found
+		Example: `  vmreplay merge shards --baseline vmreplay/baseline.yaml --save
   vmreplay merge shards --operator operator.bundle
   vmreplay merge shard-*.json`,
 		Args: atLeastOne("the folders or JSON reports of the shards"),
 		RunE: func(c *cobra.Command, paths []string) (err error) {
 			var merged []*search.Report
 			if !slices.ContainsFunc(paths, holdsJournals) {
-				if merged, err = mergeFiles(paths); err != nil {
+				if merged, err = a.mergeFiles(paths); err != nil {
 					return err
 				}
 			}
@@ -80,6 +79,7 @@ func (a *app) mergeCommand() *cobra.Command {
 	f.StringVar(&o.Dir, "operator", "", "the checkout or bundle that the shards have searched (default: the working directory)")
 	f.IntVar(&o.Search.Jobs, "jobs", runtime.NumCPU(), jobsUsage)
 	f.StringVar(&o.Search.Out, "out", "", outUsage)
+	saveFlag(c, o.Search)
 	baselineFlags(c, o.Search)
 	tryResultFlags(c, o)
 	failOn := f.Lookup("fail-on")
@@ -154,16 +154,7 @@ func (a *app) mergeReports(merged []*search.Report, format string, gate search.C
 	if err != nil {
 		return err
 	}
-	result := &explore.SessionResult{Reports: merged, Summary: search.Summarize(merged)}
-	result.Summary.SuggestReplay(false)
-	if err := write(a.out, result); err != nil {
-		return err
-	}
-	verdict := explore.VerdictOf(merged, gate)
-	if verdict == replay.Passed {
-		a.explainGate(result, gate)
-	}
-	return exitFor(verdict)
+	return a.concludeSearch(&explore.Session{FailOn: gate}, explore.Merged(merged), false, write)
 }
 
 func readReports(file string) ([]*search.Report, error) {
@@ -178,7 +169,8 @@ func readReports(file string) ([]*search.Report, error) {
 	return reports, nil
 }
 
-func mergeFiles(files []string) ([]*search.Report, error) {
+// mergeFiles merges the JSON reports of shards, and records those that have no verdict.
+func (a *app) mergeFiles(files []string) ([]*search.Report, error) {
 	var all []*search.Report
 	for _, file := range files {
 		reports, err := readReports(file)
@@ -186,6 +178,10 @@ func mergeFiles(files []string) ([]*search.Report, error) {
 			return nil, err
 		}
 		all = append(all, reports...)
+	}
+	explore.RecordShards(&a.record, all)
+	for _, e := range a.record.Objections() {
+		fmt.Fprintln(a.err, "warning:", e.Explain())
 	}
 	return search.Merge(all)
 }

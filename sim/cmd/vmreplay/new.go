@@ -92,8 +92,7 @@ func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
 	path, err := command.WriteStarter(ctx, o, file, kind)
 	a.pulse.stop()
 	if ctx.Err() != nil {
-		fmt.Fprintln(a.err, "interrupted: run the command again")
-		return exit(exitInconclusive)
+		return a.interrupted("run the command again")
 	} else if err != nil {
 		return err
 	}

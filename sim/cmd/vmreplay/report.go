@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -65,10 +67,11 @@ func isSameRegularFile(a, b string) bool {
 	return errFirst == nil && errSecond == nil && first.Mode().IsRegular() && os.SameFile(first, second)
 }
 
-// conclude writes the report files, then calls show to print the results, and returns the exit
-// code for the verdict. The files come first because the reader of standard output may stop early.
-func (a *app) conclude(r *replay.Reports, runs []page.Run, v replay.Verdict, show func() error) error {
-	written, unwritten := r.Files.Write(a.err, runs, page.Options{Versions: versions(), Search: r.Search})
+// conclude adds a record to that of the command, writes the report files, and then calls show to print the results.
+// The files come first because the reader of standard output may stop early.
+func (a *app) conclude(r *replay.Reports, runs []page.Run, record *verdict.Record, show func() error) error {
+	a.record.Add(record)
+	written, unwritten := a.writeReports(a.err, r, runs)
 	if unwritten != nil {
 		unwritten = fmt.Errorf("--report: %w", unwritten)
 	}
@@ -80,8 +83,40 @@ func (a *app) conclude(r *replay.Reports, runs []page.Run, v replay.Verdict, sho
 			fmt.Fprintf(a.err, "wrote %s\n", render.OnOneLine(path))
 		}
 	}
-	if unwritten != nil {
-		return unwritten
+	return unwritten
+}
+
+// A publication is what the report files of a command show.
+type publication struct {
+	runs   []page.Run
+	passes bool
+}
+
+// writeReports writes the report files as views of the command's record. stream receives the reports that have no file.
+func (a *app) writeReports(stream io.Writer, r *replay.Reports, runs []page.Run) (paths []string, _ error) {
+	a.published = &publication{runs: runs, passes: a.record.Passed()}
+	if r.Search != nil {
+		for _, objection := range replay.Unlisted(runs, &a.record) {
+			r.Search.Objections = append(r.Search.Objections, objection.Unexpected)
+		}
 	}
-	return exitFor(v)
+	return r.Files.Write(stream, replay.Agree(runs, &a.record), page.Options{Versions: versions(), Search: r.Search})
+}
+
+// reportFailure writes the report files of a command that has not passed, unless they say so already. Otherwise a command
+// that ends early, for example because a shard is missing, would leave the green reports of an earlier job.
+func (a *app) reportFailure() {
+	isReported := a.published != nil && !a.published.passes
+	var reports replay.Reports
+	if isReported || len(a.reportSpecs) == 0 || a.flags == nil {
+		return
+	}
+	if err := a.prepareReports(&reports); err != nil { // the command has printed this error, or an earlier one
+		return
+	}
+	stream, runs := a.err, []page.Run(nil)
+	if a.published != nil {
+		stream, runs = io.Discard, a.published.runs
+	}
+	_, _ = a.writeReports(stream, &reports, runs) // the command fails in any case
 }

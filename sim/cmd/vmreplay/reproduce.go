@@ -42,7 +42,8 @@ simulates that test, with or without envtest, and searches it for the same failu
 after "--" are then flags of go test.
 
 Exit codes: 0 not reproduced, or the run recovers, 1 reproduced, 2 bad input, 3 a run hung or
-was nondeterministic, the test cannot be searched, or a signal stopped the search.`
+was nondeterministic, no run came to its end, the test cannot be searched, or a signal stopped
+the search.`
 
 // reproduceOptions are the flags of reproduce that try does not have.
 type reproduceOptions struct {
@@ -64,7 +65,7 @@ func (a *app) reproduceCommand() *cobra.Command {
 		Use:   "reproduce REPORT [FILE...] [-- ARGS]",
 		Short: "find a run that fails as a bug report or a CI log says",
 		Long:  reproduceHelp,
-		Example: `  vmreplay reproduce issue.md
+		Example: `  vmreplay reproduce issue.md --save
   vmreplay reproduce ci.log --for 2m --save
   vmreplay reproduce operator.log manifest.yaml --symptom 'testrun("default/load").status.stage == "initialized"'
   vmreplay reproduce issue.md --scenario scenarios/migration.yaml --tree . --package ./pkg/controller --binding binding_test.go`,
@@ -95,7 +96,8 @@ func (a *app) reproduceCommand() *cobra.Command {
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
 	f.Bool("operator", false, "search for the lines that the operator has logged, although the report has the output of tests")
 	f.StringVar(&o.flake.Name, "test", "", "for a test's log: take the first failed test whose name contains this `text`")
-	f.BoolVar(&o.flake.Save, "save", false, "for a test's log: keep the finding in the package's testdata, where vmreplay test replays it")
+	saveFlag(c, o.Search)
+	f.Lookup("save").Usage += "; for a test's log, in the package's testdata, where vmreplay test replays it"
 	f.StringVar(&o.date, "date", "today", "for a test's log: the time at which the suite's clock starts, as for vmreplay test")
 	f.Lookup("jobs").Usage = "for a test's log: the number of parallel runs"
 	f.Lookup("package").Usage += "; for a test's log, that of the test"
@@ -117,7 +119,7 @@ func commandLine(c *cobra.Command, args []string) string {
 	}
 	words := slices.Clone(args)
 	c.Flags().Visit(func(f *pflag.Flag) {
-		if slices.Contains([]string{"format", "report", "out", "keep", "quiet", "verbose"}, f.Name) {
+		if slices.Contains([]string{"format", "report", "out", "keep", "save", "quiet", "verbose"}, f.Name) {
 			return
 		}
 		values := []string{f.Value.String()}
@@ -143,6 +145,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 	if choice, err := a.chooseFlake(c, o, in); err != nil {
 		return err
 	} else if choice != nil {
+		o.flake.Save = o.Search.Saves
 		return a.reproduceFlake(c, o, choice)
 	}
 	if i := slices.IndexFunc(onlyForTests, c.Flags().Changed); i >= 0 {
@@ -162,6 +165,11 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 	o.Search.Layout.FoldMinor = false // the user has asked for this finding
 	if err := o.chooseScenarios(c); err != nil {
 		return err
+	}
+	if len(o.scenarios) > 0 {
+		if err := chooseFolder(o.Search); err != nil {
+			return err
+		}
 	}
 	if o.Report == nil {
 		in.Progress = a.readProgress()
@@ -188,8 +196,9 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 		write = func(w io.Writer, r *explore.SessionResult) error {
 			return report.WriteJSON(w, struct {
 				directed.Reproduction
+				explore.JSONOutcome
 				Reports []*search.Report `json:"reports"`
-			}{result.Outcome, r.Reports})
+			}{result.Outcome, r.Outcome, r.Reports})
 		}
 	}
 	return a.concludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, write)

@@ -16,10 +16,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
@@ -27,8 +27,8 @@ import (
 // The flags of reproduce that apply only to the log of a test, and those that apply to any input. Each other flag says that
 // the input is about an operator.
 var (
-	onlyForTests = []string{"jobs", "save", "test", "date"}
-	forAnyReport = []string{"for", "budget", "seed", "dir", "package", "build-flag", "format", "report", "quiet", "verbose"}
+	onlyForTests = []string{"jobs", "test", "date"}
+	forAnyReport = []string{"for", "budget", "seed", "dir", "package", "build-flag", "format", "report", "save", "quiet", "verbose"}
 )
 
 // operatorFlag returns a flag that the user has set and that applies only to an operator, or "".
@@ -154,7 +154,7 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *gote
 	if s.Reports.Files.NeedsRecords() {
 		s.Reports.Search = r.Overview()
 	}
-	return cmp.Or(r.Unsaved, a.conclude(&s.Reports, r.Runs, flakeVerdict(r.Outcome.Verdict, ctx.Err() != nil), func() error {
+	return cmp.Or(r.Unsaved, a.conclude(&s.Reports, r.Runs, flakeRecord(r.Outcome.Verdict, ctx.Err() != nil), func() error {
 		if o.format != "json" {
 			return write(a.out, &r.SessionResult)
 		}
@@ -165,13 +165,16 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *gote
 	}))
 }
 
-// flakeVerdict decides the exit code. Only the log's own failure counts, so that git bisect can use it.
-func flakeVerdict(v gotest.FlakeVerdict, interrupted bool) replay.Verdict {
+// flakeRecord decides the exit code. Only the log's own failure counts, so that git bisect can use it.
+func flakeRecord(v gotest.FlakeVerdict, interrupted bool) *verdict.Record {
+	result := verdict.Passed
 	switch {
 	case v == gotest.Reproduced || v == gotest.FailsWithoutFaults:
-		return replay.Failed
+		result = verdict.Failed
 	case v == gotest.NoVerdict || interrupted:
-		return replay.Inconclusive
+		result = verdict.Unfinished
 	}
-	return replay.Passed
+	record := verdict.NewRecord()
+	record.Set(verdict.Item{Kind: verdict.Search, Name: "the failed test"}, result, "")
+	return record
 }

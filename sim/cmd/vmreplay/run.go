@@ -10,9 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -29,7 +33,7 @@ func (a *app) runCommand() *cobra.Command {
 	}
 	c := &cobra.Command{
 		Use:   "run [PATH... | ID]",
-		Short: "replay scenarios and compare the results with the expected verdicts",
+		Short: "replay scenarios, or search them for the faults that break them",
 		Long: `run replays each scenario under each variant of its controller. It prints the runs
 that do not go as the scenario expects, and which variant passes which scenario.
 
@@ -38,12 +42,16 @@ it, and fails until the bug is fixed.
 
 A run fails if an expression names a field that the schema lacks, or compares different
 types. A check about an object that never existed or a list that was always empty gets a
-warning, and so does a stub that nothing used. With --strict, a warning fails the run.
---strict also refuses to fall back on the built-in scenarios in a repository that has none.
+warning, and so does a stub that nothing used. With --strict, a warning fails the run,
+and so does a scenario that lacks the selected variant. --strict also refuses to fall back on
+the built-in scenarios in a repository that has none.
 
-A failing run is repeated. If the two runs differ, it is reported as nondeterministic.`,
+A failing run is repeated. If the two runs differ, it is reported as nondeterministic.
+
+` + runSearchHelp,
 		Example: `  vmreplay run
   vmreplay run --strict
+  vmreplay run --for 1m --save
   vmreplay run scenarios/ovn/target-pod-not-created.yaml --variant none --verbose
   vmreplay run 3f9a12c4
   vmreplay run --label tour
@@ -63,7 +71,7 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	a.treeFlags(c, &s)
 	c.Flags().IntVar(&r.Repeat, "repeat", 1, "repeat each run this many times; all must have the same hash")
 	c.Flags().IntVar(&r.Jobs, "jobs", runtime.NumCPU(), parallelRunUsage)
-	c.Flags().StringVar(&format, "format", "table", "table, json or junit")
+	c.Flags().StringVar(&format, "format", "table", "table, json or junit; for a search, table, json, summary or sarif")
 	c.Flags().BoolVar(&r.Strict, "strict", false, "also fail if a check passes without testing anything, or if nothing uses a stub")
 	a.reportFlag(c)
 	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
@@ -80,6 +88,7 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 		}
 		return a.runRace(f, r, write)
 	})
+	a.takesSearch(c, &s, r, &format) // last, because a search takes other arguments
 	return c
 }
 
@@ -122,18 +131,32 @@ func (a *app) replay(r *replay.PlanRunner, s *scenario.Selection, paths []string
 		return err
 	}
 	r.WholeProject, r.Inputs = checkout.CoversProject(p.Cases), s.Inputs
+	record := replay.Plan(p.Cases)
+	if len(paths) > 0 { // --variant is meant to select among the built-in scenarios
+		a.planLeftOut(record, p.LeftOut, r.Strict)
+	}
 	runs := r.RunUntil(ctx, p.Cases)
 	a.onSignal(finish)
-	results := page.Results(runs)
-	verdict := replay.VerdictOf(results)
+	replay.RecordResults(record, page.Results(runs)...)
 	if len(runs) < len(p.Cases) {
 		defer fmt.Fprintf(a.err, "interrupted after %d of %d runs\n", len(runs), len(p.Cases))
-		if verdict == replay.Passed {
-			verdict = replay.Inconclusive
-		}
-		if len(runs) == 0 {
-			return exitFor(verdict)
-		}
 	}
-	return a.conclude(&r.Reports, runs, verdict, func() error { return write(a.out, results) })
+	return a.conclude(&r.Reports, runs, record, func() error { return write(a.out, page.Results(replay.Agree(runs, record))) })
+}
+
+// planLeftOut says which of the user's scenarios do not run. With strict, they fail the command.
+func (a *app) planLeftOut(record *verdict.Record, leftOut []*sim.Story, strict bool) {
+	var names []string
+	for _, sc := range leftOut {
+		names = append(names, sc.Metadata.Name)
+	}
+	if len(names) == 0 {
+		return
+	}
+	text := fmt.Sprintf("%s did not run, for lack of the selected variant: %s", render.Plural(len(names), "scenario"), pipeline.Listed(names))
+	if strict {
+		record.Set(verdict.Item{Kind: verdict.Requirement, Name: "--strict"}, verdict.Failed, "--strict: "+text)
+		return
+	}
+	fmt.Fprintln(a.err, "warning:", render.OnOneLine(text))
 }

@@ -8,19 +8,23 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const searchExitCodes = `Exit codes: 0 no new finding, 1 a new finding, 2 bad input, 3 a run hung or was
-nondeterministic, or a signal stopped the search before it found anything. With --fail-on,
-a finding of a lower rank does not count.`
+nondeterministic, or the search was stopped or left out planned work before it found anything.
+With --fail-on, a finding of a lower rank does not count.`
+
+const incompleteResults = "interrupted: the results are incomplete"
 
 const verboseSearch = "also print minor findings in full, call stacks, the analysis, the other ways to each bug, and statistics"
 
@@ -44,9 +48,32 @@ func (a *app) searchFlags(c *cobra.Command, s *explore.Session, budget int, form
 	a.reportFlag(c)
 }
 
+// saveFlag adds --save to a command that searches scenarios or an operator.
+func saveFlag(c *cobra.Command, s *explore.Session) {
+	c.Flags().BoolVar(&s.Saves, "save", false, "keep each finding in the project's usual folder, as a scenario that fails until the bug is fixed")
+}
+
+// chooseFolder applies --save to a search of written scenarios.
+func chooseFolder(s *explore.Session) (err error) {
+	if s.Saves {
+		s.Out, err = checkout.FindingsFolder()
+	}
+	return err
+}
+
+// checkSave rejects --save beside a flag that names a folder.
+func checkSave(f *pflag.FlagSet, s *explore.Session) error {
+	for _, name := range []string{"out", "keep"} {
+		if s.Saves && f.Changed(name) {
+			return fmt.Errorf("--%s: expected one place for the findings, found --save too: leave out one of the two", name)
+		}
+	}
+	return nil
+}
+
 func baselineFlags(c *cobra.Command, s *explore.Session) {
 	c.Flags().StringVar(&s.Baseline, "baseline", "", "a file of known findings; only other findings fail the search")
-	c.Flags().BoolVar(&s.UpdateBaseline, "update-baseline", false, "add new findings to the baseline, remove those that are gone, and exit with 0")
+	c.Flags().BoolVar(&s.UpdateBaseline, "update-baseline", false, "add new findings to the baseline, remove those that are gone, and let no finding fail the command")
 }
 
 func searchFormatFlag(c *cobra.Command, format *string) {
@@ -64,7 +91,7 @@ func (a *app) prepareSearch(c *cobra.Command, s *explore.Session) error {
 	if s.For > 0 && !c.Flags().Changed("budget") {
 		s.Options.Budget = explore.Unlimited
 	}
-	err := errors.Join(positive("--budget", s.Options.Budget), positive("--jobs", s.Jobs))
+	err := errors.Join(positive("--budget", s.Options.Budget), positive("--jobs", s.Jobs), checkSave(c.Flags(), s))
 	if c.Flags().Changed("histories") && s.Histories < 0 {
 		err = errors.Join(err, fmt.Errorf("--histories: expected at least 0, found %d", s.Histories))
 	}
@@ -114,22 +141,17 @@ func (a *app) searchWriter(format string) (func(io.Writer, *explore.SessionResul
 	return writer(format, known)
 }
 
-// concludeSearch writes the results of a session, updates the baseline if asked to, and returns
-// the exit code.
+// concludeSearch judges the result of a session, writes it, and updates the baseline if asked to.
 func (a *app) concludeSearch(s *explore.Session, result *explore.SessionResult, interrupted bool, write func(io.Writer, *explore.SessionResult) error) error {
-	verdict := explore.VerdictOf(result.Reports, s.FailOn)
-	if verdict == replay.Passed && !s.UpdateBaseline {
-		verdict = result.Shortfall
-		defer a.explainGate(result, s.FailOn)
+	record := s.Judge(result)
+	if !s.UpdateBaseline {
+		defer a.explainGate(result, record, s.FailOn)
 	}
-	if verdict == replay.Failed && s.UpdateBaseline {
-		verdict = replay.Passed
-	}
-	return a.publishSearch(s, result, verdict, interrupted, write)
+	return a.publishSearch(s, result, record, interrupted, write)
 }
 
-// publishSearch is concludeSearch for a caller that has its own verdict.
-func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, verdict replay.Verdict, interrupted bool, write func(io.Writer, *explore.SessionResult) error) error {
+// publishSearch is concludeSearch for a caller that has its own record.
+func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, record *verdict.Record, interrupted bool, write func(io.Writer, *explore.SessionResult) error) error {
 	a.onSignal(finish)
 	failure := result.Unsaved
 	var change finding.BaselineUpdate
@@ -138,15 +160,20 @@ func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, v
 		change, notUpdated = finding.UpdateBaseline(s.Baseline, result.Reports, result.BaselineScope)
 		failure = errors.Join(failure, notUpdated)
 	}
-	if interrupted && verdict == replay.Passed {
-		verdict = replay.Inconclusive
+	if interrupted {
+		a.record.Set(wholeCommand, verdict.Unfinished, incompleteResults)
 	}
+	if failure != nil {
+		a.record.Set(wholeCommand, verdict.Rejected, failure.Error())
+	}
+	a.record.Add(record)
+	result.Conclude(&a.record)
 	if s.Reports.Files.NeedsRecords() {
 		s.Reports.Search = result.Overview()
 	}
-	code := a.conclude(&s.Reports, result.Runs, verdict, func() error { return write(a.out, result) })
+	err := a.conclude(&s.Reports, result.Runs, nil, func() error { return write(a.out, result) })
 	if interrupted {
-		fmt.Fprintln(a.err, "interrupted: the results are incomplete")
+		fmt.Fprintln(a.err, incompleteResults)
 	}
 	if s.UpdateBaseline && notUpdated == nil {
 		migrated := ""
@@ -155,10 +182,7 @@ func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, v
 		}
 		fmt.Fprintf(a.err, "updated %s: %s added, %d removed%s\n", render.OnOneLine(s.Baseline), render.Plural(change.Added, "finding"), change.Removed, migrated)
 	}
-	if _, isCode := errors.AsType[exit](code); failure != nil && (isCode || code == nil) {
-		return failure
-	}
-	return errors.Join(code, failure)
+	return errors.Join(err, failure)
 }
 
 // searchError prints the failure of a worker process, which makes the search inconclusive. Other
@@ -166,7 +190,8 @@ func (a *app) publishSearch(s *explore.Session, result *explore.SessionResult, v
 func (a *app) searchError(err error) error {
 	if _, ok := errors.AsType[faults.WorkerError](err); ok {
 		a.fail(err)
-		return exit(exitInconclusive)
+		a.record.Set(wholeCommand, verdict.Unreliable, err.Error())
+		return nil
 	}
 	return err
 }

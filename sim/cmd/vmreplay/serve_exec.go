@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"golang.org/x/term"
+
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // runAgainstCluster runs the command with KUBECONFIG set. Its envtest suites use that cluster
@@ -22,7 +24,7 @@ func (a *app) runAgainstCluster(ctx context.Context, kubeconfig string, f *serve
 	return a.execCommand(ctx, f.command, append(env, "USE_EXISTING_CLUSTER=true"))
 }
 
-// execCommand runs a command and returns its exit code as an exit error.
+// execCommand runs a command and relays its exit code.
 func (a *app) execCommand(ctx context.Context, command, env []string) error {
 	c := exec.CommandContext(ctx, command[0], command[1:]...)
 	c.Env = env
@@ -50,8 +52,10 @@ func (a *app) execCommand(ctx context.Context, command, env []string) error {
 	if !ok {
 		return err
 	}
+	code := failed.ExitCode()
 	if status, ok := failed.Sys().(syscall.WaitStatus); ok && status.Signaled() {
-		return exit(128 + int(status.Signal())) // the convention of shells
+		code = verdict.Signaled(int(status.Signal())).Int()
 	}
-	return exit(failed.ExitCode())
+	a.relay(code)
+	return nil
 }

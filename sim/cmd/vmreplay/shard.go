@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // jobIndexVariable holds the index of a pod of an Indexed Job, from 0.
@@ -37,7 +38,7 @@ func parseShard(s string) (i, n int, err error) {
 }
 
 // resultFlags are the flags of try that concern its result. In a sharded search, merge takes them.
-var resultFlags = []string{"baseline", "update-baseline", "keep", "report", "coverprofile", "min-coverage", "write", "upgrade-from"}
+var resultFlags = []string{"baseline", "update-baseline", "keep", "save", "report", "coverprofile", "min-coverage", "write", "upgrade-from"}
 
 // tryShard runs one part of a search.
 func (a *app) tryShard(c *cobra.Command, o *pipeline.Options, shard string) error {
@@ -69,10 +70,15 @@ func (a *app) tryShard(c *cobra.Command, o *pipeline.Options, shard string) erro
 	}
 	ctx, stop := a.untilSignal()
 	defer stop()
+	part := verdict.Item{Kind: verdict.Search, Name: fmt.Sprintf("shard %d/%d", index, count)}
+	a.record.Plan(part)
 	finished, err := command.TryShard(ctx, o, index, count)
-	if err != nil || finished {
+	if err != nil {
 		return a.searchError(err)
 	}
-	fmt.Fprintln(a.err, "interrupted: the same command continues the shard")
-	return exit(exitInconclusive)
+	if !finished {
+		return a.interrupted("the same command continues the shard")
+	}
+	a.record.Set(part, verdict.Passed, "")
+	return nil
 }

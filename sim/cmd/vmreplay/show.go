@@ -66,7 +66,8 @@ printed, it repeats that run, and prints the steps of the first failed test or o
 			if err != nil {
 				return err
 			}
-			return exitFor(replay.VerdictOf(results))
+			replay.RecordResults(&a.record, result)
+			return nil
 		},
 	}
 	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // A response is what the process does at its first signal. The second signal always ends it at once.
@@ -82,13 +83,13 @@ func (a *app) guardProcess() {
 		a.scratch.Remove()
 		if overdue {
 			fmt.Fprintln(a.stderr, "\ninterrupted: the command did not stop in time, so its results are only those above")
-			os.Exit(exitInconclusive)
+			os.Exit(verdict.Unfinished.Code().Int())
 		}
 		// A shell ends its script only if the command has died of the signal.
 		signal.Reset(first)
 		_ = syscall.Kill(os.Getpid(), first.(syscall.Signal))
 		time.Sleep(100 * time.Millisecond) // the process was started with this signal ignored
-		os.Exit(128 + int(first.(syscall.Signal)))
+		os.Exit(verdict.Signaled(int(first.(syscall.Signal))).Int())
 	}()
 }
 

@@ -134,7 +134,7 @@ func parseDate(text string, now time.Time) (time.Time, error) {
 func (a *app) testHelpers() []*cobra.Command {
 	helper := func(name string, run func(ctx context.Context, args []string) (int, error)) *cobra.Command {
 		return &cobra.Command{Use: name, Hidden: true, DisableFlagParsing: true, Args: cobra.MinimumNArgs(1), RunE: func(_ *cobra.Command, args []string) error {
-			return a.exitWith(func(ctx context.Context) (int, error) { return run(ctx, args) })
+			return a.relayExit(func(ctx context.Context) (int, error) { return run(ctx, args) })
 		}}
 	}
 	return []*cobra.Command{
@@ -152,16 +152,16 @@ func (a *app) streams() gotest.Streams {
 	return gotest.Streams{Stdout: a.out.(*output).Writer, Stderr: a.err, BuildProgress: newBuildMeter(a.err)}
 }
 
-// exitWith calls run with a context that a signal ends, and turns its exit code into an error.
-func (a *app) exitWith(run func(context.Context) (int, error)) error {
+// relayExit calls run with a context that a signal ends, and relays its exit code.
+func (a *app) relayExit(run func(context.Context) (int, error)) error {
 	ctx, release := a.untilSignal()
 	defer release()
 	code, err := run(ctx)
 	switch {
 	case errors.Is(err, context.Canceled):
-		return exit(exitInconclusive)
-	case err == nil && code != exitOK:
-		return exit(code)
+		return a.stopped("interrupted")
+	case err == nil:
+		a.relay(code)
 	}
 	return err
 }

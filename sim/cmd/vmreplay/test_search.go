@@ -106,7 +106,7 @@ func (a *app) testSuites(f *pflag.FlagSet, o gotest.Options, s *suiteFlags) (err
 	if o.Save = s.save; s.format != searchFormats[0].name { // a program reads standard output
 		o.Stdout = o.Stderr
 	}
-	return a.exitWith(func(ctx context.Context) (int, error) {
+	return a.relayExit(func(ctx context.Context) (int, error) {
 		var out *gotest.SearchOutcome
 		switch {
 		case s.searches():
@@ -122,7 +122,7 @@ func (a *app) testSuites(f *pflag.FlagSet, o gotest.Options, s *suiteFlags) (err
 		if err != nil {
 			return 0, err
 		}
-		return exitOK, a.publishSuites(&s.session, out, s.format, ctx.Err() != nil)
+		return 0, a.publishSuites(&s.session, out, s.format, ctx.Err() != nil)
 	})
 }
 
@@ -137,5 +137,5 @@ func (a *app) publishSuites(s *explore.Session, out *gotest.SearchOutcome, forma
 			return err
 		}
 	}
-	return a.publishSearch(s, &out.SessionResult, out.Verdict(), interrupted, write)
+	return a.publishSearch(s, &out.SessionResult, out.Record(), interrupted, write)
 }

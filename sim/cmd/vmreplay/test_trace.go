@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
@@ -46,7 +47,7 @@ func (a *app) takesTrace(c *cobra.Command, s *scenario.Selection, flags []string
 		}
 		err = run(test, a.suiteBuild(s))
 		if errors.Is(err, context.Canceled) {
-			return exit(exitInconclusive)
+			return a.stopped("interrupted")
 		}
 		return err
 	}
@@ -79,7 +80,8 @@ func (a *app) showTest(test *plainrun.ChosenTest, build gotest.Options, o timeli
 			return err
 		}
 	}
-	return exitFor(replay.VerdictOf([]report.Result{test.Result(v)}))
+	replay.RecordResults(&a.record, test.Result(v))
+	return nil
 }
 
 // printTest leaves out the message of a failure, with which the timeline ends.
@@ -99,6 +101,12 @@ func (a *app) runTests(ctx context.Context, o gotest.Options, reports *replay.Re
 		return code, err
 	}
 	a.onSignal(finish)
-	unwritten := a.conclude(reports, runs, replay.Passed, func() error { return nil }) // the summary has the verdict
+	record := verdict.NewRecord()
+	for _, result := range []verdict.Result{verdict.Passed, verdict.Failed, verdict.Rejected, verdict.Unfinished} {
+		if result.Code().Int() == code {
+			record.Set(verdict.Item{Kind: verdict.Command, Name: "go test"}, result, "")
+		}
+	}
+	unwritten := a.conclude(reports, runs, record, func() error { return nil }) // the summary has the verdict
 	return code, errors.Join(err, unwritten)
 }

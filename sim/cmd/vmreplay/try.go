@@ -26,8 +26,8 @@ request that its roles deny.
 
 If a kind stays blocked, try asks a question and prints the lines to put into vmreplay.yaml.
 After vmreplay init, it also replays the saved findings and searches your own scenarios.
-Only --write changes the repository. Arguments after "--" are passed to the operator.
-See docs/start/try.md, and docs/guides/ci.md#sharding for --shard and bundles.
+Only --save and --write change the repository. Arguments after "--" are passed to the
+operator. See docs/start/try.md, and docs/guides/ci.md#sharding for --shard and bundles.
 
 ` + searchExitCodes + coverageExitCodes
 
@@ -41,7 +41,7 @@ func (a *app) tryCommand() *cobra.Command {
 		Short: "find bugs in an operator's repository, without any configuration",
 		Long:  tryHelp,
 		Example: `  vmreplay try
-  vmreplay try ~/widget-operator --main cmd/manager --keep vmreplay
+  vmreplay try ~/widget-operator --main cmd/manager --save
   vmreplay try --kind ScheduledBackup -- --provider=fake
   vmreplay try --baseline vmreplay/baseline.yaml --format summary`,
 	}
@@ -55,6 +55,7 @@ func (a *app) tryCommand() *cobra.Command {
 		return a.searchOperator(c, o, format, command.Try)
 	})
 	c.Flags().StringVar(&shard, "shard", "", shardUsage)
+	saveFlag(c, o.Search)
 	scenarioFlag(c, o)
 	tryResultFlags(c, o)
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")

@@ -34,7 +34,5 @@ func verifyScenarios(ctx context.Context, p *pipeline.Pipeline) ([]report.Result
 	}
 	defer planned.Close()
 	r := &replay.PlanRunner{T: p.Options.Search.T, Seed: 1, Repeat: 1, Jobs: p.Loop.Jobs, Strict: true}
-	return slices.DeleteFunc(page.Results(r.RunUntil(ctx, planned.Cases)), func(result report.Result) bool {
-		return replay.VerdictOf([]report.Result{result}) == replay.Passed
-	}), nil
+	return slices.DeleteFunc(page.Results(r.RunUntil(ctx, planned.Cases)), report.Result.AsExpected), nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // A ReproduceResult is an outcome with the reports of the searched scenarios.
@@ -20,5 +21,17 @@ type ReproduceResult struct {
 func concludeReproduction(ctx context.Context, s *directed.LogSearch, reports *explore.SessionResult, expired bool, sections ...render.Section) *ReproduceResult {
 	reports.Summary = finding.Summarize(reports.Reports)
 	reports.Summary.Stopped = explore.StoppedBy(ctx.Err() != nil, expired)
-	return &ReproduceResult{reports, s.Conclude(ctx, reports.Summary, expired, sections...)}
+	outcome := s.Conclude(ctx, reports.Summary, expired, sections...)
+	recordReproduction(&reports.Planned, outcome)
+	return &ReproduceResult{reports, outcome}
+}
+
+// recordReproduction records the search for a report. "Not reproduced" is a result only if some run has come to its end.
+func recordReproduction(record *verdict.Record, outcome directed.Reproduction) {
+	item := verdict.Item{Kind: verdict.Search, Name: "the report"}
+	if outcome.Verdict != directed.Reproduced && outcome.Nearest == nil {
+		record.Set(item, verdict.Unfinished, "no run came to its end, so the report was not compared with any")
+		return
+	}
+	record.Set(item, verdict.Passed, "")
 }

@@ -57,6 +57,7 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.ShardJournals
 	p.Permissions.ReportUnused()
 	p.Usage.Report()
 	sum.Summarize(result)
+	pipeline.RecordDemands(p, result)
 	return result, nil
 }
 

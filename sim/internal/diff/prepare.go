@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // install builds both revisions, with the installation with which the working tree gets furthest.
@@ -186,8 +186,9 @@ func (c *OperatorPair) withoutStart() *DiffResult {
 		gap.Text, gap.Next = "the operator starts only on the base", "correct the change, or the installation if the operator needs more; otherwise "+gap.Next
 	}
 	c.Sheet.Unblock = gap.Next
-	if r.AddGap(gap); baseStarts {
-		r.Shortfall, r.Summary.Nothing = replay.Failed, "the change keeps the operator from starting"
+	r.AddGap(gap)
+	if baseStarts {
+		r.object(SearchOfChange, verdict.Failed, "the change keeps the operator from starting")
 	}
 	r.Unsaved = c.Head.CloseJournals(true)
 	return r

@@ -4,7 +4,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // withdrawQuestions leaves the asker only the questions that block the change, so that no next step refers to another. The
@@ -21,7 +21,7 @@ func (c *OperatorPair) withdrawQuestions(r *DiffResult) {
 		return
 	}
 	blocking, others := asker.About(kinds...)
-	if len(blocking) == 0 && r.Shortfall == replay.Inconclusive { // any answer may give a verdict
+	if len(blocking) == 0 && r.Planned.Result() == verdict.Unfinished { // any answer may give a verdict
 		return
 	}
 	asker.Asked = blocking

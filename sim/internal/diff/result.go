@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // The labels of the sections of a comparison's summary.
@@ -35,8 +35,23 @@ func Unsearched(sheet *effect.Sheet, base revision.Revision) *DiffResult {
 func (r *DiffResult) AddGap(gap effect.Gap) {
 	r.Sheet.Gaps = append(r.Sheet.Gaps, gap)
 	if !comparesEveryFunction(r.Sheet) {
-		r.Shortfall, r.Summary.Nothing = replay.Inconclusive, "no verdict: nothing was searched"
+		r.object(SearchOfChange, verdict.Unfinished, "no verdict: nothing was searched")
+		return
 	}
+	r.Planned.Set(SearchOfChange, verdict.Passed, "")
+}
+
+// The items of a comparison's record, beside its scenarios and findings.
+var (
+	// SearchOfChange is the search of the changed code with generated cases.
+	SearchOfChange = verdict.Item{Kind: verdict.Search, Name: "the changed code"}
+	someUpgrade    = verdict.Item{Kind: verdict.Requirement, Name: "an upgrade runs"}
+)
+
+// object records an item that has not passed, and says so in the headline.
+func (r *DiffResult) object(item verdict.Item, result verdict.Result, headline string) {
+	r.Planned.Set(item, result, headline)
+	r.Summary.Nothing = headline
 }
 
 func comparesEveryFunction(sheet *effect.Sheet) bool {
@@ -93,9 +108,10 @@ func (c *OperatorPair) result(takeovers int, fixed []*finding.Finding) *DiffResu
 			Text: "no behaviour was compared in the search", Next: "add a sample that both revisions accept, or give --for more time",
 		})
 	}
-	if takeovers == 0 && !p.Scope.Interrupted() && r.Shortfall == replay.Passed {
-		r.Shortfall, r.Summary.Nothing = replay.Inconclusive, "no verdict: no upgrade could run"
+	if takeovers == 0 && !p.Scope.Interrupted() && r.Planned.Passed() {
+		r.object(someUpgrade, verdict.Unfinished, "no verdict: no upgrade could run")
 	}
+	r.Planned.Set(SearchOfChange, verdict.Passed, "")
 	c.suggest(r, sum.Unblock())
 	return r
 }
@@ -135,7 +151,7 @@ func (c *OperatorPair) suggest(r *DiffResult, unblock string) {
 			s.SuggestReplay(true)
 		}
 		s.Next = append(s.Next, fmt.Sprintf("to accept what you intend, end a commit message with \"%s: ID\", or pass --accept ID", finding.AcceptTrailer))
-	case c.tracker.isAnswered() && r.Shortfall == replay.Passed:
+	case c.tracker.isAnswered() && r.Planned.Passed():
 	case unblock != "":
 		s.Next = []string{unblock}
 	case c.Head.Clock.Expired:

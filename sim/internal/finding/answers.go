@@ -52,7 +52,7 @@ func (r *Report) Answers(f *Finding, checks []report.Check, baseline string) *re
 	}
 	say(&a.Since, fmt.Sprintf("It occurred in %d of %d schedules.", f.Runs, r.Schedules.Total()))
 	if f.File == "" {
-		say(&a.Change, "To test a fix, search with --out DIR, which saves a scenario that replays this schedule.")
+		say(&a.Change, "To test a fix, search with --save, which keeps a scenario that replays this schedule.")
 	}
 	say(&a.Change, "To accept the finding, search with --update-baseline, or add this entry under causes in the baseline file:",
 		fmt.Sprintf("- {id: %q, scenario: %s, budget: %d, depth: %d, reason: %s, owner: %s}", f.ID, r.Scenario, r.BudgetFor(f), r.Depth, blankReason, blankOwner))

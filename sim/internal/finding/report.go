@@ -74,6 +74,16 @@ type Report struct {
 	Gone      []Known     `json:"gone,omitempty"`
 	Missed    []Known     `json:"missed,omitempty"`
 	NoVerdict []NoVerdict `json:"noVerdict"`
+	// Objections say why the exit code of the command was not 0. Only the first report has them.
+	Objections []Objection `json:"objections,omitempty"`
+}
+
+// An Objection is planned work that has not passed, such as a new finding or a minimum of coverage.
+type Objection struct {
+	Kind   string `json:"kind"`
+	Name   string `json:"name"`
+	Result string `json:"result"`
+	Reason string `json:"reason"`
 }
 
 // PhaseCounts holds the number of schedules that ran, by phase.

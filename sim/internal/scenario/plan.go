@@ -37,8 +37,24 @@ type Plan struct {
 	Cases   []PlannedRun
 	Subject *tree.Subject // nil for built-in controllers
 	Cast    tree.Cast     // the source trees of --real
+	// LeftOut are the selected scenarios without a case, for example because their controller lacks the variant.
+	LeftOut []*run.Story
 
 	shared bool // Subject belongs to a SharedTree
+}
+
+// noteLeftOut sets LeftOut.
+func (p *Plan) noteLeftOut(selected []*run.Story) {
+	p.LeftOut = nil
+	planned := map[string]bool{}
+	for _, c := range p.Cases {
+		planned[c.Scenario.Pos.File] = true
+	}
+	for _, sc := range selected {
+		if !planned[sc.Pos.File] {
+			p.LeftOut = append(p.LeftOut, sc)
+		}
+	}
 }
 
 // SourceKey returns a string that changes whenever one of the plan's source trees does.

@@ -108,6 +108,7 @@ func (s *Selection) Plan(paths []string) (*Plan, error) {
 	if len(p.Cases) == 0 {
 		return nil, s.noMatch(loaded)
 	}
+	p.noteLeftOut(scenarios)
 	return p, nil
 }
 
@@ -140,7 +141,9 @@ func (s *Selection) planTree(scenarios []*run.Story) (p *Plan, err error) {
 	if subject.Warning != "" {
 		s.Trees.warn("%s", subject.Warning)
 	}
-	return &Plan{Cases: cases, Subject: subject, shared: s.Trees.Shared != nil}, err
+	p = &Plan{Cases: cases, Subject: subject, shared: s.Trees.Shared != nil}
+	p.noteLeftOut(scenarios)
+	return p, err
 }
 
 // Filter returns the scenarios that match Controller and Label. It fails if none does.

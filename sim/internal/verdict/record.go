@@ -1,6 +1,7 @@
 package verdict
 
-// A Record holds what a command has planned, and the result of each item. A nil Record has no items.
+// A Record holds what a command has planned, and the result of each item. The zero Record is empty, and
+// a nil Record has no items either.
 type Record struct {
 	entries []Entry
 	index   map[Item]int
@@ -20,13 +21,16 @@ type Entry struct {
 
 // NewRecord returns a record that plans some items.
 func NewRecord(items ...Item) *Record {
-	r := &Record{index: map[Item]int{}}
+	r := &Record{}
 	r.Plan(items...)
 	return r
 }
 
 // Plan adds items that must pass. An item that is planned already keeps its result.
 func (r *Record) Plan(items ...Item) {
+	if r.index == nil {
+		r.index = map[Item]int{}
+	}
 	for _, item := range items {
 		if _, isPlanned := r.index[item]; !isPlanned {
 			r.index[item] = len(r.entries)

@@ -31,8 +31,9 @@ import (
 type Checkout struct {
 	// Paths are the scenario files and folders.
 	Paths []string
-	// Unrated reports that some scenarios are the pack's, which do not say what this revision is expected to fail.
-	Unrated bool
+	// Unrated is the folder of the pack's scenarios if some of them are among Paths, and do not say what this revision is
+	// expected to fail. Otherwise it is "".
+	Unrated string
 	held    []io.Closer
 }
 
@@ -105,7 +106,10 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 		return nil, err
 	}
 	s.Trees.Dir, s.Trees.File = scenario.OperatorTree, filepath.Join(folder, setup.TreesFile)
-	c.Paths, c.Unrated = nil, usesPack && !withVerdicts
+	c.Paths = nil
+	if usesPack && !withVerdicts {
+		c.Unrated = workspace.ScenariosIn(folder)
+	}
 	for _, arg := range args {
 		if ofPack(arg) {
 			arg = filepath.Join(workspace.ScenariosIn(folder), arg+".yaml")

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -21,8 +22,9 @@ type Proof struct {
 	Proven    bool           `json:"proven"`
 	Scenarios []ScenarioPair `json:"scenarios"`
 	// Runs are the runs on the working tree, for the report files. A run that proves nothing is unexpected.
-	Runs    []page.Run     `json:"-"`
-	Verdict replay.Verdict `json:"-"`
+	Runs []page.Run `json:"-"`
+	// Record passes if each scenario is proven.
+	Record *verdict.Record `json:"-"`
 
 	baseName string
 	gaps     []string
@@ -67,7 +69,7 @@ func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error
 	if err != nil {
 		return nil, err
 	}
-	proof := &Proof{Base: c.Base.Commit, baseName: c.Base.String(), gaps: p.files.Gaps()}
+	proof := &Proof{Base: c.Base.Commit, baseName: c.Base.String(), gaps: p.files.Gaps(), Record: verdict.NewRecord()}
 	for i := range p.head.cases {
 		after, err := p.head.run(i, c.Search.Seed)
 		if err != nil {
@@ -97,20 +99,22 @@ func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error
 		t := ScenarioPair{Scenario: nameOf(path), Path: path, Outcome: notRun, OnBase: []FailedScenario{}, Here: []FailedScenario{}}
 		proof.add(t, page.Run{Result: report.Result{Scenario: t.Scenario, Verdict: report.Fail}})
 	}
-	proof.Proven = proof.Verdict == replay.Passed
+	proof.Proven = proof.Record.Passed()
 	return proof, nil
 }
 
 func (p *Proof) add(t ScenarioPair, run page.Run) {
 	t.Message = explanations[t.Outcome]
 	run.Path, run.Replay, run.Expected, run.Unexpected = t.Path, t.Replay, report.Pass, t.Message
+	item := replay.ItemOf(run.Result)
 	switch t.Outcome {
 	case proven:
 		run.Unexpected = ""
+		p.Record.Set(item, verdict.Passed, "")
 	case noVerdict, untraced:
-		p.Verdict = replay.Inconclusive
+		p.Record.Set(item, verdict.Unreliable, t.Message)
 	default:
-		p.Verdict = max(p.Verdict, replay.Failed)
+		p.Record.Set(item, verdict.Failed, t.Message)
 	}
 	p.Scenarios, p.Runs = append(p.Scenarios, t), append(p.Runs, run)
 }

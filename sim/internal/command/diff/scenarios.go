@@ -21,6 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -74,6 +75,7 @@ func (c *comparison) run(ctx context.Context, paths []string) error {
 		return err
 	}
 	c.pair = p
+	c.Planned.Add(replay.Plan(p.head.cases))
 	return new(loop.Loop).Do(ctx, func(t *loop.T) {
 		for i := 0; i < len(p.head.cases) && !t.Stopped(); i++ {
 			t.Check(c.compare(t, i))
@@ -111,6 +113,7 @@ func (c *comparison) addVerdict(of *scenario.PlannedRun, both replays) {
 	about := explore.SingleRun(name, c.path(of), of.Variant, c.change.Search.Seed)
 	about.Findings = []finding.Finding{}
 	c.Reports = append(c.Reports, about)
+	c.Planned.Set(replay.PlannedItem(of.Scenario, of.Variant), verdict.Passed, "") // the report has its failures
 
 	failed := slices.DeleteFunc(slices.Clone(after.Checks), func(k check.Result) bool { return k.OK })
 	broken := slices.IndexFunc(failed, func(k check.Result) bool {
@@ -163,6 +166,7 @@ func (c *comparison) report(about *finding.Report, of *scenario.PlannedRun, head
 	}
 	if f.Known == nil {
 		c.unaccepted++
+		c.Planned.Set(verdict.Item{Kind: verdict.Finding, Name: f.ID}, verdict.Failed, f.Summary()) // whatever --fail-on says
 	}
 	about.Schedules.Red, about.Findings = 1, append(about.Findings, *f)
 	run := session.Reports.Replayed(head)
@@ -182,6 +186,7 @@ func (c *comparison) alone() *diff.DiffResult {
 
 // addTo adds the outcomes of the scenarios to a result, and announces their findings.
 func (c *comparison) addTo(r *diff.DiffResult) {
+	r.Planned.Add(&c.Planned)
 	if len(c.Reports)+len(c.leftOut) == 0 {
 		return
 	}
@@ -196,7 +201,6 @@ func (c *comparison) addTo(r *diff.DiffResult) {
 	s.Searches, s.Findings, s.Scenarios, s.Schedules = all.Searches, all.Findings, all.Scenarios, all.Schedules
 	s.Sections = append(s.Sections, c.sections()...)
 	if c.unaccepted > 0 {
-		r.Shortfall = replay.Failed
 		s.Remarks = slices.Insert(s.Remarks, 0, fmt.Sprintf("%d of the project's %s failed", c.unaccepted, render.Plural(len(c.Reports), "scenario")))
 		s.Next = slices.Insert(s.Next, 0, "make the failing scenarios pass; if the new behaviour is intended, edit them, or run vmreplay init for those that it recorded")
 	}

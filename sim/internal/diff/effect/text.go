@@ -171,7 +171,7 @@ func (r *ChangeReport) nextSteps() (steps []string) {
 		add("make the new and edited tests pass")
 	}
 	if len(r.Examples) > 0 {
-		add("check that you intend the differences above; --save FOLDER keeps them as scenarios")
+		add("check that you intend the differences above; --save keeps them as scenarios")
 	}
 	open := slices.Concat(r.with(NotRun), r.with(NoDifference), r.with(NotCompared))
 	for _, f := range open {

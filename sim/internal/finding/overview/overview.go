@@ -10,6 +10,8 @@ type PageSearch struct {
 	Stopped string
 	// Nothing, if set, replaces the headline of a search without findings, and says what the search has missed.
 	Nothing string
+	// Objections say why the command has not passed, apart from its findings and its inconclusive runs.
+	Objections []string
 	// Findings are ordered by rank, the worst first.
 	Findings []PageFinding
 	// Coverage is nil if the statements of the code under test were not counted.

@@ -63,6 +63,7 @@ func openCopy(p *Pipeline, b *Base) (*Pipeline, error) {
 	settings := *p.Options.Search
 	settings.Out, settings.Resume, settings.Reports.Files = "", false, nil
 	settings.Baseline, settings.Options.Baseline = "", nil
+	settings.Saves = false
 	o := &Options{Dir: dir, Choice: p.Subject.Choice, RBAC: p.Options.RBAC, Search: &settings, BuildProgress: p.Subject.Progress}
 	if main := p.Subject.Operator.Programs[0].Dir; o.Choice.Main != "" || discover.IsProgram(filepath.Join(dir, main)) {
 		o.Choice.Main = main

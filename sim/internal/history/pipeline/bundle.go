@@ -20,6 +20,9 @@ func (o *Options) OpenBundle() (release func(), _ error) {
 	if o.Write {
 		return nil, errors.New("--write: expected a checkout to write to, found a bundle")
 	}
+	if o.Search.Saves {
+		return nil, errors.New("--save: expected a checkout to write to, found a bundle: name a folder with --out instead")
+	}
 	b, release, err := bundle.Open(o.Dir)
 	if err != nil {
 		return nil, err

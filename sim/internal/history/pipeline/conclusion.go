@@ -9,10 +9,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // A Conclusion gathers the findings of a pipeline's search, and says how far the user can trust their absence.
@@ -59,7 +59,7 @@ func (s *Conclusion) Summarize(result *explore.SessionResult) {
 	if s.Stubs.MissingCapabilities().Contains(capability.QueueTracing) {
 		summary.Remarks = append(summary.Remarks, "back-off could not be tested")
 	}
-	result.Shortfall, _ = s.shortfall()
+	s.recordCoverage(&result.Planned)
 	summary.Condensed = s.gaps(len(summary.Findings) > 0)
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.Settings.UpdateBaseline {
 		summary.Next = []string{s.stepWithoutNewFindings(summary)}
@@ -85,11 +85,11 @@ func (s *Conclusion) suggestKeep(result *explore.SessionResult) {
 	if s.Folders.Found != "" || !slices.ContainsFunc(result.Reports, hasUnkeptFinding) {
 		return
 	}
-	folder := "vmreplay"
-	if s.Subject.Project.Findings != "" {
-		folder = s.Subject.Home
+	flag := "--save"
+	if bundle.Containing(s.Subject.Operator.Dir) != nil { // there is no checkout to write to
+		flag = "--out DIR"
 	}
-	result.Summary.Next = append(result.Summary.Next, "add --keep "+report.Quote(folder)+" to keep each finding as a regression test")
+	result.Summary.Next = append(result.Summary.Next, "add "+flag+" to keep each finding as a regression test")
 }
 
 // suggestKeptTest adds the command that runs the kept findings to the summary, if vmreplay run alone does not start

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
@@ -44,18 +44,31 @@ func (s *Conclusion) exercised() bool {
 	return report.Exercised() || s.Coverage.Own && report.Covered > 0
 }
 
-// shortfall returns the verdict that the coverage alone gives, and why if it is not Passed.
-func (s *Conclusion) shortfall() (verdict replay.Verdict, why string) {
+// recordCoverage records whether the runs have exercised enough of the operator.
+func (s *Conclusion) recordCoverage(record *verdict.Record) {
+	item := verdict.Item{Kind: verdict.Requirement, Name: "some kind is exercised"}
+	if s.options.Cover.Minimum != nil {
+		item.Name = "--min-coverage"
+	}
+	if s.Scope.Interrupted() { // the coverage is that of a part, and the command records the interrupt
+		return
+	}
+	result, why := s.judgeCoverage()
+	record.Set(item, result, why)
+}
+
+// judgeCoverage returns the result that the coverage alone gives, and why if it is not Passed.
+func (s *Conclusion) judgeCoverage() (result verdict.Result, why string) {
 	switch least, percent := s.options.Cover.Minimum, s.Covered().Percent(); {
 	case s.Scope.Interrupted(): // the command says that its results are incomplete
 	case least == nil && !s.exercised() && s.Clock.Expired && lacksTime(s.Covered().Kinds):
-		return replay.Inconclusive, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
+		return verdict.Unfinished, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
 	case least != nil && percent < *least:
-		return replay.Failed, fmt.Sprintf("--min-coverage: expected at least %v%% of the reconcile statements to run, found %v%%", *least, math.Floor(10*percent)/10)
+		return verdict.Failed, fmt.Sprintf("--min-coverage: expected at least %v%% of the reconcile statements to run, found %v%%", *least, math.Floor(10*percent)/10)
 	case least == nil && !s.exercised():
-		return replay.Inconclusive, "no kind was exercised, so this is not a pass; --min-coverage sets a threshold instead"
+		return verdict.Unfinished, "no kind was exercised, so this is not a pass; --min-coverage sets a threshold instead"
 	}
-	return replay.Passed, ""
+	return verdict.Passed, ""
 }
 
 // lacksTime reports whether a longer search might exercise a kind. More time does not help a sample that has run and
@@ -136,7 +149,7 @@ func (s *Conclusion) CoverageSections(blockers bool) []render.Section {
 		blocked.Role = render.Background
 		all = append(all, blocked)
 	}
-	if _, why := s.shortfall(); why != "" {
+	if _, why := s.judgeCoverage(); why != "" {
 		all = append(all, render.NewSection(render.Short, why))
 	}
 	return all

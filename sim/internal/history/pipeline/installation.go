@@ -150,6 +150,7 @@ func (p installer) attemptInstallation(choice discover.Options, like *discover.S
 	options, settings, role := *p.Options, *p.Options.Search, p.role
 	options.Choice, options.Search = choice, &settings
 	options.Keep, settings.Out, role.InitFolder = "", "", ""
+	settings.Saves = false
 	options.Write = p.Subject.Storing // it must not start from the choices that this search replaces
 	options.OnNotice, options.OnFinding = nil, nil
 	trial, err := Open(p.Scope.Context(), &options, role)

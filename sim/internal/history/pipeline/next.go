@@ -6,7 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -59,7 +59,7 @@ func (s *Conclusion) Unblock() string {
 			return "put a working " + k.Name + " in config/samples, with the objects that it needs"
 		}
 	}
-	if verdict, _ := s.shortfall(); verdict == replay.Passed {
+	if result, _ := s.judgeCoverage(); result == verdict.Passed {
 		return ""
 	}
 	if len(covered.Blockers) > 0 {

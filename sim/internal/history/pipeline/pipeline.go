@@ -34,6 +34,8 @@ type Pipeline struct {
 	Pack         *campaign.PackScenarios
 
 	role Role
+	// takeovers counts the runs that have tested the upgrade from a release.
+	takeovers int
 }
 
 // A Role says what a command needs a pipeline for. The zero value is the role of try.
@@ -107,6 +109,11 @@ func (p *Pipeline) openSubject() error {
 	}
 	if err := p.Folders.Choose(o.Keep, o.Search.Out, initFolder); err != nil {
 		return err
+	}
+	if o.Search.Saves {
+		if err := p.Folders.ChooseUsual(); err != nil {
+			return err
+		}
 	}
 	if err := subject.ApplyProject(p.Folders.Keep); err != nil {
 		return err

@@ -118,6 +118,7 @@ func (r *ReleaseTest) Test(t *loop.T) {
 // Conclude says what has been tested, and closes the release.
 func (r *ReleaseTest) Conclude() {
 	defer r.Close()
+	r.head.takeovers = r.takeovers
 	switch log, release := r.head.Log, r.Copy.Revision; {
 	case r.err != nil:
 		reportFailure(r.head, release, r.err)

@@ -33,7 +33,9 @@ func (w *Folders) exportCRDs() ([]string, error) {
 	if w.crds.n == len(kinds) {
 		return w.crds.paths, nil
 	}
-	inProject := w.Keep != "" && (w.Subject.Installing || w.Subject.Tree != nil) && !hasHomonyms(kinds)
+	isLasting := w.Keep != "" || w.isUsual
+	hasProject := w.Subject.Installing || w.Subject.Tree != nil
+	inProject := isLasting && hasProject && !hasHomonyms(kinds)
 	whole := filepath.Join(w.support, history.CRDFile)
 	if was, _ := generated.AuthorOf(whole); !inProject || was == generated.Generated { // findings of an earlier --keep use the copy
 		if err := w.exportKinds(whole, kinds); err != nil {

@@ -52,6 +52,8 @@ type Folders struct {
 	// support receives the CRDs and the trees file that saved scenarios and findings need. It may be "".
 	support string
 	crds    crdLayout
+	// isUsual reports that Found is the project's usual folder, although Keep is "".
+	isUsual bool
 }
 
 // Choose decides where files are saved, and checks that they can be. keep and out are the values of --keep and
@@ -86,6 +88,22 @@ func (w *Folders) Choose(keep, out, initFolder string) error {
 	}
 	if out != "" {
 		w.support, w.Found = cmp.Or(w.Keep, filepath.Join(out, supportFolder)), out
+	}
+	return nil
+}
+
+// ChooseUsual makes the findings go to the project's folder of findings, or to the folder that init would make it. Call it after
+// Choose. It saves no scenario, so that those which init has recorded stay as they are.
+func (w *Folders) ChooseUsual() error {
+	s := w.Subject
+	w.Found = s.Project.Findings
+	if s.Home == "" {
+		w.Found = userfile.Relative(filepath.Join(s.Operator.Dir, filepath.Dir(scenario.DefaultScenarios), foundFolder))
+	}
+	w.support = filepath.Join(w.Found, supportFolder)
+	w.isUsual = true
+	if err := wholefile.CheckFolder(w.Found); err != nil {
+		return fmt.Errorf("--save: %w", err)
 	}
 	return nil
 }

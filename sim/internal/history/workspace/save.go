@@ -69,6 +69,7 @@ func (w *Folders) Cache(f *finding.Finding, save func(*Folders) error) {
 	explore.Cache(f, w.Subject.Operator.Dir, func(dir string) (scenario.Record, error) {
 		cached := *w
 		cached.Found, cached.support, cached.crds = dir, filepath.Join(dir, supportFolder), crdLayout{}
+		cached.isUsual = false
 		err := save(&cached)
 		return cached.recordOf(f.File), err
 	})

@@ -12,7 +12,6 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -20,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
@@ -50,7 +50,9 @@ type Session struct {
 	// Histories is how many other histories of each object run without faults. The Strategy applies it.
 	Histories int
 	// Out is the folder for findings and journals. If it is "", findings are saved in the user's cache.
-	Out    string
+	Out string
+	// Saves keeps the findings in the project's usual folder, which the command then chooses.
+	Saves  bool
 	Resume bool
 	// Baseline is the path of the baseline file, and UpdateBaseline reports that the caller is
 	// going to update it.
@@ -99,9 +101,10 @@ type SessionResult struct {
 	Unsaved error
 	// Summary is what the user reads at the end.
 	Summary *render.Summary
-	// Shortfall is the verdict if the reports pass: Failed if coverage is below the minimum, Inconclusive if
-	// nothing was exercised.
-	Shortfall replay.Verdict
+	// Planned holds the searches and the requirements, such as a minimum of coverage. Session.Judge adds the findings.
+	Planned verdict.Record
+	// Outcome is set by Conclude.
+	Outcome JSONOutcome
 	// BaselineScope is the scope of the entries that an update of the baseline adds.
 	BaselineScope finding.BaselineScope
 
@@ -136,11 +139,15 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 	}
 	result, searched := SessionResult{BaselineScope: finding.PerScenario}, 0
 	for i := range starts {
+		result.Planned.Plan(starts[i].item())
+	}
+	for i := range starts {
 		searched++
 		before := len(result.Reports)
 		if err := strategy.Search(ctx, &starts[i], &result); err != nil {
 			return nil, errors.Join(err, s.Close(false))
 		}
+		result.recordSearch(starts[i].item(), result.Reports[before:])
 		if ctx.Err() != nil || s.Options.First && slices.ContainsFunc(result.Reports[before:], func(r *finding.Report) bool { return r.New() > 0 }) {
 			break
 		}
@@ -162,15 +169,14 @@ func (s *Session) summarize(result *SessionResult, searched []Seed) {
 		summary.Sections = append(summary.Sections, render.Section{Label: render.LabelNotRun, Text: result.missing.Explain()})
 	}
 	result.Summary = summary
-	// A search that was stopped before its first run had ended is no pass.
-	if slices.ContainsFunc(result.Reports, func(r *finding.Report) bool { return r.Interrupted && r.Schedules.Total() == 0 && r.Of == 1 }) {
-		result.Shortfall, summary.Nothing = replay.Inconclusive, "no verdict"
+	if slices.ContainsFunc(result.Reports, endedBeforeFirstRun) {
+		summary.Nothing = noVerdict
 	}
 	if fresh, _, _ := summary.Counts(); fresh == 0 || s.UpdateBaseline {
 		return
 	}
 	if summary.SuggestReplay(searched[0].Tree != nil); s.Out == "" {
-		summary.Next = append(summary.Next, "add --out DIR to keep each finding as a regression test")
+		summary.Next = append(summary.Next, "add --save to keep each finding as a regression test")
 	}
 	if s.Baseline != "" {
 		summary.Next = append(summary.Next, "fix the new findings, or accept them with --update-baseline")
@@ -234,28 +240,6 @@ func (s *Session) SeedOf(start *Seed) uint64 {
 		return *own
 	}
 	return s.Seed
-}
-
-// VerdictOf returns the overall outcome of searches. gate is as Session.FailOn.
-func VerdictOf(reports []*finding.Report, gate consequence.Level) (v replay.Verdict) {
-	for _, r := range reports {
-		switch {
-		case len(r.NoVerdict) > 0:
-			return replay.Inconclusive
-		case slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return fails(r, &f, gate) }):
-			v = replay.Failed
-		}
-	}
-	return v
-}
-
-// fails reports whether a finding of a report is new, not doubtful, and bad enough for a gate.
-func fails(r *finding.Report, f *finding.Finding, gate consequence.Level) bool {
-	reaches := f.Graded().Reaches(gate)
-	if gate == consequence.Regression {
-		reaches = finding.IsGuarded(f) || r.Scenario == ids.UpgradeScenario && f.Graded().Reaches(consequence.WrongStatus)
-	}
-	return f.Known == nil && f.Doubt == "" && reaches
 }
 
 // StoppedBy says for a summary what has ended a search early, or returns "".

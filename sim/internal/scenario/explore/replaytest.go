@@ -12,19 +12,19 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/fixtures"
-
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -59,10 +59,10 @@ type ScenarioTest struct {
 
 // Run rebuilds the test binary with the patched runtime, runs the scenario at path as written,
 // and then searches from it.
-func (t *ScenarioTest) Run(path string) (replay.Verdict, error) {
+func (t *ScenarioTest) Run(path string) (verdict.Result, error) {
 	binary, warning, err := tree.Rebuild(t.Argv[0], t.Log)
 	if err != nil {
-		return replay.Failed, err
+		return verdict.Rejected, err
 	}
 	t.Argv[0] = binary
 	if warning != "" {
@@ -70,15 +70,15 @@ func (t *ScenarioTest) Run(path string) (replay.Verdict, error) {
 	}
 	s, err := t.open(path)
 	if err != nil {
-		return replay.Failed, err
+		return verdict.Rejected, err
 	}
 	defer t.remote.Close()
 	sources, err := s.Simulator().Sources(path)
 	if err != nil {
-		return replay.Failed, err
+		return verdict.Rejected, err
 	}
 	if err := t.listInputs(s, sources[0]); err != nil {
-		return replay.Failed, err
+		return verdict.Rejected, err
 	}
 	isolated := t.ensemble()
 	isolated.Alone = true
@@ -99,14 +99,14 @@ func (t *ScenarioTest) Run(path string) (replay.Verdict, error) {
 	if untraced := run.UntracedChecks(r); len(untraced) > 0 {
 		missing := capability.MissingSet{capability.QueueTracing}
 		fmt.Fprintf(t.Log, "no verdict: %s could not be evaluated, because %s\n", strings.Join(untraced, " and "), missing.Explain())
-		return replay.Inconclusive, nil
+		return verdict.Unreliable, nil
 	}
 	if t.Verbose {
 		t.printLogs(r.Trace)
 	}
 	fmt.Fprintf(t.Log, "as written: %d steps, hash %016x\n", len(r.Trace.Steps), r.Trace.Hash)
 	if t.Budget == 0 || s.Grace > 0 { // a saved finding is only replayed
-		return replay.Passed, nil
+		return verdict.Passed, nil
 	}
 	return t.search(s, sources[0])
 }
@@ -166,10 +166,10 @@ func (t *ScenarioTest) ensemble() *lockstep.Ensemble {
 }
 
 // explain prints why a scenario fails as it is written.
-func (t *ScenarioTest) explain(r *run.Result) (replay.Verdict, error) {
+func (t *ScenarioTest) explain(r *run.Result) (verdict.Result, error) {
 	if t.Verbose {
 		if err := timeline.Print(t.Log, r.Trace, timeline.Options{Notes: true, Fields: true}); err != nil {
-			return replay.Failed, err
+			return verdict.Rejected, err
 		}
 	}
 	scenario := r.Story.Metadata.Name
@@ -177,16 +177,16 @@ func (t *ScenarioTest) explain(r *run.Result) (replay.Verdict, error) {
 		f := render.Inconclusive(scenario, string(r.Status), r.Detail, narrate.AsWritten(r, &check.Result{}, cause.Mark{}).Faults)
 		f.Replay = t.replayCommand(r.Story.Pos.File)
 		fmt.Fprint(t.Log, f.Render(t.layout()))
-		return replay.Inconclusive, nil
+		return verdict.Unreliable, nil
 	}
 	for _, f := range t.findings(r) {
 		fmt.Fprint(t.Log, f.Render(t.layout()))
 	}
-	return replay.Failed, nil
+	return verdict.Failed, nil
 }
 
 // search runs schedules until one fails, and saves that one beside the scenario.
-func (t *ScenarioTest) search(s *run.Story, source story.Source) (replay.Verdict, error) {
+func (t *ScenarioTest) search(s *run.Story, source story.Source) (verdict.Result, error) {
 	var unsaved error
 	q := &faults.Query{
 		Setting:  faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: OperatorBound, Tree: t.tree()},
@@ -206,7 +206,7 @@ func (t *ScenarioTest) search(s *run.Story, source story.Source) (replay.Verdict
 	}
 	found, err := faults.Drive(context.Background(), q)
 	if err != nil {
-		return replay.Failed, err
+		return verdict.Rejected, err
 	}
 	fmt.Fprintf(t.Log, "searched: %s, %d failed\n", render.Plural(found.Schedules.Total(), "schedule"), found.Schedules.Red)
 	found.Module = moduleFolder()
@@ -214,7 +214,10 @@ func (t *ScenarioTest) search(s *run.Story, source story.Source) (replay.Verdict
 	for _, f := range slices.Concat(shown.Findings, shown.Inconclusive) {
 		fmt.Fprint(t.Log, f.Render(t.layout()))
 	}
-	return VerdictOf([]*finding.Report{found}, 0), unsaved
+	record := verdict.NewRecord()
+	record.Set(SearchItem(found.Path, found.Scenario, found.Variant), verdict.Passed, "")
+	RecordFindings(record, []*finding.Report{found}, consequence.Unknown)
+	return record.Result(), unsaved
 }
 
 func (t *ScenarioTest) layout() render.Layout { return render.Layout{Verbose: t.Verbose} }

@@ -2,7 +2,6 @@ package explore
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim"
@@ -51,7 +50,7 @@ func (s *Session) Runs(start *Seed, found *finding.Report) []page.Run {
 func inconclusiveRuns(faultFree report.Result, found *finding.Report) (all []page.Run) {
 	for _, n := range found.NoVerdict {
 		all = append(all, page.Run{Result: report.Result{
-			Scenario: fmt.Sprintf("%s, schedule %d", faultFree.Scenario, n.Number), Path: faultFree.Path, Controller: faultFree.Controller, Variant: faultFree.Variant,
+			Scenario: scheduleName(faultFree.Scenario, n), Path: faultFree.Path, Controller: faultFree.Controller, Variant: faultFree.Variant,
 			Verdict: report.Fail, Expected: report.Pass, Status: n.Status, Detail: n.Detail, Schedule: n.Story(),
 		}})
 	}

@@ -49,7 +49,7 @@ func Cache(f *finding.Finding, repository string, write func(dir string) (scenar
 		record, err = write(dir)
 	}
 	if f.File, f.Replay = "", ""; err != nil {
-		f.Notes = append(f.Notes, "not saved, so add --out DIR to replay it: "+err.Error())
+		f.Notes = append(f.Notes, "not saved, so add --save to replay it: "+err.Error())
 		return
 	}
 	Index(f, record)

@@ -20,7 +20,7 @@ type Seed struct {
 	Tree     *faults.Tree // nil for built-in controllers
 }
 
-var errOutAs = errors.New("--out: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or --out, or search with --real (see: vmreplay compare --help)")
+var errOutAs = errors.New("--out and --save: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or that flag, or search with --real (see: vmreplay compare --help)")
 
 // Starts loads the scenarios in paths and builds their source trees. The caller must call done.
 func (s *Session) Starts(paths []string) (starts []Seed, done func(), err error) {

@@ -5,21 +5,22 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // Compare runs each selected scenario twice, with the models and with the real programs that
-// replace them. The verdict is Failed if different checks fail in the two runs.
-func (r *PlanRunner) Compare(s *scenario.Selection, paths []string) ([]report.Pair, Verdict, error) {
+// replace them. A scenario fails in the record if different checks fail in the two runs.
+func (r *PlanRunner) Compare(s *scenario.Selection, paths []string) ([]report.Pair, *verdict.Record, error) {
 	p, err := s.PlanReal(paths)
 	if err != nil {
-		return nil, Failed, err
+		return nil, nil, err
 	}
 	defer p.Close()
 	models, err := s.Load(paths)
 	if err != nil {
-		return nil, Failed, err
+		return nil, nil, err
 	}
 	var cases []scenario.PlannedRun
 	for _, c := range p.Cases {
@@ -27,6 +28,7 @@ func (r *PlanRunner) Compare(s *scenario.Selection, paths []string) ([]report.Pa
 		c.Cast = "" // the table names the trees
 		cases = append(cases, scenario.PlannedRun{Scenario: models[i], Variant: c.Variant, Flags: s.ModelFlags()}, c)
 	}
+	record := Plan(p.Cases)
 	results := page.Results(r.Run(cases))
 	pairs := make([]report.Pair, len(p.Cases))
 	for i := range pairs {
@@ -34,6 +36,17 @@ func (r *PlanRunner) Compare(s *scenario.Selection, paths []string) ([]report.Pa
 		for _, actor := range p.Cases[i].Actors(p.Cast) {
 			pairs[i].Trees = append(pairs[i].Trees, actor.Name)
 		}
+		record.Set(PlannedItem(p.Cases[i].Scenario, p.Cases[i].Variant), agreementOf(pairs[i]), "")
 	}
-	return pairs, verdict(results, !slices.ContainsFunc(pairs, report.Pair.Parts)), nil
+	return pairs, record, nil
+}
+
+func agreementOf(p report.Pair) verdict.Result {
+	switch {
+	case isUnreliable(p.Model) || isUnreliable(p.Real):
+		return verdict.Unreliable
+	case p.Parts():
+		return verdict.Failed
+	}
+	return verdict.Passed
 }

@@ -1,9 +1,12 @@
 package replay
 
 import (
+	"path/filepath"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -17,16 +20,16 @@ type Gate struct {
 	Sets []string
 	// AllowInert names the patches that need not change any verdict.
 	AllowInert []string
-	// Unrated reports that the scenarios have no expected verdicts. A patch set may then fail the checks that the tree
-	// fails without patches.
-	Unrated bool
+	// Unrated is the folder of the scenarios that have no expected verdicts, or "". In those, a patch set may fail the checks
+	// that the tree fails without patches.
+	Unrated string
 }
 
 // A GateResult says which patch fixes which scenario.
 type GateResult struct {
 	Ownership *tree.Ownership
 	Runs      []page.Run
-	Verdict   Verdict
+	Record    *verdict.Record
 }
 
 // Gate runs the scenarios under each patch set.
@@ -36,84 +39,133 @@ func (r *PlanRunner) Gate(g *Gate) (*GateResult, error) {
 		return nil, err
 	}
 	defer p.Close()
-	runs := r.Run(p.Cases)
-	for i, set := range sets {
-		runs[i].Variant = set
+	return g.judge(p, sets, r.Run(p.Cases))
+}
+
+// judge compares the runs of a plan with what the gate expects. sets is as PlanGate returns it.
+func (g *Gate) judge(p *scenario.Plan, sets []string, runs []page.Run) (*GateResult, error) {
+	record := verdict.NewRecord()
+	setOf := map[verdict.Item]string{}
+	for i, c := range p.Cases {
+		set := c.Variant
+		if len(sets) > 0 { // real programs run under the variants of the model that they replace
+			set = sets[i]
+		}
+		setOf[PlannedItem(c.Scenario, c.Variant)] = set
+		record.Plan(PlannedItem(c.Scenario, set))
 	}
-	mustPass := controls(p.Cases)
-	if g.Unrated {
-		expectUnpatchedFailures(runs)
-		mustPass = passingUnpatched(mustPass, runs)
-	} else if len(sets) == 0 {
-		expectFixedFailures(runs, p)
+	for i := range runs {
+		runs[i].Variant = setOf[ItemOf(runs[i].Result)]
 	}
+	mustPass := g.applyExpectations(runs, p, len(sets) == 0)
 	ownership, err := p.Subject.Judge(page.Results(runs), mustPass, g.AllowInert)
 	if err != nil {
 		return nil, err
 	}
+	recordOwnership(record, ownership)
 	for _, result := range ownership.Inert() {
 		runs = append(runs, page.Run{Result: result})
 	}
-	return &GateResult{Ownership: ownership, Runs: runs, Verdict: verdict(ownership.Results, ownership.OK())}, nil
+	return &GateResult{Ownership: ownership, Runs: runs, Record: record}, nil
 }
 
-// expectUnpatchedFailures marks the runs as expected that fail no other checks than the unpatched tree does.
+// recordOwnership records the runs of a gate, and what it has found about the patches. A planned run that is missing becomes a
+// finding, so that the formats of the Ownership agree with the record.
+func recordOwnership(record *verdict.Record, o *tree.Ownership) {
+	RecordResults(record, o.Results...)
+	for _, f := range o.Findings {
+		if f.Check == tree.CheckInert {
+			record.Set(verdict.Item{Kind: verdict.Requirement, Name: f.Patch + " changes a verdict"}, verdict.Failed, f.Text)
+		}
+	}
+	for _, e := range record.Objections() {
+		if e.Result == verdict.NotStarted {
+			o.Findings = append(o.Findings, tree.Finding{Check: tree.CheckRun, Text: e.Name + ", patch set " + e.Setup + ": the run has no result"})
+		}
+	}
+}
+
+// applyExpectations adds what a gate expects of the runs to what their scenarios do. It returns the names of the scenarios
+// that must pass under every patch set. excusesUnfixed reports that a scenario without verdicts is a regression test.
+func (g *Gate) applyExpectations(runs []page.Run, p *scenario.Plan, excusesUnfixed bool) (mustPass []string) {
+	for cases := range p.ByScenario() {
+		sc := cases[0].Scenario
+		n := slices.IndexFunc(runs, func(r page.Run) bool { return r.Path != sc.Pos.File })
+		if n < 0 {
+			n = len(runs)
+		}
+		own := runs[:n]
+		runs = runs[n:]
+
+		isControl := sc.Metadata.Control
+		switch {
+		case g.isUnrated(sc.Pos.File):
+			expectUnpatchedFailures(own)
+			// A control of a pack's model may show a bug of the real program, which is not the fault of a patch.
+			isControl = isControl && !failsUnpatched(own)
+		case excusesUnfixed && sc.Verdicts.Pos.Line == 0 && !isControl:
+			expectFixedFailures(own, p.Subject.Patches)
+		}
+		if isControl {
+			expectGreen(own)
+			mustPass = append(mustPass, sc.Metadata.Name)
+		}
+	}
+	return mustPass
+}
+
+func (g *Gate) isUnrated(file string) bool {
+	return g.Unrated != "" && userfile.Absolute(filepath.Dir(file)) == userfile.Absolute(g.Unrated)
+}
+
+// expectUnpatchedFailures marks the runs of one scenario as expected that fail no other checks than the unpatched tree does.
 func expectUnpatchedFailures(runs []page.Run) {
-	known := map[[2]string]bool{} // by scenario and check
+	known := map[string]bool{}
 	for _, run := range runs {
 		for _, c := range run.Checks {
 			if run.Variant == tree.None && !c.OK {
-				known[[2]string{run.Scenario, c.Name}] = true
+				known[c.Name] = true
 			}
 		}
 	}
 	for i := range runs {
 		run := &runs[i]
-		if run.Status == "" && !slices.ContainsFunc(run.Checks, func(c report.Check) bool { return !c.OK && !known[[2]string{run.Scenario, c.Name}] }) {
+		failsAnother := slices.ContainsFunc(run.Checks, func(c report.Check) bool { return !c.OK && !known[c.Name] })
+		if run.Status == "" && !failsAnother {
 			run.Expected, run.Unexpected = run.Verdict, ""
 		}
 	}
 }
 
-// expectFixedFailures treats a scenario without verdicts as a regression test. If it passes with the whole series, it may fail
-// with fewer patches, provided that it fails without patches too.
-func expectFixedFailures(runs []page.Run, p *scenario.Plan) {
+// expectFixedFailures treats the runs of one scenario as those of a regression test. If it passes with the whole series, it may
+// fail with fewer patches, provided that it fails without patches too.
+func expectFixedFailures(runs []page.Run, series []tree.Patch) {
 	all, none := []string{tree.All}, []string{tree.None}
-	if series := p.Subject.Patches; len(series) == 1 { // equal sets run once, under either name
+	if len(series) == 1 { // equal sets run once, under either name
 		all, none = append(all, "only-"+series[0].Name), append(none, "without-"+series[0].Name)
 	}
-	for cases := range p.ByScenario() {
-		own, sc := runs[:len(cases)], cases[0].Scenario
-		runs = runs[len(cases):]
-		passes := func(sets []string) bool {
-			return slices.ContainsFunc(own, func(r page.Run) bool { return r.Green() && slices.Contains(sets, r.Variant) })
-		}
-		if sc.Verdicts.Pos.Line > 0 || sc.Metadata.Control || !passes(all) || passes(none) {
-			continue
-		}
-		for i := range own {
-			if own[i].Status == "" {
-				own[i].Expected, own[i].Unexpected = own[i].Verdict, ""
-			}
+	passes := func(sets []string) bool {
+		return slices.ContainsFunc(runs, func(r page.Run) bool { return r.Green() && slices.Contains(sets, r.Variant) })
+	}
+	if !passes(all) || passes(none) {
+		return
+	}
+	for i := range runs {
+		if runs[i].Status == "" {
+			runs[i].Expected, runs[i].Unexpected = runs[i].Verdict, ""
 		}
 	}
 }
 
-// passingUnpatched removes the scenarios that fail without patches. A control of a pack's model may show a bug of the real
-// program, which is not the fault of a patch.
-func passingUnpatched(scenarios []string, runs []page.Run) []string {
-	return slices.DeleteFunc(scenarios, func(name string) bool {
-		return slices.ContainsFunc(runs, func(run page.Run) bool { return run.Scenario == name && run.Variant == tree.None && !run.Green() })
-	})
+func failsUnpatched(runs []page.Run) bool {
+	return slices.ContainsFunc(runs, func(run page.Run) bool { return run.Variant == tree.None && !run.Green() })
 }
 
-// controls returns the names of the control scenarios, which must pass under every patch set.
-func controls(cases []scenario.PlannedRun) []string {
-	var names []string
-	for _, c := range cases {
-		if c.Scenario.Metadata.Control {
-			names = append(names, c.Scenario.Metadata.Name)
+// expectGreen marks the red runs of a control as unexpected, even if the scenario's verdicts expect them.
+func expectGreen(runs []page.Run) {
+	for i := range runs {
+		if run := &runs[i]; !run.Green() && run.AsExpected() {
+			run.Expected, run.Unexpected = report.Pass, "expected green, because the scenario is a control"
 		}
 	}
-	return slices.Compact(names)
 }

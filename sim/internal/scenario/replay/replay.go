@@ -3,7 +3,6 @@ package replay
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -13,7 +12,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
@@ -105,31 +103,4 @@ func (r *PlanRunner) report(c *scenario.PlannedRun, result nearby.ScenarioReplay
 	run.Replay += c.Flags
 	run.Cast = c.Cast
 	return run
-}
-
-// A Verdict is the overall outcome of a command. A greater verdict takes precedence.
-type Verdict int
-
-const (
-	// Passed means that every run went as expected, or that a search found nothing new.
-	Passed Verdict = iota
-	// Failed means that a run did not go as expected, or that a search found something new.
-	Failed
-	// Inconclusive means that a run hung or was nondeterministic.
-	Inconclusive
-)
-
-// VerdictOf compares results with their expected verdicts.
-func VerdictOf(results []report.Result) Verdict {
-	return verdict(results, !slices.ContainsFunc(results, func(r report.Result) bool { return !r.AsExpected() }))
-}
-
-func verdict(results []report.Result, ok bool) Verdict {
-	switch {
-	case slices.ContainsFunc(results, func(r report.Result) bool { return r.Status == report.Hung || r.Status == report.Nondeterministic }):
-		return Inconclusive
-	case !ok:
-		return Failed
-	}
-	return Passed
 }

@@ -13,10 +13,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -118,20 +118,21 @@ func isComplete(r *finding.Report) bool {
 		!slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.Doubt != "" })
 }
 
-// Verdict returns the verdict. A failure outweighs a suite without a verdict.
-func (out *SearchOutcome) Verdict() replay.Verdict {
+// Record returns the verdict. A failure outweighs a suite without a verdict.
+func (out *SearchOutcome) Record() *verdict.Record {
+	result := verdict.Passed
 	switch {
-	case out.hasNote(exitFailed) || !out.judging.AcceptsAll && explore.VerdictOf(out.Reports, out.judging.FailOn) == replay.Failed:
-		return replay.Failed
+	case out.hasNote(exitFailed) || !out.judging.AcceptsAll && explore.Fails(out.Reports, out.judging.FailOn):
+		result = verdict.Failed
 	case out.hasNote(exitNoVerdict):
-		return replay.Inconclusive
+		result = verdict.Unfinished
 	}
-	return replay.Passed
+	record := verdict.NewRecord()
+	record.Set(verdict.Item{Kind: verdict.Search, Name: "the suites"}, result, "")
+	return record
 }
 
-func (out *SearchOutcome) exitCode() int {
-	return map[replay.Verdict]int{replay.Passed: exitPassed, replay.Failed: exitFailed, replay.Inconclusive: exitNoVerdict}[out.Verdict()]
-}
+func (out *SearchOutcome) exitCode() int { return out.Record().Code().Int() }
 
 func (out *SearchOutcome) hasNote(exitCode int) bool {
 	return slices.ContainsFunc(out.Reports, func(r *finding.Report) bool {

@@ -9,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -168,7 +167,7 @@ func (out *SearchOutcome) headline() string {
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
 	}
-	if unsettled := out.notes(noteUnsettled); unsettled != nil && out.Verdict() == replay.Passed { // any may be a bug
+	if unsettled := out.notes(noteUnsettled); unsettled != nil && out.Record().Passed() { // any may be a bug
 		text += "; the search ended before it had analysed " + render.Plural(len(unsettled), "failure")
 	}
 	if len(out.Summary.Findings) == 0 && out.notes(noteAdvice) != nil {
@@ -180,7 +179,7 @@ func (out *SearchOutcome) headline() string {
 	if out.Summary.Stopped != "" {
 		text += "; the search was stopped early"
 	}
-	if fresh > 0 && explore.VerdictOf(out.Reports, out.judging.FailOn) == replay.Passed {
+	if fresh > 0 && !explore.Fails(out.Reports, out.judging.FailOn) {
 		text += "; --fail-on controller lets other races pass"
 	}
 	if left := out.notes(noteNotRun); left != nil {

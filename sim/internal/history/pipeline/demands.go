@@ -1,0 +1,39 @@
+package pipeline
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+)
+
+// RecordDemands records the work that the user has named with --kind and --upgrade-from. A search that chooses such work
+// itself may leave some out and say so, but work that the user has named must run. The result needs its summary.
+func RecordDemands(p *Pipeline, result *explore.SessionResult) {
+	if p.Scope.Interrupted() { // the command records the interrupt
+		return
+	}
+	o := p.Options
+	c := Conclude(p)
+	hasOwnThreshold := o.Cover.Minimum != nil
+	if len(o.Choice.Kinds) > 0 && !hasOwnThreshold && c.exercised() {
+		requireKinds(result, untestedKinds(c.Covered(), nil))
+	}
+	if from := o.Upgrade.From; from != "" && from != NoUpgrade {
+		requireUpgrade(result, from, p.takeovers)
+	}
+}
+
+func requireKinds(result *explore.SessionResult, untested []string) {
+	outcome := verdict.Passed
+	if len(untested) > 0 {
+		outcome = verdict.Unfinished
+	}
+	result.Require("--kind", outcome, "--kind: expected each kind to be exercised, found that no run exercised "+Listed(untested)+"; --min-coverage sets a threshold instead")
+}
+
+func requireUpgrade(result *explore.SessionResult, from string, takeovers int) {
+	outcome := verdict.Passed
+	if takeovers == 0 {
+		outcome = verdict.Unfinished
+	}
+	result.Require("--upgrade-from", outcome, "--upgrade-from: expected a run that takes over from "+from+", found none; the line about the upgrade says why")
+}
