@@ -1,5 +1,18 @@
 package main
 
+import (
+	"io"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/search"
+)
+
 // The exit codes that the manual documents.
 const (
 	exitOK           = 0
@@ -7,3 +20,87 @@ const (
 	exitBadInput     = 2
 	exitInconclusive = 3
 )
+
+func TestACommandThatRecordsNothingHasNoVerdict(t *testing.T) {
+	a := &app{t: t, out: io.Discard, err: io.Discard}
+	root := a.root()
+	for want, names := range map[int][]string{
+		exitInconclusive: {"test", "run", "gate", "diff", "explore", "try", "reproduce", "merge", "matrix", "compare", "confirm"},
+		exitOK:           {"list", "cache trim", "new scenario", ""},
+	} {
+		for _, name := range names {
+			c, _, err := root.Find(strings.Fields(name))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if code := a.exitCode(c).Int(); code != want {
+				t.Errorf("%s: expected exit code %d, found %d", c.CommandPath(), want, code)
+			}
+		}
+	}
+}
+
+func TestARelayedSuccessHidesNoObjection(t *testing.T) {
+	a := &app{}
+	a.relay(0)
+	if err := a.stopped("interrupted"); err != nil {
+		t.Fatal(err)
+	}
+	if code := a.exitCode(&cobra.Command{}).Int(); code != exitInconclusive {
+		t.Errorf("expected exit code 3, found %d", code)
+	}
+}
+
+// expectReports checks that the reports of withReports are green, or red for the given reason.
+func expectReports(t *testing.T, reason string) {
+	t.Helper()
+	for file, red := range map[string]string{"r.xml": "<failure", "r.json": `"ok": false,\n  "results"`, "r.md": "1 unexpected"} {
+		text := readFile(t, file)
+		isRed := regexp.MustCompile(red).MatchString(text)
+		if isRed != (reason != "") || !strings.Contains(text, reason) {
+			t.Errorf("%s: expected the failure %q, found\n%s", file, reason, text)
+		}
+	}
+}
+
+func withReports(line string) []string {
+	return strings.Fields(line + " --report junit=r.xml,json=r.json,markdown=r.md,html=r.html")
+}
+
+const failsWithoutFaults = "scenarios/ovn/target-pod-not-created.yaml"
+
+func TestReportFilesAgreeWithTheExitCode(t *testing.T) {
+	enterIdleTree(t, idleScenario)
+	write(t, ".", map[string]string{"noted.yaml": "{apiVersion: vmreplay/v1alpha1, kind: Scenario, metadata: {name: noted}, until: 1s}"})
+	for _, c := range []struct {
+		line   string
+		code   int
+		reason string
+	}{
+		{"run --variant both " + idleFile + " noted.yaml", exitOK, ""},
+		{"run --variant both --strict " + idleFile + " noted.yaml", exitFailed, "1 scenario did not run"},
+		{"explore " + failsWithoutFaults + " --variant none --budget 1 --baseline known.yaml --update-baseline", exitOK, ""},
+		{"merge missing.json", exitBadInput, "missing.json"}, // the green files of the command before must not stay
+	} {
+		expect(t, withReports(c.line), c.code)
+		expectReports(t, c.reason)
+	}
+}
+
+func TestMergeHasNoVerdictAfterAnInterruptedShard(t *testing.T) {
+	enterIdleTree(t, idleScenario)
+	whole := expect(t, strings.Fields("explore --variant both --budget 2 --jobs 1 --format json "+idleFile), exitOK)
+	reports, err := search.ReadReports([]byte(whole))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var stopped strings.Builder
+	a := &app{out: &stopped, err: io.Discard}
+	asJSON := func(w io.Writer, r *explore.SessionResult) error { return report.WriteJSON(w, r.Reports) }
+	if err := a.concludeSearch(&explore.Session{}, explore.Merged(reports), true, asJSON); err != nil {
+		t.Fatal(err)
+	}
+	write(t, ".", map[string]string{"whole.json": whole, "stopped.json": stopped.String()})
+	expect(t, []string{"merge", "whole.json"}, exitOK)
+	expect(t, []string{"merge", "stopped.json"}, exitInconclusive, "shard 1/1 was interrupted", "no verdict")
+}

@@ -3,12 +3,15 @@ package main
 import (
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
@@ -85,8 +88,16 @@ func (a *app) searchScenarios(c *cobra.Command, s *explore.Session, args []strin
 		return err
 	}
 	defer chosen.Close()
-	if len(chosen.Paths) == 0 {
+	paths := chosen.Paths
+	if len(args) == 0 { // without a project file, --save keeps the findings among the scenarios
+		paths = slices.DeleteFunc(paths, isSavedFinding)
+	}
+	if len(paths) == 0 {
 		return errors.New("expected a scenario to search, found none: name one, write one with vmreplay new scenario NAME, or let vmreplay try generate some")
 	}
-	return a.explore(c, s, chosen.Paths, format)
+	return a.explore(c, s, paths, format)
+}
+
+func isSavedFinding(path string) bool {
+	return ids.IsSaved(strings.TrimSuffix(filepath.Base(path), ".yaml"))
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -105,6 +106,10 @@ func (c *WorkingChange) Run(ctx context.Context, scenarios []string) (*diff.Diff
 	switch {
 	case c.unusable != nil:
 		return c.withoutOperator(written, len(scenarios) > 0)
+	case result == nil && c.operator != nil && ctx.Err() == nil: // the change cannot affect the operator, as that of a comment
+		result = written.alone()
+		result.Planned.Set(diff.SearchOfChange, verdict.Passed, "")
+		return result, nil
 	case result == nil:
 		return written.alone(), nil
 	}

@@ -84,11 +84,19 @@ func (s *Session) Prepare() (err error) {
 	}
 	if s.Out != "" {
 		if err := wholefile.CheckFolder(s.Out); err != nil {
-			return fmt.Errorf("--out: %w", err)
+			return fmt.Errorf("%s: %w", s.folderFlag(), err)
 		}
 	}
 	s.Jobs = min(s.Jobs, s.Options.Budget, workersPerCore*runtime.NumCPU())
 	return prepareCoverage(s.Coverage)
+}
+
+// folderFlag returns the flag that has chosen Out.
+func (s *Session) folderFlag() string {
+	if s.Saves {
+		return "--save"
+	}
+	return "--out"
 }
 
 // A SessionResult holds the reports of a session.

@@ -1,0 +1,21 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// The finding goes where init will look for it, and the generated scenarios stay out of the repository.
+func TestTrySavesOnlyItsFindings(t *testing.T) {
+	r := newRepository(t, "stale").withoutEdits().withSwitchesOff()
+	t.Chdir(r.dir)
+	for range 2 { // the second search must not take the saved files for the operator's
+		r.try("--budget 16 --scenario widget-created --save", exitFailed, "1 new finding", "vmreplay run vmreplay/found")
+	}
+	saved, _ := filepath.Glob("vmreplay/found/*.yaml")
+	if folders, _ := filepath.Glob("vmreplay/*"); len(saved) != 1 || len(folders) != 1 {
+		t.Fatalf("expected only one finding in vmreplay/found, found %q in %q", saved, folders)
+	}
+	expect(t, strings.Fields("run vmreplay/found --trees vmreplay/found/_operator/trees.yaml"), exitFailed, "1 run: 0 as expected")
+}
