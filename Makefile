@@ -193,7 +193,7 @@ bench: ## Go benchmarks (BENCH=regexp, BENCH_TIME=1s)
 
 .PHONY: bench-runtime
 bench-runtime: ## compare Go's own benchmarks with the patched runtime and with stock Go; Linux only
-	$(GO) test -tags $(TAGS) ./sim/internal/suite -run '^$$' -bench GoRuntime -benchtime 1x -timeout 60m
+	$(GO) test -tags $(TAGS) ./sim/internal/suite/execute -run '^$$' -bench GoRuntime -benchtime 1x -timeout 60m
 
 .PHONY: bench-try
 bench-try: build ## measure the CPU time and memory of try beside an earlier commit (BEFORE=binary); Linux only

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
-	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -58,7 +58,7 @@ interrupted, or needs a longer search.`,
 			if o.Start, err = parseDate(date, time.Now()); err != nil {
 				return err
 			}
-			if o.Fakes, err = suite.ParseFakes(o.FakesFlag); err != nil {
+			if o.Fakes, err = environment.ParseFakes(o.FakesFlag); err != nil {
 				return fmt.Errorf("--fakes: %w", err)
 			}
 			if o.Stuck < time.Second {

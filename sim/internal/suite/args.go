@@ -2,6 +2,7 @@ package suite
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -39,7 +40,38 @@ func (a Args) Without(names ...string) Args {
 	return a
 }
 
-func (a Args) with(name, value string) Args {
+// With returns the arguments with another value for a flag.
+func (a Args) With(name, value string) Args {
 	_, from, to := a.find(name)
 	return slices.Concat(a[:from], Args{"-" + name + "=" + value}, a[to:])
+}
+
+// A GinkgoProcess is one of the processes of ginkgo -p.
+type GinkgoProcess struct {
+	// Index counts from 0 to Total-1.
+	Index, Total int
+	// Address is where the ginkgo command collects the reports.
+	Address string
+}
+
+// GinkgoProcess returns nil unless the arguments are those of one of several processes.
+func (a Args) GinkgoProcess() *GinkgoProcess {
+	process, _ := strconv.Atoi(a.Value("ginkgo.parallel.process")) // the binary reports bad values
+	total, _ := strconv.Atoi(a.Value("ginkgo.parallel.total"))
+	address, ok := strings.CutPrefix(a.Value("ginkgo.parallel.host"), "http://")
+	if !ok || total < 2 {
+		return nil
+	}
+	return &GinkgoProcess{Index: process - 1, Total: total, Address: address}
+}
+
+// FlagName returns the name of the flag that an argument sets, without its dashes.
+func FlagName(arg string) string {
+	name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
+	return name
+}
+
+// OnlyLists reports whether the binary names its tests in place of running them.
+func (a Args) OnlyLists() bool {
+	return slices.ContainsFunc(a, func(arg string) bool { return FlagName(arg) == "test.list" || FlagName(arg) == "ginkgo.dry-run" })
 }

@@ -1,16 +1,47 @@
 package suite
 
 import (
-	"io"
-	"os"
-	"os/exec"
+	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/racereport"
 )
+
+// DataRaceFailure turns a report of package racereport into the failure of a test. The failure has only the lines of the
+// module, with relative files, and nothing that differs between runs, such as an address.
+func (m Module) DataRaceFailure(report *wire.DataRace) *wire.FailedAssertion {
+	race := *report
+	for i := range race.Accesses {
+		access := &race.Accesses[i]
+		access.Stack = m.within(access.Stack)
+		access.Creation = m.within(access.Creation)
+	}
+	later := race.Accesses[0]
+	earlier := race.Accesses[1]
+	f := &wire.FailedAssertion{DataRace: &race, Message: fmt.Sprintf("data race between %s and %s", accessText(later), accessText(earlier))}
+	for _, stack := range [][]wire.StackLine{later.Stack, earlier.Stack, later.Creation, earlier.Creation} {
+		if len(stack) > 0 {
+			f.Place = wire.StackLine{File: stack[0].File, Line: stack[0].Line}
+			f.Stack = stack
+			break
+		}
+	}
+	return f
+}
+
+// within is like OwnLines, for a stack that also has the lines of the standard library.
+func (m Module) within(stack []wire.StackLine) []wire.StackLine {
+	isOutside := func(line wire.StackLine) bool { return m.Relative(line.File) == line.File }
+	return m.OwnLines(slices.DeleteFunc(slices.Clone(stack), isOutside))
+}
+
+func accessText(a wire.MemoryAccess) string {
+	if a.Line().File == "" {
+		return "an access whose stack the race detector has lost"
+	}
+	return fmt.Sprintf("a %s at %s", a.Kind, a.Line())
+}
 
 // A DetectedRace is a report of the race detector in the run of a FaultPlan. A report does not change such a run.
 type DetectedRace struct {
@@ -19,63 +50,6 @@ type DetectedRace struct {
 	Test    *TestRun
 	At      time.Duration
 	Failure *wire.FailedAssertion
-}
-
-// detectorSettings takes the environment that the test binary would have without vmreplay.
-func (c *Invocation) detectorSettings(environment []string, j journal) (s wire.DetectorSettings) {
-	for _, entry := range environment {
-		if options, found := strings.CutPrefix(entry, wire.EnvDetector+"="); found {
-			s.UserOptions = options
-		}
-	}
-	if c.Plan != nil {
-		s.Log = j.detectorLog()
-	}
-	return s
-}
-
-func (j journal) detectorLog() string { return j.Name() + "-races" }
-
-// detectorVariable returns the entry of the environment for the settings. Of two values of an option, the later one counts.
-func detectorVariable(s wire.DetectorSettings) string {
-	// By default the detector gives other goroutines a real second before the exit, in which none would get the turn.
-	entry := wire.EnvDetector + "=atexit_sleep_ms=0 " + s.UserOptions
-	if s.Log != "" {
-		entry += ` halt_on_error=0 exitcode=0 strip_path_prefix="" log_path="` + s.Log + `"`
-	}
-	return entry
-}
-
-// addDataRaces records the reports in some output of the detector. test may be nil.
-func (r *SuiteResult) addDataRaces(output wire.DetectorOutput, test *TestRun, at time.Duration, module Module) {
-	for _, report := range racereport.Parse(output.Text) {
-		r.DataRaces = append(r.DataRaces, DetectedRace{Test: test, At: at, Failure: module.DataRaceFailure(report)})
-	}
-	r.detectorOffset = output.End
-}
-
-// closeDetectorLog removes the log of a binary that has ended. It first takes what the binary has not forwarded, such as a
-// report just before a fatal error.
-func (c *Invocation) closeDetectorLog(r *SuiteResult, cmd *exec.Cmd, j journal) {
-	if cmd.Process == nil {
-		return
-	}
-	path := wire.DetectorSettings{Log: j.detectorLog()}.LogOf(cmd.Process.Pid)
-	text, err := os.ReadFile(path)
-	if err != nil { // the file exists only after a report
-		return
-	}
-	os.Remove(path)
-	end := int64(len(text))
-	rest := wire.DetectorOutput{Text: string(text[min(r.detectorOffset, end):]), End: end}
-	if c.Stderr != nil {
-		_, _ = io.WriteString(c.Stderr, rest.Text) // the result has the reports too
-	}
-	var test *TestRun
-	if len(r.Unfinished) > 0 {
-		test = indexOf(r).testOf(&wire.JournalEntry{Test: r.Unfinished[0], At: r.Elapsed})
-	}
-	r.addDataRaces(rest, test, r.Elapsed, c.Module)
 }
 
 // HasDataRace reports whether the race detector has made a report while the test of a plain run was running.

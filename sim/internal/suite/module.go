@@ -32,20 +32,27 @@ func (m Module) Absolute(file string) string {
 // assertion with too large an offset, the place becomes the innermost line of the module.
 func (m Module) Locate(f *wire.FailedAssertion) {
 	f.Deadlock = f.Deadlock.WithFiles(m.Relative)
-	f.Place.File, f.Stack = m.Relative(f.Place.File), m.own(f.Stack)
-	isOwn := !filepath.IsAbs(f.Place.File) && len(m.own([]wire.StackLine{f.Place})) > 0
+	f.Place.File, f.Stack = m.Relative(f.Place.File), m.OwnLines(f.Stack)
+	isOwn := !filepath.IsAbs(f.Place.File) && len(m.OwnLines([]wire.StackLine{f.Place})) > 0
 	if !isOwn && len(f.Stack) > 0 {
 		f.Place = wire.StackLine{File: f.Stack[0].File, Line: f.Stack[0].Line}
 	}
 }
 
-// own makes the files of a stack relative, and leaves out those of dependencies. The guest goes by the names of functions,
+// OwnLines makes the files of a stack relative, and leaves out those of dependencies. The guest goes by the names of functions,
 // and the compiler names a library's function literal after the user's function into which it has inlined it.
-func (m Module) own(stack []wire.StackLine) (kept []wire.StackLine) {
+func (m Module) OwnLines(stack []wire.StackLine) (kept []wire.StackLine) {
 	for _, f := range stack {
 		if f.File = m.Relative(f.File); !strings.Contains(f.File, "@v") && !strings.HasPrefix(f.File, "vendor/") {
 			kept = append(kept, f)
 		}
 	}
 	return kept
+}
+
+// LocatePlace makes the files of a place relative.
+func (m Module) LocatePlace(p *wire.SyncPlace) {
+	p.Site.File = m.Relative(p.Site.File)
+	p.Creator.File = m.Relative(p.Creator.File)
+	p.Stack = m.OwnLines(p.Stack)
 }

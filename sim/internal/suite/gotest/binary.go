@@ -13,6 +13,7 @@ import (
 	"k8s.io/klog/v2"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
 )
@@ -54,7 +55,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, s
 	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
 	endSingleRun := singlerun.Begin()
 	began := time.Now()
-	r, err := suite.Run(limited, t, c)
+	r, err := execute.Run(limited, t, c)
 	took := time.Since(began)
 	endSingleRun() // the control runs can share their work
 	if err != nil {

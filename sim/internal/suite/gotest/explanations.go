@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -29,7 +30,7 @@ type explainedFailure struct {
 	Test wire.Test
 	// State is that of the test in the repetition. It is empty if the test has not begun.
 	State wire.TestState
-	// OnlyNeighbours is as in suite.Record.
+	// OnlyNeighbours is as in repeat.Record.
 	OnlyNeighbours bool
 	// Report is nil unless the test has failed again, and has used a cluster.
 	Report *explain.FailureReport
@@ -41,10 +42,10 @@ func examineFailures(ctx context.Context, t *testing.T, c suite.Invocation, r *s
 	first := *r
 	first.Failures = slices.Clone(r.Failures) // CheckTiming writes to those of r
 	var controls sync.WaitGroup
-	controls.Go(func() { suite.CheckTiming(ctx, t, c, r) })
+	controls.Go(func() { repeat.CheckTiming(ctx, t, c, r) })
 	all := explainFailures(ctx, t, c, &first, took)
 	controls.Wait()
-	suite.ConfirmTiming(ctx, t, c, r, failedAgain(all))
+	repeat.ConfirmTiming(ctx, t, c, r, failedAgain(all))
 	return all
 }
 
@@ -74,7 +75,7 @@ func explainFailures(ctx context.Context, t *testing.T, c suite.Invocation, r *s
 	ctx, cancel := context.WithTimeout(ctx, recordingLimit)
 	defer cancel()
 	isLong := took > longSuite
-	recorded, err := suite.Record(ctx, t, c, r, failures, isLong)
+	recorded, err := repeat.Record(ctx, t, c, r, failures, isLong)
 	if err != nil { // the verdict stands, and the summary says that the tests were not reached
 		recorded = &suite.SuiteResult{}
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -189,7 +190,7 @@ var clusterVariables = []string{"KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_P
 func (s *session) environment(user []string) ([]string, error) {
 	self, err := os.Executable()
 	env, unwritten := withoutCluster(user, s.dir)
-	return append(env, envSession+"="+s.dir, wire.EnvHost+"="+self, suite.RunnerProtocol), errors.Join(err, unwritten)
+	return append(env, envSession+"="+s.dir, wire.EnvHost+"="+self, execute.RunnerProtocol), errors.Join(err, unwritten)
 }
 
 // withoutCluster returns variables that lead to no cluster. It writes their kubeconfig into dir.

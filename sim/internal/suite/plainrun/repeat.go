@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -122,7 +123,7 @@ func (t *ChosenTest) Explain(ctx context.Context, bubbles *testing.T, v *racefil
 		return nil
 	}
 	first := &suite.SuiteResult{Begun: t.Suite.Begun}
-	r, err := suite.Record(ctx, bubbles, t.Suite.plainInvocation(), first, []suite.FailedTest{{Test: v.Test.Test}}, false)
+	r, err := repeat.Record(ctx, bubbles, t.Suite.plainInvocation(), first, []suite.FailedTest{{Test: v.Test.Test}}, false)
 	if err != nil {
 		return err
 	}

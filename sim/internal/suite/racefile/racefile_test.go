@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -41,7 +42,7 @@ func sample(t *testing.T, name string) (*races.BuiltSuite, *races.Race) {
 	s := &races.BuiltSuite{Dir: dir + "/till", Module: suite.Module{Dir: dir}, Env: []string{"TOKEN=secret"}, BuildFlags: []string{"-tags=a,b"},
 		Args: suite.Args{"-test.run=Till", "-crds=" + dir + "/config", "-root=" + dir, "-x", "1", "-y", "1"}}
 	s.Start = time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)
-	s.Fakes, _ = suite.ParseFakes([]string{"cluster"})
+	s.Fakes, _ = environment.ParseFakes([]string{"cluster"})
 	faults := fault.Schedule{{Point: "controller: create Pod #2", Delay: 1234567 * time.Nanosecond}, {Point: "test: get Pod #1", Effect: fault.LateReply(time.Second)}}
 	return s, &races.Race{
 		ID: id, Class: races.TestRace, Test: wire.Test{Kind: wire.Spec, Name: name}, Cause: line, OtherSpecs: "12345678", Trigger: []string{"late", "late"}, Evidence: []string{"it heals"},

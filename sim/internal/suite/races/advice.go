@@ -44,7 +44,7 @@ func cautionsOf(r *suite.SuiteResult, m suite.Module) (all []Caution) {
 	for _, l := range r.Loops {
 		add(hotLoop, l.Place, fmt.Sprintf("the controller %q reconciles %s in a loop: each pass writes", l.Queue, l.Key))
 	}
-	for _, f := range r.Storms {
+	for _, f := range r.UnthrottledRetries {
 		add(noBackOff, f.String(), "a controller retries a failed write without back-off")
 	}
 	for _, p := range r.Panics {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -88,7 +89,7 @@ func RunReal(ctx context.Context, c RealCase) (*RealResult, error) {
 // command returns the command that starts the test binary, with dir as its temporary folder.
 func (c *RealCase) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, c.Suite.Binary, c.Suite.ReplayArgs()...)
-	if cmd.SysProcAttr = suite.IsolatedProcessTree(); cmd.SysProcAttr == nil {
+	if cmd.SysProcAttr = execute.IsolatedProcessTree(); cmd.SysProcAttr == nil {
 		return nil, ErrNoNamespaces
 	}
 	parallel := c.Suite.ParallelLimit()

@@ -34,7 +34,7 @@ func Search(ctx context.Context, suites []*BuiltSuite, o Options) ([]*SuiteRepor
 		for _, s := range suites {
 			one := newSearch(s, o)
 			if searches = append(searches, one); len(suites) > 1 {
-				one.stint = sharedStint
+				one.roundsPerTurn = sharedRoundsPerTurn
 			}
 			t.Spawn(loop.SuiteRound, one.explore)
 		}
@@ -46,16 +46,16 @@ func Search(ctx context.Context, suites []*BuiltSuite, o Options) ([]*SuiteRepor
 	return reports, err
 }
 
-// sharedStint is how many rounds a suite runs before the suite that has cost least gets its turn.
-const sharedStint = 2
+// sharedRoundsPerTurn is how many rounds a suite runs before the suite that has cost least gets its turn.
+const sharedRoundsPerTurn = 2
 
 // A search is the state that the tasks of one suite share.
 type search struct {
 	SuiteReport
-	options Options
-	rounds  rounds
-	stint   int
-	rivals  parallelCompany
+	options       Options
+	rounds        rounds
+	roundsPerTurn int
+	rivals        parallelCompany
 	// cost is that of all rounds so far, and maxOperations is as in suite.FaultPlan.
 	cost, maxOperations int
 	// fatal names the tests that hang or crash without faults. The rounds leave them out.
@@ -64,17 +64,17 @@ type search struct {
 	isUnvaried map[string]bool
 	// missing holds the capabilities that the search runs without.
 	missing capability.MissingSet
-	docket
+	backlog
 }
 
 func newSearch(s *BuiltSuite, o Options) *search {
 	return &search{
-		SuiteReport: SuiteReport{Suite: s},
-		options:     o,
-		stint:       math.MaxInt,
-		isUnvaried:  map[string]bool{},
-		rounds:      rounds{seed: s.Seed, uses: map[string]int{}, stalls: newStallRounds()},
-		docket:      docket{analysed: map[string]int{}, explained: map[string]*Race{}, finished: map[failureSort]int{}, prerequisites: prerequisiteCounts{}},
+		SuiteReport:   SuiteReport{Suite: s},
+		options:       o,
+		roundsPerTurn: math.MaxInt,
+		isUnvaried:    map[string]bool{},
+		rounds:        rounds{seed: s.Seed, uses: map[string]int{}, stalls: newStallRounds()},
+		backlog:       backlog{analysed: map[string]int{}, explained: map[string]*Race{}, finished: map[failureSort]int{}, prerequisites: prerequisiteCounts{}},
 	}
 }
 
@@ -95,7 +95,7 @@ func (s *search) explore(t *loop.T) {
 		}
 		var asked []round
 		cases := func(yield func(loop.Case) bool) {
-			for n := 0; n < s.stint && s.hasBudget() && !s.rounds.isShortlistDue(); {
+			for n := 0; n < s.roundsPerTurn && s.hasBudget() && !s.rounds.isShortlistDue(); {
 				r := s.rounds.next()
 				s.rivals.join(r)
 				if s.options.Shards > 0 && (r.number-1)%s.options.Shards != s.options.Shard-1 {

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -76,12 +77,12 @@ func (s *BuiltSuite) Case(seed uint64, p *suite.FaultPlan) suite.Invocation {
 // A CaseRunner makes one run.
 type CaseRunner func(context.Context, suite.Invocation) (*suite.SuiteResult, error)
 
-// Simulate returns the CaseRunner that calls suite.Run. If the binary crashes or exits during a test, that test has failed.
+// Simulate returns the CaseRunner that calls execute.Run. If the binary crashes or exits during a test, that test has failed.
 func Simulate(t *testing.T) CaseRunner {
 	return func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
 		var last suite.Tail
 		c.Stderr = io.MultiWriter(c.Stderr, &last)
-		r, err := suite.Run(ctx, t, c)
+		r, err := execute.Run(ctx, t, c)
 		if err != nil || r.Ending != suite.Crashed && r.Ending != suite.Exited {
 			return r, err
 		}

@@ -26,7 +26,7 @@ type suspect struct {
 	isUnprovoked bool
 	// isNarrowed reports that the round has left out the tests in which it had nothing to vary.
 	isNarrowed bool
-	// line and symptom are keys of docket.analysed: the line that fails, and that line with its callers and its type of faults.
+	// line and symptom are keys of backlog.analysed: the line that fails, and that line with its callers and its type of faults.
 	line, symptom string
 	// places holds the places of the faults, and isRejected reports that the test has failed at a write of its own.
 	places     []string

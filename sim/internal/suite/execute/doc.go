@@ -1,0 +1,9 @@
+// Package execute makes one run of a test binary, in virtual time.
+//
+// The test binary is a lockstep program in a child process, where package guest replaces the servers that envtest would
+// start. A driver in this process passes each message of the binary to its cluster. The verdict is the suite's own: Run only
+// records what each test did, and what the simulation may have contributed to a failure.
+//
+//   - environment is the simulated cluster of one envtest.Environment.
+//   - recorder carries out a suite.FaultPlan: it records the operations of each test, and chooses their faults.
+package execute

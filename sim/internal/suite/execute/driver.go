@@ -1,0 +1,268 @@
+package execute
+
+import (
+	"encoding/json"
+	"fmt"
+	"hash"
+	"hash/fnv"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/recorder"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+const (
+	// checkInterval is the most virtual time that passes without a message from the test binary. The watchdog would take
+	// a long silence for a hang.
+	checkInterval = 10 * time.Second
+	// maxSilence is how long a suite without a -timeout may go on without starting or ending a test.
+	maxSilence = 3 * time.Hour
+)
+
+// A driver is the lockstep.Engine of a suite. It passes each message to the engine of its environment.
+type driver struct {
+	*suite.Invocation
+	progress progress
+	recorder *recorder.RunRecorder // nil unless the case has a FaultPlan
+	// outer answers what belongs to no environment: events, and requests that leave the simulation or find no server.
+	outer        *engine.Engine
+	environments []*environment.SimulatedEnvironment // in the order of their starts
+	created      int
+	runner       *runner // nil unless the binary is one of several processes
+	// roles gains an entry for each program of an environment's fakes.
+	roles map[string]lockstep.Role
+	// releases maps the name of each such program to its emulation.Release.
+	releases sync.Map
+	post     lockstep.Post
+	hash     hash.Hash64
+	// lastChange is when a test has last started or ended.
+	lastChange time.Duration
+	hasTimeout bool
+	// silenceLimit is maxSilence, or more if the tests of a FaultPlan may take longer.
+	silenceLimit time.Duration
+	done         bool
+	actions      []lockstep.Action
+}
+
+func newDriver(c *suite.Invocation, roles map[string]lockstep.Role) *driver {
+	d := &driver{Invocation: c, roles: roles, hash: fnv.New64a(), progress: progress{awaited: slices.Clone(c.Control)}}
+	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
+	d.hasTimeout = timeout > 0
+	d.silenceLimit = maxSilence
+	if c.Plan != nil {
+		d.silenceLimit = max(maxSilence, c.Plan.Timeout+checkInterval)
+		d.recorder = recorder.New(c.Plan, c.Module)
+	}
+	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}
+	d.runner = runnerOf(c.Args)
+	if d.runner != nil {
+		config.Systems = d.runner.serve
+	}
+	d.outer = environment.NewEngine(config)
+	d.outer.After(engine.Point{Process: wire.Process, Verb: engine.VerbStart}, 0, func() engine.Outcome {
+		d.outer.StartProcess(wire.Process)
+		return engine.Outcome{}
+	})
+	return d
+}
+
+// Connect implements lockstep.Caller.
+func (d *driver) Connect(post lockstep.Post) { d.post = post }
+
+// Quiesced implements lockstep.Engine.
+func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+	d.progress.Elapsed, d.actions = now, d.actions[:0]
+	var rest []lockstep.Arrival
+	for _, a := range arrivals {
+		if !d.route(&a, now) {
+			rest = append(rest, a)
+		}
+	}
+	if !d.hasTimeout && now-d.lastChange > d.silenceLimit {
+		d.fail(fmt.Sprintf("no test has started or ended for %v of virtual time, which suggests a deadlock: pass -timeout to see where the tests wait, or to allow more", d.silenceLimit))
+	}
+	if excess := d.recorder.Excess(); excess != "" {
+		d.fail(excess)
+	}
+	if d.done || d.recorder.IsDone() {
+		return lockstep.Turn{Done: true}
+	}
+	turn := d.outer.Quiesced(now, rest)
+	environment.DiscardTrace(d.outer)
+	d.actions = append(d.actions, turn.Actions...)
+	for _, e := range d.environments {
+		actions, until := e.Advance(now)
+		d.actions, turn.Until = append(d.actions, actions...), min(turn.Until, until)
+	}
+	turn.Actions, turn.Until = d.actions, min(turn.Until, now+checkInterval)
+	return turn
+}
+
+// UpcomingEvents lets lockstep send several watch events at once. It is called after a turn whose only action is such
+// an event, so the outer engine has nothing due.
+func (d *driver) UpcomingEvents() []lockstep.Action {
+	if len(d.environments) != 1 {
+		return nil
+	}
+	return d.environments[0].UpcomingEvents()
+}
+
+// route passes a message to its environment. It returns false if the message is for the outer engine.
+func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
+	switch a.Kind {
+	case lockstep.Request:
+		if a.System != "" {
+			return false
+		}
+		if slices.ContainsFunc(d.environments, func(e *environment.SimulatedEnvironment) bool { return e.Admit(*a, now) }) {
+			return true
+		}
+		a.System = "a stopped API server"
+		return false
+	case lockstep.Cancel:
+		return slices.ContainsFunc(d.environments, func(e *environment.SimulatedEnvironment) bool { return e.Cancel(a.ID) })
+	case lockstep.Note:
+		d.note(a, now)
+	case lockstep.Exit, lockstep.Panic:
+		d.done = true
+		if a.Process != wire.Process {
+			d.fail(fmt.Sprintf("the fake %s has ended: %s", a.Process, a.Text))
+		}
+	}
+	return a.Kind != lockstep.Call
+}
+
+// note takes a missing capability, a recovered panic, the error of a reconcile, a read from a cache, or an operation of a work queue.
+func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
+	switch {
+	case a.Process != wire.Process:
+	case a.Source == capability.NoteSource:
+		d.progress.Missing = d.progress.Missing.With(capability.Capability(a.Text))
+	case a.Source == lockstep.SourceRecovered && d.NoCluster: // unit tests provoke panics on purpose
+	case a.Source == lockstep.SourceRecovered:
+		d.progress.recovered(a.Text, a.Callers)
+		if !onTestGoroutine(a.Callers) && d.Plan != nil && d.Plan.KeepsPanics {
+			d.trace(a)
+		}
+	case a.Source == wire.SourceError:
+		d.recorder.ReconcileFailed(suite.ReconcileError{Worker: a.Worker, Text: a.Text, At: now})
+	case a.Source == wire.SourceCache:
+		d.recorder.Read(a.Op, a.Text, a.Worker, now)
+		d.trace(a) // for the order of the read among the steps of its instant
+	default:
+		d.trace(a)
+	}
+}
+
+// trace adds a note to every kept trace, because a queue or a cache does not say which cluster it works for.
+func (d *driver) trace(a *lockstep.Arrival) {
+	if d.KeepsTrace() {
+		a.Process = wire.ActorController
+		for _, e := range d.environments {
+			e.Note(*a)
+		}
+	}
+}
+
+func (d *driver) fail(detail string) { d.done, d.progress.Detail = true, detail }
+
+// handle executes a call, whose argument is a wire.GuestEvent.
+func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
+	var e wire.GuestEvent
+	if err := json.Unmarshal([]byte(args[0]), &e); err != nil {
+		return nil, err
+	}
+	if d.recorder != nil && len(e.Blocks) > 0 {
+		d.recorder.CountBlocks(e.Blocks)
+	}
+	switch {
+	case e.Progress != nil:
+		d.progress.observe(*e.Progress)
+		d.hash.Write([]byte(e.Progress.State))
+		if d.NoCluster { // no trace tells such runs apart
+			fmt.Fprint(d.hash, e.Progress.Name, d.outer.Elapsed())
+		}
+		d.lastChange, d.done = d.outer.Elapsed(), d.Control != nil && len(d.progress.awaited) == 0
+		if d.recorder != nil {
+			d.recorder.Observe(*e.Progress, d.lastChange)
+		}
+	case e.Failure != nil:
+		d.recorder.Fail(e.Test, e.Failure, d.outer.Elapsed())
+	case e.Order != nil:
+		d.recorder.BeginSpecs(e.Test, e.Order)
+	case e.Server != nil:
+		return nil, d.changeServer(e.Server)
+	case e.Await != "":
+		return nil, d.runner.await(e.Await)
+	case e.Remark != nil:
+		d.progress.remark(*e.Remark)
+		if e.Remark.Kind == wire.SharedSetUp && d.runner != nil {
+			d.runner.leaveAllToFirst()
+		}
+		if e.Remark.Kind == wire.ExistingCluster && d.Plan != nil && d.Plan.Confined {
+			d.fail("the suite asks for an existing cluster")
+		}
+	case e.Loop != nil:
+		d.progress.loop(*e.Loop)
+	case e.End != nil && d.progress.end == nil:
+		d.progress.end = e.End
+	}
+	return nil, nil
+}
+
+func (d *driver) changeServer(s *wire.Server) error {
+	var kubernetes kubeversion.VersionChoice
+	if s.Change == wire.APIServerStarts {
+		kubernetes = kubernetesFor(d.Invocation, s)
+	}
+	// The flags of other releases are unknown, and a suite that wants one must still run on the nearest.
+	if s.Change == wire.APIServerStarts && envtest.KnowsRelease(kubernetes.Asked()) {
+		if err := envtest.CheckStart(s.Args, s.Files); err != nil {
+			return err
+		}
+	}
+	i := slices.IndexFunc(d.environments, func(e *environment.SimulatedEnvironment) bool { return e.Name() == s.Cluster })
+	switch {
+	case s.Change == wire.APIServerStarts && i < 0:
+		e, err := environment.New(s, kubernetes, environment.RunSetting{Invocation: d.Invocation, Number: d.created, Roles: d.roles, Releases: &d.releases, Post: d.post, Remark: d.progress.remark, Recorder: d.recorder}, d.outer.Elapsed())
+		if err != nil {
+			return err
+		}
+		d.recordKubernetes(kubernetes)
+		d.environments, d.created = append(d.environments, e), d.created+1
+	case i < 0:
+	case s.Change == wire.APIServerStarts:
+		d.environments[i].Restart()
+	case s.Change == wire.APIServerStops:
+		d.actions = append(d.actions, d.environments[i].Disconnect()...)
+	default:
+		d.actions = append(d.actions, d.environments[i].Stop()...)
+		fmt.Fprint(d.hash, d.environments[i].Hash())
+		d.environments = slices.Delete(d.environments, i, i+1)
+	}
+	return nil
+}
+
+func (d *driver) result() *suite.SuiteResult {
+	for _, e := range d.environments {
+		fmt.Fprint(d.hash, e.Hash())
+	}
+	if d.created == 0 {
+		d.recordKubernetes(kubernetesFor(d.Invocation, &wire.Server{}))
+	}
+	r := d.progress.result()
+	r.Hash = d.hash.Sum64()
+	if d.recorder != nil {
+		d.recorder.AddTo(r)
+	}
+	return r
+}

@@ -1,0 +1,230 @@
+package environment
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/cluster/latency"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/recorder"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// A RunSetting is what an environment gets from its run.
+type RunSetting struct {
+	*suite.Invocation
+	// Number counts the environments of the run, from 0.
+	Number   int
+	Roles    map[string]lockstep.Role
+	Releases *sync.Map
+	Post     lockstep.Post
+	Remark   func(wire.Remark)
+	// Recorder is nil unless the case has a FaultPlan.
+	Recorder *recorder.RunRecorder
+}
+
+// An SimulatedEnvironment is the simulated cluster of one envtest.Environment.
+type SimulatedEnvironment struct {
+	RunSetting
+	name   string // wire.Server.Cluster
+	server *server
+	engine *engine.Engine
+	// tap is nil unless the case has a FaultPlan.
+	tap    *recorder.ClusterTap
+	isDown bool
+	// release is that of the cluster's version. The server and the engine work only inside it.
+	release  emulation.Release
+	entrance emulation.Entrance
+	// inbox holds the messages that the engine has not seen, and held the requests that it sees only later.
+	inbox []lockstep.Arrival
+	held  []heldRequest
+	// open holds the unanswered requests and the watches, by ID.
+	open map[uint64]connection
+	// programs maps the running programs of the fakes from their names in the run to those in this cluster.
+	programs map[string]string
+}
+
+type heldRequest struct {
+	lockstep.Arrival
+	until time.Duration
+}
+
+type connection struct{ fromSuite, isWatch bool }
+
+// New starts the cluster for an API server that the suite has asked for.
+func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, now time.Duration) (*SimulatedEnvironment, error) {
+	e := &SimulatedEnvironment{RunSetting: in, name: s.Cluster, open: map[uint64]connection{}, programs: map[string]string{}}
+	release, args := emulation.ForServer(kubernetes.Version, s.Flags)
+	e.release = release
+	e.entrance = release.Entrance()
+	defer release.Enter(context.Background())()
+	seed := in.Seed + uint64(in.Number)<<32 // two clusters must not issue the same UIDs
+	e.server = &server{webhooks: webhooks{post: in.Post, waiting: map[*engine.Request][]webhookCall{}}, remark: in.Remark}
+	config := engine.Config{Seed: seed, Start: in.Start, Server: e.server}
+	config.PureReads = func() bool { return !e.server.api.Converts() }
+	if in.Plan != nil {
+		e.tap = in.Recorder.NewTap(in.Number, e.server)
+		config.Inject = e.tap.Inject
+		config.Observe = e.tap.Executed
+		config.Exchanges = in.Plan.KeepsTrace
+	}
+	e.engine = NewEngine(config)
+	if e.tap != nil {
+		e.tap.Attach(e.engine)
+	}
+	e.engine.Advance(now)
+	e.server.start(envtest.WithEtcdFlags(args, s.EtcdArgs), e.engine, seed, len(in.Fakes.Names) > 0)
+	if in.Plan != nil {
+		e.server.api.Observe(e.tap.Committed)
+	}
+	if in.Timing != suite.Usual {
+		e.engine.Pace(string(in.Timing), slowdown)
+	}
+	if in.Fakes.HasObjects {
+		_, objects := cluster.Working()
+		for _, o := range objects {
+			if _, err := e.server.api.Load(o); err != nil {
+				return nil, fmt.Errorf("--fakes: %w", err)
+			}
+		}
+	}
+	fakes := Definitions(in.Fakes)
+	simulator.LimitRequests(e.engine, fakes)
+	_, err := cluster.New(standin.Host{Gate: e.engine, API: e.server.api}, fakes, in.Fakes.Names, latency.Complete(nil))
+	return e, err
+}
+
+// Name returns the wire.Server.Cluster of the environment.
+func (e *SimulatedEnvironment) Name() string { return e.name }
+
+// Hash returns the hash of the cluster's trace so far.
+func (e *SimulatedEnvironment) Hash() uint64 { return e.engine.Trace().Hash }
+
+// Restart lets the API server serve the suite again after Disconnect.
+func (e *SimulatedEnvironment) Restart() { e.isDown = false }
+
+// Note adds a note of the test binary to the trace.
+func (e *SimulatedEnvironment) Note(a lockstep.Arrival) { e.inbox = append(e.inbox, a) }
+
+// UpcomingEvents returns the watch events that are due together with the one of the last turn.
+func (e *SimulatedEnvironment) UpcomingEvents() (actions []lockstep.Action) {
+	e.entrance.Do(func() { actions = engine.UpcomingEvents(e.engine) })
+	return actions
+}
+
+// Admit takes a request, and reports whether it is for this cluster. The request's process becomes its actor.
+func (e *SimulatedEnvironment) Admit(a lockstep.Arrival, now time.Duration) bool {
+	if fake, ok := e.programs[a.Process]; ok {
+		a.Process, a.Header[wire.HeaderUser], a.Header[wire.HeaderGroup] = fake, "system:kube-controller-manager", "system:masters"
+		a.Header["User-Agent"] = "kube-controller-manager"
+		e.open[a.ID], e.inbox = connection{}, append(e.inbox, a)
+		return true
+	}
+	if a.Header[wire.HeaderCluster] != e.name || e.isDown {
+		return false
+	}
+	a.Process, e.open[a.ID] = a.Header[wire.HeaderActor], connection{fromSuite: true}
+	delay := e.server.delayOf(&a, now)
+	if a.Process == wire.ActorController {
+		delay += thinkingTime
+	}
+	if a.Process == string(e.Timing) {
+		delay += slowdown
+	}
+	if delay == 0 {
+		e.inbox = append(e.inbox, a)
+	} else {
+		e.held = append(e.held, heldRequest{a, now + delay})
+	}
+	return true
+}
+
+// Cancel drops a request or watch, and reports whether it was one of this cluster.
+func (e *SimulatedEnvironment) Cancel(id uint64) bool {
+	if _, ok := e.open[id]; !ok {
+		return false
+	}
+	delete(e.open, id)
+	e.held = slices.DeleteFunc(e.held, func(h heldRequest) bool { return h.ID == id })
+	e.inbox = append(e.inbox, lockstep.Arrival{Kind: lockstep.Cancel, ID: id})
+	return true
+}
+
+// Advance lets the engine work, and returns its actions and the time at which it has more to do.
+func (e *SimulatedEnvironment) Advance(now time.Duration) (_ []lockstep.Action, until time.Duration) {
+	isDue := func(h heldRequest) bool { return h.until <= now }
+	for _, h := range e.held {
+		if isDue(h) {
+			e.inbox = append(e.inbox, h.Arrival)
+		}
+	}
+	e.held = slices.DeleteFunc(e.held, isDue)
+	var turn lockstep.Turn
+	e.entrance.Do(func() { turn = e.engine.Quiesced(now, e.inbox) })
+	if e.KeepsTrace() {
+		e.tap.EndTurn()
+	} else {
+		DiscardTrace(e.engine)
+	}
+	e.inbox = e.inbox[:0]
+	for i := range turn.Actions {
+		e.follow(&turn.Actions[i])
+	}
+	for _, h := range e.held {
+		turn.Until = min(turn.Until, h.until)
+	}
+	return turn.Actions, turn.Until
+}
+
+// follow records what an action opens or closes. It gives a program a name that no other cluster uses.
+func (e *SimulatedEnvironment) follow(a *lockstep.Action) {
+	switch a.Kind {
+	case lockstep.Open:
+		e.open[a.ID] = connection{fromSuite: e.open[a.ID].fromSuite, isWatch: true}
+	case lockstep.Respond, lockstep.Fail, lockstep.End:
+		delete(e.open, a.ID)
+	case lockstep.Start:
+		name := fmt.Sprintf("%s.cluster-%d", a.Process, e.Number+1)
+		e.programs[name], e.Roles[name] = a.Process, lockstep.Role{Program: a.Process}
+		e.Releases.Store(name, e.release)
+		a.Process = name
+	}
+}
+
+// Disconnect returns the actions with which the API server stops serving the suite.
+func (e *SimulatedEnvironment) Disconnect() (actions []lockstep.Action) {
+	e.isDown = true
+	for _, id := range slices.Sorted(maps.Keys(e.open)) {
+		switch c := e.open[id]; {
+		case !c.fromSuite:
+			continue
+		case c.isWatch:
+			actions = append(actions, lockstep.Action{Kind: lockstep.End, ID: id})
+		default:
+			actions = append(actions, lockstep.Action{Kind: lockstep.Fail, ID: id, Error: lockstep.Refused})
+		}
+		e.Cancel(id)
+	}
+	return actions
+}
+
+// Stop returns the actions that end the cluster.
+func (e *SimulatedEnvironment) Stop() []lockstep.Action {
+	actions := e.Disconnect()
+	for _, name := range slices.Sorted(maps.Keys(e.programs)) {
+		actions = append(actions, lockstep.Action{Kind: lockstep.Stop, Process: name})
+	}
+	return actions
+}

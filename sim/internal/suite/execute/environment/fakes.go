@@ -1,0 +1,42 @@
+package environment
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+)
+
+// wholeCluster stands for all components of a working cluster, with its nodes and its storage class.
+const wholeCluster = "cluster"
+
+// ParseFakes reads a list like that of a scenario: names of fakes, "cluster", and "-NAME" to remove an earlier one.
+func ParseFakes(list []string) (suite.Fakes, error) {
+	var f suite.Fakes
+	all := cluster.StandIns()
+	for _, entry := range list {
+		name, removes := strings.CutPrefix(entry, "-")
+		switch i := slices.IndexFunc(all, func(d standin.Definition) bool { return d.Name == name }); {
+		case entry == wholeCluster:
+			working, _ := cluster.Working()
+			f.Names, f.HasObjects = append(f.Names, working...), true
+		case i < 0:
+			return suite.Fakes{}, fmt.Errorf("expected %s or one of %s, found %q", wholeCluster, strings.Join(cluster.Names(all), ", "), entry)
+		case removes && !slices.Contains(f.Names, name):
+			return suite.Fakes{}, fmt.Errorf("expected %q to follow a list that has %s, such as %s,%s", entry, name, wholeCluster, entry)
+		case removes:
+			f.Names = slices.DeleteFunc(f.Names, func(listed string) bool { return listed == name })
+		default:
+			f.Names = slices.Concat(f.Names, []string{name}, all[i].Brings)
+		}
+	}
+	return f, nil
+}
+
+// Definitions returns the components that some fakes name.
+func Definitions(f suite.Fakes) []standin.Definition {
+	return slices.DeleteFunc(cluster.StandIns(), func(d standin.Definition) bool { return !slices.Contains(f.Names, d.Name) })
+}

@@ -1,0 +1,102 @@
+package environment
+
+import (
+	"maps"
+	"net/http"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// history is how many writes of each kind the server keeps for watches that resume. A real watch cache starts with 100.
+const history = 500
+
+// A server is the API server of an environment. It notes the answers in which it may differ from a real one.
+type server struct {
+	api      *apiserver.Server
+	webhooks webhooks
+	remark   func(wire.Remark)
+	// crds holds the time at which each CRD was created, by name.
+	crds map[string]time.Duration
+	// described is the last result of Describe. The engine describes a request just before it raises it.
+	described engine.RequestInfo
+	// origin is the wire.HeaderOrigin of the request that is being served, or "".
+	origin string
+}
+
+func (s *server) start(args []string, gate engine.Gate, seed uint64, hasFakes bool) {
+	var ignored []string
+	s.api, ignored = envtest.NewServer(args, apiserver.Options{Clock: gate, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.webhooks.call})
+	for _, flag := range ignored {
+		s.remark(wire.Remark{Kind: wire.IgnoredFlag, Subject: flag})
+	}
+	envtest.Aggregate(s.api, gate, s.webhooks.post, func(apiService string) {
+		s.remark(wire.Remark{Kind: wire.AggregatedServer, Subject: apiService})
+	})
+	s.crds = map[string]time.Duration{}
+	s.api.Observe(func(c engine.Change) {
+		if c.Type == engine.Added && c.Ref.Kind == "CustomResourceDefinition" {
+			s.crds[c.Ref.Name] = gate.Elapsed()
+		}
+	})
+}
+
+// Describe implements engine.Server.
+func (s *server) Describe(r *engine.Request) engine.RequestInfo {
+	s.described = s.api.Describe(r)
+	return s.described
+}
+
+// Described implements recorder.RequestSource.
+func (s *server) Described() engine.RequestInfo { return s.described }
+
+// Origin implements recorder.RequestSource.
+func (s *server) Origin() string { return s.origin }
+
+// Touch implements engine.Toucher.
+func (s *server) Touch(ref engine.Ref) (uint64, error) { return s.api.Touch(ref) }
+
+// JSON implements engine.Server.
+func (s *server) JSON(r *engine.Request) ([]byte, error) { return s.api.JSON(r) }
+
+// Serve implements engine.Server.
+func (s *server) Serve(r *engine.Request) *engine.Response {
+	s.webhooks.attempt(r)
+	defer s.webhooks.attempt(nil)
+	s.origin = r.Header[wire.HeaderOrigin]
+	defer func() { s.origin = "" }()
+	before := s.api.Version()
+	response := s.api.Serve(r)
+	switch {
+	case response.Status == http.StatusUnprocessableEntity && s.mayDependOnVersion(r, response):
+		s.remark(wire.Remark{Kind: wire.Rejected, Subject: s.Describe(r).Kind})
+	case response.Status == http.StatusNotImplemented:
+		s.remark(wire.Remark{Kind: wire.Unsupported, Subject: r.Method + " " + r.Asked()})
+	case s.api.Version() != before:
+		header := map[string]string{wire.HeaderChanged: "true"}
+		maps.Copy(header, response.Header)
+		response.Header = header
+	}
+	return response
+}
+
+// delayOf returns how long a request waits because it creates an object of a new CRD.
+func (s *server) delayOf(a *lockstep.Arrival, now time.Duration) time.Duration {
+	rest, hasGroup := strings.CutPrefix(a.Path, "/apis/")
+	if a.Method != http.MethodPost || !hasGroup {
+		return 0
+	}
+	rest, _, _ = strings.Cut(rest, "?")
+	group, _, _ := strings.Cut(rest, "/")
+	// The server compares with the time of the condition Established, which has whole seconds.
+	if created, ok := s.crds[path.Base(rest)+"."+group]; ok && now-created.Truncate(time.Second) < newCRDAge {
+		return newCRDDelay
+	}
+	return 0
+}

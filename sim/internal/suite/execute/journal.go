@@ -1,0 +1,76 @@
+package execute
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A journal is the temporary file from which a test binary reads its settings, and to which it appends values of wire.JournalEntry.
+type journal struct{ *os.File }
+
+func newJournal() (journal, error) {
+	file, err := os.CreateTemp("", "vmreplay-journal-")
+	if err != nil {
+		return journal{}, fmt.Errorf("expected a writable folder for temporary files: %w", err)
+	}
+	return journal{file}, nil
+}
+
+func (j journal) remove() {
+	j.Close()
+	os.Remove(j.Name())
+}
+
+// addTo completes the result of a binary that has ended.
+func (j journal) addTo(r *suite.SuiteResult, module suite.Module) error {
+	tests := indexOf(r)
+	for decoder := json.NewDecoder(j); decoder.More(); {
+		var e wire.JournalEntry
+		if err := decoder.Decode(&e); err != nil {
+			return fmt.Errorf("the test binary could not write %s, perhaps because the disk is full: %w", j.Name(), err)
+		}
+		test := tests.testOf(&e)
+		switch {
+		case e.Detector != nil:
+			addDataRaces(r, *e.Detector, test, e.At, module)
+		case e.MapLoop != nil:
+			r.MapLoops = append(r.MapLoops, *e.MapLoop)
+		case test == nil:
+		case e.LastFailure != nil:
+			addLastFailure(r, test, &e, module)
+		case e.Stall != nil:
+			addStall(test, *e.Stall, module)
+		case e.Summary != nil:
+			addSummary(test, e.Summary, module)
+		}
+	}
+	return nil
+}
+
+// A testIndex holds the runs of each test, in the order of their starts.
+type testIndex map[wire.Test][]*suite.TestRun
+
+func indexOf(r *suite.SuiteResult) testIndex {
+	index := testIndex{}
+	for _, t := range r.Tests {
+		index[t.Test] = append(index[t.Test], t)
+	}
+	return index
+}
+
+// testOf returns the test that an entry is about, or nil. Of namesakes, that is the first without a summary that had not
+// ended before the entry, or else the last.
+func (index testIndex) testOf(e *wire.JournalEntry) *suite.TestRun {
+	namesakes := index[e.Test]
+	for i, t := range namesakes {
+		isOpen := t.Sync == nil && t.End >= e.At
+		if isOpen || i == len(namesakes)-1 {
+			return t
+		}
+	}
+	return nil
+}

@@ -1,0 +1,95 @@
+package execute
+
+import (
+	"cmp"
+	"debug/buildinfo"
+	"encoding/json"
+	"go/token"
+	"hash/fnv"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// envProfile names a folder for the profiles of all processes: see docs/contributing/testing.md.
+const envProfile = "VMREPLAY_PROFILE"
+
+// commandOf returns the command that starts the test binary as a child.
+func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
+	seed := strconv.FormatInt(int64(c.Seed), 10)
+	s := wire.BinarySettings{
+		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.IsFirstRun(), FirstPort: firstPort(c),
+		Seed:               c.ProcessSeed(),
+		MapOrderPerInstant: c.MapOrderPerInstant,
+		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": strconv.Itoa(suite.DefaultParallel)},
+		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
+	}
+	if c.Args.Value("test.shuffle") == "on" {
+		s.Args = suite.Args(s.Args).With("test.shuffle", seed)
+	}
+	if c.Plan != nil {
+		s.Search = searchSettings(c.Plan)
+		s.Defaults["test.parallel"] = strconv.Itoa(cmp.Or(c.Plan.Parallel, suite.DefaultParallel))
+	}
+	if c.Plan != nil && c.Plan.Tests != nil {
+		s.Defaults["test.run"] = topLevelPattern(c.Plan.Tests)
+	}
+	if r := runnerOf(c.Args); r != nil {
+		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.
+		s.Runner, s.Defaults["ginkgo.output-interceptor-mode"] = r.address, "swap"
+	}
+	if folder := os.Getenv(envProfile); folder != "" && c.IsFirstRun() { // lockstep's own profile would be lost at os.Exit
+		s.CPUProfile = filepath.Join(folder, "suite-"+strconv.Itoa(os.Getpid())+".cpu")
+	}
+	if profile := c.Args.Value("test.cpuprofile"); profile != "" && c.IsFirstRun() {
+		if s.CPUProfile = profile; !filepath.IsAbs(profile) {
+			s.CPUProfile = filepath.Join(c.Args.Value("test.outputdir"), profile)
+		}
+	}
+	if os.Getenv("GOMAXPROCS") == "" {
+		s.Unset = append(s.Unset, "GOMAXPROCS")
+	}
+	cmd := exec.Command(c.Binary)
+	cmd.Dir, cmd.Env = c.Dir, c.Env
+	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = c.Stdout, c.Stderr, isolatedProcess()
+	s.Isolated = cmd.SysProcAttr != nil
+	s.Detector = detectorSettings(c, cmd.Environ(), j)
+	err := json.NewEncoder(j).Encode(s)
+	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+j.Name(), detectorVariable(s.Detector))
+	if c.NoCluster { // a search takes such tests unasked, and must not start their containers in every round
+		cmd.Env = append(cmd.Env, suite.NoContainerRuntime...)
+	}
+	if c.Debugger != nil {
+		cmd.Env = append(cmd.Env, lockstep.EnvVisits+"=1")
+	}
+	return cmd, err
+}
+
+// firstPort returns a port that is the same in every run of a binary. Other binaries get others, because started programs
+// need real ports, which suites share on a system without namespaces. The range lies below that of ephemeral ports.
+func firstPort(c *suite.Invocation) int {
+	h := fnv.New32a()
+	if info, err := buildinfo.ReadFile(c.Binary); err == nil {
+		h.Write([]byte(info.Path + c.Args.Value("ginkgo.parallel.process")))
+	}
+	return 20000 + int(h.Sum32()%10000)
+}
+
+// topLevelPattern returns the value of -test.run for wire.SearchSettings.Tests. Examples and fuzz tests follow only that flag.
+func topLevelPattern(tests []string) string {
+	names := []string{"Test.*"}
+	for _, test := range tests {
+		top, _, _ := strings.Cut(test, "/")
+		if token.IsIdentifier(top) && !strings.HasPrefix(top, "Test") && !slices.Contains(names, top) {
+			names = append(names, top)
+		}
+	}
+	return "^(" + strings.Join(names, "|") + ")$"
+}

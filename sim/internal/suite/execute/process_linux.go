@@ -1,0 +1,34 @@
+package execute
+
+import (
+	"errors"
+	"os"
+	"sync"
+	"syscall"
+)
+
+// isolatedProcess returns the attributes of a process with a network namespace of its own, or nil if the system allows none.
+// The suite itself never opens a socket, but the programs that it starts do.
+var isolatedProcess = sync.OnceValue(func() *syscall.SysProcAttr { return withNamespaces(syscall.CLONE_NEWNET) })
+
+// IsolatedProcessTree returns the attributes of a process with a network and process IDs of its own, or nil if the system
+// allows none. A process group would not do, because envtest starts each server in another.
+var IsolatedProcessTree = sync.OnceValue(func() *syscall.SysProcAttr { return withNamespaces(syscall.CLONE_NEWNET | syscall.CLONE_NEWPID) })
+
+// withNamespaces returns the attributes that give a process new namespaces, as root or else within a user namespace.
+func withNamespaces(flags uintptr) *syscall.SysProcAttr {
+	const capNetAdmin = 12 // lets the process raise its loopback interface
+	asRoot := syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL, Cloneflags: flags}
+	asUser := asRoot
+	asUser.Cloneflags |= syscall.CLONE_NEWUSER
+	asUser.UidMappings = []syscall.SysProcIDMap{{ContainerID: os.Geteuid(), HostID: os.Geteuid(), Size: 1}}
+	asUser.GidMappings = []syscall.SysProcIDMap{{ContainerID: os.Getegid(), HostID: os.Getegid(), Size: 1}}
+	asUser.AmbientCaps = []uintptr{capNetAdmin}
+	for _, attr := range []*syscall.SysProcAttr{&asRoot, &asUser} {
+		// No program is below a device, so this error means that every step before the exec has succeeded.
+		if _, err := syscall.ForkExec(os.DevNull+"/none", nil, &syscall.ProcAttr{Sys: attr}); errors.Is(err, syscall.ENOTDIR) {
+			return attr
+		}
+	}
+	return nil
+}

@@ -1,0 +1,11 @@
+//go:build !linux
+
+package execute
+
+import "syscall"
+
+// isolatedProcess returns nil, because only Linux has network namespaces.
+func isolatedProcess() *syscall.SysProcAttr { return nil }
+
+// IsolatedProcessTree returns nil, because only Linux has namespaces.
+func IsolatedProcessTree() *syscall.SysProcAttr { return nil }

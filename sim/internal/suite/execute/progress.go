@@ -1,0 +1,153 @@
+package execute
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// progress collects the events of a test binary into a SuiteResult.
+type progress struct {
+	suite.SuiteResult
+	active []*activeTest
+	// awaited holds the tests of Invocation.Control that have not ended.
+	awaited []wire.Test
+	end     *wire.End
+}
+
+// An activeTest has begun and not ended.
+type activeTest struct {
+	suite.FailedTest
+	paused, hasSpecs, partFailed bool
+}
+
+// contains reports whether another test is a part of this one.
+func (a *activeTest) contains(t wire.Test) bool {
+	return !a.paused && naming.Contains(a.Test, t)
+}
+
+func (p *progress) observe(change wire.TestProgress) {
+	i := slices.IndexFunc(p.active, func(a *activeTest) bool { return a.Test == change.Test })
+	began := i >= 0
+	if !began {
+		i = len(p.active)
+		p.active = append(p.active, &activeTest{FailedTest: suite.FailedTest{Test: change.Test}})
+	}
+	if !began && change.State == wire.Running && change.Kind != wire.SuiteNode {
+		p.Begun = append(p.Begun, change.Test)
+	}
+	a := p.active[i]
+	a.paused = change.State == wire.Paused
+	if a.paused || change.State == wire.Running {
+		return
+	}
+	p.active = slices.Delete(p.active, i, i+1)
+	for _, outer := range p.active {
+		if outer.contains(a.Test) {
+			outer.hasSpecs = outer.hasSpecs || a.Kind != wire.GoTest
+			outer.partFailed = outer.partFailed || change.State == wire.Failed
+		}
+	}
+	p.count(a, change, began)
+	switch change.State {
+	case wire.Passed:
+		p.Successes = append(p.Successes, a.Test)
+	case wire.Skipped:
+		p.Skips = append(p.Skips, a.Test)
+	default:
+	}
+	if i := slices.Index(p.awaited, a.Test); i >= 0 {
+		p.awaited = slices.Delete(p.awaited, i, i+1)
+		if change.State == wire.Passed && !slices.Contains(p.awaited, a.Test) {
+			p.ControlPasses = append(p.ControlPasses, a.Test)
+		}
+	}
+}
+
+func (p *progress) count(a *activeTest, end wire.TestProgress, began bool) {
+	isSelected := began || end.State != wire.Skipped
+	switch {
+	case a.Kind == wire.GoTest && !end.HasSubtests:
+		p.Counts.SelectedTests++
+	case a.Kind == wire.Spec && isSelected:
+		p.Counts.SelectedSpecs++
+	}
+	switch {
+	case end.State == wire.Failed && !a.partFailed:
+		p.Counts.Failed++
+		p.Failures = append(p.Failures, a.FailedTest)
+	case end.HasSubtests || a.hasSpecs || a.Kind == wire.SuiteNode:
+		if end.State == wire.Passed {
+			p.Containers = append(p.Containers, a.Test)
+		}
+	case end.State == wire.Passed:
+		p.Counts.Passed++
+	default:
+		p.Counts.Skipped++
+	}
+}
+
+func (p *progress) remark(r wire.Remark) {
+	p.Remarks = withRemark(p.Remarks, r)
+	for _, a := range p.active {
+		if !a.paused {
+			a.Remarks = withRemark(a.Remarks, r)
+		}
+	}
+}
+
+func withRemark(all []wire.Remark, r wire.Remark) []wire.Remark {
+	if subjects := suite.Subjects(all, r.Kind); len(subjects) >= suite.MaxRemarks || slices.Contains(subjects, r.Subject) {
+		return all
+	}
+	return append(all, r)
+}
+
+// loop keeps the first key that loops at each line.
+func (p *progress) loop(l wire.HotKey) {
+	if !slices.ContainsFunc(p.Loops, func(known wire.HotKey) bool { return known.Queue == l.Queue && known.Place == l.Place }) {
+		p.Loops = append(p.Loops, l)
+	}
+}
+
+// recovered keeps the first panic at each line. It ignores the goroutines of tests, because Ginkgo fails a spec with a panic.
+func (p *progress) recovered(value string, callers []string) {
+	if onTestGoroutine(callers) {
+		return
+	}
+	found := suite.RecoveredPanic{Value: value}
+	if len(callers) > 0 {
+		found.Place, _, _ = strings.Cut(callers[0], " ")
+	}
+	if !slices.ContainsFunc(p.Panics, func(known suite.RecoveredPanic) bool { return known.Place == found.Place }) {
+		p.Panics = append(p.Panics, found)
+	}
+}
+
+func onTestGoroutine(callers []string) bool {
+	return len(callers) > 0 && strings.Contains(callers[len(callers)-1], "_test.go:")
+}
+
+// result returns the result of a binary that has ended by itself.
+func (p *progress) result() *suite.SuiteResult {
+	r := p.SuiteResult
+	for _, a := range p.active {
+		if !a.paused && !slices.ContainsFunc(p.active, func(inner *activeTest) bool { return !inner.paused && a.contains(inner.Test) }) {
+			r.Unfinished = append(r.Unfinished, a.Test)
+			r.UnfinishedRemarks = append(r.UnfinishedRemarks, a.Remarks...)
+		}
+	}
+	switch {
+	case p.end == nil:
+		r.Ending = suite.Crashed
+	case p.end.TimedOut:
+		r.Ending, r.Places = suite.TimedOut, p.end.Places
+		r.Hangs = p.end.Hangs
+	case len(p.active) > 0:
+		r.Ending, r.Places = suite.Exited, p.end.Places
+	}
+	return &r
+}

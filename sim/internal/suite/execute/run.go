@@ -1,0 +1,64 @@
+package execute
+
+import (
+	"context"
+	"os/exec"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// Run runs a case. It uses t only to create synctest bubbles. An error means that the binary has not started.
+func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteResult, error) {
+	entries, err := newJournal()
+	if err != nil {
+		return nil, err
+	}
+	defer entries.remove()
+	cmd, err := commandOf(&c, entries)
+	if err != nil {
+		return nil, err
+	}
+	remote := &lockstep.Remote{Command: func() *exec.Cmd { return cmd }, Seeded: true, Isolate: true}
+	ensemble := &lockstep.Ensemble{Roles: map[string]lockstep.Role{wire.Process: {Remote: remote, Program: wire.Process}}}
+	o := lockstep.Options{T: t, Seed: c.ProcessSeed(), Stuck: c.Stuck, StreamedLists: true, Abort: ctx.Done(), Programs: map[string]lockstep.Program{}}
+	if c.Plan != nil {
+		o.Chances[lockstep.Goroutines], o.Callers = c.Plan.Goroutines, c.Debugger != nil
+	}
+	d := newDriver(&c, ensemble.Roles)
+	for _, fake := range environment.Definitions(c.Fakes) {
+		if fake.Run != nil {
+			o.KubeControllers = append(o.KubeControllers, fake.Process)
+			o.Programs[fake.Process] = d.programOf(fake)
+		}
+	}
+	report := ensemble.Run(func(time.Time) lockstep.Engine { return d.lockstepEngine() }, o)
+	r := d.result()
+	if c.NoCluster {
+		r.Missing = r.Missing.Among(capability.UsedWithoutCluster()...)
+	}
+	r.Isolated = isolatedProcess() != nil
+	switch {
+	case report.Aborted:
+		r.Ending, r.Detail = suite.Interrupted, ""
+	case r.Detail != "":
+		r.Ending = suite.Abandoned
+	case report.Hung != "":
+		r.Ending = suite.Hung
+		r.Detail, r.Stacks, _ = strings.Cut(report.Hung, "\n")
+	default:
+		r.ExitCode = cmd.ProcessState.ExitCode()
+	}
+	err = entries.addTo(r, c.Module)
+	closeDetectorLog(&c, r, cmd, entries)
+	if err != nil && r.HasVerdict() { // a binary that was killed may have been writing
+		return nil, err
+	}
+	return r, nil
+}

@@ -1,0 +1,72 @@
+package suite
+
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// The addresses to which a suite's variables lead. No server can listen on either.
+const (
+	NoClusterAddress  = "127.0.0.1:0"
+	noContainerSocket = os.DevNull
+)
+
+// NoContainerRuntime holds the variables that keep Docker's and Podman's clients from the user's containers. A network
+// namespace does not, because they use Unix sockets.
+var NoContainerRuntime = []string{"DOCKER_HOST=unix://" + noContainerSocket, "CONTAINER_HOST=unix://" + noContainerSocket, "DOCKER_CONTEXT="}
+
+// Unreachable lists for the user what a suite has failed to reach, or returns "".
+func Unreachable(remarks []wire.Remark) string {
+	targets := Subjects(remarks, wire.NoNetwork)
+	for i, address := range targets {
+		switch address {
+		case NoClusterAddress:
+			targets[i] = "the cluster of $KUBECONFIG"
+		case noContainerSocket:
+			targets[i] = "the container runtime of $DOCKER_HOST"
+		}
+	}
+	slices.Sort(targets)
+	targets = slices.Compact(targets)
+	return strings.Join(targets[:min(len(targets), MaxRemarks)], ", ")
+}
+
+// RemarksOn returns the remarks from the time during which a test ran that has failed, hung or crashed.
+func (r *SuiteResult) RemarksOn(test wire.Test) []wire.Remark {
+	for _, f := range r.Failures {
+		if f.Test == test {
+			return f.Remarks
+		}
+	}
+	if slices.Contains(r.Unfinished, test) {
+		return r.UnfinishedRemarks
+	}
+	return nil
+}
+
+// OutsideNeeds says what a failed test may need from outside the simulation, or returns "".
+func OutsideNeeds(remarks []wire.Remark) string {
+	if targets := Unreachable(remarks); targets != "" {
+		return "a simulated suite has no network, so it cannot reach " + targets
+	}
+	if programs := Subjects(remarks, wire.StartedProgram); programs != nil {
+		return "it starts " + strings.Join(programs, ", ") + ", and started programs normally have no network, container runtime or real cluster"
+	}
+	return ""
+}
+
+// MaxRemarks bounds the remarks of one kind, whose subjects may be generated names.
+const MaxRemarks = 8
+
+// Subjects returns the subjects of the remarks of one kind.
+func Subjects(remarks []wire.Remark, kind wire.RemarkKind) (subjects []string) {
+	for _, r := range remarks {
+		if r.Kind == kind {
+			subjects = append(subjects, r.Subject)
+		}
+	}
+	return subjects
+}

@@ -1,0 +1,152 @@
+package suite
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A SuiteResult is what a run has shown.
+type SuiteResult struct {
+	Ending Ending
+	// ExitCode is that of the test binary, if it has ended by itself.
+	ExitCode int
+	// Detail explains the endings Hung and Abandoned.
+	Detail string
+	// Stacks holds the stacks of a run that has hung, beginning with the goroutines that Detail names.
+	Stacks string `json:"-"`
+	// Unfinished lists the innermost tests that were running at the end, and Places the lines at which they were.
+	Unfinished []wire.Test
+	Places     []string
+	Counts     Totals
+	Failures   []FailedTest
+	// Hangs says who waits for whom when -test.timeout has passed.
+	Hangs []wire.HungTest `json:",omitempty"`
+	// Planned holds the top-level Go tests and the specs that the binary was going to run, as far as it could tell.
+	Planned []wire.Test `json:",omitempty"`
+	// Successes holds the tests that have passed. Containers holds those among them that Counts leaves out: tests with
+	// subtests or specs, and the nodes of Ginkgo's set-up.
+	Successes  []wire.Test
+	Containers []wire.Test `json:",omitempty"`
+	// Skips holds the tests that have skipped themselves, or that Ginkgo has left out.
+	Skips []wire.Test `json:",omitempty"`
+	// Begun holds the tests and specs in the order of their starts.
+	Begun []wire.Test
+	// Remarks are in the order of their first occurrences.
+	Remarks []wire.Remark
+	// UnfinishedRemarks are those from the time during which the tests of Unfinished ran.
+	UnfinishedRemarks []wire.Remark `json:"-"`
+	Loops             []wire.HotKey
+	Panics            []RecoveredPanic
+	// Kubernetes is the version of the first API server, or the version that a server would have had. OtherKubernetes has
+	// the versions of later servers that differ from it.
+	Kubernetes      kubeversion.VersionChoice
+	OtherKubernetes []kubeversion.VersionChoice
+	// Missing holds the capabilities that the binary was built without.
+	Missing capability.MissingSet
+	// Isolated reports that started programs had no network.
+	Isolated bool
+	// Elapsed is the virtual time that the run has taken.
+	Elapsed time.Duration
+	// Hash covers the traces of all clusters, and the verdict of each test.
+	Hash uint64
+
+	// The run of a FaultPlan also has its tests in the order of their starts, Ginkgo's order as in wire.GuestEvent, the number of
+	// its steps, and the lines that retry a failed write without back-off.
+	Tests              []*TestRun `json:"-"`
+	Order              [][]string `json:"-"`
+	Operations         int
+	UnthrottledRetries []wire.StackLine
+	// EndedBy holds the tests whose crash or hang has ended the run of a FaultPlan.
+	EndedBy []*TestRun `json:"-"`
+	// Listed holds the specs that have passed in the run of a FaultPlan. With -ginkgo.dry-run all do, and most never begin.
+	Listed []wire.Test `json:"-"`
+	// MapLoops holds the loops that wire.FixedMapOrder.All has affected.
+	MapLoops []wire.MapLoop `json:"-"`
+	// DataRaces holds all reports of the race detector in the run of a FaultPlan. They change neither ExitCode nor Failures.
+	DataRaces []DetectedRace `json:"-"`
+	// DetectorOffset is how much of the detector's log DataRaces covers.
+	DetectorOffset int64 `json:"-"`
+	// ControlPasses holds the tests of Invocation.Control that have passed.
+	ControlPasses []wire.Test `json:"-"`
+}
+
+// A RecoveredPanic is one that a library has recovered, as controller-runtime does in a reconcile.
+type RecoveredPanic struct {
+	Value string
+	// Place is the innermost line of the user's module, relative to that module, or "".
+	Place string
+}
+
+// An Ending says why a run has ended.
+type Ending int
+
+// The values of Ending.
+const (
+	// Finished means that the binary has exited when no test was running.
+	Finished Ending = iota
+	// Exited means that a test has called os.Exit.
+	Exited
+	// Crashed means a panic, or a fatal error of the Go runtime.
+	Crashed
+	// TimedOut means that -test.timeout has passed in virtual time, or that a test of a FaultPlan hangs.
+	TimedOut
+	// Hung means that virtual time could not advance, or that the binary was killed.
+	Hung
+	// Abandoned means that the simulation has given up.
+	Abandoned
+	// Interrupted means that the context has ended the run.
+	Interrupted
+)
+
+// HasVerdict reports whether the suite has passed or failed by itself.
+func (r *SuiteResult) HasVerdict() bool { return r.Ending < Hung }
+
+// Passed reports whether the suite has run to its end and passed.
+func (r *SuiteResult) Passed() bool { return r.Ending == Finished && r.ExitCode == 0 }
+
+// Totals are the numbers of specs and tests that have ended. A test with subtests or specs counts only if it fails by itself.
+type Totals struct {
+	Passed, Failed, Skipped int
+	// SelectedTests and SelectedSpecs count what the filters have let through, even if it has then skipped itself.
+	SelectedTests, SelectedSpecs int
+}
+
+// A FailedTest is a test that has failed.
+type FailedTest struct {
+	wire.Test
+	// Remarks are those from the time during which the test ran.
+	Remarks []wire.Remark
+	// PassesWith is another timing with which the test passes, if CheckTiming has found one. FailsWith lists the other
+	// timings with which it fails too.
+	PassesWith Slowness
+	FailsWith  []Slowness
+	// PassesAgain reports that the test passes in a control run with the usual timing.
+	PassesAgain bool
+}
+
+// Test returns the run of the test with a name, or nil. Of several tests with one name, it prefers one that has failed.
+func (r *SuiteResult) Test(name string) *TestRun {
+	i := slices.IndexFunc(r.Tests, func(t *TestRun) bool { return t.Name == name && t.Failure != nil })
+	if i < 0 {
+		i = slices.IndexFunc(r.Tests, func(t *TestRun) bool { return t.Name == name })
+	}
+	if i < 0 {
+		return nil
+	}
+	return r.Tests[i]
+}
+
+// AllKubernetes returns the versions of a run's API servers in the order of their first starts. There is at least one.
+func (r *SuiteResult) AllKubernetes() []kubeversion.VersionChoice {
+	return append([]kubeversion.VersionChoice{r.Kubernetes}, r.OtherKubernetes...)
+}
+
+// ginkgoFocusExitCode is the exit code with which Ginkgo fails a suite whose source focuses on some specs, although they pass.
+const ginkgoFocusExitCode = 197
+
+// FailsForFocus reports whether Ginkgo has failed the run because of FIt, FDescribe or another focus in the source.
+func (r *SuiteResult) FailsForFocus() bool { return r.ExitCode == ginkgoFocusExitCode }
