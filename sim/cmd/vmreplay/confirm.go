@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -150,7 +150,7 @@ func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, file *racefile.R
 		}
 	}
 	ctx := context.Background() // a signal ends the process, as in confirmFinding
-	s, release, err := gotest.Open(ctx, file, gotest.Options{Streams: a.streams(), Env: os.Environ()})
+	s, release, err := launch.Open(ctx, file, launch.Options{Streams: a.streams(), Env: os.Environ()})
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/debug"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -58,7 +58,7 @@ same hash as without a debugger; if not, debug says so and exits with code 3.`,
 			return debug.PrepareRace(ctx, o, f.RaceFile, f.build)
 		})
 	})
-	a.takesTrace(c, &o.Selection, forSuites, func(test *plainrun.ChosenTest, build gotest.Options) error {
+	a.takesTrace(c, &o.Selection, forSuites, func(test *plainrun.ChosenTest, build launch.Options) error {
 		return a.debugSuite(func(ctx context.Context) (*debug.Replay, error) {
 			return debug.PrepareTest(ctx, o, test, build)
 		})

@@ -15,7 +15,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -28,7 +29,7 @@ import (
 type namedRace struct {
 	*racefile.RaceFile
 	argument string
-	build    gotest.Options
+	build    launch.Options
 }
 
 // takesRace makes a command call run instead if its only argument names the finding of a suite. The command then accepts
@@ -66,8 +67,8 @@ func otherFlag(c *cobra.Command, listed []string) (name string) {
 	return name
 }
 
-func (a *app) suiteBuild(s *scenario.Selection) gotest.Options {
-	return gotest.Options{Streams: a.streams(), Env: a.scratch.UserEnviron(), Args: s.Trees.BuildFlags}
+func (a *app) suiteBuild(s *scenario.Selection) launch.Options {
+	return launch.Options{Streams: a.streams(), Env: a.scratch.UserEnviron(), Args: s.Trees.BuildFlags}
 }
 
 // refuseRaces returns an error if an argument names the finding of a suite. expected says what the command takes.
@@ -87,7 +88,7 @@ func refuseRaces(expected string, args ...string) error {
 func (a *app) withRace(f namedRace, strict bool, use func(context.Context, *races.BuiltSuite, *racefile.View) error) error {
 	ctx, stop := a.untilSignal()
 	defer stop()
-	s, release, err := gotest.Open(ctx, f.RaceFile, f.build)
+	s, release, err := launch.Open(ctx, f.RaceFile, f.build)
 	if err != nil {
 		return err
 	}
@@ -96,7 +97,7 @@ func (a *app) withRace(f namedRace, strict bool, use func(context.Context, *race
 	if err == nil && v.IsAsSaved() {
 		return use(ctx, s, v)
 	}
-	r, err := gotest.Refresh(ctx, gotest.Judging{Runner: races.Simulate(a.t), Jobs: runtime.NumCPU()}, s, f.RaceFile, a.err)
+	r, err := findings.Refresh(ctx, findings.Judging{Runner: races.Simulate(a.t), Jobs: runtime.NumCPU()}, s, f.RaceFile, a.err)
 	if err != nil {
 		return err
 	}
@@ -116,7 +117,7 @@ func (a *app) withRace(f namedRace, strict bool, use func(context.Context, *race
 
 // describe returns the finding with a command that works even if only its file is at hand.
 func (f namedRace) describe(s *races.BuiltSuite) *render.Description {
-	told := gotest.Describe(s, &f.Race)
+	told := findings.Describe(s, &f.Race)
 	told.Replay = render.ReplayByID(report.Quote(f.argument))
 	return told
 }

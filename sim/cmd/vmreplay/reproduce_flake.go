@@ -16,7 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/flake"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -53,7 +54,7 @@ func readTestLog(in *bugreport.ReportFiles, log *testlog.TestLog) error {
 
 // chooseFlake returns the failed test that the input is about. If the input is about an operator, chooseFlake says why and
 // returns nil. It may set o.Report.
-func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) (*gotest.ChosenFailure, error) {
+func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) (*flake.ChosenFailure, error) {
 	if name := operatorFlag(c); name != "" {
 		a.announceBugReport("--" + name + " rules out tests")
 		return nil, nil
@@ -82,13 +83,13 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.R
 	tree := &o.Search.Selection.Trees
 	o.flake.Dir = o.Dir
 	o.flake.Package = tree.Package
-	o.flake.Test = gotest.Options{Args: slices.Concat(tree.BuildFlags, o.Choice.Args), Env: a.scratch.UserEnviron(), Streams: a.streams()}
-	choice, err := gotest.Choose(c.Context(), &log, &o.flake)
+	o.flake.Test = launch.Options{Args: slices.Concat(tree.BuildFlags, o.Choice.Args), Env: a.scratch.UserEnviron(), Streams: a.streams()}
+	choice, err := flake.Choose(c.Context(), &log, &o.flake)
 	if err == nil {
 		return choice, nil
 	}
 	// An issue may quote any test, and the log of an end-to-end test may include the operator's.
-	if log.HasOtherText || errors.Is(err, gotest.ErrNoSuite) {
+	if log.HasOtherText || errors.Is(err, flake.ErrNoSuite) {
 		o.Report = asBugReport(c, in, &log)
 	}
 	if o.Report == nil {
@@ -114,7 +115,7 @@ func (a *app) announceBugReport(reason string, details ...string) {
 	fmt.Fprint(a.err, render.Section{Label: "input", Text: "a bug report: " + reason + ", so the search is for its log lines", Details: details})
 }
 
-func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *gotest.ChosenFailure) error {
+func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flake.ChosenFailure) error {
 	if args := o.Choice.Args; len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		return fmt.Errorf(`expected flags of go test after "--", found %s: name a package with --package`, args[0])
 	}
@@ -128,7 +129,7 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *gote
 	if o.format == "table" {
 		screen, write = a.out, func(io.Writer, *explore.SessionResult) error { return nil }
 	}
-	f.Test.Seed, f.Test.Start, f.Test.Stuck = s.Seed, start, gotest.DefaultStuck
+	f.Test.Seed, f.Test.Start, f.Test.Stuck = s.Seed, start, launch.DefaultStuck
 	f.Search = races.Options{Run: races.Simulate(a.t), Jobs: s.Jobs, Budget: s.Options.Budget}
 	f.Command, f.For, f.NeedsRuns, f.OnProgress = o.Command, s.For, c.Flags().Changed("report"), a.pulse.report
 	f.OnSection = func(section render.Section) {
@@ -136,12 +137,15 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *gote
 	}
 	ctx, release := a.untilSignal()
 	defer release()
-	r, err := gotest.Reproduce(ctx, choice, f)
+	r, err := flake.Reproduce(ctx, choice, f)
 	a.pulse.stop()
 	if err != nil {
 		return err
 	}
 	a.onSignal(finish)
+	if ctx.Err() != nil {
+		r.Verdict.Set(wholeCommand, verdict.Unfinished, incompleteResults)
+	}
 	s.Layout.FoldMinor = false
 	for i := range r.Summary.Findings {
 		fmt.Fprint(screen, "\n", r.Summary.Findings[i].Render(s.Layout))
@@ -154,27 +158,13 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *gote
 	if s.Reports.Files.NeedsRecords() {
 		s.Reports.Search = r.Overview()
 	}
-	return cmp.Or(r.Unsaved, a.conclude(&s.Reports, r.Runs, flakeRecord(r.Outcome.Verdict, ctx.Err() != nil), func() error {
+	return cmp.Or(r.Unsaved, a.conclude(&s.Reports, r.Runs, r.Verdict, func() error {
 		if o.format != "json" {
 			return write(a.out, &r.SessionResult)
 		}
 		return report.WriteJSON(a.out, struct {
-			gotest.FlakeOutcome
+			flake.FlakeOutcome
 			Reports []*search.Report `json:"reports"`
 		}{r.Outcome, r.Reports})
 	}))
-}
-
-// flakeRecord decides the exit code. Only the log's own failure counts, so that git bisect can use it.
-func flakeRecord(v gotest.FlakeVerdict, interrupted bool) *verdict.Record {
-	result := verdict.Passed
-	switch {
-	case v == gotest.Reproduced || v == gotest.FailsWithoutFaults:
-		result = verdict.Failed
-	case v == gotest.NoVerdict || interrupted:
-		result = verdict.Unfinished
-	}
-	record := verdict.NewRecord()
-	record.Set(verdict.Item{Kind: verdict.Search, Name: "the failed test"}, result, "")
-	return record
 }

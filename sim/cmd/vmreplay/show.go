@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -88,7 +88,7 @@ printed, it repeats that run, and prints the steps of the first failed test or o
 	a.takesScenarios(c, &s, runScenarios)
 	forSuites := []string{"brief", "code", "points", "steps", "quiet"}
 	a.takesRace(c, &s, forSuites, func(f namedRace) error { return a.showRace(f, options()) })
-	a.takesTrace(c, &s, forSuites, func(test *plainrun.ChosenTest, build gotest.Options) error {
+	a.takesTrace(c, &s, forSuites, func(test *plainrun.ChosenTest, build launch.Options) error {
 		return a.showTest(test, build, options())
 	})
 	return c

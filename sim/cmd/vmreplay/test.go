@@ -12,9 +12,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/host"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 )
 
 func (a *app) testCommand() *cobra.Command {
@@ -78,10 +81,10 @@ interrupted, or needs a longer search.`,
 	f.StringVar(&date, "date", "today", "the time at which the clock of each suite starts: today, now, 2026-05-01 or 2026-05-01T12:00:00Z")
 	f.StringSliceVar(&o.FakesFlag, "fakes", nil, "the components that run beside each API server, as in a scenario: cluster, or names such as garbage-collector")
 	f.StringVar(&o.KubernetesFlag, "kubernetes", "", "the version that the API server emulates, from "+kubeversion.Range()+" (default: that of vmreplay.yaml, or what the suite asks envtest for)")
-	f.DurationVar(&o.Stuck, "stuck", gotest.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
+	f.DurationVar(&o.Stuck, "stuck", launch.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
 	f.BoolVar(&o.Simulate, "simulate", false, "also simulate the packages that do not use envtest, which then have no network")
 	f.BoolVar(&o.OnlySuites, "suites", false, "run only the simulated packages, and count the others, such as end-to-end tests")
-	f.BoolVar(&o.Strict, "strict", false, "fail if no test runs in the simulation, or if a saved finding cannot be replayed")
+	f.BoolVar(&flags.strict, "strict", false, "fail if no test runs in the simulation, or if a saved finding cannot be replayed")
 	a.addSuiteFlags(c, &flags)
 	return c
 }
@@ -138,18 +141,18 @@ func (a *app) testHelpers() []*cobra.Command {
 		}}
 	}
 	return []*cobra.Command{
-		helper(gotest.GoCommand, func(ctx context.Context, args []string) (int, error) {
-			return gotest.Go(ctx, args, a.scratch.UserEnviron(), a.streams())
+		helper(launch.GoCommand, func(ctx context.Context, args []string) (int, error) {
+			return launch.Go(ctx, args, a.scratch.UserEnviron(), a.streams())
 		}),
 		helper(wire.HostCommand, func(ctx context.Context, args []string) (int, error) {
-			return gotest.Binary(ctx, a.t, args[0], args[1:], a.streams())
+			return host.Binary(ctx, a.t, args[0], args[1:], a.scratch.UserEnviron(), a.streams())
 		}),
 	}
 }
 
 // streams returns the outputs without their wrappers, so that child processes write directly to the terminal.
-func (a *app) streams() gotest.Streams {
-	return gotest.Streams{Stdout: a.out.(*output).Writer, Stderr: a.err, BuildProgress: newBuildMeter(a.err)}
+func (a *app) streams() console.Streams {
+	return console.Streams{Stdout: a.out.(*output).Writer, Stderr: a.err, BuildProgress: newBuildMeter(a.err)}
 }
 
 // relayExit calls run with a context that a signal ends, and relays its exit code.

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"runtime"
@@ -14,9 +15,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // namesBugs reports whether a value of --fail-on is the class of a suite's bugs, which findings print in two ways.
@@ -24,11 +31,11 @@ func namesBugs(class string) bool { return class == "controller" || class == "co
 
 // suiteFlags are the flags of vmreplay test that concern findings.
 type suiteFlags struct {
-	limits gotest.Limits
+	limits findings.Limits
 	// session holds the flags that other searches have too.
 	session               explore.Session
 	shard, replay, format string
-	save                  bool
+	save, strict          bool
 }
 
 func (a *app) addSuiteFlags(c *cobra.Command, s *suiteFlags) {
@@ -83,11 +90,11 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 }
 
 // judging reads the baseline, and checks that all output can be written.
-func (a *app) judging(s *explore.Session, format string) (gotest.Judging, error) {
+func (a *app) judging(s *explore.Session, format string) (findings.Judging, error) {
 	_, badFormat := a.searchWriter(format)
 	known, err := finding.OpenBaseline(s.Baseline, s.UpdateBaseline)
 	err = cmp.Or(badFormat, err, a.prepareReports(&s.Reports))
-	return gotest.Judging{
+	return findings.Judging{
 		Runner: races.Simulate(a.t), Jobs: s.Jobs, Baseline: known, FailOn: s.FailOn, AcceptsAll: s.UpdateBaseline, Layout: a.layout(), Files: s.Reports.Files,
 	}, err
 }
@@ -97,36 +104,66 @@ func (a *app) testSuites(f *pflag.FlagSet, o gotest.Options, s *suiteFlags) (err
 	if err := s.check(f); err != nil {
 		return err
 	}
-	if o.Args, err = gotest.ChangeDirectory(o.Args); err != nil {
+	if o.Args, err = goargs.ChangeDirectory(o.Args); err != nil {
 		return err
 	}
 	if o.Judging, err = a.judging(&s.session, s.format); err != nil {
 		return err
 	}
-	if o.Save = s.save; s.format != searchFormats[0].name { // a program reads standard output
+	o.Save = s.save
+	o.Strict = s.strict
+	if s.format != searchFormats[0].name { // a program reads standard output
 		o.Stdout = o.Stderr
 	}
-	return a.relayExit(func(ctx context.Context) (int, error) {
-		var out *gotest.SearchOutcome
-		switch {
-		case s.searches():
-			out, err = gotest.Search(ctx, o, s.limits)
-		case s.replay != "":
-			if !f.Changed("date") {
-				o.Start = time.Time{}
-			}
-			out, err = gotest.Replay(ctx, o, s.replay)
-		default:
-			return a.runTests(ctx, o, &s.session.Reports)
-		}
-		if err != nil {
-			return 0, err
-		}
-		return 0, a.publishSuites(&s.session, out, s.format, ctx.Err() != nil)
-	})
+	if s.replay != "" && !f.Changed("date") {
+		o.Start = time.Time{}
+	}
+	if !s.searches() && s.replay == "" && !s.strict && launch.IsOtherGoCommand(o.Command) {
+		return a.relayExit(func(ctx context.Context) (int, error) { return gotest.Forward(ctx, o) })
+	}
+	ctx, release := a.untilSignal()
+	defer release()
+	err = a.testInMode(ctx, o, s)
+	if errors.Is(err, context.Canceled) {
+		return a.stopped("interrupted")
+	}
+	return err
 }
 
-func (a *app) publishSuites(s *explore.Session, out *gotest.SearchOutcome, format string, interrupted bool) error {
+func (a *app) testInMode(ctx context.Context, o gotest.Options, s *suiteFlags) (err error) {
+	var out *summary.SearchSummary
+	switch {
+	case s.searches():
+		out, err = gotest.Search(ctx, o, s.limits)
+	case s.replay != "":
+		out, err = gotest.Replay(ctx, o, s.replay)
+	default:
+		return a.runTests(ctx, o, &s.session.Reports)
+	}
+	if err != nil {
+		return err
+	}
+	return a.publishSuites(&s.session, out, s.format, ctx.Err() != nil)
+}
+
+// runTests makes a plain run, and writes its reports.
+func (a *app) runTests(ctx context.Context, o gotest.Options, reports *replay.Reports) error {
+	record, runs, err := gotest.Run(ctx, o)
+	if record == nil {
+		return err
+	}
+	switch {
+	case errors.Is(err, context.Canceled):
+		record.Set(wholeCommand, verdict.Unfinished, incompleteResults)
+	case err != nil:
+		record.Set(wholeCommand, verdict.Rejected, err.Error())
+	}
+	a.onSignal(finish)
+	unwritten := a.conclude(reports, runs, record, func() error { return nil }) // the summary has the verdict
+	return errors.Join(err, unwritten)
+}
+
+func (a *app) publishSuites(s *explore.Session, out *summary.SearchSummary, format string, interrupted bool) error {
 	write, err := a.searchWriter(format)
 	if err != nil {
 		return err
@@ -137,5 +174,5 @@ func (a *app) publishSuites(s *explore.Session, out *gotest.SearchOutcome, forma
 			return err
 		}
 	}
-	return a.publishSearch(s, &out.SessionResult, out.Record(), interrupted, write)
+	return a.publishSearch(s, &out.SessionResult, out.Verdict, interrupted, write)
 }

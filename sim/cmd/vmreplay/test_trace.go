@@ -10,16 +10,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
 // takesTrace is like takesRace, for the trace that vmreplay test has printed. It adds the flag --test.
-func (a *app) takesTrace(c *cobra.Command, s *scenario.Selection, flags []string, run func(*plainrun.ChosenTest, gotest.Options) error) {
+func (a *app) takesTrace(c *cobra.Command, s *scenario.Selection, flags []string, run func(*plainrun.ChosenTest, launch.Options) error) {
 	name := c.Flags().String("test", "", "for a trace of vmreplay test: the `NAME` of a test or spec, or a part of it (default: the first that failed)")
 	usual := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -54,10 +53,10 @@ func (a *app) takesTrace(c *cobra.Command, s *scenario.Selection, flags []string
 }
 
 // showTest repeats a plain run, and prints the timeline and the verdict of one test.
-func (a *app) showTest(test *plainrun.ChosenTest, build gotest.Options, o timeline.Options) error {
+func (a *app) showTest(test *plainrun.ChosenTest, build launch.Options, o timeline.Options) error {
 	ctx, stop := a.untilSignal()
 	defer stop()
-	release, err := gotest.OpenTest(ctx, test, build)
+	release, err := launch.OpenTest(ctx, test, build)
 	if err != nil {
 		return err
 	}
@@ -92,21 +91,4 @@ func (a *app) printTest(r report.Result) error {
 	}
 	_, err := fmt.Fprint(a.out, text)
 	return err
-}
-
-// runTests makes a plain run, and writes its reports.
-func (a *app) runTests(ctx context.Context, o gotest.Options, reports *replay.Reports) (int, error) {
-	code, runs, err := gotest.Run(ctx, o)
-	if err != nil && len(runs) == 0 || len(reports.Files) == 0 {
-		return code, err
-	}
-	a.onSignal(finish)
-	record := verdict.NewRecord()
-	for _, result := range []verdict.Result{verdict.Passed, verdict.Failed, verdict.Rejected, verdict.Unfinished} {
-		if result.Code().Int() == code {
-			record.Set(verdict.Item{Kind: verdict.Command, Name: "go test"}, result, "")
-		}
-	}
-	unwritten := a.conclude(reports, runs, record, func() error { return nil }) // the summary has the verdict
-	return code, errors.Join(err, unwritten)
 }

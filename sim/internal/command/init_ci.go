@@ -26,7 +26,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -70,7 +70,7 @@ func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
 		args = append(args, "--rbac", p.Options.RBAC)
 	}
 	root, module := render.RepositoryRoot(dir), source.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
-	suites := gotest.SelectSuites(p.Scope.Context(), module)
+	suites := packages.SelectSuites(p.Scope.Context(), module)
 	return &InitSetup{
 		Test: testCommand(run.SeenFrom(dir, module), suites), HasSuites: len(suites) > 0,
 		Diff: "vmreplay diff" + scenario.ShellArgs(args) + " --fail-on " + consequence.Regression.String(),

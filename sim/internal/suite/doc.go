@@ -1,18 +1,34 @@
-// Package suite runs an unchanged envtest suite in virtual time.
+// Package suite holds the values that the stages of vmreplay test exchange: the Invocation of a test binary, its FaultPlan,
+// and its SuiteResult. It runs nothing itself.
 //
-// The test binary is a lockstep program in a child process, where package guest replaces the servers that envtest would
-// start. Each envtest.Environment gets a simulated API server and an engine of its own in this process. The verdict is the
-// suite's own: Run only records what each test did, and what the simulation may have contributed to a failure.
+// The subfolders follow the stages. Package gotest calls them for vmreplay test, and package flake for vmreplay reproduce.
 //
-// The subfolders are:
+// Choosing packages and running go test:
 //
-//   - guest runs inside the test binary. Its subfolder naming gives operations their points, here and on real envtest.
-//   - explain says why a test has failed, from a recorded run.
+//   - launch sorts the packages, builds them, and runs go test or the user's command.
+//   - inventory lists the test binaries of a module, and the build tags that they need.
+//
+// Making one run:
+//
+//   - host takes the place of a test binary that go test starts.
+//   - execute runs that binary against simulated clusters.
+//   - guest runs inside the binary. Its subfolder naming gives operations their points, here and on real envtest.
+//   - racereport reads the reports of Go's race detector.
+//
+// Searching:
+//
 //   - races searches the tests of a suite for schedules that make them fail.
 //   - racefile stores the findings of that search, and shows their runs.
-//   - plainrun repeats a run without faults for show, debug and --report.
-//   - inventory lists the test binaries of a module, and the build tags that they need.
-//   - racereport reads the reports of Go's race detector.
+//   - findings collects them into reports, and replays the saved ones.
 //   - testlog reads the failed tests from the log of a CI job.
-//   - gotest implements vmreplay test with all of those.
+//
+// Explaining:
+//
+//   - explain says why a test has failed, from a recorded repetition.
+//   - plainrun repeats a run without faults for show, debug and --report.
+//
+// Judging and printing:
+//
+//   - judge gives the verdict of a plain run.
+//   - summary prints the results, and console holds the streams.
 package suite

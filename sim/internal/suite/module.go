@@ -1,8 +1,11 @@
 package suite
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -55,4 +58,27 @@ func (m Module) LocatePlace(p *wire.SyncPlace) {
 	p.Site.File = m.Relative(p.Site.File)
 	p.Creator.File = m.Relative(p.Creator.File)
 	p.Stack = m.OwnLines(p.Stack)
+}
+
+// RelativeTo writes a path below dir as the go command would take it, and returns any other path unchanged.
+func RelativeTo(dir, path string) string {
+	switch rel, err := filepath.Rel(dir, path); {
+	case err != nil || !filepath.IsLocal(rel):
+		return path
+	case rel == ".":
+		return rel
+	default:
+		return "./" + rel
+	}
+}
+
+// ModuleOf returns the module that contains a folder.
+func ModuleOf(dir string) Module {
+	for root := dir; ; root = filepath.Dir(root) {
+		if text, err := os.ReadFile(filepath.Join(root, "go.mod")); err == nil {
+			return Module{Path: modfile.ModulePath(text), Dir: root}
+		} else if root == filepath.Dir(root) {
+			return Module{Dir: dir}
+		}
+	}
 }

@@ -53,3 +53,17 @@ func (r Result) String() string {
 		return "unreliable"
 	}
 }
+
+// ResultOfCode returns the result for an exit code that a report has stored. It outweighs a failure only for bad input.
+func ResultOfCode(number int) Result {
+	switch number {
+	case numberPassed:
+		return Passed
+	case numberFailed:
+		return Failed
+	case numberBadInput:
+		return Rejected
+	default:
+		return Unfinished
+	}
+}

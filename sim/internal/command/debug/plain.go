@@ -4,14 +4,14 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // PrepareTest is like PrepareRace, for a test of a plain run.
-func PrepareTest(ctx context.Context, o Options, test *plainrun.ChosenTest, build gotest.Options) (_ *Replay, err error) {
+func PrepareTest(ctx context.Context, o Options, test *plainrun.ChosenTest, build launch.Options) (_ *Replay, err error) {
 	r, err := newReplay(o)
 	if err != nil {
 		return nil, err
@@ -21,7 +21,7 @@ func PrepareTest(ctx context.Context, o Options, test *plainrun.ChosenTest, buil
 			r.Close()
 		}
 	}()
-	r.release, err = gotest.OpenTest(ctx, test, build)
+	r.release, err = launch.OpenTest(ctx, test, build)
 	if err != nil {
 		return nil, err
 	}

@@ -8,8 +8,8 @@ import (
 	"os"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
@@ -42,7 +42,7 @@ type raceStop struct {
 }
 
 // PrepareRace is like Prepare, for the finding of a suite. Of the options it uses T, At and Listen.
-func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build gotest.Options) (_ *Replay, err error) {
+func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build launch.Options) (_ *Replay, err error) {
 	r, err := newReplay(o)
 	if err != nil {
 		return nil, err
@@ -54,7 +54,7 @@ func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build got
 	}()
 	race := &f.Race
 	t := &raceTarget{name: "finding " + race.ID, cause: race.Cause, ifUnlike: "vmreplay run " + race.ID + " --repeat 10 shows whether it is deterministic"}
-	if t.suite, r.release, err = gotest.Open(ctx, f, build); err != nil {
+	if t.suite, r.release, err = launch.Open(ctx, f, build); err != nil {
 		return nil, err
 	}
 	t.runner = t.suite.RunnerFor(race, races.Simulate(o.T))
@@ -73,7 +73,7 @@ func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build got
 }
 
 // prepare builds the suite for a debugger, and sets the stop. normal is the run of the usual build.
-func (t *raceTarget) prepare(ctx context.Context, r *Replay, normal *racefile.View, build gotest.Options) (err error) {
+func (t *raceTarget) prepare(ctx context.Context, r *Replay, normal *racefile.View, build launch.Options) (err error) {
 	if _, err := t.choose(normal, r.options.At); err != nil { // before the slow build
 		return err
 	}

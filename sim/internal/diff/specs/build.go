@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -69,7 +69,7 @@ func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []stri
 	dir = filepath.Join(dir, b.Dir)
 	return &races.BuiltSuite{
 		// One test runs at a time, because the counters of the blocks do not say which test has run them.
-		Options: suite.Options{Seed: b.Seed, Parallel: 1, Start: b.start, Stuck: gotest.DefaultStuck, Kubernetes: b.sandbox.Kubernetes},
+		Options: suite.Options{Seed: b.Seed, Parallel: 1, Start: b.start, Stuck: launch.DefaultStuck, Kubernetes: b.sandbox.Kubernetes},
 		Binary:  built, Dir: dir, Env: append(slices.Clip(b.sandbox.Env), "PWD="+dir), Module: suite.Module{Path: b.module.Path, Dir: root},
 	}, os.MkdirAll(dir, 0o755)
 }

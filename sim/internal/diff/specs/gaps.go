@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
@@ -72,7 +72,7 @@ func (g *gapRecorder) failBuild(t *loop.T, side coverage.Side, err error) {
 	if diskcache.IsFull(err) {
 		t.Check(err)
 	}
-	detail := gotest.Gist(g.Base.Relative(err.Error()), 2*maxDetail)
+	detail := findings.Gist(g.Base.Relative(err.Error()), 2*maxDetail)
 	if all := g.builder.compilerMessages(side, err); len(all) > 0 {
 		detail = all[0].text
 	}
@@ -130,7 +130,7 @@ func (c *comparison) brief(text string) string {
 	for _, dir := range c.mirrors {
 		text = strings.ReplaceAll(text, cmp.Or(dir, c.module.Dir), c.module.Dir)
 	}
-	return gotest.Gist(racefile.Brief(racefile.Portable(c.Base.Relative(text), c.module.Dir)), maxDetail)
+	return findings.Gist(racefile.Brief(racefile.Portable(c.Base.Relative(text), c.module.Dir)), maxDetail)
 }
 
 // addLeftOut records how many tests did not run, if any. total is like "9 tests of ./controller".

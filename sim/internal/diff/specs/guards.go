@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
@@ -89,7 +89,7 @@ func (c *comparison) searchFlakes(ctx context.Context) error {
 			filter = "-ginkgo.focus=" + regexp.QuoteMeta(s.name)
 		}
 		if r := reports[0]; len(r.Races) > 0 && len(r.Broken) == 0 {
-			s.flaky = fmt.Sprintf("it fails at %s if %s: %s", r.Races[0].Failure.Place, gotest.Gist(strings.Join(r.Races[0].Trigger, ", and "), maxDetail), s.catalog.builder.command(filter, "--for", "1m"))
+			s.flaky = fmt.Sprintf("it fails at %s if %s: %s", r.Races[0].Failure.Place, findings.Gist(strings.Join(r.Races[0].Trigger, ", and "), maxDetail), s.catalog.builder.command(filter, "--for", "1m"))
 		}
 	}
 	if judged > 0 && ctx.Err() == nil {

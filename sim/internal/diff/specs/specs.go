@@ -21,8 +21,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -63,7 +64,7 @@ type comparison struct {
 	Options
 	sheet   *effect.Sheet
 	code    *coverage.ChangedCode
-	sandbox *gotest.Sandbox
+	sandbox *launch.Sandbox
 	module  *inventory.SourceModule
 	// files are the changed files, relative to the module, and mirrors the module's folder in the copy that each side runs in.
 	files   []string
@@ -127,7 +128,7 @@ func (c *comparison) open(ctx context.Context, dir string) (all []*tester, _ err
 	if c.Env == nil {
 		c.Env = os.Environ()
 	}
-	if c.sandbox, err = gotest.NewSandbox(ctx, dir, root, revision.WithoutRepository(c.Env)); err != nil {
+	if c.sandbox, err = launch.NewSandbox(ctx, dir, root, revision.WithoutRepository(c.Env)); err != nil {
 		return nil, err
 	}
 	c.module = inventory.Read(root, c.sandbox.Tags, inventory.IsOutsideWildcards)
@@ -138,7 +139,7 @@ func (c *comparison) open(ctx context.Context, dir string) (all []*tester, _ err
 	for _, pattern := range c.Suites {
 		found := false
 		for _, b := range binaries {
-			if gotest.MatchesAny([]string{filepath.Join(root, pattern)}, filepath.Join(root, b.Dir)) {
+			if packages.MatchesAny([]string{filepath.Join(root, pattern)}, filepath.Join(root, b.Dir)) {
 				b.isChosen, found = true, true
 			}
 		}

@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 )
 
 func must[T any](value T, err error) T {
@@ -186,7 +186,7 @@ func TestBaseRunsWithItsDataAndTheNewTestData(t *testing.T) {
 	write(base, map[string]string{"crd/a": "old", "gone/a": "old", "testdata/a": "old"})
 	write(head, map[string]string{"crd/a": "new", "added/a": "new", "testdata/a": "new", "bin/a": "ignored", ".git/index": "private"})
 	c := &comparison{
-		Options: Options{Root: head, Base: &revision.Copy{Dir: base}}, sandbox: &gotest.Sandbox{Dir: t.TempDir()}, module: &inventory.SourceModule{Dir: head},
+		Options: Options{Root: head, Base: &revision.Copy{Dir: base}}, sandbox: &launch.Sandbox{Dir: t.TempDir()}, module: &inventory.SourceModule{Dir: head},
 		files: []string{"crd/a", "gone/a", "added/a", "testdata/a"}, code: &coverage.ChangedCode{Tests: []string{"testdata/a"}},
 	}
 	for side, want := range []string{"old,old,,new,ignored,,", "new,,new,new,ignored,,"} {

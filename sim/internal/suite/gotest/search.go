@@ -7,83 +7,87 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// Limits say how much a search does.
-type Limits struct {
-	// For is the time for all suites together, or 0. The other fields are as in races.Options.
-	For                   time.Duration
-	Budget, Shard, Shards int
-}
-
 // Search builds the suites, replays their saved findings, and searches their tests. After a signal it returns what it has.
-func Search(ctx context.Context, o Options, l Limits) (*SearchOutcome, error) {
-	o.replaysSaved = l.Shard <= 1
-	s, built, release, err := buildInSession(ctx, &o)
-	if errors.Is(err, errOnlyOrdinary) && !o.Simulate {
+func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchSummary, error) {
+	o.ReplaysSaved = l.Shard <= 1
+	built, release, err := launch.BuildInSession(ctx, &o.Options)
+	if errors.Is(err, launch.ErrOnlyOrdinary) && !o.Simulate {
 		// Only the end of the user's command shows that none of its go test commands has a suite.
 		if o.Command != nil {
-			say(o.Stderr, "the command runs again to build its ordinary tests for the search; --simulate saves the first run")
+			console.Say(o.Stderr, "the command runs again to build its ordinary tests for the search; --simulate saves the first run")
 		}
-		o.impliesSimulation = true
-		s, built, release, err = buildInSession(ctx, &o)
+		o.ImpliesSimulation = true
+		built, release, err = launch.BuildInSession(ctx, &o.Options)
 	}
 	if err != nil {
 		return nil, err
 	}
 	defer release()
-	commands, err := load[invocation](s, invocations)
+	all, err := findings.Open(&o.Judging, built.Session, built.Suites)
 	if err != nil {
 		return nil, err
 	}
-	all, err := s.openLedgers(&o, built)
-	if err == nil && o.replaysSaved {
-		err = errors.Join(replaySaved(ctx, all), s.noteOutsideSuites(all, commonOmissions(commands)))
+	for i := range built.Suites {
+		all[i].PlanSearch()
+	}
+	if built.Gap != "" {
+		all[0].NoteGap(built.Gap)
+	}
+	if o.ReplaysSaved {
+		err = errors.Join(findings.ReplaySaved(ctx, all), findings.NoteOutsideSuites(built.Session, all, built.Total.Omissions))
 	}
 	if err != nil {
 		return nil, err
 	}
-	searched, err := searchFor(ctx, &o, l, built)
+	searched, err := searchFor(ctx, &o, l, built.Suites)
 	if err != nil {
 		return nil, err
 	}
 	for i, r := range searched {
-		all[i].addSearch(r, l, ctx.Err() != nil)
+		all[i].AddSearch(r, l, ctx.Err() != nil, o.searchCommand)
 	}
 	if ctx.Err() == nil && !slices.ContainsFunc(searched, selectsTests) {
 		return nil, errors.New("expected a test to search, found none that the filters select and that is not skipped: -list . names the tests, and -ginkgo.dry-run -ginkgo.v -v the specs")
 	}
-	all[0].noteNotRun((&summary{invocations: commands}).total())
-	return conclude(ctx, &o, all), nil
+	all[0].NoteNotRun(built.Total)
+	return summary.OfSearch(findings.Conclude(ctx, &o.Judging, all)), nil
 }
 
-func searchFor(ctx context.Context, o *Options, l Limits, built []*races.BuiltSuite) ([]*races.SuiteReport, error) {
-	say(o.Stderr, "searching "+render.Plural(len(built), "suite"))
+// Merge returns the outcome of the merged reports of shards.
+func Merge(ctx context.Context, j findings.Judging, reports []*finding.Report) (*summary.SearchSummary, error) {
+	out, err := findings.Merge(ctx, j, reports)
+	if err != nil {
+		return nil, err
+	}
+	return summary.OfSearch(out), nil
+}
+
+func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*races.BuiltSuite) ([]*races.SuiteReport, error) {
+	console.Say(o.Stderr, "searching "+render.Plural(len(built), "suite"))
 	ctx, release := stop.After(ctx, l.For)
 	defer release()
 	began := time.Now()
 	announce := func(s *races.BuiltSuite, r *races.Race) {
-		_ = racefile.Remember(s, r) // the ID works at once; ledger.addRace tries again and reports an error
-		say(o.Stderr, fmt.Sprintf("%.0fs: found %s, %s: %s%s", time.Since(began).Seconds(), r.ID, r.ClassText(), titleOf(r), at(r.Failure.Place)))
+		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
+		console.Say(o.Stderr, fmt.Sprintf("%.0fs: found %s, %s: %s%s", time.Since(began).Seconds(), r.ID, r.ClassText(), findings.TitleOf(r), findings.AtPlace(r.Failure.Place)))
 	}
 	return races.Search(ctx, built, races.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Found: announce})
 }
 
 func selectsTests(r *races.SuiteReport) bool {
-	return r.NoVerdict != "" || hasTrials(r) || r.Rounds+len(r.Races)+len(r.Broken)+len(r.Retried)+len(r.Unvaried) > 0
-}
-
-// rounds returns how many rounds of the budget belong to the shard.
-func (l Limits) rounds() int {
-	if l.Shards == 0 {
-		return l.Budget
-	}
-	return (l.Budget + l.Shards - l.Shard) / l.Shards
+	return r.NoVerdict != "" || findings.HasTrials(r) || r.Rounds+len(r.Races)+len(r.Broken)+len(r.Retried)+len(r.Unvaried) > 0
 }
 
 // searchCommand returns the command that repeats a search with a budget.

@@ -15,13 +15,6 @@ type TracedCommand struct {
 	Suites []*TracedSuite
 }
 
-// ForgetFailures is for a command that has recovered from all its failures, as gotestsum --rerun-fails may. Only the later
-// passes remain.
-func (c *TracedCommand) ForgetFailures() {
-	for _, s := range c.Suites {
-		s.Tests = slices.DeleteFunc(s.Tests, func(t TracedTest) bool { return t.State == wire.Failed })
-	}
-}
 
 // A TracedSuite is the plain run of one test binary.
 type TracedSuite struct {

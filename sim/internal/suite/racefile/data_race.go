@@ -45,3 +45,6 @@ func (r reader) access(a *wire.MemoryAccess) syntax.Mapping {
 		r.list(r.frame("created", func(line wire.StackLine) { a.Creation = append(a.Creation, line) })),
 	}}
 }
+
+// IsDataRace reports whether the finding needs a binary with the race detector.
+func (f *RaceFile) IsDataRace() bool { return f.Race.Failure.DataRace != nil }

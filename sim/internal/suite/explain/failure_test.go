@@ -1,0 +1,142 @@
+package explain
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// A scriptedTest starts at 10s and fails at 20s. All its operations are about one object.
+type scriptedTest struct {
+	suite.TestRun
+	now time.Duration
+}
+
+var scriptedObject = engine.Ref{Kind: "Web", Namespace: "shop", Name: "one"}
+
+const scriptedWorker = "web shop/one"
+
+type scriptedRevision map[string]any
+
+func (scriptedRevision) Ref() engine.Ref { return scriptedObject }
+
+func (scriptedRevision) Version() uint64 { return 1 }
+
+func (r scriptedRevision) Content() map[string]any { return r }
+
+func (s *scriptedTest) queue(op, text string) {
+	s.Trace.Notes = append(s.Trace.Notes, engine.Note{At: s.now, Process: wire.ActorController, Source: "web", Op: op, Key: "shop/one", Text: text, Worker: scriptedWorker})
+}
+
+// request takes a second. It changes the object unless content is nil.
+func (s *scriptedTest) request(actor, verb string, status int, content scriptedRevision) {
+	s.now += time.Second
+	point := engine.Point{Process: actor, Verb: verb, Kind: "Web", Object: "shop/one", N: len(s.Trace.Steps)}
+	o := &suite.Operation{Point: point, Step: point, Cluster: s.Trace, Object: scriptedObject, Raised: s.now, At: s.now, Status: status}
+	o.Origin = &wire.Origin{Actor: actor, Stack: []wire.StackLine{{File: "web_test.go", Line: 3}}}
+	if actor == wire.ActorController {
+		o.Worker = scriptedWorker
+		o.Stack = []wire.StackLine{{File: "web.go", Line: 7, Function: "save"}}
+	}
+	if content != nil {
+		o.Changes = []engine.Change{{Type: engine.Modified, Ref: scriptedObject, Before: scriptedRevision{}, After: content}}
+	}
+	s.Operations = append(s.Operations, o)
+	s.Trace.Steps = append(s.Trace.Steps, engine.Step{
+		Point: point, Raised: s.now, At: s.now, Outcome: fmt.Sprint(status), Changes: o.Changes, Worker: o.Worker,
+		Exchange: &engine.Exchange{Answer: []byte(`{"message":"not allowed"}`)},
+	})
+}
+
+func TestExplanationsOfKeys(t *testing.T) {
+	for name, c := range map[string]struct {
+		script func(*scriptedTest)
+		want   []string
+	}{
+		"finished": {func(s *scriptedTest) {
+			s.queue(lockstep.QueueGet, "")
+			s.request(wire.ActorController, "update", 200, scriptedRevision{"status": "up"})
+			s.queue(lockstep.QueueDone, "")
+		}, []string{"did not requeue it", "last written by the controller at 1s: update of Web shop/one (changes status), in save (web.go:7)"}},
+		"retried": {func(s *scriptedTest) {
+			s.queue(lockstep.QueueGet, "")
+			s.request(wire.ActorController, "update", 403, nil)
+			s.Errors = []suite.ReconcileError{{Worker: scriptedWorker, Text: "cannot save: not allowed", At: s.now}}
+			s.queue(lockstep.QueueRateLimited, "30s")
+			s.queue(lockstep.QueueDone, "")
+		}, []string{"is due at 31s", "back-off of 30s; the test fails before that", "(403 Forbidden), in save (web.go:7): not allowed", "the error of 1 reconcile: cannot save: [the 403 above]"}},
+		"stuck": {func(s *scriptedTest) {
+			for _, content := range []scriptedRevision{{"status": "down"}, nil, nil, nil, nil, nil} {
+				s.queue(lockstep.QueueGet, "")
+				s.request(wire.ActorController, "update", 200, content)
+				s.queue(lockstep.QueueAddAfter, "30s")
+				s.queue(lockstep.QueueDone, "")
+			}
+		}, []string{"its last 5 reconciles have changed no object"}},
+		"deleted": {func(s *scriptedTest) {
+			s.request(wire.ActorTest, "delete", 200, scriptedRevision{})
+			s.Operations[0].Changes[0] = engine.Change{Type: engine.Deleted, Ref: scriptedObject, Before: scriptedRevision{}}
+			s.queue(lockstep.QueueGet, "")
+			s.request(wire.ActorController, suite.VerbRead, 0, nil)
+			s.queue(lockstep.QueueDone, "")
+		}, []string{"cached get of Web shop/one (after its deletion)"}},
+		"no assertion": {func(s *scriptedTest) {
+			s.Failure = &wire.FailedAssertion{Message: "timeout"}
+		}, []string{"the test ends 10s after its start without a failed assertion"}},
+		"running": {func(s *scriptedTest) { s.queue(lockstep.QueueGet, "") }, []string{"has been reconciling since 0s"}},
+		"never enqueued": {func(s *scriptedTest) {
+			s.now = time.Second
+			s.queue(lockstep.QueueGet, "")
+			s.queue(lockstep.QueueDone, "")
+			s.now = s.Start
+			s.request(wire.ActorTest, "update", 200, scriptedRevision{"spec": "new"})
+			s.request(wire.ActorController, engine.VerbDeliver, 0, nil)
+		}, []string{"was never enqueued", "no read or write of that object", `(changes spec): the event arrived`}},
+		"no key": {func(s *scriptedTest) {
+			s.request(wire.ActorController, "watch", 200, nil)
+			s.request(wire.ActorTest, "delete", 200, scriptedRevision{"metadata": map[string]any{"deletionTimestamp": "now", "finalizers": []any{"keep"}}})
+		}, []string{"no key was enqueued after the test's delete", "has reached no controller", "waits for the finalizers keep"}},
+		"refused outside a queue": {func(s *scriptedTest) { s.request(wire.ActorController, "patch", 403, nil) }, []string{"refused: patch of Web"}},
+	} {
+		s := &scriptedTest{TestRun: suite.TestRun{Start: 10 * time.Second, End: 20 * time.Second, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
+		s.now = s.Start
+		c.script(s)
+		s.request(wire.ActorTest, "get", 200, nil)
+		report := Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun)
+		text := strings.Join(report.Lines(), "\n")
+		for _, want := range c.want {
+			if !strings.Contains(text, want) {
+				t.Errorf("%s: expected %q, found\n%s", name, want, text)
+			}
+		}
+	}
+}
+
+func TestCodeThatPollsLacksNoKey(t *testing.T) {
+	s := &scriptedTest{TestRun: suite.TestRun{End: time.Minute, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
+	s.request(wire.ActorController, "watch", 200, nil)
+	s.request(wire.ActorTest, "update", 200, scriptedRevision{"spec": "new"})
+	s.request(wire.ActorController, "update", 200, scriptedRevision{"status": "wrong"})
+	s.request(wire.ActorTest, "get", 200, nil)
+	report := Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun)
+	if report.Unheeded != nil || report.IsUnused {
+		t.Errorf("expected the controller's write to count as a reaction, found %q", report.Lines())
+	}
+}
+
+func TestLibrariesDoNotMakeATestsLastRead(t *testing.T) {
+	s := &scriptedTest{TestRun: suite.TestRun{End: time.Minute, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
+	s.request(wire.ActorTest, "get", 200, nil)
+	s.request(wire.ActorTest, "get", 200, nil)
+	s.Operations[0].SetUp = true
+	s.Operations[1].Object = engine.Ref{} // discovery
+	if report := Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun); report != nil {
+		t.Errorf("expected no explanation, found %q", report.Lines())
+	}
+}

@@ -1,0 +1,166 @@
+package findings
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+)
+
+// The kinds of finding.Note. They are stored in reports.
+const (
+	NoteBroken       = "broken"
+	noteNoVerdict    = "no verdict"
+	NoteUnsettled    = "unsettled"
+	noteUnrepeatable = "not again"
+	NoteSaved        = "saved"
+	NoteUntested     = "untested"
+	noteExcused      = "excused"
+	NoteAdvice       = "advice"
+	NoteNotRun       = render.LabelNotRun
+)
+
+// NoteKinds has the order in which notes are printed.
+var NoteKinds = []string{NoteBroken, noteNoVerdict, NoteUnsettled, noteUnrepeatable, NoteSaved, NoteUntested, noteExcused, NoteAdvice}
+
+// maxNoteMessage is how many characters of a suite's message a note has without --verbose.
+const maxNoteMessage = 120
+
+// A SuiteCollector collects what one command learns about one suite.
+type SuiteCollector struct {
+	Judging *Judging
+	// Built is nil for a report that was merged from shards.
+	Built  *races.BuiltSuite
+	kept   []*racefile.RaceFile
+	report *finding.Report
+	// withDetector is a build of the same tests with -race, or nil.
+	withDetector *races.BuiltSuite
+	// SavesReplayed is set if the command writes the finding that it replays, so no note needs to suggest --save.
+	SavesReplayed bool
+	// unsaved is the error that kept findings from being written.
+	unsaved error
+	// planned holds the search and the replays that the command has to account for. Conclude turns what is missing into notes.
+	planned *verdict.Record
+}
+
+// A failingRun is attached to each finding that can be run again.
+type failingRun struct {
+	suite *races.BuiltSuite
+	race  *races.Race
+}
+
+// NewCollector returns a collector without findings.
+func NewCollector(j *Judging, s *races.BuiltSuite) *SuiteCollector {
+	return &SuiteCollector{Judging: j, Built: s, report: newReport(s), planned: verdict.NewRecord()}
+}
+
+func (l *SuiteCollector) note(kind string, result verdict.Result, format string, args ...any) {
+	l.report.Suite.Notes = append(l.report.Suite.Notes, finding.Note{Kind: kind, Text: fmt.Sprintf(format, args...), ExitCode: result.Code().Int()})
+}
+
+func (l *SuiteCollector) noteFailure(kind string, result verdict.Result, f races.Failed, remark string) {
+	message := racefile.Portable(f.Failure.Message, l.Built.Module.Dir)
+	if !l.Judging.Layout.Verbose {
+		message = Gist(racefile.Brief(message), maxNoteMessage)
+	}
+	for _, clause := range f.Failure.Deadlock.Clauses() {
+		message += "; " + clause
+	}
+	n := finding.Note{Kind: kind, ExitCode: result.Code().Int(), Text: fmt.Sprintf(`"%s" fails%s%s: %s`, f.Test.Name, AtPlace(f.Failure.Place), remark, message)}
+	if f.Failure.Place.File != "" {
+		n.FailsAt = f.Failure.Place.String()
+	}
+	l.report.Suite.Notes = append(l.report.Suite.Notes, n)
+}
+
+func (l *SuiteCollector) noteExcuse(f races.Failed) {
+	l.noteFailure(noteExcused, verdict.Passed, f, ", which is no finding ("+f.Reason+")")
+}
+
+// addRace enters and stores a race that the search has found.
+func (l *SuiteCollector) addRace(r *races.Race) {
+	f, file := Finding(l.Built, r), racefile.Of(l.Built, r)
+	f.Race.Culprits = r.Culprits
+	cached, err := file.Cache()
+	switch i := slices.IndexFunc(l.report.Findings, func(known finding.Finding) bool { return known.ID == r.ID }); {
+	case i >= 0: // its saved schedule fails too, so the file stays
+		f.File, f.Notes = l.report.Findings[i].File, append(f.Notes, "saved in "+l.report.Findings[i].File)
+		l.report.Findings = slices.Delete(l.report.Findings, i, i+1)
+	case l.Judging.Save:
+		f.File = l.save(file)
+	case err != nil:
+		f.Replay, f.Notes = l.report.Suite.Command, append(f.Notes, "no command will know the ID, because the cache cannot be written: "+err.Error())
+	case l.fileOf(r.ID) != nil: // the ID names the saved schedule, which may pass
+		f.Replay = ReplayCommand(cached)
+	}
+	if r.IsUnfinished && err == nil {
+		f.Notes = append(f.Notes, "the replay finishes the analysis")
+	}
+	if accepted := l.acceptedIDs(); r.IsUnfinished && len(accepted) > 0 && !slices.Contains(accepted, r.ID) {
+		finding.DoubtNovelty(f)
+	}
+	l.add(f, failingRun{l.Built, r})
+}
+
+// save writes a finding into the package's testdata, and returns the path, or "" after an error.
+func (l *SuiteCollector) save(f *racefile.RaceFile) string {
+	path, err := f.Save()
+	if err != nil {
+		l.unsaved = errors.Join(l.unsaved, fmt.Errorf("--save: finding %s is not saved: %w", f.Race.ID, err))
+		return ""
+	}
+	l.note(NoteSaved, verdict.Passed, "wrote %s: commit it, and every vmreplay test replays it", userfile.Relative(path))
+	return userfile.Relative(path)
+}
+
+func (l *SuiteCollector) add(f *finding.Finding, run failingRun) {
+	if file := l.fileOf(f.ID); file != nil && file.Accepted != "" {
+		f.Known = &finding.Known{ID: f.ID, Scenario: l.report.Scenario, Reason: file.Accepted, Budget: 1, Depth: 1}
+	}
+	finding.Attach(f, run)
+	l.report.Findings = append(l.report.Findings, *f)
+}
+
+// fileOf returns the saved finding with an ID, or nil.
+func (l *SuiteCollector) fileOf(id string) *racefile.RaceFile {
+	if i := slices.IndexFunc(l.kept, func(f *racefile.RaceFile) bool { return f.Race.ID == id }); i >= 0 {
+		return l.kept[i]
+	}
+	return nil
+}
+
+func (l *SuiteCollector) acceptedIDs() (ids []string) {
+	for _, f := range l.kept {
+		if f.Accepted != "" {
+			ids = append(ids, f.Race.ID)
+		}
+	}
+	for _, k := range l.Judging.Baseline {
+		if k.Scenario == l.report.Scenario {
+			ids = append(ids, k.ID)
+		}
+	}
+	return ids
+}
+
+// ServerVersions returns versions of Kubernetes as the reports have them.
+func ServerVersions(choices []kubeversion.VersionChoice) (all []finding.ServerVersion) {
+	for _, choice := range choices {
+		all = append(all, finding.ServerVersion{Version: choice.Version.String(), Text: choice.String()})
+	}
+	return all
+}
+
+func (l *SuiteCollector) addKubernetes(choices ...kubeversion.VersionChoice) {
+	if l.Built.NoCluster {
+		return
+	}
+	l.report.Suite.Kubernetes = finding.WithVersions(l.report.Suite.Kubernetes, ServerVersions(choices)...)
+}

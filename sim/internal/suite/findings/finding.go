@@ -1,0 +1,219 @@
+package findings
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// Without --verbose, a finding shows that many characters of the suite's message.
+const maxMessage = 300
+
+// Finding returns a race as the reports have it.
+func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
+	message := racefile.Portable(r.Failure.Message, s.Module.Dir)
+	stated := &finding.Statement{
+		ID: r.ID, Cause: cause.Cause{Check: r.Class.Text()},
+		Account: render.Account{Title: TitleOf(r), Effect: []string{failureOf(r.Test, &r.Failure), Gist(racefile.Brief(message), maxMessage)}, Conduct: conductOf(r)},
+	}
+	if r.Advice != "" { // no test fails
+		stated.Account.Effect = []string{Gist(message, maxMessage)}
+	}
+	if c := r.Cause; c.File != "" {
+		stated.Code = cause.Suspects{{What: "the cause", At: positions(c)}}
+		stated.Account.Source = render.Quote(userfile.Relative(s.Module.Absolute(c.File)), c.Line, c.Function)
+	}
+	for _, side := range r.Sides {
+		if len(side.Stack) > 0 {
+			stated.Code = append(stated.Code, cause.CodeAction{What: side.Text, At: positions(side.Stack...)})
+		}
+	}
+	e := &finding.Evidence{Stated: stated, Trigger: briefTrigger(r), Message: message, Replay: ReplayCommand(r.ID)}
+	if len(e.Trigger) < len(r.Trigger) {
+		e.Why = "The whole trigger: " + strings.Join(r.Trigger, "; ") + "."
+	}
+	if r.IsUnfinished {
+		e.Omitted = finding.Shrinking
+	}
+	f := finding.New(e)
+	f.Runs, f.First, f.Schedule = max(r.Runs, 1), r.First, append(f.Schedule, r.Schedule.Faults()...)
+	for _, place := range stated.Code {
+		if len(place.At) > 1 {
+			f.Why = append(f.Why, place.What+" at "+strings.Join(place.At, ", called at "))
+		}
+	}
+	f.Race = &finding.RaceDetails{
+		Class: string(r.Class), Test: r.Test.Name, OtherTests: slices.Sorted(slices.Values(r.Also)), BadLuck: r.Schedule.BadLuck().Seconds(), YAML: racefile.Of(s, r).Text(),
+	}
+	if label := r.ClassText(); label != r.Class.Text() {
+		f.Race.Label = label
+	}
+	if r.Failure.Place.File != "" {
+		f.Race.FailsAt = r.Failure.Place.String()
+	}
+	return f
+}
+
+// Describe returns a race as people read it.
+func Describe(s *races.BuiltSuite, r *races.Race) *render.Description {
+	return newReport(s).View(Finding(s, r))
+}
+
+// newReport returns the report of a suite in which nothing was found.
+func newReport(s *races.BuiltSuite) *finding.Report {
+	r := explore.SingleRun(s.Package(), suite.RelativeTo(userfile.Absolute("."), s.Dir), variantOf(s), s.Seed)
+	r.Suite = new(finding.SuiteDetails)
+	r.Module, r.Bound, r.Schedules, r.Findings = userfile.Relative(s.Module.Dir), "0s", finding.PhaseCounts{}, []finding.Finding{}
+	return r
+}
+
+// Report returns the search for one test of a suite, which command repeats. It has no notes.
+func Report(found *races.SuiteReport, name, command string) *finding.Report {
+	r := newReport(found.Suite)
+	r.Variant = name
+	countSearch(r, found, command)
+	for _, race := range found.Races {
+		f := Finding(found.Suite, race)
+		f.Account.Search = command
+		r.Findings = append(r.Findings, *f)
+	}
+	return r
+}
+
+func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
+	s := r.Suite
+	r.Schedules.Random, s.Command = found.Rounds, command
+	s.Tests, s.Stuck, s.Trials, s.Tried = len(found.Searched), found.Stuck, found.Trials, found.Tried
+	s.StallTrials = found.StallTrials
+	s.StallsTried = found.StallsTried
+	s.Unvaried = len(found.Unvaried)
+}
+
+// allTests is the variant of a suite that runs without a filter.
+const allTests = "all"
+
+// variantOf returns the filters of a suite. They tell two searches of one package apart.
+func variantOf(s *races.BuiltSuite) string {
+	others := s.ReplayArgs()
+	filters := slices.DeleteFunc(s.SearchArgs(), func(arg string) bool { return slices.Contains(others, arg) && suite.FlagName(arg) != "test.short" })
+	return cmp.Or(strings.Join(filters, " "), allTests)
+}
+
+// ReplayCommand returns the command that replays a finding.
+func ReplayCommand(idOrFile string) string { return "vmreplay test --replay " + report.Quote(idOrFile) }
+
+// maxTitle is how many characters of a test's name fit on one line with the class and the ID of a finding.
+const maxTitle = 50
+
+// shortName returns the end of a long name, because the name of a spec or subtest begins with those of its containers. It keeps
+// a short first word too, which is all that tells the specs of a scaffold apart.
+func shortName(name string) string {
+	letters := []rune(strings.Join(strings.Fields(name), " "))
+	if len(letters) <= maxTitle {
+		return string(letters)
+	}
+	start := letters[:slices.Index(letters[:maxTitle/2], ' ')+1]
+	end := string(letters[len(letters)-maxTitle+len(start)+1:])
+	if gap := strings.IndexAny(end, " /"); gap >= 0 && gap < len(end)/2 {
+		end = end[gap:]
+	}
+	return string(start) + "…" + end
+}
+
+// TitleOf returns the title of a finding.
+func TitleOf(r *races.Race) string {
+	name := `"` + shortName(r.Test.Name) + `"`
+	if r.Advice != "" {
+		return r.Advice + " in " + name
+	}
+	if r.Failure.DataRace != nil {
+		return name + " has a data race"
+	}
+	return name + " fails"
+}
+
+// failureOf says where a test fails. It repeats the name if the title has only a part of it.
+func failureOf(t wire.Test, f *wire.FailedAssertion) string {
+	subject := "the " + string(cmp.Or(t.Kind, wire.GoTest))
+	if shortName(t.Name) != t.Name {
+		subject += ` "` + t.Name + `"`
+	}
+	return subject + " fails" + AtPlace(f.Place)
+}
+
+// AtPlace returns the words that follow a verb to name its line, or "" if the line is unknown.
+func AtPlace(place wire.StackLine) string {
+	if place.File == "" {
+		return ""
+	}
+	return " at " + place.String()
+}
+
+func conductOf(r *races.Race) (lines []string) {
+	for i, side := range r.Sides {
+		switch {
+		case len(r.Sides) == 1:
+			lines = append(lines, side.String())
+		case i == 0:
+			lines = append(lines, "first "+side.String())
+		default:
+			lines = append(lines, "then "+side.String())
+		}
+	}
+	lines = append(lines, r.Waits...)
+	if len(r.Evidence) > 0 {
+		lines = append(lines, "control runs: "+strings.Join(r.Evidence, "; "))
+	}
+	return lines
+}
+
+func positions(stack ...wire.StackLine) (all []string) {
+	for _, f := range stack {
+		all = append(all, strings.TrimSpace(f.String()+" "+f.Function))
+	}
+	return all
+}
+
+// Gist puts a text on one line of about limit characters. It cuts the middle, because Gomega prints what it has expected
+// after the value that it has found, and the specs of a container differ at their ends.
+func Gist(text string, limit int) string {
+	letters := []rune(strings.Join(strings.Fields(text), " "))
+	if len(letters) <= limit {
+		return string(letters)
+	}
+	start, end := string(letters[:limit*3/5]), string(letters[len(letters)-limit*2/5:])
+	if space := strings.LastIndexByte(start, ' '); space > len(start)/2 {
+		start = start[:space]
+	}
+	if space := strings.IndexByte(end, ' '); space < len(end)/2 {
+		end = end[space+1:]
+	}
+	return start + " … " + end
+}
+
+// WhyUnvaried explains races.SuiteReport.Unvaried.
+const WhyUnvaried = "no request, no second goroutine and no random choice"
+
+// DescribeTrials says how many of the systematic schedules have run, or returns "" if there are none.
+func DescribeTrials(s *finding.SuiteDetails) string {
+	var parts []string
+	if s.Trials > 0 {
+		parts = append(parts, fmt.Sprintf("%d of the %d schedules that cover each place once", s.Tried, s.Trials))
+	}
+	if s.StallTrials > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s", s.StallsTried, render.Plural(s.StallTrials, "stall")))
+	}
+	return strings.Join(parts, ", and ")
+}

@@ -1,0 +1,132 @@
+package findings
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+)
+
+// Limits say how much a search does.
+type Limits struct {
+	// For is the time for all suites together, or 0. The other fields are as in races.Options.
+	For                   time.Duration
+	Budget, Shard, Shards int
+}
+
+// rounds returns how many rounds of the budget belong to the shard.
+func (l Limits) rounds() int {
+	if l.Shards == 0 {
+		return l.Budget
+	}
+	return (l.Budget + l.Shards - l.Shard) / l.Shards
+}
+
+func (l *SuiteCollector) searchItem() verdict.Item {
+	return verdict.Item{Kind: verdict.Search, Name: "the search"}
+}
+
+// PlanSearch states that the suite is going to be searched.
+func (l *SuiteCollector) PlanSearch() { l.planned.Plan(l.searchItem()) }
+
+// NoteGap enters a reason why the command may have left out a suite.
+func (l *SuiteCollector) NoteGap(reason string) {
+	l.note(noteNoVerdict, verdict.Unfinished, "%s", reason)
+}
+
+// AddSearch enters the result of the suite's search. commandFor returns the command that repeats a search.
+func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, interrupted bool, commandFor func(budget int) string) {
+	r := l.report
+	l.planned.Set(l.searchItem(), verdict.Passed, "") // the notes say what is wrong with its result
+	l.addKubernetes(found.Kubernetes...)
+	r.Budget = cmp.Or(limits.Budget, found.Rounds, 1)
+	r.Shards = []int{max(limits.Shard, 1)}
+	r.Of = max(limits.Shards, 1)
+	lacksRounds := HasTrials(found) && found.Rounds < limits.rounds()
+	r.Interrupted = interrupted || lacksRounds
+	countSearch(r, found, commandFor(r.Budget))
+	switch {
+	case found.NoVerdict != "":
+		l.note(noteNoVerdict, verdict.Unfinished, "%s", found.NoVerdict)
+	case found.Rounds == 0 && HasTrials(found):
+		l.note(noteNoVerdict, verdict.Unfinished, "no round with faults has finished: select fewer tests, or allow more time")
+	case found.Rounds > 0 && found.Stuck >= found.Rounds:
+		l.note(noteNoVerdict, verdict.Unfinished, "every round with faults got stuck: select fewer tests")
+	case found.Stuck > 0:
+		l.note(noteNoVerdict, verdict.Unfinished, "%d of %s got stuck, so a fault may make the code spin: look for a loop that never waits, "+
+			"or pass a longer --stuck if the tests really compute that long", found.Stuck, render.Plural(found.Rounds, "round"))
+	}
+	for _, f := range found.Broken {
+		remark := " without any fault, and was not searched"
+		if f.Reason != "" {
+			remark += " (" + f.Reason + ")"
+		}
+		explains := func(race *races.Race) bool { return race.Test == f.Test && race.Failure.Place == f.Failure.Place }
+		if i := slices.IndexFunc(found.Races, explains); i >= 0 {
+			f.Failure = wire.FailedAssertion{Place: f.Failure.Place, Message: "see finding " + found.Races[i].ID}
+		}
+		l.noteFailure(NoteBroken, verdict.Failed, f, remark)
+	}
+	for _, f := range found.Retried {
+		l.noteFailure(noteExcused, verdict.Passed, f, " without any fault but passes at a later attempt, and was not searched")
+	}
+	if n := len(found.Retried); n > 0 {
+		l.note(NoteNotRun, verdict.Passed, "the search of %s whose first attempt fails in %s", render.Plural(n, "spec"), r.Path)
+	}
+	for _, f := range found.Unsettled {
+		l.noteFailure(NoteUnsettled, resultOfUnexplained(f), f, afterError(f)+", but the search ended before it had analysed that")
+		l.offerReplay(f.Race, "finishes the analysis")
+	}
+	for _, f := range found.Unrepeatable {
+		l.noteFailure(noteUnrepeatable, resultOfUnexplained(f), f, afterError(f)+", but not when its schedule is repeated")
+	}
+	for _, f := range found.Excused {
+		l.noteExcuse(f)
+	}
+	for _, a := range found.Advice {
+		l.note(NoteAdvice, verdict.Passed, "%s", a.Text)
+		l.offerReplay(a.Race, "shows its trigger")
+	}
+	// The findings come last, because a full cache drops its oldest entries.
+	for _, race := range found.Races {
+		l.addRace(race)
+	}
+}
+
+// resultOfUnexplained returns the result of a failure that is no finding yet. Most tests that fail only after an injected
+// error count their calls, which is no mistake.
+func resultOfUnexplained(f races.Failed) verdict.Result {
+	if f.NeedsError {
+		return verdict.Passed
+	}
+	return verdict.Unfinished
+}
+
+// HasTrials reports whether a search had anything to vary.
+func HasTrials(found *races.SuiteReport) bool { return found.Trials+found.StallTrials > 0 }
+
+func afterError(f races.Failed) string {
+	if f.NeedsError {
+		return " after an injected error"
+	}
+	return ""
+}
+
+// NoteNotRun enters the packages that the command has not searched.
+func (l *SuiteCollector) NoteNotRun(all session.GoTestRecord) {
+	if all.Ordinary > 0 {
+		l.note(NoteNotRun, verdict.Passed, "%s of ordinary tests", render.Plural(all.Ordinary, "package"))
+	}
+	for _, text := range all.Omissions.DescribeTagged(userfile.Absolute(".")) {
+		l.note(NoteNotRun, verdict.Passed, "%s", text)
+	}
+	for _, name := range slices.Compact(all.OnRealEnvtest) {
+		l.note(NoteNotRun, verdict.Passed, "%s (realEnvtest)", name)
+	}
+}

@@ -1,0 +1,128 @@
+package host
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
+	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+)
+
+// Binary runs a test binary in the simulation, in place of that binary, and returns the exit code that go test expects of it.
+// env is the environment with which the binary was started.
+func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, env []string, streams console.Streams) (int, error) {
+	s, ctx, err := session.Join(ctx)
+	if err != nil {
+		return 0, err
+	}
+	session.LeaveShim(nil)
+	session.SilenceLibraries()
+	if err := cmp.Or(s.ProvideAssets(), s.ForgetCluster()); err != nil {
+		return 0, err
+	}
+	s.NoCluster = takeSwitch(wire.EnvNoCluster)
+	isOnlyForReplays := takeSwitch(session.EnvOnlyForReplays)
+	if isOnlyForReplays {
+		return 0, s.Keep(session.ReplayBuilds, binary, args)
+	}
+	if s.Mode == session.BuildsOnly {
+		return 0, s.Keep(session.Suites, binary, args)
+	}
+	record := session.SuiteRecord{Invocation: os.Getenv(session.EnvInvocation), NoCluster: s.NoCluster}
+	record.Ending = suite.Abandoned
+	record.Detail = "its process has left no result, perhaps because it was killed"
+	var undescribed error
+	record.BinaryStart, undescribed = s.DescribeStart(binary, args, env)
+	file, err := s.Begin(session.Runs, record)
+	if err := cmp.Or(undescribed, err); err != nil {
+		return 0, err
+	}
+	if err := runBinary(ctx, t, s, binary, streams, &record); err != nil {
+		return 0, err
+	}
+	return exitCodeOfBinary(&record.SuiteResult), file.Replace(record)
+}
+
+// runBinary makes the run and explains its failures. It completes the record unless it returns an error.
+func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary string, streams console.Streams, record *session.SuiteRecord) error {
+	args := record.Args
+	if hasSavedFindings(args) {
+		if err := s.Keep(session.Suites, binary, args); err != nil {
+			return err
+		}
+	}
+	traced, err := s.TraceSuite(binary, args)
+	if err != nil {
+		return err
+	}
+	limited := ctx
+	if timeout, _ := time.ParseDuration(args.Value("test.timeout")); timeout > 0 { // the binary counts only virtual time
+		var cancel func()
+		limited, cancel = context.WithTimeout(ctx, timeout+realTimeGrace)
+		defer cancel()
+	}
+	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
+	endSingleRun := singlerun.Begin()
+	began := time.Now()
+	r, err := execute.Run(limited, t, c)
+	took := time.Since(began)
+	endSingleRun() // the control runs can share their work
+	if err != nil {
+		return err
+	}
+	if r.Ending == suite.Interrupted && ctx.Err() == nil {
+		r.Ending = suite.Abandoned
+		r.Detail = "-timeout has passed in real time, because the simulation of this suite is slower than its clock"
+	}
+	if r.HasVerdict() && len(r.Failures) > 0 && !s.NoCluster { // the control runs delay requests
+		c.Module = traced.Module
+		record.Explanations = repeat.Failures(limited, t, c, r, took)
+	}
+	if !r.HasVerdict() { // the binary itself has printed nothing about its end
+		summary.PrintEarlyEnd(streams.Stderr, s, r)
+	}
+	record.SuiteResult = *r
+	record.Traced = traced
+	record.HasEnded = true
+	return nil
+}
+
+// exitCodeOfBinary returns the binary's own exit code, unless that would hide an early end.
+func exitCodeOfBinary(r *suite.SuiteResult) int {
+	switch {
+	case !r.HasVerdict():
+		return verdict.Unreliable.Code().Int()
+	case r.ExitCode == 0 && !r.Passed():
+		return verdict.Failed.Code().Int()
+	}
+	return r.ExitCode
+}
+
+// takeSwitch reports whether a variable is set, and unsets it, so that no other test binary inherits it.
+func takeSwitch(name string) bool {
+	_, isSet := os.LookupEnv(name)
+	os.Unsetenv(name)
+	return isSet
+}
+
+// realTimeGrace keeps a short -timeout from depending on the machine's load. go test kills a binary a minute after its timeout.
+const realTimeGrace = 45 * time.Second
+
+// hasSavedFindings reports whether a binary that runs in the working directory needs to be kept for replays.
+func hasSavedFindings(args suite.Args) bool {
+	entries, err := os.ReadDir(racefile.Folder)
+	return (len(entries) > 0 || errors.Is(err, fs.ErrPermission)) && !args.OnlyLists()
+}

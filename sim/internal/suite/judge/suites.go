@@ -1,0 +1,67 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+)
+
+// ginkgoProcess is the flag that tells the processes of ginkgo -p apart.
+const ginkgoProcess = "ginkgo.parallel.process"
+
+// enterSuites records the simulated packages and their tests.
+func (j *judgement) enterSuites() {
+	for _, command := range j.Records.Commands {
+		j.enterPlannedSuites(command)
+	}
+	tests := testResults{record: j.record, records: j.Records, open: map[verdict.Item]bool{}, skipped: map[verdict.Item]bool{}}
+	for i := range j.Records.Runs {
+		tests.noteSkips(&j.Records.Runs[i])
+	}
+	for i := range j.Records.Runs {
+		run := &j.Records.Runs[i]
+		j.enterBinary(run, i)
+		if !run.Args.OnlyLists() {
+			tests.enter(run, i)
+		}
+	}
+}
+
+// enterPlannedSuites requires a run of each suite that a go test command has planned.
+func (j *judgement) enterPlannedSuites(command session.GoTestRecord) {
+	for _, dir := range command.Planned {
+		item := verdict.Item{Kind: verdict.Package, Group: suite.RelativeTo(userfile.RealPath("."), dir), Setup: setupOf(command)}
+		hasStarted := slices.ContainsFunc(j.Records.Runs, func(r session.SuiteRecord) bool { return r.Invocation == command.ID && r.Dir == dir })
+		if hasStarted {
+			j.record.Rerun(item)
+		} else {
+			j.record.Set(item, verdict.NotStarted, "no verdict: expected go test to start the suite "+item.Group+", found no record of that run")
+		}
+	}
+}
+
+// enterBinary records how a test binary has ended, apart from the results of its tests. No later run forgives an early end.
+func (j *judgement) enterBinary(run *session.SuiteRecord, index int) {
+	item := verdict.Item{Kind: verdict.Package, Group: run.Package, Setup: fmt.Sprint("run ", index)}
+	switch {
+	case !run.HasEnded || !run.HasVerdict():
+		j.record.Set(item, verdict.Unreliable, "no verdict: a suite did not run to its end")
+	case rejectsFlags(run):
+		j.reject(item, "a test binary rejects its flags: "+j.FlagAdvice)
+	case run.Ending != suite.Finished && len(run.Unfinished) == 0:
+		j.record.Set(item, verdict.Failed, "the test binary of "+run.Package+" has ended early, outside any test")
+	case run.Ending == suite.Finished && run.ExitCode != 0 && len(run.Failures) == 0:
+		j.record.Set(item, verdict.Failed, fmt.Sprintf("the test binary of %s ends with exit code %d, although no test has failed", run.Package, run.ExitCode))
+	default:
+		j.record.Set(item, verdict.Passed, "")
+	}
+}
+
+// rejectsFlags reports whether a binary has ended as package flag ends it.
+func rejectsFlags(r *session.SuiteRecord) bool {
+	return r.Ending == suite.Finished && r.ExitCode == 2 && r.Counts == suite.Totals{}
+}

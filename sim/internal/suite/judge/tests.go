@@ -1,0 +1,132 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+)
+
+// testResults enters the tests of simulated runs into a record, in the order of the runs.
+type testResults struct {
+	record  *verdict.Record
+	records *session.SessionRecords
+	// open holds the tests that have failed or have never started, and skipped those that some run has skipped.
+	open, skipped map[verdict.Item]bool
+}
+
+// ItemOfTest returns the item of a test in a run. Two runs give the same item only if they have the same binary, variables,
+// version of Kubernetes and arguments, apart from those that select tests or change the output.
+func ItemOfTest(records *session.SessionRecords, run *session.SuiteRecord, test wire.Test) verdict.Item {
+	return newTestItems(records, run).of(test)
+}
+
+// testItems holds what the items of one run have in common.
+type testItems struct{ group, setup, process string }
+
+func newTestItems(records *session.SessionRecords, run *session.SuiteRecord) testItems {
+	variables := run.Variables
+	for _, command := range records.Commands {
+		if command.ID == run.Invocation { // the go command adds variables of its own
+			variables = command.Variables
+		}
+	}
+	arguments := append((&races.BuiltSuite{Args: run.Args}).ReplayArgs(), run.Args.Value("test.parallel"))
+	if run.HidesSpecs() { // the Go test around the specs may pass with other specs
+		arguments = append(arguments, run.SpecFilters()...)
+	}
+	items := testItems{group: run.Package, process: run.Args.Value(ginkgoProcess)}
+	items.setup = fmt.Sprintf("%q", []any{run.Dir, run.Build, variables, run.Kubernetes.Version.String(), arguments})
+	if run.Traced != nil { // as in the report files
+		items.group = run.Traced.Package()
+	}
+	return items
+}
+
+func (items testItems) of(test wire.Test) verdict.Item {
+	setup := items.setup + " " + test.Place
+	if test.Kind != wire.Spec { // each process of ginkgo -p runs the set-up and the Go tests, but only one runs a spec
+		setup += " " + items.process
+	}
+	return verdict.Item{Kind: verdict.Test, Group: items.group, Name: test.Name, Setup: setup}
+}
+
+func (t *testResults) noteSkips(run *session.SuiteRecord) {
+	items := newTestItems(t.records, run)
+	for _, test := range run.Skips {
+		t.skipped[items.of(test)] = true
+	}
+}
+
+// enter records one run. The passes come first, so that a pass under -count forgives no failure of the same run.
+func (t *testResults) enter(run *session.SuiteRecord, index int) {
+	items := newTestItems(t.records, run)
+	hasBegun := setOf(run.Begun)
+	for _, test := range run.Planned {
+		item := items.of(test)
+		if !hasBegun[test] && !t.skipped[item] && t.record.ResultOf(item) == verdict.NotStarted {
+			t.record.Plan(item)
+			t.open[item] = true
+		}
+	}
+	// Each further result of a test, as under -count, is an item of its own that the headline counts.
+	repetitions := 0
+	repetitionOf := func(item verdict.Item) verdict.Item {
+		repetitions++
+		item.Setup += fmt.Sprintf(" run %d, result %d", index, repetitions)
+		return item
+	}
+	isContainer := setOf(run.Containers)
+	for _, test := range run.Successes {
+		item := items.of(test)
+		switch {
+		case t.open[item] && runsWhole(run.Args, test):
+			delete(t.open, item)
+			t.record.Rerun(item)
+		case isContainer[test]:
+		case t.open[item] || t.record.ResultOf(item) == verdict.Passed || hasFailed(run, test):
+			t.record.Set(repetitionOf(item), verdict.Passed, "")
+		default:
+			t.record.Set(item, verdict.Passed, "")
+		}
+	}
+	for _, f := range run.Failures {
+		t.open[items.of(f.Test)] = true
+		t.record.Set(items.of(f.Test), verdict.Failed, "")
+	}
+	for _, test := range run.Unfinished { // the tests after it have not run, so no rerun of this one forgives it
+		item := repetitionOf(items.of(test))
+		if run.HasVerdict() {
+			t.record.Set(item, verdict.Failed, "")
+		} else {
+			t.record.Set(item, verdict.Unreliable, "")
+		}
+	}
+}
+
+func setOf(tests []wire.Test) map[wire.Test]bool {
+	set := map[wire.Test]bool{}
+	for _, test := range tests {
+		set[test] = true
+	}
+	return set
+}
+
+func hasFailed(run *session.SuiteRecord, test wire.Test) bool {
+	return slices.ContainsFunc(run.Failures, func(f suite.FailedTest) bool { return f.Test == test })
+}
+
+// runsWhole reports whether the filters of a binary leave out no subtest of a test that it has run. Each level of -run and
+// -skip applies to one level of the name.
+func runsWhole(args suite.Args, test wire.Test) bool {
+	if test.Kind != wire.GoTest {
+		return true
+	}
+	levels := strings.Count(test.Name, "/")
+	return strings.Count(args.Value("test.run"), "/") <= levels && strings.Count(args.Value("test.skip"), "/") <= levels
+}

@@ -1,0 +1,151 @@
+package session
+
+import (
+	"os"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/report"
+)
+
+// SessionRecords are all that the processes of a session have recorded. Each list is in the order in which its work began.
+type SessionRecords struct {
+	Commands []GoTestRecord
+	Runs     []SuiteRecord
+	Ordinary []OrdinaryRecord
+	// Damage is the first reason why a record is missing from those lists, or nil.
+	Damage error
+}
+
+// An GoTestRecord is the record of one go test command.
+type GoTestRecord struct {
+	// ID is that of the record's file, and Variables is the result of HashVariables.
+	ID, Variables string
+	// Settings is the result of goargs.GoTestArgs.Settings.
+	Settings []string
+	// Planned holds the folders of the suites that the command is going to run, without symbolic links.
+	Planned []string
+	// HasEnded is false if the process was killed, or is still running. ExitCode is then 0.
+	HasEnded bool
+	ExitCode int
+	// Ordinary counts the packages with tests that neither use envtest nor are simulated.
+	Ordinary      int
+	OnRealEnvtest []string
+	// LeftOut counts the packages with tests that --suites has left out.
+	LeftOut int
+	// Unobserved counts the ordinary test binaries that the command has built, and whose runs leave no record.
+	Unobserved int
+	// OtherSpecs reports that a package outside the simulation uses Ginkgo.
+	OtherSpecs bool
+	Omissions  packages.Omissions
+	// Results are those of the ordinary tests.
+	Results OrdinaryResults
+	// Broken reports a build error or a bad flag.
+	Broken bool
+	// FailsVet reports that a suite compiles, and that vet has kept it from running.
+	FailsVet bool
+	// RunsNothing reports that the command only builds or lists tests.
+	RunsNothing bool
+	// EmptyFilter holds the flags -run and -skip, if they have selected no test.
+	EmptyFilter []string
+}
+
+// A BinaryStart says how a test binary was started.
+type BinaryStart struct {
+	// Dir is the binary's folder without symbolic links. Package is that folder relative to Session.WorkDir.
+	Dir, Package string
+	Args         suite.Args
+	// Build is the result of BuildOf, and Variables that of HashVariables.
+	Build, Variables string
+}
+
+// DescribeStart describes a binary that is about to start in the working directory.
+func (s *TestSession) DescribeStart(binary string, args suite.Args, env []string) (BinaryStart, error) {
+	here, err := os.Getwd()
+	if err != nil {
+		return BinaryStart{}, err
+	}
+	start := BinaryStart{Dir: userfile.RealPath(here), Package: suite.RelativeTo(s.WorkDir, here), Args: args, Variables: HashVariables(env)}
+	start.Build, err = buildOf(binary)
+	return start, err
+}
+
+// A SuiteRecord is the record of one simulated test binary.
+type SuiteRecord struct {
+	BinaryStart
+	suite.SuiteResult
+	// HasEnded is false if the process was killed, or is still running.
+	HasEnded bool
+	// Invocation is the ID of the go test command that has started the binary, or "".
+	Invocation string
+	// Traced has the settings of the run, and none of its results. It is nil unless the run has ended.
+	Traced *plainrun.TracedSuite
+	// NoCluster is as in suite.Options.
+	NoCluster bool
+	// Explanations are about the first few failures.
+	Explanations []repeat.ExplainedFailure
+}
+
+// HidesSpecs reports whether the run's counts leave out the specs, so that they do not show whether any has run.
+func (r *SuiteRecord) HidesSpecs() bool { return r.Missing.Contains(capability.Specs) }
+
+// An OrdinaryRecord is the record of an ordinary test binary that the user's command has started by itself, as ginkgo does.
+type OrdinaryRecord struct {
+	BinaryStart
+	// HasEnded is false if the process was killed, or is still running.
+	HasEnded bool
+	ExitCode int
+}
+
+// Total merges the go test commands. A filter is empty only if no command has run a test.
+func (r *SessionRecords) Total() GoTestRecord {
+	all := GoTestRecord{RunsNothing: true}
+	var left []packages.Omissions
+	for _, i := range r.Commands {
+		left = append(left, i.Omissions)
+		all.Ordinary += i.Ordinary
+		all.OtherSpecs = all.OtherSpecs || i.OtherSpecs
+		all.LeftOut += i.LeftOut
+		all.Unobserved += i.Unobserved
+		all.OnRealEnvtest = append(all.OnRealEnvtest, i.OnRealEnvtest...)
+		all.Broken = all.Broken || i.Broken
+		all.FailsVet = all.FailsVet || i.FailsVet
+		all.RunsNothing = all.RunsNothing && i.RunsNothing
+		if i.EmptyFilter != nil {
+			all.EmptyFilter = i.EmptyFilter
+		}
+	}
+	if slices.ContainsFunc(r.Commands, func(i GoTestRecord) bool { return i.EmptyFilter == nil }) {
+		all.EmptyFilter = nil
+	}
+	all.Omissions = packages.CommonOmissions(left)
+	slices.Sort(all.OnRealEnvtest)
+	return all
+}
+
+// EmptySpecFilter returns Ginkgo's filters, if they have selected no spec of any suite.
+func (r *SessionRecords) EmptySpecFilter() (filter []string) {
+	for _, run := range r.Runs {
+		if run.Counts.SelectedSpecs > 0 || !run.Passed() || run.HidesSpecs() {
+			return nil
+		}
+		filter = append(filter, run.SpecFilters()...)
+	}
+	slices.Sort(filter)
+	return slices.Compact(filter)
+}
+
+// SpecFilters returns the arguments that select specs, quoted for a shell.
+func (b *BinaryStart) SpecFilters() (filters []string) {
+	for _, name := range []string{"focus", "skip", "focus-file", "skip-file", "label-filter"} {
+		if value := b.Args.Value("ginkgo." + name); value != "" {
+			filters = append(filters, "-ginkgo."+name+"="+report.Quote(value))
+		}
+	}
+	return filters
+}

@@ -1,0 +1,58 @@
+package session
+
+import (
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// EnvInvocation tells a test binary which call of goTest has started it.
+const EnvInvocation = "VMREPLAY_TEST_INVOCATION"
+
+// EnvOnlyForReplays tells a test binary that the session keeps it, and runs none of its tests now.
+const EnvOnlyForReplays = "VMREPLAY_TEST_ONLY_FOR_REPLAYS"
+
+// ShimFolder holds the script "go" of a session. Build flags in GOFLAGS would do without it, but would also give the patched
+// runtime, which has no secure randomness, to every program that a Makefile builds.
+const ShimFolder = "bin"
+
+// LeaveShim removes the shim from the PATH of this process, and returns env with that PATH.
+func LeaveShim(env []string) []string {
+	session := os.Getenv(envSession)
+	if session == "" {
+		return env
+	}
+	folders := slices.DeleteFunc(filepath.SplitList(os.Getenv("PATH")), func(dir string) bool { return dir == filepath.Join(session, ShimFolder) })
+	path := strings.Join(folders, string(filepath.ListSeparator))
+	_ = os.Setenv("PATH", path) // fails only for a bad name
+	return append(slices.Clip(env), "PATH="+path)
+}
+
+// Environment returns the variables of all commands in the session.
+func (s *TestSession) Environment(user []string) ([]string, error) {
+	self, err := os.Executable()
+	env, unwritten := WithoutCluster(user, s.dir)
+	return append(env, envSession+"="+s.dir, wire.EnvHost+"="+self, execute.RunnerProtocol), errors.Join(err, unwritten)
+}
+
+// shellVariables change between two equal commands of one script.
+var shellVariables = []string{"_", "PWD", "OLDPWD", "SHLVL"}
+
+// HashVariables identifies the user's variables without storing them, because they may hold credentials.
+func HashVariables(env []string) string {
+	values := map[string]string{}
+	for _, entry := range env {
+		name, value, _ := strings.Cut(entry, "=")
+		if !slices.Contains(shellVariables, name) {
+			values[name] = value
+		}
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", values)))
+}

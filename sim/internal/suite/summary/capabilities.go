@@ -1,0 +1,35 @@
+package summary
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+)
+
+// capabilityNotes names the capabilities that a run's binary lacks, and says which of them may have caused its failure.
+func capabilityNotes(r *session.SuiteRecord) (notes []string) {
+	suspects := suspectedCapabilities(r)
+	for _, c := range r.Missing {
+		note := capability.MissingSet{c}.Explain()
+		if suspects.Contains(c) {
+			note = "the failure may come from vmreplay: " + note
+		}
+		notes = append(notes, note)
+	}
+	return notes
+}
+
+// suspectedCapabilities returns the missing capabilities that can make a sound suite end as the run has.
+func suspectedCapabilities(r *session.SuiteRecord) capability.MissingSet {
+	if r.Passed() || r.Ending == suite.Interrupted {
+		return nil
+	}
+	suspects := capability.NeededToPass()
+	if !r.HasVerdict() { // only a traced queue gets pauses when its controller loops
+		suspects = append(suspects, capability.Profilers, capability.QueueTracing)
+	}
+	if r.Args.Value("ginkgo.parallel.total") != "" { // the processes may try to share one Environment
+		suspects = append(suspects, capability.Specs)
+	}
+	return r.Missing.Among(suspects...)
+}

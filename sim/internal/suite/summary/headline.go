@@ -1,0 +1,94 @@
+package summary
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+)
+
+// headline counts the tests of the verdict, and names what has not run in the simulation.
+func (s *PlainSummary) headline(all session.GoTestRecord) string {
+	parts := []string{s.countTests(all)}
+	if slices.ContainsFunc(s.Records.Runs, func(r session.SuiteRecord) bool { return r.HidesSpecs() }) {
+		parts = append(parts, "specs could not be counted")
+	}
+	unfinished := 0
+	for _, r := range s.Records.Runs {
+		if r.Ending != suite.Finished {
+			unfinished++
+		}
+	}
+	if unfinished > 0 {
+		parts = append(parts, render.Plural(unfinished, "run")+" ended early")
+	}
+	if n := s.Verdict.Count(verdict.Package).NotStarted; n > 0 {
+		parts = append(parts, render.Plural(n, "suite")+" never started")
+	}
+	if n := all.Omissions.TaggedSuites(); n > 0 {
+		parts = append(parts, "build tags hide tests of "+render.Plural(n, "suite"))
+	}
+	if all.Ordinary > 0 {
+		parts = append(parts, render.Plural(all.Ordinary, "package")+" of ordinary tests")
+	}
+	if all.Unobserved > 0 {
+		parts = append(parts, "only the command's exit code speaks for "+render.Plural(all.Unobserved, "package")+" that it has compiled")
+	}
+	if all.LeftOut > 0 {
+		parts = append(parts, "--suites left out "+render.Plural(all.LeftOut, "package")+" of other tests")
+	}
+	if len(all.OnRealEnvtest) > 0 {
+		parts = append(parts, "on real envtest, as vmreplay.yaml says: "+strings.Join(slices.Compact(all.OnRealEnvtest), ", "))
+	}
+	return strings.Join(parts, "; ")
+}
+
+func (s *PlainSummary) countTests(all session.GoTestRecord) string {
+	var elapsed time.Duration
+	folders := map[string]bool{}
+	skipped := 0
+	for _, r := range s.Records.Runs {
+		folders[r.Package] = true
+		elapsed += r.Elapsed
+		skipped += r.Counts.Skipped
+	}
+	if len(folders) == 0 && len(all.Omissions.BuiltForReplays) > 0 {
+		return "only saved findings run in the simulation"
+	}
+	if len(folders) == 0 {
+		return "nothing ran in the simulation"
+	}
+	tests := s.Verdict.Count(verdict.Test)
+	text := fmt.Sprintf("%s in %v of virtual time: %d passed, %d failed, %d skipped",
+		render.Plural(len(folders), "suite"), elapsed.Round(time.Second), tests.Passed, tests.Failed, skipped)
+	if tests.NoVerdict > 0 {
+		text += fmt.Sprintf(", %d unfinished", tests.NoVerdict)
+	}
+	if tests.NotStarted > 0 {
+		text += fmt.Sprintf(", %d never started", tests.NotStarted)
+	}
+	if tests.Forgiven > 0 {
+		text += "; " + render.Plural(tests.Forgiven, "test") + " passed only in a rerun"
+	}
+	return text
+}
+
+// reasonsOf returns the reasons for an exit code other than 0. A failed test has none, because its own output is the reason.
+func reasonsOf(record *verdict.Record) (reasons []string) {
+	const limit = 3
+	decisive := record.Result()
+	for _, e := range record.Objections() {
+		if e.Result == decisive && e.Reason != "" && !slices.Contains(reasons, e.Reason) {
+			reasons = append(reasons, e.Reason)
+		}
+	}
+	if reasons == nil && decisive == verdict.NotStarted {
+		return []string{"no verdict: " + record.Objections()[0].Explain()}
+	}
+	return reasons[:min(len(reasons), limit)]
+}

@@ -1,0 +1,57 @@
+package summary
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// summaryOf returns the summary of a command that has ended with exit code 0 after some runs of one package.
+func summaryOf(results ...suite.SuiteResult) *PlainSummary {
+	records := new(session.SessionRecords)
+	for _, r := range results {
+		traced := &plainrun.TracedSuite{BuiltSuite: races.BuiltSuite{Dir: "/m/a", Module: suite.Module{Dir: "/m"}}}
+		records.Runs = append(records.Runs, session.SuiteRecord{BinaryStart: session.BinaryStart{Package: "./a"}, SuiteResult: r, HasEnded: true, Traced: traced})
+	}
+	return &PlainSummary{Records: records, Verdict: judge.Plain(judge.FinishedCommand{Records: records})}
+}
+
+func TestTheHeadlineAndTheReportsFollowTheVerdict(t *testing.T) {
+	first := wire.Test{Kind: wire.GoTest, Name: "TestFirst"}
+	second := wire.Test{Kind: wire.GoTest, Name: "TestSecond"}
+	both := []wire.Test{first, second}
+	fails := suite.SuiteResult{ExitCode: 1, Failures: []suite.FailedTest{{Test: first}}}
+	passes := suite.SuiteResult{Successes: both[:1]}
+	crashes := suite.SuiteResult{Ending: suite.Crashed, ExitCode: 2, Planned: both, Begun: both[:1], Unfinished: both[:1]}
+	for want, c := range map[string]struct {
+		runs          []suite.SuiteResult
+		code, redRows int
+	}{
+		"1 passed, 0 failed, 0 skipped":                                     {[]suite.SuiteResult{passes}, 0, 0},
+		"0 passed, 1 failed, 0 skipped":                                     {[]suite.SuiteResult{passes, fails}, 1, 1},
+		"1 passed, 0 failed, 0 skipped; 1 test passed only in a rerun":      {[]suite.SuiteResult{fails, passes}, 0, 0},
+		"0 passed, 1 failed, 0 skipped, 1 never started; 1 run ended early": {[]suite.SuiteResult{crashes}, 1, 1},
+	} {
+		s := summaryOf(c.runs...)
+		if got := s.headline(s.Records.Total()); !strings.HasSuffix(got, want) {
+			t.Errorf("expected the headline to end with %q, found %q", want, got)
+		}
+		redRows := 0
+		for _, traced := range s.TracedCommand(false).Suites {
+			for _, test := range traced.Tests {
+				if test.State != wire.Passed {
+					redRows++
+				}
+			}
+		}
+		if code := s.Verdict.Code().Int(); code != c.code || redRows != c.redRows {
+			t.Errorf("%s: expected exit code %d and %d failures in the reports, found %d and %d", want, c.code, c.redRows, code, redRows)
+		}
+	}
+}

@@ -1,0 +1,175 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+)
+
+// notesOn returns what the user should know about a run besides its output, one sentence or two in each entry.
+func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
+	add := func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
+	if r.FailsForFocus() {
+		add("Ginkgo fails a suite in which some specs have the focus: %s", findings.RemoveFocus)
+	} else if r.Ending != suite.Finished {
+		cause, _, _ := strings.Cut(briefReason(&r.SuiteResult), "\n")
+		add("%s", strings.TrimSuffix(describeEnding(&r.SuiteResult, workDir)+": "+cause, ": "))
+	}
+	notes = append(notes, describeHangs(r.Hangs, workDir)...)
+	unchecked := 0
+	for _, f := range r.Failures {
+		if f.PassesWith != suite.Usual {
+			add("sensitive to timing: %s passes if the requests of the %s take longer", describeTest(f.Test, workDir), f.PassesWith)
+		} else if f.PassesAgain {
+			add("%s passes when the run is repeated, so it depends on something outside the simulation, such as a file", describeTest(f.Test, workDir))
+		} else if len(f.FailsWith) < 2 && !f.HasDataRace() {
+			unchecked++
+		}
+	}
+	if unchecked > 0 && r.HasVerdict() && !r.NoCluster {
+		add("the control runs did not reach %s, so timing may matter there: run each alone to find out", render.Plural(unchecked, "failure"))
+	}
+	for _, l := range r.Loops {
+		add("the controller %q reconciles %s in a loop, which makes the suite slow: each pass writes at %s", l.Queue, l.Key, suite.RelativeTo(workDir, cmp.Or(l.Place, "a line of a library")))
+	}
+	for _, p := range r.Panics {
+		add("a controller recovers from the panic %q at %s", p.Value, cmp.Or(p.Place, "a line of a library"))
+	}
+	if programs := listed(r.Remarks, wire.StartedProgram); programs != "" {
+		add("this run may not repeat, because the suite starts real programs: %s", programs)
+		if !r.Isolated {
+			add("those programs can use your network, because this system allows no network namespace")
+		}
+	}
+	if suite.Subjects(r.Remarks, wire.ExistingCluster) != nil {
+		add("the suite asks for an existing cluster and gets a simulated one, which has nodes and controllers only with --fakes cluster")
+	}
+	if suite.Subjects(r.Remarks, wire.SharedSetUp) != nil {
+		add("one process ran all specs, because separate simulations cannot share what SynchronizedBeforeSuite starts")
+	}
+	if suite.Subjects(r.Remarks, wire.LeakCheck) != nil && !r.NoCluster {
+		add("goleak and gleak cannot see a leaked connection to the API server, because a simulated request opens none")
+	}
+	if suite.Subjects(r.Remarks, wire.DirectEtcd) != nil {
+		add("the suite connects to envtest's etcd, which the simulation lacks")
+	}
+	if names := listed(r.Remarks, wire.AggregatedServer); names != "" {
+		add("the aggregated server of %s works only inside the test binary, and gets no etcd, client certificate or watch: if it needs those, list the package under realEnvtest in vmreplay.yaml", names)
+	}
+	if flags := listed(r.Remarks, wire.IgnoredFlag); flags != "" {
+		add("the simulated API server ignores %s", flags)
+	}
+	if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Counts.Skipped > 0 {
+		add("the suite has no network and could not reach %s, which may be why it skips %s", addresses, render.Plural(r.Counts.Skipped, "test"))
+	} else if addresses != "" && r.Passed() {
+		add("the suite passes, but it has no network and could not reach %s", addresses)
+	}
+	if doubts := doubtsAbout(r, workDir); len(doubts) > 0 {
+		for _, doubt := range doubts {
+			add("the failure may come from vmreplay: %s", doubt)
+		}
+		add("%s", howToLeaveSimulation(r))
+	}
+	return notes
+}
+
+func howToLeaveSimulation(r *session.SuiteRecord) string {
+	if r.NoCluster {
+		return "to run this package as an ordinary test, leave it out of --simulate and of the key simulate in vmreplay.yaml"
+	}
+	return "to run this package on real envtest, list it under realEnvtest in vmreplay.yaml"
+}
+
+// doubtsAbout returns the ways in which the simulation may have caused a failure.
+func doubtsAbout(r *session.SuiteRecord, workDir string) (doubts []string) {
+	if r.Passed() || r.FailsForFocus() || r.FailsForDataRaces() || r.Ending == suite.Interrupted {
+		return nil
+	}
+	remarks := r.Remarks
+	if r.Ending == suite.Finished && len(r.Failures) > 0 {
+		remarks = nil
+		for _, f := range r.Failures {
+			remarks = append(remarks, f.Remarks...)
+		}
+	}
+	if suite.Unreachable(remarks) != "" {
+		doubts = append(doubts, suite.OutsideNeeds(remarks))
+	}
+	for _, d := range []struct {
+		among  []wire.Remark
+		kind   wire.RemarkKind
+		format string
+	}{
+		{r.Remarks, wire.IgnoredFlag, "the suite may need %s"},
+		{remarks, wire.Unsupported, "the simulated API server does not implement %s"},
+		{remarks, wire.StartedProgram, "started programs (%s) follow the real clock, and normally have no network, container runtime or real cluster"},
+		{remarks, wire.PortTaken, "started programs cannot reach the suite's port %s"},
+	} {
+		if subjects := listed(d.among, d.kind); subjects != "" {
+			doubts = append(doubts, fmt.Sprintf(d.format, subjects))
+		}
+	}
+	rejected := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.FailedTest) bool { return !mayFailForRejection(r, f) })
+	newest := kubeversion.Version{}.String()
+	wanted := r.Kubernetes.Asked()
+	if len(rejected) > 0 && wanted != newest {
+		doubts = append(doubts, fmt.Sprintf("the API server keeps the ungated validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
+			newest, wanted, render.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
+	}
+	if mayFailForPauses(r) {
+		doubts = append(doubts, "a controller that loops gets pauses between its passes")
+	}
+	if r.Ending == suite.Hung {
+		doubts = append(doubts, "virtual time advances only while every goroutine waits, so pass a longer --stuck if the suite really computes that long")
+	}
+	return doubts
+}
+
+// listed joins the first few subjects of the remarks of one kind.
+func listed(remarks []wire.Remark, kind wire.RemarkKind) string {
+	const most = 8
+	subjects := slices.Compact(slices.Sorted(slices.Values(suite.Subjects(remarks, kind))))
+	return strings.Join(subjects[:min(len(subjects), most)], ", ")
+}
+
+// describeEnding says how and where a run has ended early.
+func describeEnding(r *suite.SuiteResult, workDir string) string {
+	text := map[suite.Ending]string{
+		suite.Exited: "os.Exit was called", suite.Crashed: "the test binary crashed", suite.TimedOut: "-timeout passed in virtual time",
+		suite.Hung: "no verdict: the run got stuck", suite.Abandoned: "no verdict: the run was abandoned", suite.Interrupted: "no verdict: the run was interrupted",
+	}[r.Ending]
+	var tests, places []string
+	for _, t := range r.Unfinished {
+		tests = append(tests, describeTest(t, workDir))
+	}
+	for _, place := range r.Places {
+		places = append(places, suite.RelativeTo(workDir, place))
+	}
+	if tests == nil {
+		text += " outside any test"
+	} else {
+		text += " during " + strings.Join(tests, " and ")
+	}
+	if places != nil {
+		text += ", at " + strings.Join(places, " and ")
+	}
+	return text
+}
+
+func describeTest(t wire.Test, workDir string) string {
+	switch t.Kind {
+	case wire.GoTest:
+		return t.Name
+	case wire.Spec:
+		return fmt.Sprintf("the spec %q (%s)", t.Name, suite.RelativeTo(workDir, t.Place))
+	}
+	return fmt.Sprintf("%s (%s)", t.Name, suite.RelativeTo(workDir, t.Place))
+}

@@ -1,0 +1,101 @@
+package summary
+
+import (
+	"cmp"
+	"fmt"
+	"hash/fnv"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+)
+
+// A PlainSummary is what follows the output of go test. It says what has not been tested as the user may think.
+type PlainSummary struct {
+	// Records must have its runs in the order of SortRuns.
+	Records *session.SessionRecords
+	Verdict *verdict.Record
+	WorkDir string
+	// Args are the arguments of go test, and RepeatFlags the flags of vmreplay on which the runs depend.
+	Args        []string
+	RepeatFlags string
+	// IsWrapped reports that a command of the user has run in place of go test.
+	IsWrapped bool
+	// Simulate is the value of --simulate.
+	Simulate    bool
+	Interrupted bool
+	// Width is the number of columns of the terminal, or 0.
+	Width int
+}
+
+// SortRuns returns the records with their runs in an order that does not depend on which process was first.
+func SortRuns(records *session.SessionRecords) *session.SessionRecords {
+	sorted := *records
+	sorted.Runs = slices.SortedFunc(slices.Values(records.Runs), func(a, b session.SuiteRecord) int {
+		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Hash, b.Hash))
+	})
+	return &sorted
+}
+
+// Print writes the summary.
+func (s *PlainSummary) Print(w io.Writer) {
+	all := s.Records.Total()
+	hasRuns := len(s.Records.Runs) > 0
+	lines := s.explanations()
+	for i := range s.Records.Runs {
+		r := &s.Records.Runs[i]
+		for _, note := range slices.Concat(notesOn(r, s.WorkDir), capabilityNotes(r)) {
+			if line := r.Package + ": " + note; !slices.Contains(lines, line) {
+				lines = append(lines, line)
+			}
+		}
+	}
+	lines = append(lines, all.Omissions.DescribeTagged(s.WorkDir)...)
+	if filter := s.Records.EmptySpecFilter(); filter != nil && all.OtherSpecs {
+		lines = append(lines, strings.Join(filter, " ")+" selects no spec of any suite")
+	}
+	lines = append(lines, s.describeKubernetes()...)
+	if s.suggestsSimulation(all) {
+		lines = append(lines, "--simulate, or the key simulate in vmreplay.yaml, runs ordinary tests in virtual time and without a network")
+	}
+	if !all.RunsNothing || hasRuns || len(s.Records.Ordinary)+all.Unobserved > 0 {
+		lines = append(lines, s.headline(all))
+	}
+	if hasRuns && !s.Interrupted {
+		lines = append(lines, s.howToRepeat())
+	}
+	lines = append(lines, reasonsOf(s.Verdict)...)
+	for _, line := range lines {
+		console.Say(w, line)
+	}
+}
+
+// suggestsSimulation reports whether the command has simulated nothing, and could have with --simulate.
+func (s *PlainSummary) suggestsSimulation(all session.GoTestRecord) bool {
+	mayStartBinaries := s.IsWrapped // as ginkgo does after go test -c
+	onlyBuilds := all.RunsNothing && !mayStartBinaries
+	if all.Broken || all.FailsVet || onlyBuilds {
+		return false
+	}
+	return len(s.Records.Runs) == 0 && all.Ordinary+all.LeftOut > 0 && !s.Simulate
+}
+
+func (s *PlainSummary) howToRepeat() string {
+	flags := s.RepeatFlags
+	if seed := s.Records.Runs[0].Args.Value("ginkgo.seed"); seed != "" { // the ginkgo command takes its own from the real clock
+		flags += " and Ginkgo's seed " + seed
+	}
+	return fmt.Sprintf("trace %s; to repeat it, pass %s", s.trace(), flags)
+}
+
+// trace identifies the runs.
+func (s *PlainSummary) trace() string {
+	trace := fnv.New32a()
+	for _, r := range s.Records.Runs {
+		fmt.Fprintln(trace, r.Hash)
+	}
+	return fmt.Sprintf("%08x", trace.Sum32())
+}
