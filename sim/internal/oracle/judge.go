@@ -153,9 +153,12 @@ func (j *judge) unclaimed(diffs []state.Diff) []state.Diff {
 func (j *judge) message(o Oracle, found []state.Difference) string {
 	lines := []string{o.Fails}
 	for _, d := range found[:min(len(found), maxDifferences)] {
-		if o.Describe != nil {
+		switch {
+		case o.Describe != nil:
 			lines = append(lines, "  "+o.Describe(d).Effect)
-		} else {
+		case o.describeLine != nil:
+			lines = append(lines, "  "+o.describeLine(d))
+		default:
 			lines = append(lines, "  "+d.String())
 		}
 	}

@@ -40,6 +40,8 @@ type Oracle struct {
 	// suspects returns the differences that the oracle objects to, or why it cannot tell. It passes them through
 	// judge.unclaimed, to skip those of the more specific oracles.
 	suspects func(*judge) ([]state.Diff, run.Reason)
+	// describeLine, if set, words a difference for the message of the check, in place of Difference.String.
+	describeLine func(Difference) string
 	// ifUnfinished, if set, replaces suspects for a run that has no end state.
 	ifUnfinished func(*judge) []state.Diff
 	// spoilsReference, if set, reports that a reference run has a breach which the end of the judged run lacks. The two

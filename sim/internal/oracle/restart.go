@@ -14,6 +14,8 @@ var restartChangesNothingOracle = Oracle{
 	Holds:    "a restart changes nothing",
 	Fails:    "the controller had work left that only a restart made it do:",
 	suspects: (*judge).missedWork,
+	// The state before the restart is the outdated one, so the message must not call it expected.
+	describeLine: state.DescribeChange,
 }
 
 // The times that tell a missed wake-up from slow work. longestBackoff is above the longest delay of a

@@ -44,7 +44,7 @@ func TestProbeLeavesTheRunAlone(t *testing.T) {
 	if !slices.Equal(with.Unapplied, []string{late.Point}) {
 		t.Errorf("got the unapplied faults %v", with.Unapplied)
 	}
-	for _, want := range []string{`expected "False", found "True"`, "operator: update Site shops/shop status"} {
+	for _, want := range []string{`before "False", after "True"`, "operator: update Site shops/shop status"} {
 		if !strings.Contains(with.Checks[0].Message, want) {
 			t.Errorf("want %q in:\n%s", want, with.Checks[0].Message)
 		}

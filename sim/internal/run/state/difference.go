@@ -54,6 +54,24 @@ func (d Difference) String() string {
 	return fmt.Sprintf("%s has another %s: expected %s, found %s", d.Object, d.Field, short(d.Expected, d.Found), short(d.Found, d.Expected))
 }
 
+// DescribeChange words a difference between an earlier state, which is Expected, and a later one. Unlike Difference.String,
+// it calls neither state right.
+func DescribeChange(d Difference) string {
+	switch {
+	case d.Change == Stuck || d.Change == Recreated:
+		return d.String()
+	case d.Field == "" && d.Change == Missing:
+		return d.Object.String() + ": before present, after absent"
+	case d.Field == "":
+		return d.Object.String() + ": before absent, after present"
+	case d.Change == Missing:
+		return fmt.Sprintf("%s loses %s: before %s, after none", d.Object, d.Field, short(d.Expected, nil))
+	case d.Change == Extra:
+		return fmt.Sprintf("%s gets %s: before none, after %s", d.Object, d.Field, short(d.Found, nil))
+	}
+	return fmt.Sprintf("%s changes %s: before %s, after %s", d.Object, d.Field, short(d.Expected, d.Found), short(d.Found, d.Expected))
+}
+
 // maxValue is the length at which a message cuts a value off.
 const maxValue = 60
 
