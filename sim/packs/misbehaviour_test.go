@@ -147,7 +147,8 @@ func TestVacuousScenarios(t *testing.T) {
 	tests := []struct{ name, body, check, says string }{
 		{
 			"an event whose condition never comes true",
-			"timeline:\n  - name: never\n    when: pod('default/x') != null\n    mark: true\n", check.TimelineHappens, "event never never happened",
+			"timeline:\n  - name: never\n    when: pod('default/x') != null\n    mark: true\n", check.TimelineHappens,
+			"event never never happened\n  its when was never true; at the end of the run:\n    pod(\"default/x\")",
 		},
 		{
 			"an event that fails",

@@ -173,7 +173,7 @@ func (s *timeline) problems() (timeline []problem, informers []string) {
 	}
 	for i := range s.world.Story.Timeline {
 		if ev := &s.world.Story.Timeline[i]; !s.tried[i] {
-			timeline = append(timeline, problem{ev.Pos, describeEvent(ev) + " never happened"})
+			timeline = append(timeline, problem{ev.Pos, s.neverHappened(i)})
 		}
 	}
 	for _, c := range s.delays {
