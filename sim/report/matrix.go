@@ -116,6 +116,9 @@ func Matrix(w io.Writer, rs []Result, o TableOptions) error {
 	if !allAsExpected(rs) {
 		p.line("! marks a verdict that differs from the expected one")
 	}
+	for _, line := range warningLines(warningsOfUnexpected(rs)) { // a matrix has no details that would show them
+		p.block(0, line)
+	}
 	p.summary(rs)
 	return p.flush(w)
 }

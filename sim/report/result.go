@@ -85,7 +85,7 @@ type Result struct {
 	Baseline []string `json:"baseline,omitempty"`
 	// Doubt says, for the run of a doubtful finding, what the finding needs and how to settle the doubt.
 	Doubt []string `json:"doubt,omitempty"`
-	// Warnings name the checks and stubs that tested nothing.
+	// Warnings name the checks and stubs that tested nothing, and the inputs that the simulation ignores.
 	Warnings []Warning `json:"warnings,omitempty"`
 }
 

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// A Warning is about a check that passed without testing anything, or about a stub that never answered.
+// A Warning is about a check that passed without testing anything, a stub that never answered, or an input that
+// the simulation ignores.
 type Warning struct {
 	Message string `json:"message"`
 	File    string `json:"file"`
@@ -25,7 +26,7 @@ func warningLines(all []Warning) (lines []string) {
 func distinctWarnings(rs []Result) (all []Warning) {
 	for _, r := range rs {
 		for _, w := range r.Warnings {
-			if !slices.ContainsFunc(all, func(o Warning) bool { return o.File == w.File && o.Line == w.Line && o.Column == w.Column }) {
+			if !slices.ContainsFunc(all, w.hasPlaceOf) {
 				all = append(all, w)
 			}
 		}
@@ -36,6 +37,16 @@ func distinctWarnings(rs []Result) (all []Warning) {
 // warningsOfExpected returns the warnings that the details of the unexpected runs do not show.
 func warningsOfExpected(rs []Result) []Warning {
 	return distinctWarnings(slices.DeleteFunc(slices.Clone(rs), func(r Result) bool { return !r.AsExpected() }))
+}
+
+// warningsOfUnexpected returns the warnings that warningsOfExpected leaves out.
+func warningsOfUnexpected(rs []Result) []Warning {
+	shown := warningsOfExpected(rs)
+	return slices.DeleteFunc(distinctWarnings(rs), func(w Warning) bool { return slices.ContainsFunc(shown, w.hasPlaceOf) })
+}
+
+func (w Warning) hasPlaceOf(other Warning) bool {
+	return w.File == other.File && w.Line == other.Line && w.Column == other.Column
 }
 
 // warningCount returns the end of the line with the totals, which is empty if there is no warning.

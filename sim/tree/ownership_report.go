@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -66,12 +67,13 @@ func (o *Ownership) Table(w io.Writer, options report.TableOptions) error {
 // JSON writes everything except the details of the checks.
 func (o *Ownership) JSON(w io.Writer) error {
 	type run struct {
-		Scenario   string `json:"scenario"`
-		Set        string `json:"set"`
-		Green      bool   `json:"green"`
-		Unexpected string `json:"unexpected,omitempty"`
-		Status     string `json:"status,omitempty"`
-		Hash       string `json:"hash"`
+		Scenario   string           `json:"scenario"`
+		Set        string           `json:"set"`
+		Green      bool             `json:"green"`
+		Unexpected string           `json:"unexpected,omitempty"`
+		Status     string           `json:"status,omitempty"`
+		Hash       string           `json:"hash"`
+		Warnings   []report.Warning `json:"warnings,omitempty"`
 	}
 	type owner struct {
 		Patch  string   `json:"patch"`
@@ -93,7 +95,7 @@ func (o *Ownership) JSON(w io.Writer) error {
 		Warning  string    `json:"warning,omitempty"`
 	}{o.OK(), []run{}, []owner{}, []finding{}, o.Warning}
 	for _, r := range o.Results {
-		out.Runs = append(out.Runs, run{r.Scenario, r.Variant, r.Green(), r.Unexpected, r.Status, fmt.Sprintf("%016x", r.Hash)})
+		out.Runs = append(out.Runs, run{r.Scenario, r.Variant, r.Green(), r.Unexpected, r.Status, fmt.Sprintf("%016x", r.Hash), r.Warnings})
 	}
 	for _, p := range o.Patches {
 		out.Patches = append(out.Patches, owner{p.Name, p.Path, append([]string{}, p.Owns...), p.Helps, p.Breaks, p.Inert()})
@@ -158,9 +160,24 @@ func (o *Ownership) Markdown(w io.Writer) error {
 		first, _, _ := strings.Cut(f.Text, "\n")
 		fmt.Fprintf(&b, "- **%s**: %s\n", f.Check, strings.ReplaceAll(first, "|", "\\|"))
 	}
+	for _, w := range o.scenarioWarnings() {
+		fmt.Fprintf(&b, "\nWarning: %s\n", report.MarkdownText(fmt.Sprintf("%s:%d:%d: %s", w.File, w.Line, w.Column, w.Message)))
+	}
 	if o.Warning != "" {
 		fmt.Fprintf(&b, "\nWarning: %s\n", o.Warning)
 	}
 	_, err := w.Write(b.Bytes())
 	return err
+}
+
+// scenarioWarnings returns the warnings of all runs, each once.
+func (o *Ownership) scenarioWarnings() (all []report.Warning) {
+	for _, r := range o.Results {
+		for _, w := range r.Warnings {
+			if !slices.Contains(all, w) {
+				all = append(all, w)
+			}
+		}
+	}
+	return all
 }

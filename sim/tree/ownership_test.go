@@ -188,6 +188,7 @@ func TestOwners(t *testing.T) {
 
 func TestWriters(t *testing.T) {
 	s, rs := results(t, owned)
+	rs[0].Warnings = []report.Warning{{Message: "an ignored field", File: "a.yaml", Line: 2, Column: 3}}
 	o, err := s.Judge(rs, []string{"calm"}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -202,6 +203,9 @@ func TestWriters(t *testing.T) {
 		{"table", table.String(), "PATCH  OWNS\na      case-a\nb      case-b\nc      nothing: inert\n\ninert-patch: 3-c.diff"},
 		{"markdown", markdown.String(), "| case-a | red | green | red | red | red | green | green | green |"},
 		{"markdown", markdown.String(), "- **inert-patch**: 3-c.diff"},
+		{"table", table.String(), "a.yaml:2:3: warning: an ignored field"},
+		{"markdown", markdown.String(), "Warning: a.yaml:2:3: an ignored field"},
+		{"json", text.String(), `"an ignored field"`},
 		{"junit", junit.String(), `classname="gate.every patch changes a verdict" name="c"`},
 	}
 	for _, w := range wants {
