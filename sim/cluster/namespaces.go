@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 )
 
 // namespaces fakes the namespace controller: it empties a deleted namespace and then finalizes it.
@@ -33,6 +34,9 @@ const recheckInterval = 16 * time.Second
 
 var namespacesStandIn = standin.Define(standin.Definition{Name: "namespaces", Process: "namespace-controller", Stage: standin.ControlPlane},
 	struct{}{}, newNamespaces)
+
+var _ = implemented.ByFake(namespacesStandIn.Name,
+	implemented.Subtree{Kind: "Namespace", At: "spec", Fields: implemented.FieldSet{Honoured: []string{"finalizers"}}})
 
 func newNamespaces(s *standin.Site, _ struct{}) (standin.Process, error) {
 	server, ok := s.API.(namespaceContents)

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 )
 
 // quotas fakes the quota controller, which writes a ResourceQuota's limits and usage to its status.
@@ -29,6 +30,9 @@ const quotaKind = "ResourceQuota"
 
 var quotasStandIn = standin.Define(standin.Definition{Name: "quotas", Process: "resourcequota-controller", Stage: standin.ControlPlane},
 	struct{}{}, newQuotas)
+
+var _ = implemented.ByFake(quotasStandIn.Name,
+	implemented.Subtree{Kind: quotaKind, At: "spec", Fields: implemented.FieldSet{Honoured: []string{"hard", "scopeSelector", "scopes"}}})
 
 func newQuotas(s *standin.Site, _ struct{}) (standin.Process, error) {
 	server, ok := s.API.(quotaCounter)

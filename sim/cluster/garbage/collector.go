@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 )
 
 // ProcessName is the collector's process name in traces and fault schedules.
@@ -29,6 +30,8 @@ var StandIn = standin.Define(standin.Definition{Name: "garbage-collector", Proce
 	Options{Latency: latency.Garbage},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
 )
+
+var _ = implemented.ByFake(StandIn.Name)
 
 // A Server is an API server that can enumerate the objects of all kinds, as the simulated one can.
 type Server interface {

@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 )
 
 // processName is the controller's process name in traces and fault schedules.
@@ -24,6 +25,11 @@ const processName = "node-lifecycle-controller"
 // StandIn defines the fake node lifecycle controller for use in scenarios.
 var StandIn = standin.Define(standin.Definition{Name: "nodes", Process: processName, Stage: standin.ControlPlane}, struct{}{},
 	func(s *standin.Site, _ struct{}) (standin.Process, error) { return newController(s.Host) })
+
+var _ = implemented.ByFake(StandIn.Name, append(
+	implemented.InPodSpecs("tolerations", implemented.FieldSet{Honoured: []string{"effect", "key", "operator", "tolerationSeconds", "value"}}),
+	implemented.Subtree{Kind: standin.KindNode, At: "spec.taints", Fields: implemented.FieldSet{Honoured: []string{"effect", "key", "timeAdded", "value"}}},
+)...)
 
 type controller struct {
 	*standin.StandIn

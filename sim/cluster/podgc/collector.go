@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 )
 
 // ProcessName is the collector's process name in traces and fault schedules.
@@ -35,6 +36,8 @@ var StandIn = standin.Define(standin.Definition{Name: "pod-gc", Process: Process
 	Options{},
 	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
 )
+
+var _ = implemented.ByFake(StandIn.Name)
 
 // A Collector is a running pod garbage collector.
 type Collector struct {

@@ -12,10 +12,19 @@ type StubUse struct {
 	Used []story.Pos
 	// Asked holds the first distinct paths, statements and commands that the controllers have sent.
 	Asked []string
+	// Systems names the external systems of packs that the controllers have called.
+	Systems []string
 }
 
 // maxAsked bounds StubUse.Asked, which serves only to suggest a correction.
 const maxAsked = 100
+
+// Call records that a controller has called an external system of a pack.
+func (u *StubUse) Call(system string) {
+	if !slices.Contains(u.Systems, system) {
+		u.Systems = append(u.Systems, system)
+	}
+}
 
 // Answer records that the stub at a position has answered.
 func (u *StubUse) Answer(stub story.Pos) {

@@ -12,9 +12,10 @@
 // The subfolders are:
 //
 //   - envtest provides fake kube-apiserver and etcd binaries for controller-runtime's envtest.
+//   - implemented holds the statements of what each fake and database implements.
 //   - kubenode builds Node objects as a kubelet reports them.
 //   - neighbours fakes the controllers of other programs.
 //   - queuemetrics switches off the metrics of client-go's work queues.
 //   - realtime makes runs in real time, on a real kube-apiserver.
-//   - vacuity finds the checks of a scenario that cannot fail.
+//   - vacuity finds the checks of a scenario that cannot fail, and the inputs that the simulation ignores.
 package simulator

@@ -197,6 +197,7 @@ func (w *SimulatedCluster) Objects(kind string) []map[string]any {
 }
 
 func (w *SimulatedCluster) call(_, system, op string, args []string) ([]byte, error) {
+	w.stubUse.Call(system)
 	if start := w.compiled.sim.systems[system].Start; start != nil && w.started[system] == nil {
 		if w.started == nil {
 			w.started = map[string]func(string, []string) ([]byte, error){}

@@ -3,6 +3,7 @@ package replay
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
@@ -14,35 +15,54 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// Review says which checks, stubs and faults a replay has exercised.
+// Review says which checks, stubs and faults a replay has exercised, and which inputs the simulation has ignored.
 func Review(replayed nearby.ScenarioReplay) vacuity.Review {
 	r := replayed.Run
 	origin, _ := generated.AuthorOf(r.Story.Pos.File) // a built-in scenario has no file
-	review := simulator.Review(r, origin == generated.Generated || origin == generated.Edited || ids.IsSaved(r.Story.Metadata.Name))
+	isAuthored := origin != generated.Generated && !ids.IsSaved(r.Story.Metadata.Name)
+	review := simulator.Review(r, !isAuthored || origin == generated.Edited)
+	ignored := simulator.IgnoredInputs(r, isAuthored)
+	review.Warnings, review.Notes = append(ignored.Warnings, review.Warnings...), ignored.Notes
 	if f := replayed.UntestedFault(); f != nil {
 		review.Add(f.Pos, "the fault had no effect, and the run has no similar request or event; if that is meant, add optional: true to the fault")
 	}
 	return review
 }
 
+// IgnoresInput reports whether the scenario of a run uses something that the simulation does not implement. Advice that
+// follows from the verdict of such a run may be wrong.
+func IgnoresInput(r nearby.ScenarioReplay) bool {
+	return slices.ContainsFunc(Review(r).Warnings, func(w vacuity.Warning) bool { return w.IsIgnoredInput })
+}
+
+// isOfProject reports whether a warning is about an entry of the project file, which all scenarios share.
+func isOfProject(w vacuity.Warning, scenarioFile string) bool {
+	return !w.IsIgnoredInput && w.Pos.File != scenarioFile
+}
+
 // WarningsOf returns the warnings about the scenario of a single run, as lines of text.
 func WarningsOf(r nearby.ScenarioReplay) (lines []string) {
 	for _, w := range Review(r).Warnings {
-		if w.Pos.File == r.Run.Story.Pos.File {
+		if !isOfProject(w, r.Run.Story.Pos.File) {
 			lines = append(lines, fmt.Sprintf("%s: warning: %s", w.Pos, w.Message))
 		}
 	}
 	return lines
 }
 
-// addWarnings gives each run the warnings of its review that no other run has refuted. A run that is nil did not end.
+// addWarnings gives each run the notes of its review, and the warnings that no other run has refuted.
+// A run that is nil did not end.
 func (r *PlanRunner) addWarnings(runs []*page.Run, reviews []vacuity.Review) {
 	vacuity.Combine(reviews)
 	judgesProject := r.WholeProject && !slices.Contains(runs, nil)
 	reported := map[story.Pos]bool{}
 	for i, run := range runs {
+		for _, note := range reviews[i].Notes {
+			run.Remark = strings.TrimPrefix(run.Remark+"\nnote: "+note, "\n")
+		}
 		for _, w := range reviews[i].Warnings {
-			if ofProject := w.Pos.File != run.Path; ofProject && (!judgesProject || reported[w.Pos]) {
+			isDue := judgesProject && !reported[w.Pos]
+			if isOfProject(w, run.Path) && !isDue {
 				continue
 			}
 			reported[w.Pos] = true

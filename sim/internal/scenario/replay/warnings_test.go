@@ -51,12 +51,13 @@ func TestWhichWarningsFailARun(t *testing.T) {
 func TestReportsShowWarnings(t *testing.T) {
 	for _, strict := range []bool{false, true} {
 		results := warned(&PlanRunner{Strict: strict})
-		var table, annotations, markdown, json strings.Builder
+		var table, matrix, annotations, markdown, json strings.Builder
 		report.Table(&table, results, report.TableOptions{Quiet: true})
+		report.Matrix(&matrix, results, report.TableOptions{})
 		report.Annotations(&annotations, results)
 		report.Markdown(&markdown, results)
 		report.JSON(&json, results)
-		for _, text := range []string{table.String(), annotations.String(), markdown.String(), json.String()} {
+		for _, text := range []string{table.String(), matrix.String(), annotations.String(), markdown.String(), json.String()} {
 			if !strings.Contains(text, "never existed") {
 				t.Errorf("strict %v: want the warning in\n%s", strict, text)
 			}
@@ -64,5 +65,21 @@ func TestReportsShowWarnings(t *testing.T) {
 		if !strings.HasSuffix(table.String(), "; 1 warning\n") || !strings.Contains(annotations.String(), "file=b.yaml,line=2,col=3") {
 			t.Errorf("strict %v: want the warning in the totals, and annotated at its line, got\n%s%s", strict, &table, &annotations)
 		}
+	}
+}
+
+func TestIgnoredInputsOfAFixture(t *testing.T) {
+	ofFixture := vacuity.Warning{Pos: story.Pos{File: "fixtures/vm.yaml", Line: 7}, Message: "ignored", IsIgnoredInput: true}
+	reviews := []vacuity.Review{{Warnings: []vacuity.Warning{ofFixture}}, {Warnings: []vacuity.Warning{ofFixture}}, {Notes: []string{"ignored"}}}
+	var runs []*page.Run
+	for _, path := range []string{"a.yaml", "b.yaml", "c.yaml"} {
+		runs = append(runs, &page.Run{Result: report.Result{Path: path, Verdict: report.Pass, Expected: report.Pass}})
+	}
+	(&PlanRunner{Strict: true}).addWarnings(runs, reviews)
+	if runs[0].AsExpected() || runs[1].AsExpected() {
+		t.Errorf("want each run with the fixture to fail, got %q and %q", runs[0].Unexpected, runs[1].Unexpected)
+	}
+	if noted := runs[2]; !noted.AsExpected() || noted.Remark != "note: ignored" {
+		t.Errorf("want a passing run with a note, got %q with the remark %q", noted.Unexpected, noted.Remark)
 	}
 }

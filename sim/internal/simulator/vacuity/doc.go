@@ -10,4 +10,6 @@
 //
 // A premise that the kind's schema rules out is a mistake, and fails the run: see Analysis.Mistakes. Any other premise
 // that never held gives a Warning, and so does a stub that never answered: see Review.
+//
+// An input that the fakes ignore also leaves a scenario untested, and also gives a Warning: see Analysis.Ignored.
 package vacuity

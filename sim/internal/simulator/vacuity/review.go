@@ -11,10 +11,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
-// A Warning is about a check that passed without testing anything, or about a stub that never answered.
+// A Warning is about a check that passed without testing anything, a stub that never answered, or an input that
+// the simulation ignores.
 type Warning struct {
 	Pos     story.Pos
 	Message string
+	// IsIgnoredInput is set for an object or event of the scenario. Such a warning belongs to the run even if Pos is in a fixture.
+	IsIgnoredInput bool
 }
 
 // A Review says which checks and stubs of a scenario one run has exercised.
@@ -22,6 +25,8 @@ type Review struct {
 	Warnings []Warning
 	// Exercised holds the positions of the checks and stubs without a warning.
 	Exercised []story.Pos
+	// Notes are those of Ignored.
+	Notes []string
 }
 
 // Add records a check or stub. An empty problem means that the run has exercised it.
@@ -29,7 +34,7 @@ func (r *Review) Add(at story.Pos, problem string) {
 	if problem == "" {
 		r.Exercised = append(r.Exercised, at)
 	} else {
-		r.Warnings = append(r.Warnings, Warning{at, problem})
+		r.Warnings = append(r.Warnings, Warning{Pos: at, Message: problem})
 	}
 }
 

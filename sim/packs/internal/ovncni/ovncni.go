@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -27,6 +28,8 @@ const (
 
 // StandIn defines the fake for use in scenarios.
 var StandIn = standin.Define(standin.Definition{Name: Name, Process: Name, Stage: standin.Network}, struct{}{}, start)
+
+var _ = implemented.ByFake(Name)
 
 type address struct {
 	ref           engine.Ref

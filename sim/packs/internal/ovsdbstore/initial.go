@@ -7,8 +7,18 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
+
+var _ = implemented.BySystem(System, implemented.SupportStatement{
+	Component: "the OVN database",
+	Group:     groupVersion.Group, ReadsOnce: true, IfCalled: true,
+	Subtrees: []implemented.Subtree{{Kind: northbound.Kind, Fields: implemented.FieldSet{
+		Honoured: []string{"externalIDs", "options"},
+		Data:     []string{chassisField, "name"}, // the row gets the name of the object
+	}}},
+})
 
 // addInitialRows adds what exists when the controller first connects: the global row of ovn-northd, and the given ports.
 func (s *Store) addInitialRows() error {

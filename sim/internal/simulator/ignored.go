@@ -1,0 +1,35 @@
+package simulator
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+)
+
+// IgnoredInputs returns the inputs of a run that its fakes and databases do not implement: see vacuity.Analysis.Ignored.
+func IgnoredInputs(r *run.Result, isAuthored bool) vacuity.Ignored {
+	story := compiledOf(r.Story)
+	return story.sim.vacuity.Ignored(r, story.statements(run.StubUseOf(r).Systems), isAuthored)
+}
+
+// statements returns what the components of a run implement. The systems that the controllers have called come first,
+// because a warning names the first component that ignores an input.
+func (s *compiled) statements(called []string) (all []*implemented.SupportStatement) {
+	for _, name := range called {
+		all = append(all, implemented.OfSystem(name))
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.sim.systems)) {
+		if statement := implemented.OfSystem(name); statement != nil && !statement.IfCalled && !slices.Contains(called, name) {
+			all = append(all, statement)
+		}
+	}
+	for _, d := range s.fakes {
+		if slices.Contains(s.activeFakes, d.Name) {
+			all = append(all, implemented.OfFake(d.Name))
+		}
+	}
+	return slices.DeleteFunc(all, func(statement *implemented.SupportStatement) bool { return statement == nil })
+}

@@ -1,0 +1,31 @@
+// Package guestfields states which devices and volumes of a guest the fakes of KubeVirt implement. The real virt-controller
+// and virt-handler both act on them.
+package guestfields
+
+import "github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+
+// Volumes holds the volumes that depend on no storage of the cluster. The fields of the two kinds that do are examined one
+// by one, so that a scenario which allows the claim's name does not also allow hot-plugging.
+var Volumes = implemented.FieldSet{
+	Data: []string{
+		"cloudInitConfigDrive", "cloudInitNoCloud", "configMap", "containerDisk", "downwardAPI", "downwardMetrics", "emptyDisk", "name",
+		"secret", "serviceAccount", "sysprep",
+	},
+	Nested: map[string]implemented.FieldSet{"dataVolume": {}, "persistentVolumeClaim": {Data: []string{"readOnly"}}},
+}
+
+// Devices holds the devices that QEMU emulates.
+var Devices = implemented.FieldSet{
+	Data: []string{
+		"autoattachGraphicsDevice", "autoattachInputDevice", "autoattachMemBalloon", "autoattachPodInterface", "autoattachSerialConsole",
+		"blockMultiQueue", "clientPassthrough", "disableHotplug", "disks", "downwardMetrics", "inputs", "logSerialConsole",
+		"networkInterfaceMultiqueue", "panicDevices", "rng", "sound", "useVirtioTransitional", "video", "watchdog",
+	},
+	Nested: map[string]implemented.FieldSet{
+		"interfaces": {
+			Data:   []string{"acpiIndex", "bootOrder", "bridge", "dhcpOptions", "macAddress", "masquerade", "model", "name", "pciAddress", "ports", "tag"},
+			Values: map[string][]string{"state": {"up"}},
+		},
+		"tpm": {Data: []string{"enabled"}},
+	},
+}

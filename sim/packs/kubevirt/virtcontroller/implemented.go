@@ -1,0 +1,59 @@
+package virtcontroller
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented/placement"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/guestfields"
+	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
+)
+
+var _ = implemented.ByFake(StandIn.Name,
+	implemented.Subtree{Kind: facts.KindVM, At: "spec", Fields: implemented.FieldSet{
+		Honoured: []string{"running", "template"},
+		Values: map[string][]string{"runStrategy": {
+			facts.RunAlways, facts.RunHalted, facts.RunManual, facts.RunOnce, facts.RunRerunOnFailure, facts.RunWaitAsReceiver,
+		}},
+	}},
+	implemented.Subtree{Kind: facts.KindVM, At: "spec.template.spec", Fields: instanceFields, AtCreation: []string{"networks"}},
+	implemented.Subtree{Kind: facts.KindVM, At: "status", Fields: machineStatusFields},
+	implemented.Subtree{Kind: facts.KindVMI, At: "spec", Fields: instanceFields, AtCreation: []string{"networks"}},
+	implemented.Subtree{Kind: facts.KindMigration, At: "spec", Fields: implemented.FieldSet{Honoured: []string{"addedNodeSelector", "vmiName"}}},
+)
+
+// machineStatusFields has an entry, unlike the status of other kinds, because the subresources of a VM store their requests there.
+var machineStatusFields = implemented.FieldSet{
+	Honoured: []string{
+		"conditions", "created", "desiredGeneration", "observedGeneration", "printableStatus", "ready", "runStrategy", "startFailure",
+	},
+	Data:   []string{"volumeSnapshotStatuses"},
+	Nested: map[string]implemented.FieldSet{"stateChangeRequests": {Honoured: []string{"action", "uid"}}},
+}
+
+var instanceFields = implemented.FieldSet{
+	Honoured:   []string{"evictionStrategy", "networks", "nodeSelector", "schedulerName", "terminationGracePeriodSeconds", "tolerations"},
+	Data:       []string{"accessCredentials", "architecture", "dnsConfig", "dnsPolicy", "hostname", "startStrategy", "subdomain"},
+	DataUnless: map[string]string{"priorityClassName": placement.MayPreempt},
+	Nested: map[string]implemented.FieldSet{
+		"affinity":                  placement.Affinity,
+		"domain":                    domainFields,
+		"topologySpreadConstraints": placement.Spread,
+		"volumes":                   guestfields.Volumes,
+	},
+}
+
+var domainFields = implemented.FieldSet{
+	Data: []string{"chassis", "clock", "features", "ioThreads", "ioThreadsPolicy", "machine", "rebootPolicy"},
+	Nested: map[string]implemented.FieldSet{
+		"cpu":     {Honoured: []string{"cores", "features", "maxSockets", "model", "sockets", "threads"}},
+		"devices": guestfields.Devices,
+		"firmware": {
+			Data: []string{"acpi", "kernelBoot", "serial", "uuid"},
+			Nested: map[string]implemented.FieldSet{"bootloader": {
+				Data:   []string{"bios"},
+				Nested: map[string]implemented.FieldSet{"efi": {Data: []string{"secureBoot"}}},
+			}},
+		},
+		"memory":    {Honoured: []string{"guest", "maxGuest"}},
+		"resources": {Honoured: []string{"limits", "requests"}},
+	},
+}

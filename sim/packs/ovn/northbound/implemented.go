@@ -1,0 +1,20 @@
+package northbound
+
+import "github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+
+// rowName is the column that repeats the name of a row's object.
+var rowName = []string{"name"}
+
+var portRows = implemented.Subtree{Kind: Kind, Fields: implemented.FieldSet{Honoured: []string{"chassis", "externalIDs", "options"}, Data: rowName}}
+
+var _ = implemented.BySystem(System, implemented.SupportStatement{
+	Component: "the fake OVN database",
+	Group:     groupVersion.Group,
+	Subtrees:  []implemented.Subtree{portRows, portGroups.rows(), addressSets.rows()},
+})
+
+var _ = implemented.ByFake(StandIn.Name, portRows)
+
+func (t setTable) rows() implemented.Subtree {
+	return implemented.Subtree{Kind: t.kind, Fields: implemented.FieldSet{Honoured: []string{t.column}, Data: rowName}}
+}

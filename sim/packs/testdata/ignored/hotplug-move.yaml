@@ -1,0 +1,26 @@
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: hotplug-move}
+description: A VM with a hot-plugged disk is migrated. The migration must succeed.
+given:
+  fixtures: [ovn/two-nodes]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  settings: {kubevirt.flavour: stock}
+controllers: [{name: operator, type: kube-ovn}]
+timeline:
+  - at: 20s
+    apply:
+      apiVersion: kubevirt.io/v1
+      kind: VirtualMachine
+      metadata: {namespace: default, name: vm}
+      spec:
+        runStrategy: Always
+        template:
+          spec:
+            domain: {devices: {disks: [{name: extra, disk: {bus: scsi}}]}, resources: {requests: {memory: 1Gi}}}
+            volumes: [{name: extra, persistentVolumeClaim: {claimName: extra, hotpluggable: true}}]
+  - {name: first, at: 40s, apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {namespace: default, name: first}, spec: {vmiName: vm}}}
+  - {name: second, at: 90s, apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {namespace: default, name: second}, spec: {vmiName: vm}}}
+until: 3m
+expect:
+  - {name: succeeds, eventually: 'vmim("default/second").status.phase == "Succeeded"', of: second, within: 1m}
