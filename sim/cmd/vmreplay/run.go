@@ -42,9 +42,10 @@ it, and fails until the bug is fixed.
 
 A run fails if an expression names a field that the schema lacks, or compares different
 types. A check about an object that never existed or a list that was always empty gets a
-warning, and so does a stub that nothing used. With --strict, a warning fails the run,
-and so does a scenario that lacks the selected variant. --strict also refuses to fall back on
-the built-in scenarios in a repository that has none.
+warning, and so do a stub that nothing used and a field that the fakes do not implement.
+With --strict, a warning fails the run, and so does a scenario that lacks the selected
+variant. --strict also refuses to fall back on the built-in scenarios in a repository that
+has none.
 
 A failing run is repeated. If the two runs differ, it is reported as nondeterministic.
 
@@ -72,7 +73,7 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	c.Flags().IntVar(&r.Repeat, "repeat", 1, "repeat each run this many times; all must have the same hash")
 	c.Flags().IntVar(&r.Jobs, "jobs", runtime.NumCPU(), parallelRunUsage)
 	c.Flags().StringVar(&format, "format", "table", "table, json or junit; for a search, table, json, summary or sarif")
-	c.Flags().BoolVar(&r.Strict, "strict", false, "also fail if a check passes without testing anything, or if nothing uses a stub")
+	c.Flags().BoolVar(&r.Strict, "strict", false, "also fail if a check passes without testing anything, if nothing uses a stub, or if the fakes ignore an input")
 	a.reportFlag(c)
 	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
 	completeSelection(c)
