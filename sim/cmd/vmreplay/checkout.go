@@ -32,6 +32,9 @@ func (a *app) scenariosOf(c *cobra.Command, s *scenario.Selection, paths []strin
 		if use != runScenarios {
 			paths = scenario.SavedFindings(p)
 		}
+		if folder := checkout.UnlistedFindings(p); use == runWithFindings && folder != "" {
+			fmt.Fprintf(a.err, "warning: the findings in %s are not replayed, because no vmreplay.yaml lists them: run vmreplay init\n", render.OnOneLine(folder))
+		}
 		if len(paths)+len(p.Scenarios) > 0 {
 			paths = slices.Concat(checkout.Scenarios(p), paths)
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,12 +11,21 @@ import (
 func TestTrySavesOnlyItsFindings(t *testing.T) {
 	r := newRepository(t, "stale").withoutEdits().withSwitchesOff()
 	t.Chdir(r.dir)
+	const flags = "--budget 16 --scenario widget-created --save"
 	for range 2 { // the second search must not take the saved files for the operator's
-		r.try("--budget 16 --scenario widget-created --save", exitFailed, "1 new finding", "vmreplay run vmreplay/found")
+		r.try(flags, exitFailed, "1 new finding", "vmreplay run vmreplay/found")
 	}
 	saved, _ := filepath.Glob("vmreplay/found/*.yaml")
 	if folders, _ := filepath.Glob("vmreplay/*"); len(saved) != 1 || len(folders) != 1 {
 		t.Fatalf("expected only one finding in vmreplay/found, found %q in %q", saved, folders)
 	}
 	expect(t, strings.Fields("run vmreplay/found --trees vmreplay/found/_operator/trees.yaml"), exitFailed, "1 run: 0 as expected")
+	expect(t, strings.Fields("run --label tour --quiet"), exitOK, "the findings in vmreplay/found are not replayed")
+
+	expect(t, []string{"init"}, exitOK)
+	if err := os.RemoveAll("vmreplay/found"); err != nil {
+		t.Fatal(err)
+	}
+	r.try(flags, exitFailed, "vmreplay run vmreplay/found\n")
+	expect(t, []string{"run"}, exitFailed, "1 unexpected")
 }

@@ -77,7 +77,20 @@ func (s *Conclusion) Summarize(result *explore.SessionResult) {
 // SuggestKeeping tells the user how to keep the findings as regression tests, or how to run those tests.
 func (s *Conclusion) SuggestKeeping(result *explore.SessionResult) {
 	s.suggestKeep(result)
-	s.suggestKeptTest(result)
+	if s.Settings.Saves {
+		s.reportSaved(result)
+	} else {
+		s.suggestKeptTest(result)
+	}
+}
+
+// reportSaved says where --save has put the findings, because the user has named no folder.
+func (s *Conclusion) reportSaved(result *explore.SessionResult) {
+	isSaved := func(f finding.Finding) bool { return f.File != "" }
+	if slices.ContainsFunc(result.Reports, func(r *finding.Report) bool { return slices.ContainsFunc(r.Findings, isSaved) }) {
+		text := "the findings; to replay them: " + s.Folders.ReplayCommand(s.Folders.Found)
+		result.Summary.Sections = append(result.Summary.Sections, render.Section{Label: "saved", Text: text, Role: render.Outcome})
+	}
 }
 
 // suggestKeep adds the flag that keeps new findings to the summary, unless they are kept.

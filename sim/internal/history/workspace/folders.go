@@ -98,7 +98,7 @@ func (w *Folders) ChooseUsual() error {
 	s := w.Subject
 	w.Found = s.Project.Findings
 	if s.Home == "" {
-		w.Found = userfile.Relative(filepath.Join(s.Operator.Dir, filepath.Dir(scenario.DefaultScenarios), foundFolder))
+		w.Found = UsualFindings(s.Operator.Dir)
 	}
 	w.support = filepath.Join(w.Found, supportFolder)
 	w.isUsual = true
@@ -106,6 +106,11 @@ func (w *Folders) ChooseUsual() error {
 		return fmt.Errorf("--save: %w", err)
 	}
 	return nil
+}
+
+// UsualFindings returns the folder of findings that init gives the repository in dir.
+func UsualFindings(dir string) string {
+	return userfile.Relative(filepath.Join(dir, filepath.Dir(scenario.DefaultScenarios), foundFolder))
 }
 
 // ReplacedByUser reports whether the project has an edited version of a generated scenario. That version runs instead
