@@ -1,6 +1,10 @@
 package apiserver
 
-import "github.com/vmreplay/vmreplay/sim/engine"
+import (
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
 
 // A commit is a write of which observers and watches have yet to be notified.
 type commit struct {
@@ -21,7 +25,7 @@ func (s *Server) write(res *resource, before *Object, content map[string]any) *O
 	}
 	st := s.store(res)
 	st.put(after)
-	s.recordWrite(st, record{eventType, after, before})
+	s.recordWrite(st, record{eventType: eventType, object: after, previous: before})
 	if before == nil {
 		s.createNamespaceDefaults(after)
 	} else if res.gk == crdKind && !equal(before.content["spec"], content["spec"]) {
@@ -38,15 +42,20 @@ func (s *Server) remove(last *Object) *Object {
 	st.remove(last.key)
 	final := last.at(s.version)
 	defer s.afterRemove(last)
-	s.recordWrite(st, record{engine.Deleted, final, last})
+	s.recordWrite(st, record{eventType: engine.Deleted, object: final, previous: last})
 	s.notifyPending()
 	return final
 }
 
 func (s *Server) recordWrite(st *store, r record) {
 	s.invalidateRoles(r.object.res)
-	st.appendLog(r, s.history)
-	s.times = append(s.times, instant{s.clock.Elapsed(), s.version})
+	r.at = s.clock.Elapsed()
+	var minAge time.Duration
+	if s.bare != nil {
+		minAge = watchCacheAge
+	}
+	st.appendLog(r, s.history, minAge)
+	s.times = append(s.times, instant{r.at, s.version})
 	s.pending = append(s.pending, commit{st, r})
 }
 

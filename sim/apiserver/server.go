@@ -27,6 +27,7 @@ type Options struct {
 	Resources []Resource
 	// History is how many writes per resource the server keeps for watches and for lists at an
 	// older resourceVersion; 0 means 10,000. A watch from an earlier version fails with 410 Gone.
+	// The server of a suite also keeps the writes of the last 75 seconds, as a real watch cache does.
 	History int
 	// Cluster makes the server start with the objects that every cluster has (cluster.yaml).
 	Cluster bool

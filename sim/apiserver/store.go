@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"time"
 )
 
 // A store holds the objects of one resource and a log of recent writes.
@@ -23,6 +24,7 @@ type record struct {
 	eventType string
 	object    *Object // the new state; for a deletion, the last state with the deletion's version
 	previous  *Object // the state before the write; nil for a create
+	at        time.Duration
 }
 
 func (s *store) search(key string) (int, bool) {
@@ -51,11 +53,22 @@ func (s *store) remove(key string) {
 	}
 }
 
-// appendLog adds a write to the log and drops the oldest writes beyond the limit.
-func (s *store) appendLog(r record, limit int) {
+// The watch cache of kube-apiserver grows so that it keeps the writes of watchCacheAge, but no more than watchCacheSize.
+const (
+	watchCacheAge  = 75 * time.Second
+	watchCacheSize = 100 * 1024
+)
+
+// appendLog adds a write to the log and drops the oldest writes beyond the limit. A write that is younger than minAge stays,
+// as long as it fits into a watch cache.
+func (s *store) appendLog(r record, limit int, minAge time.Duration) {
 	s.log = append(s.log, r)
-	if len(s.log) > limit {
-		s.compact(len(s.log) - limit)
+	for len(s.log) > limit {
+		isYoung := r.at-s.log[0].at < minAge
+		if isYoung && len(s.log) <= watchCacheSize {
+			break
+		}
+		s.compact(1)
 	}
 }
 
