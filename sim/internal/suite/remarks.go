@@ -70,3 +70,16 @@ func Subjects(remarks []wire.Remark, kind wire.RemarkKind) (subjects []string) {
 	}
 	return subjects
 }
+
+// StartedPrograms reports whether the suite has started a program, whose effects may outlast the run, as a container does.
+// Such a suite is repeated only when the user asks for that, and none of its runs ends before its clean-up.
+func (r *SuiteResult) StartedPrograms() bool { return Subjects(r.Remarks, wire.StartedProgram) != nil }
+
+// WhyNotRepeated returns the clause that explains StartedPrograms to the user, or "" if the suite has started none.
+func (r *SuiteResult) WhyNotRepeated() string {
+	if !r.StartedPrograms() {
+		return ""
+	}
+	programs := strings.Join(Subjects(r.Remarks, wire.StartedProgram), ", ")
+	return "the run was not repeated, because the suite starts programs (" + programs + "), which may have effects outside the simulation"
+}

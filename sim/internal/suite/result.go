@@ -25,7 +25,7 @@ type SuiteResult struct {
 	Failures   []FailedTest
 	// Hangs says who waits for whom when -test.timeout has passed.
 	Hangs []wire.HungTest `json:",omitempty"`
-	// Planned holds the top-level Go tests and the specs that the binary was going to run, as far as it could tell.
+	// Planned holds the top-level Go tests and the specs that the binary of a plain run was going to run, as far as it could tell.
 	Planned []wire.Test `json:",omitempty"`
 	// Successes holds the tests that have passed. Containers holds those among them that Counts leaves out: tests with
 	// subtests or specs, and the nodes of Ginkgo's set-up.
@@ -66,6 +66,8 @@ type SuiteResult struct {
 	Listed []wire.Test `json:"-"`
 	// MapLoops holds the loops that wire.FixedMapOrder.All has affected.
 	MapLoops []wire.MapLoop `json:"-"`
+	// Shortcuts holds those that the run has taken. It is nil unless wire.SearchSettings.AllowsShortcuts is set.
+	Shortcuts []wire.Shortcut `json:"-"`
 	// DataRaces holds all reports of the race detector in the run of a FaultPlan. They change neither ExitCode nor Failures.
 	DataRaces []DetectedRace `json:"-"`
 	// DetectorOffset is how much of the detector's log DataRaces covers.

@@ -7,7 +7,7 @@ import (
 
 var ginkgoSpecs = &patch.Patch{
 	Name:       "ginkgo-specs",
-	Purpose:    "reports which spec runs and how it has ended, and lets a search choose the specs and their order",
+	Purpose:    "reports which specs are going to run, which one runs and how it has ended, and lets a search choose the specs and their order",
 	Necessity:  patch.AddsCapability,
 	Capability: capability.Specs,
 	Audience:   patch.OnlySuites,
@@ -16,6 +16,7 @@ var ginkgoSpecs = &patch.Patch{
 		patch.Func("internal/suite.go", "Suite.runNode").Prepend(`suite.vmreplayReport("")`),
 		patch.Func("internal/suite.go", "Suite.processCurrentSpecReport").
 			Prepend(`suite.vmreplayReport(suite.currentSpecReport.State.String())`),
+		patch.Func("internal/suite.go", "Suite.runSpecs").Prepend(`suite.vmreplayPlan(specs)`),
 		// This statement calls OrderSpecs.
 		patch.Func("internal/suite.go", "Suite.runSpecs").Statement("groupedSpecIndices, serialGroupedSpecIndices :=").
 			After(`groupedSpecIndices = vmreplayArrange(specs, groupedSpecIndices)`),
@@ -46,6 +47,27 @@ var vmreplayOnSharing func()
 
 var vmreplayOnOrder func(groups [][]int, text func(spec int) string) [][]int
 
+var vmreplayOnPlan func(textsAndPlaces [][2]string)
+
+func vmreplayText(spec Spec) string {
+	containers := spec.Nodes.WithType(types.NodeTypeContainer).Texts()
+	return types.SpecReport{ContainerHierarchyTexts: containers, LeafNodeText: spec.FirstNodeWithType(types.NodeTypeIt).Text}.FullText()
+}
+
+// A process of ginkgo -p does not know its share in advance, and a dry run begins no spec.
+func (suite *Suite) vmreplayPlan(specs Specs) {
+	if vmreplayOnPlan == nil || suite.isRunningInParallel() || suite.config.DryRun {
+		return
+	}
+	var selected [][2]string
+	for _, spec := range specs {
+		if !spec.Skip {
+			selected = append(selected, [2]string{vmreplayText(spec), spec.FirstNodeWithType(types.NodeTypeIt).CodeLocation.String()})
+		}
+	}
+	vmreplayOnPlan(selected)
+}
+
 func vmreplayArrange(specs Specs, groups GroupedSpecIndices) (arranged GroupedSpecIndices) {
 	if vmreplayOnOrder == nil {
 		return groups
@@ -54,10 +76,7 @@ func vmreplayArrange(specs Specs, groups GroupedSpecIndices) (arranged GroupedSp
 	for _, group := range groups {
 		plain = append(plain, group)
 	}
-	text := func(spec int) string {
-		nodes := specs[spec].Nodes
-		return types.SpecReport{ContainerHierarchyTexts: nodes.WithType(types.NodeTypeContainer).Texts(), LeafNodeText: nodes.FirstNodeWithType(types.NodeTypeIt).Text}.FullText()
-	}
+	text := func(spec int) string { return vmreplayText(specs[spec]) }
 	for _, group := range vmreplayOnOrder(plain, text) {
 		arranged = append(arranged, group)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"hash"
 	"hash/fnv"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -51,10 +52,16 @@ type driver struct {
 	silenceLimit time.Duration
 	done         bool
 	actions      []lockstep.Action
+	journal      journal
+	// earlyResult is nil unless the run goes on for the suite's clean-up. journalEnd is the size of the journal at that result.
+	earlyResult *suite.SuiteResult
+	journalEnd  int64
 }
 
-func newDriver(c *suite.Invocation, roles map[string]lockstep.Role) *driver {
+func newDriver(c *suite.Invocation, roles map[string]lockstep.Role, entries journal) *driver {
 	d := &driver{Invocation: c, roles: roles, hash: fnv.New64a(), progress: progress{awaited: slices.Clone(c.Control)}}
+	d.journal = entries
+	d.journalEnd = math.MaxInt64
 	timeout, _ := time.ParseDuration(c.Args.Value("test.timeout")) // the binary reports a bad value
 	d.hasTimeout = timeout > 0
 	d.silenceLimit = maxSilence
@@ -93,7 +100,10 @@ func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	if excess := d.recorder.Excess(); excess != "" {
 		d.fail(excess)
 	}
-	if d.done || d.recorder.IsDone() {
+	if d.hasEnough() && !d.isCleaningUp() {
+		d.endEarly()
+	}
+	if d.done {
 		return lockstep.Turn{Done: true}
 	}
 	turn := d.outer.Quiesced(now, rest)
@@ -144,7 +154,7 @@ func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
 // note takes a missing capability, a recovered panic, the error of a reconcile, a read from a cache, or an operation of a work queue.
 func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 	switch {
-	case a.Process != wire.Process:
+	case a.Process != wire.Process, d.isCleaningUp():
 	case a.Source == capability.NoteSource:
 		d.progress.Missing = d.progress.Missing.With(capability.Capability(a.Text))
 	case a.Source == lockstep.SourceRecovered && d.NoCluster: // unit tests provoke panics on purpose
@@ -181,6 +191,9 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	if err := json.Unmarshal([]byte(args[0]), &e); err != nil {
 		return nil, err
 	}
+	if d.isCleaningUp() {
+		return nil, d.handleInCleanUp(&e)
+	}
 	if d.recorder != nil && len(e.Blocks) > 0 {
 		d.recorder.CountBlocks(e.Blocks)
 	}
@@ -191,7 +204,7 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 		if d.NoCluster { // no trace tells such runs apart
 			fmt.Fprint(d.hash, e.Progress.Name, d.outer.Elapsed())
 		}
-		d.lastChange, d.done = d.outer.Elapsed(), d.Control != nil && len(d.progress.awaited) == 0
+		d.lastChange = d.outer.Elapsed()
 		if d.recorder != nil {
 			d.recorder.Observe(*e.Progress, d.lastChange)
 		}

@@ -3,6 +3,8 @@ package execute
 import (
 	"encoding/json"
 	"fmt"
+	"io"
+	"math"
 	"os"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -25,10 +27,25 @@ func (j journal) remove() {
 	os.Remove(j.Name())
 }
 
-// addTo completes the result of a binary that has ended.
-func (j journal) addTo(r *suite.SuiteResult, module suite.Module) error {
-	tests := indexOf(r)
-	for decoder := json.NewDecoder(j); decoder.More(); {
+// size returns how much has been written so far, or the largest size if that is unknown.
+func (j journal) size() int64 {
+	info, err := j.Stat()
+	if err != nil {
+		return math.MaxInt64
+	}
+	return info.Size()
+}
+
+// addTo completes the result of a binary that has ended, with the entries before the offset end.
+func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) error {
+	start, err := j.Seek(0, io.SeekCurrent) // after the settings
+	if err != nil {
+		return err
+	}
+	module, tests := c.Module, indexOf(r)
+	plan := testPlan{args: c.Args}
+	defer func() { r.Planned = plan.tests() }() // also if a later entry is cut off
+	for decoder := json.NewDecoder(io.LimitReader(j, end-start)); decoder.More(); {
 		var e wire.JournalEntry
 		if err := decoder.Decode(&e); err != nil {
 			return fmt.Errorf("the test binary could not write %s, perhaps because the disk is full: %w", j.Name(), err)
@@ -39,6 +56,10 @@ func (j journal) addTo(r *suite.SuiteResult, module suite.Module) error {
 			addDataRaces(r, *e.Detector, test, e.At, module)
 		case e.MapLoop != nil:
 			r.MapLoops = append(r.MapLoops, *e.MapLoop)
+		case e.Plan != nil:
+			plan.add(e.Plan)
+		case e.Shortcut != "":
+			r.Shortcuts = append(r.Shortcuts, e.Shortcut)
 		case test == nil:
 		case e.LastFailure != nil:
 			addLastFailure(r, test, &e, module)

@@ -31,7 +31,7 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 	if c.Plan != nil {
 		o.Chances[lockstep.Goroutines], o.Callers = c.Plan.Goroutines, c.Debugger != nil
 	}
-	d := newDriver(&c, ensemble.Roles)
+	d := newDriver(&c, ensemble.Roles, entries)
 	for _, fake := range environment.Definitions(c.Fakes) {
 		if fake.Run != nil {
 			o.KubeControllers = append(o.KubeControllers, fake.Process)
@@ -39,11 +39,25 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 		}
 	}
 	report := ensemble.Run(func(time.Time) lockstep.Engine { return d.lockstepEngine() }, o)
-	r := d.result()
+	r := d.earlyResult
+	if r == nil {
+		r = d.result()
+		setEnding(r, report, cmd)
+	}
 	if c.NoCluster {
 		r.Missing = r.Missing.Among(capability.UsedWithoutCluster()...)
 	}
 	r.Isolated = isolatedProcess() != nil
+	err = entries.addTo(r, &c, d.journalEnd)
+	closeDetectorLog(&c, r, cmd, entries)
+	if err != nil && r.HasVerdict() { // a binary that was killed may have been writing
+		return nil, err
+	}
+	return r, nil
+}
+
+// setEnding completes a result with what only lockstep and the process know.
+func setEnding(r *suite.SuiteResult, report lockstep.Report, cmd *exec.Cmd) {
 	switch {
 	case report.Aborted:
 		r.Ending, r.Detail = suite.Interrupted, ""
@@ -55,10 +69,4 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 	default:
 		r.ExitCode = cmd.ProcessState.ExitCode()
 	}
-	err = entries.addTo(r, c.Module)
-	closeDetectorLog(&c, r, cmd, entries)
-	if err != nil && r.HasVerdict() { // a binary that was killed may have been writing
-		return nil, err
-	}
-	return r, nil
 }

@@ -3,6 +3,8 @@ package guest
 import (
 	"time"
 	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 //go:linkname onBusy runtime.vmreplayOnBusy
@@ -15,14 +17,16 @@ const (
 	pointCost = 100 * time.Nanosecond
 	// freeWork is how far the work may be ahead of the clock. Most tests never get that far.
 	freeWork = 10 * time.Millisecond
-	// The cost doubles after each doublingPoints without a rest, so that an endless loop soon reaches the test's timeout.
+	// With wire.CostlierCPU, the cost doubles after each doublingPoints without a rest, so that an endless loop soon reaches
+	// the test's timeout.
 	doublingPoints = 5_000_000
 	maxDoublings   = 10
 )
 
 // A workload is the work that all goroutines of a suite have done since they last rested.
 type workload struct {
-	points int
+	shortcuts *shortcuts
+	points    int
 	// doneAt is the time at which one processor would have finished that work.
 	doneAt time.Duration
 }
@@ -30,8 +34,8 @@ type workload struct {
 // progressInterval is the virtual time after which busy goroutines tell the watchdog that they have not stopped the clock.
 const progressInterval = 20 * time.Millisecond
 
-func installWorkload(elapsed func() time.Duration, reportProgress func()) *workload {
-	w := &workload{}
+func installWorkload(allowed *shortcuts, elapsed func() time.Duration, reportProgress func()) *workload {
+	w := &workload{shortcuts: allowed}
 	var reported time.Duration
 	onBusy = func(points int) time.Duration {
 		now := elapsed()
@@ -51,9 +55,21 @@ func (w *workload) restart() { w.points = 0 }
 // add returns how long the goroutine that has passed some more points must sleep.
 func (w *workload) add(points int, now time.Duration) time.Duration {
 	if w.doneAt < now {
-		*w = workload{doneAt: now}
+		w.points = 0
+		w.doneAt = now
 	}
 	w.points += points
-	w.doneAt += time.Duration(points) * pointCost << min(w.points/doublingPoints, maxDoublings)
+	w.doneAt += time.Duration(points) * pointCost << w.doublings()
 	return max(w.doneAt-now-freeWork, 0)
+}
+
+func (w *workload) doublings() int {
+	if w.points < doublingPoints {
+		return 0
+	}
+	mayDouble := w.shortcuts.take(wire.CostlierCPU)
+	if !mayDouble {
+		return 0
+	}
+	return min(w.points/doublingPoints, maxDoublings)
 }

@@ -131,9 +131,13 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		l.Enter(env, s.Isolated, s.PrivateFiles)
 		entries.start = timerTime()
 		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}
+		h.shortcuts = newShortcuts(s.Search, entries)
+		if s.Search == nil {
+			h.planner = installPlanner(func(part wire.PlanPart) { entries.write(wire.JournalEntry{Plan: &part}) })
+		}
 		installDetector(h, s.Detector)
 		installFinalizers()
-		h.workload = installWorkload(entries.elapsed, func() { l.ReportProgress(env) })
+		h.workload = installWorkload(h.shortcuts, entries.elapsed, func() { l.ReportProgress(env) })
 		n := installNetwork(h, s.FirstPort)
 		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
 		queues := installLoops(h)
@@ -189,6 +193,9 @@ type host struct {
 	journal  *journal
 	workload *workload
 	crds     crdFolder
+	// planner is nil if the run belongs to a search.
+	planner   *planner
+	shortcuts *shortcuts
 	// remarkedRaces is the number of the race detector's reports at the last call of remarkRaces.
 	remarkedRaces int
 	// hangs and resyncedKeys are nil unless the run belongs to a search.
@@ -228,6 +235,7 @@ func (h *host) progress(p wire.TestProgress) {
 	}
 	enterSimulator()
 	defer leaveSimulator()
+	h.planner.reportFlags()
 	h.remarkRaces()
 	h.hangs.restart()
 	h.workload.restart()

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 const (
@@ -32,18 +34,24 @@ func (e eventually) isUrgent() bool {
 	return !e.hasEnded() && waitedAfterPause.Seconds() > pausedShare*e.limit.Seconds()
 }
 
-// mayPause reports whether a key counts as looping now.
-func (l *loops) mayPause(s *streak) bool {
+// deservesPause reports whether a key loops, and no test is likely to wait for the end of that loop.
+func (l *loops) deservesPause(s *streak) bool {
 	isLong := s.repeats >= loopLength
 	if !isLong && !s.cycle.isRunning() {
 		return false
 	}
-	isEndless := isLong && s.cycle.isRunning() || s.repeats >= longestJob
+	isLongCycle := isLong && s.cycle.isRunning()
+	isEndless := isLongCycle || s.repeats >= longestJob
 	return isEndless || !slices.ContainsFunc(l.assertions, eventually.isUrgent)
 }
 
-// pause blocks a worker, but only briefly if a test has just written, because the next passes may have work to do.
+// pause implements wire.PausedLoop. It blocks a worker, but only briefly if a test has just written, because the next passes
+// may have work to do.
 func (l *loops) pause(q *queue) {
+	isAllowed := l.shortcuts.take(wire.PausedLoop)
+	if !isAllowed {
+		return
+	}
 	if q.resume == nil {
 		q.resume = make(chan struct{})
 		l.pausing = append(l.pausing, q)

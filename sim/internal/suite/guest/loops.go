@@ -29,10 +29,13 @@ const (
 	instantReconciles = 20
 )
 
-// loops finds the keys that a controller reconciles without end. Virtual time cannot skip such work, so the worker pauses
-// between the passes of a loop while nothing else happens.
+// loops finds the keys that a controller reconciles without end. Virtual time cannot skip such work. In a run that may take
+// shortcuts, the worker therefore pauses between the passes of a loop while nothing else happens.
 type loops struct {
-	host    *host
+	host      *host
+	shortcuts *shortcuts
+	// report is called once for each loop, on the goroutine that writes.
+	report  func(wire.HotKey)
 	working map[uint64]*streak // by the goroutine that reconciles the key
 	// testWrote is the time of the last write of a test.
 	testWrote time.Time
@@ -72,7 +75,8 @@ type streak struct {
 }
 
 func installLoops(h *host) *loops {
-	l := &loops{host: h, working: map[uint64]*streak{}}
+	l := &loops{host: h, shortcuts: h.shortcuts, working: map[uint64]*streak{}}
+	l.report = func(key wire.HotKey) { h.note(wire.GuestEvent{Loop: &key}) }
 	onEventually = func(_, _ time.Duration) {} // without this hook, Gomega does not call onPoll
 	onPoll = l.observePoll
 	if testsAQueue() {
@@ -118,7 +122,7 @@ func (l *loops) observe(q *queue, op string, key any) {
 	switch op {
 	case lockstep.QueueAdd:
 		s.isWoken = s.isWoken || s.isActive || time.Since(s.ended) < loopGap
-		if !l.mayPause(s) {
+		if !l.deservesPause(s) {
 			q.waiting[key] = true
 			q.endPauses()
 		}
@@ -126,7 +130,7 @@ func (l *loops) observe(q *queue, op string, key any) {
 		delete(q.waiting, key)
 		l.working[goroutine()] = s
 		s.begin(l.testWrote)
-		if s.counts && len(q.waiting) == 0 && l.mayPause(s) {
+		if s.counts && len(q.waiting) == 0 && l.deservesPause(s) {
 			l.pause(q)
 		}
 	case lockstep.QueueDone:
@@ -170,7 +174,8 @@ func (l *loops) observeWrite(r *http.Request, actor string) {
 	if s == nil {
 		return
 	}
-	if r.Method == http.MethodPost || r.Method == http.MethodDelete || s.counts && r.URL.Path != s.path {
+	beginsElsewhere := s.counts && r.URL.Path != s.path
+	if r.Method == http.MethodPost || r.Method == http.MethodDelete || beginsElsewhere {
 		s.repeats = 0
 		s.cycle = cycle{}
 	}
@@ -189,7 +194,7 @@ func (l *loops) observeWrite(r *http.Request, actor string) {
 		l.cycling = append(l.cycling, s)
 	}
 	if isNewCycle || s.length == loopLength {
-		l.host.note(wire.GuestEvent{Loop: &wire.HotKey{Queue: s.queue, Key: keyText(s.key), Place: ownPlace(callers())}})
+		l.report(wire.HotKey{Queue: s.queue, Key: keyText(s.key), Place: ownPlace(callers())})
 	}
 }
 

@@ -3,6 +3,8 @@ package guest
 import (
 	"time"
 	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // onPoll may return a channel that replaces the next interval of an Eventually.
@@ -13,10 +15,10 @@ var onPoll func(began time.Time, limit, interval time.Duration) <-chan time.Time
 // futileAfter is how long an Eventually polls at its own rate while no object changes.
 const futileAfter = 2 * time.Second
 
-// installPolling makes an Eventually poll less and less often while no object changes. Most runs of a shrinker fail, and
-// would spend most of their CPU time on polling until the limit. The caller reports each change to the result, which
-// restores the usual interval. One poll always comes just before the limit.
-func installPolling() (changed func()) {
+// installPolling implements wire.RarePolls. Most runs of a shrinker fail, and would spend most of their CPU time on polling
+// until the limit. The caller reports each change to the result, which restores the usual interval. One poll always comes
+// just before the limit.
+func installPolling(allowed *shortcuts) (changed func()) {
 	var lastChange time.Time
 	var slowed []func()
 	observe := onPoll // from installLoops
@@ -31,6 +33,10 @@ func installPolling() (changed func()) {
 		quiet := min(waited, time.Since(lastChange))
 		longer := min(quiet/4, limit-waited-max(interval, 10*timerResolution))
 		if quiet < futileAfter || longer <= interval {
+			return nil
+		}
+		mayWait := allowed.take(wire.RarePolls)
+		if !mayWait {
 			return nil
 		}
 		timer, due := time.NewTimer(longer), time.Now().Add(longer)

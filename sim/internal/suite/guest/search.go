@@ -34,7 +34,7 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	h.resyncedKeys = func() int { return 0 }
 	if !s.AsPlain {
 		h.resyncedKeys = installResync(s.ResyncAt)
-		l.changed = installPolling()
+		l.changed = installPolling(h.shortcuts)
 		h.crds = crdFolder(s.Folder)
 		crdsAsProtobuf = true
 	}

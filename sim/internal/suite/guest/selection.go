@@ -49,7 +49,10 @@ func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) 
 			return groups
 		}
 		for i := range groups {
-			groups[i] = slices.DeleteFunc(groups[i], func(spec int) bool { return tests != nil && rank[spec] < 0 || slices.Contains(skipped, text(spec)) })
+			groups[i] = slices.DeleteFunc(groups[i], func(spec int) bool {
+				isUnlisted := tests != nil && rank[spec] < 0
+				return isUnlisted || slices.Contains(skipped, text(spec))
+			})
 		}
 		groups = slices.DeleteFunc(groups, func(group []int) bool { return len(group) == 0 })
 		slices.SortStableFunc(groups, func(a, b []int) int { return rank[a[0]] - rank[b[0]] })

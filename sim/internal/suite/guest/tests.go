@@ -44,6 +44,7 @@ func installTests(h *host, beforeExit func()) {
 	exitHook = func(int) {
 		enterSimulator()
 		defer leaveSimulator()
+		h.planner.reportFlags()
 		h.remarkRaces()
 		end := &wire.End{}
 		if place := ownPlace(callers()); place != "" {

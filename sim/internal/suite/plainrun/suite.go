@@ -15,7 +15,6 @@ type TracedCommand struct {
 	Suites []*TracedSuite
 }
 
-
 // A TracedSuite is the plain run of one test binary.
 type TracedSuite struct {
 	races.BuiltSuite

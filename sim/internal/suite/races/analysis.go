@@ -16,26 +16,52 @@ type analysis struct {
 	task    *loop.T
 	search  *search
 	suspect *suspect
-	// schedule is the smallest that is known to fail. result is its run, and failing the test in that run.
-	schedule Schedule
-	result   *suite.SuiteResult
-	failing  *suite.TestRun
-	// known holds the runs so far, by their schedules.
-	known map[string]*suite.SuiteResult
+	smallestFailure
+	// known holds the runs so far.
+	known map[runKey]*suite.SuiteResult
+	// allowsShortcuts is set during the first attempt of reduceQuickly, and tookShortcut if a run of that attempt has taken one.
+	allowsShortcuts, tookShortcut bool
+	// neededShortcuts holds the shortcuts of a failing run whose schedule has passed without them.
+	neededShortcuts []wire.Shortcut
 	// isCutShort reports that the end of the search has prevented a run.
 	isCutShort bool
 }
 
+// A smallestFailure is the smallest schedule that is known to fail.
+type smallestFailure struct {
+	schedule Schedule
+	// result is the run of the schedule, and failing the suspect's test in that run.
+	result  *suite.SuiteResult
+	failing *suite.TestRun
+}
+
+// A runKey identifies a run of an analysis.
+type runKey struct {
+	schedule     string
+	hasShortcuts bool
+}
+
+// keyOf returns the key of a schedule's run without shortcuts.
+func keyOf(s Schedule) runKey {
+	text := fmt.Sprint(s.Seed, s.Goroutines)
+	for _, e := range s.Entries {
+		text += e.Name + "\n" + faults.Identify(e.Faults)
+	}
+	return runKey{schedule: text}
+}
+
 func newAnalysis(t *loop.T, s *search, found *suspect) *analysis {
-	return &analysis{task: t, search: s, suspect: found, known: map[string]*suite.SuiteResult{}}
+	return &analysis{task: t, search: s, suspect: found, known: map[runKey]*suite.SuiteResult{}}
 }
 
 // runChanged runs a schedule after a change to its case. The result is empty if no time is left.
 func (a *analysis) runChanged(s Schedule, change func(*suite.Invocation)) *suite.SuiteResult {
 	c := a.search.Suite.Case(s.Seed, s.Plan())
+	c.Plan.AllowsShortcuts = a.allowsShortcuts
 	change(&c)
 	if !stop.Hurried(a.task.Context()) {
 		if r := a.search.run(a.task, c); r != nil {
+			a.tookShortcut = a.tookShortcut || r.Shortcuts != nil
 			return r
 		}
 	}
@@ -43,16 +69,21 @@ func (a *analysis) runChanged(s Schedule, change func(*suite.Invocation)) *suite
 	return &suite.SuiteResult{}
 }
 
-// run runs each schedule once.
+// run runs each schedule once, or twice if the first run has taken a shortcut that the analysis no longer allows.
 func (a *analysis) run(s Schedule) *suite.SuiteResult {
-	key := fmt.Sprint(s.Seed, s.Goroutines)
-	for _, e := range s.Entries {
-		key += e.Name + "\n" + faults.Identify(e.Faults)
+	key := keyOf(s)
+	if r := a.known[key]; r != nil {
+		return r
 	}
-	if a.known[key] == nil {
-		a.known[key] = a.runChanged(s, func(*suite.Invocation) {})
+	key.hasShortcuts = true
+	if r := a.known[key]; r != nil && a.allowsShortcuts {
+		a.tookShortcut = true
+		return r
 	}
-	return a.known[key]
+	r := a.runChanged(s, func(*suite.Invocation) {})
+	key.hasShortcuts = r.Shortcuts != nil
+	a.known[key] = r
+	return r
 }
 
 // testIn returns the suspect's test in a run. The result is empty if the run has not reached the test.

@@ -162,7 +162,12 @@ func (s *search) settle(t *loop.T, found *suspect) {
 // analyse shrinks and judges a suspect, which ends as a race, as an entry of another list, or as interrupted.
 func (s *search) analyse(t *loop.T, a *analysis) {
 	found := a.suspect
-	if !a.shrink() {
+	repeats := a.shrink()
+	if !repeats && !a.isCutShort && a.neededShortcuts != nil {
+		s.Excused = withFailed(s.Excused, failedOf(found.test, excuseForShortcuts(a.neededShortcuts)))
+		return
+	}
+	if !repeats {
 		s.analysed[found.symptom]--
 		switch {
 		case a.isCutShort:
@@ -191,8 +196,10 @@ func (s *search) analyse(t *loop.T, a *analysis) {
 	}
 	v := a.judge()
 	isForgiven := found.passesLater() && !s.meetsGoal(found)
+	mayRepeatKnownRace := len(s.Races) > 0 && !s.meetsGoal(found)
+	needsWholeAnalysis := a.schedule.hasErrors() || isForgiven || mayRepeatKnownRace
 	switch {
-	case a.isCutShort && (a.schedule.hasErrors() || isForgiven || len(s.Races) > 0 && !s.meetsGoal(found)): // it may repeat a known race
+	case a.isCutShort && needsWholeAnalysis:
 		s.interrupted = append(s.interrupted, found)
 		return
 	case a.isCutShort:
@@ -224,7 +231,9 @@ func (s *search) settleUnprovoked(t *loop.T, found *suspect) {
 // add adds a race to the report, or to the known race with the same cause.
 func (s *search) add(a *analysis, race *Race) {
 	i := slices.IndexFunc(s.Races, func(known *Race) bool { return known.ID == race.ID })
-	if i >= 0 && (s.meetsGoal(a.suspect) || race.Class == ControllerBug && !s.hasBug(race.ID)) { // this schedule is the one to show
+	isFirstProofOfBug := race.Class == ControllerBug && !s.hasBug(race.ID)
+	isScheduleToShow := s.meetsGoal(a.suspect) || isFirstProofOfBug
+	if i >= 0 && isScheduleToShow {
 		old := s.Races[i]
 		race.Runs, race.Also = race.Runs+old.Runs, slices.DeleteFunc(append(old.Also, old.Test.Name), func(name string) bool { return name == race.Test.Name })
 		s.Races, i = slices.Delete(s.Races, i, i+1), -1

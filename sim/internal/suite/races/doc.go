@@ -25,6 +25,8 @@
 //   - A delay is 300 ms, or slightly more than the test's polling interval, and at most about 30% of the test's shortest
 //     Eventually. Between two writes of the test, the delays add up to less than two thirds of that limit. A test that does
 //     not wait with Gomega is taken to have a limit of 3 seconds.
+//   - The rounds and the shrinker may save time in ways that a test can observe, for example with pauses in a hot loop. Every
+//     other run does without, including one that confirms the shrunk failure (shortcuts.go).
 //   - A failure that still has more than eight faults after shrinking is excused.
 //
 // Shrinking shortens each delay to within a third of the shortest that suffices. A spec that needs several earlier steps of

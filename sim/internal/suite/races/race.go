@@ -134,6 +134,8 @@ type SuiteReport struct {
 	Excused []Failed
 	// Rounds counts the runs of all selected tests under faults. Stuck counts those among them that had no verdict.
 	Rounds, Stuck int
+	// FirstStuck is nil if Stuck is 0.
+	FirstStuck *StuckRound
 	// Trials counts the schedules that cover each place of each test once, and Tried those of them that have run.
 	Trials, Tried int
 	// StallTrials counts the single stalls that cover the places at which goroutines synchronize, and StallsTried those

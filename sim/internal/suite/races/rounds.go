@@ -19,6 +19,8 @@ type round struct {
 	covers     map[string]bool
 	isRest     bool // see rounds.rest
 	isNarrowed bool // see rounds.narrow
+	// wasStuck reports that an earlier part of the round had no verdict.
+	wasStuck bool
 }
 
 // rounds generates the rounds of a suite. They depend only on runs without faults, so shards can divide them by number.

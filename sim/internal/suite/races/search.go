@@ -102,7 +102,7 @@ func (s *search) explore(t *loop.T) {
 					continue
 				}
 				asked, n = append(asked, r), n+1
-				if !yield(s.caseFor(t, s.Suite.Case(r.seed, r.plan))) {
+				if !yield(s.caseOfRound(t, r)) {
 					return
 				}
 			}
@@ -153,7 +153,8 @@ func (s *search) prepare(t *loop.T) bool {
 	}
 	s.chooseSubjects(r)
 	s.fileDataRaces(t, s.referenceRound(), r)
-	if r.Ending != suite.Finished || r.ExitCode != 0 && len(s.Broken) == 0 {
+	failsOutsideTests := r.ExitCode != 0 && len(s.Broken) == 0
+	if r.Ending != suite.Finished || failsOutsideTests {
 		s.NoVerdict = fmt.Sprintf("the run without faults has failed outside its tests or ended early, with exit code %d: run vmreplay test without a search to see why", r.ExitCode)
 		if needs := suite.OutsideNeeds(r.Remarks); needs != "" {
 			s.NoVerdict += "; " + needs
@@ -193,7 +194,8 @@ func (s *search) chooseSubjects(r *suite.SuiteResult) {
 	for _, test := range r.Tests {
 		passesAtOnce := test.State == wire.Passed && test.Failure == nil && test.FailedAttempt == nil
 		isParent := test.State == wire.Failed && test.Failure == nil // only a subtest has failed
-		if test.Kind == wire.SuiteNode || test.HasSpecs || r.Test(test.Name) != test || !passesAtOnce && !isParent {
+		isSound := passesAtOnce || isParent
+		if test.Kind == wire.SuiteNode || test.HasSpecs || r.Test(test.Name) != test || !isSound {
 			continue
 		}
 		one := &subject{name: test.Name, parents: test.Parents, survey: surveyOf(test, !hasGoal), stalls: stallSurveyOf(test, r)}
@@ -269,7 +271,7 @@ func (all *rounds) isSubject(name string) bool {
 func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	noteAdvice(s, of, r)
 	if !r.HasVerdict() {
-		s.noteStuck(of, r)
+		s.noteStuck(&of, r)
 	}
 	s.fileDataRaces(t, of, r)
 	r = withFailedAttempts(r)
@@ -302,7 +304,7 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	if left := len(of.covers); left > 0 && left < dealt {
 		s.awaitAnalysts(t)
 		rest := s.rounds.rest(of, r.Order)
-		if r := s.run(t, s.Suite.Case(rest.seed, rest.plan)); r != nil {
+		if r := resultOf(t, t.One(s.caseOfRound(t, rest))); r != nil {
 			s.examine(t, rest, r)
 		}
 	}
@@ -313,16 +315,6 @@ func (s *search) countTrial(of round) {
 		s.StallsTried++
 	} else {
 		s.Tried++
-	}
-}
-
-// noteStuck says during which test a round has ended without a verdict.
-func (s *search) noteStuck(of round, r *suite.SuiteResult) {
-	if !of.isRest {
-		s.Stuck++
-	}
-	for _, test := range r.Unfinished {
-		s.Excused = withFailed(s.Excused, Failed{Test: test, Failure: wire.FailedAssertion{Message: r.Detail}, Reason: "the simulation got stuck, so the test has no verdict"})
 	}
 }
 

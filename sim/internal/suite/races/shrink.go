@@ -9,7 +9,9 @@ import (
 )
 
 // shrink finds the fewest tests and faults with which the suspect fails. It returns false if the failure does not repeat.
-func (a *analysis) shrink() bool {
+func (a *analysis) shrink() bool { return a.reduceQuickly(a.removeTestsAndFaults) }
+
+func (a *analysis) removeTestsAndFaults() bool {
 	fewestTests, repeats := newTestShrinker(a).shrink()
 	if !repeats {
 		return false
@@ -43,6 +45,13 @@ const maxShortened = 2
 
 // shortenDelays finds the shortest delays that suffice, to within a third.
 func (a *analysis) shortenDelays() {
+	a.reduceQuickly(func() bool {
+		a.bisectDelays()
+		return true
+	})
+}
+
+func (a *analysis) bisectDelays() {
 	start := a.schedule
 	bisect(start.longestDelay(), func(most time.Duration) bool {
 		return a.adoptIfFails(start.withDelays(func(d time.Duration) time.Duration { return min(d, most) }))

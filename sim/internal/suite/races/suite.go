@@ -2,6 +2,7 @@ package races
 
 import (
 	"context"
+	"errors"
 	"io"
 	"path/filepath"
 	"slices"
@@ -116,6 +117,10 @@ func (s *search) caseFor(t *loop.T, c suite.Invocation) loop.Case {
 		r, err := s.options.Run(ctx, c)
 		if err != nil || r.Ending == suite.Interrupted {
 			return loop.Skipped(err)
+		}
+		wasInterrupted := errors.Is(t.Context().Err(), context.Canceled) || ctx.Err() != nil
+		if wasInterrupted && !r.HasVerdict() { // the signal may have killed the binary, which then seems to have hung
+			return loop.Skipped(nil)
 		}
 		return loop.CaseResult{Result: &run.Result{Status: run.Judged, Trace: &engine.Trace{}}, Digest: r, Cost: loop.CostOf(loop.SuiteStart, r.Operations)}
 	})}

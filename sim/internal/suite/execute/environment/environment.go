@@ -35,15 +35,17 @@ type RunSetting struct {
 	Recorder *recorder.RunRecorder
 }
 
-// An SimulatedEnvironment is the simulated cluster of one envtest.Environment.
+// A SimulatedEnvironment is the simulated cluster of one envtest.Environment.
 type SimulatedEnvironment struct {
 	RunSetting
 	name   string // wire.Server.Cluster
 	server *server
 	engine *engine.Engine
 	// tap is nil unless the case has a FaultPlan.
-	tap    *recorder.ClusterTap
-	isDown bool
+	tap *recorder.ClusterTap
+	// recorded is nil until StopRecording.
+	recorded *traceLength
+	isDown   bool
 	// release is that of the cluster's version. The server and the engine work only inside it.
 	release  emulation.Release
 	entrance emulation.Entrance
@@ -76,8 +78,8 @@ func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, no
 	config.PureReads = func() bool { return !e.server.api.Converts() }
 	if in.Plan != nil {
 		e.tap = in.Recorder.NewTap(in.Number, e.server)
-		config.Inject = e.tap.Inject
-		config.Observe = e.tap.Executed
+		config.Inject = e.inject
+		config.Observe = e.executed
 		config.Exchanges = in.Plan.KeepsTrace
 	}
 	e.engine = NewEngine(config)
@@ -87,7 +89,7 @@ func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, no
 	e.engine.Advance(now)
 	e.server.start(envtest.WithEtcdFlags(args, s.EtcdArgs), e.engine, seed, len(in.Fakes.Names) > 0)
 	if in.Plan != nil {
-		e.server.api.Observe(e.tap.Committed)
+		e.server.api.Observe(e.committed)
 	}
 	if in.Timing != suite.Usual {
 		e.engine.Pace(string(in.Timing), slowdown)
@@ -173,11 +175,7 @@ func (e *SimulatedEnvironment) Advance(now time.Duration) (_ []lockstep.Action, 
 	e.held = slices.DeleteFunc(e.held, isDue)
 	var turn lockstep.Turn
 	e.entrance.Do(func() { turn = e.engine.Quiesced(now, e.inbox) })
-	if e.KeepsTrace() {
-		e.tap.EndTurn()
-	} else {
-		DiscardTrace(e.engine)
-	}
+	e.trimTrace()
 	e.inbox = e.inbox[:0]
 	for i := range turn.Actions {
 		e.follow(&turn.Actions[i])

@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// history is how many writes of each kind the server keeps for watches that resume. A real watch cache starts with 100.
+// history is how many writes of each kind the server keeps beyond those of the last 75 s. A real watch cache keeps 100.
 const history = 500
 
 // A server is the API server of an environment. It notes the answers in which it may differ from a real one.

@@ -2,6 +2,7 @@ package repeat
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -12,8 +13,11 @@ import (
 )
 
 // Record repeats a plain run until some of its failed tests have ended, and keeps all operations. With onlyNeighbours, it leaves
-// out the specs of other files and the other top-level Go tests.
+// out the specs of other files and the other top-level Go tests. It refuses a run that has started programs.
 func Record(ctx context.Context, t *testing.T, c suite.Invocation, r *suite.SuiteResult, failures []suite.FailedTest, onlyNeighbours bool) (*suite.SuiteResult, error) {
+	if r.StartedPrograms() {
+		return nil, errors.New(r.WhyNotRepeated())
+	}
 	c = c.Repetition(r)
 	c.Control = awaitedTests(c.Args, failures)
 	c.Plan.KeepsPassed = true

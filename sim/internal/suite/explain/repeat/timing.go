@@ -34,7 +34,7 @@ func CheckTiming(ctx context.Context, t *testing.T, c suite.Invocation, r *suite
 	var controls [len(timings)]map[wire.Test]bool
 	var running sync.WaitGroup
 	for i, timing := range timings {
-		running.Go(func() { controls[i] = control(ctx, t, c, timing, failures) })
+		running.Go(func() { controls[i] = control(ctx, t, c, r, timing, failures) })
 	}
 	running.Wait()
 	for i := range r.Failures {
@@ -58,7 +58,7 @@ func ConfirmTiming(ctx context.Context, t *testing.T, c suite.Invocation, r *sui
 	unconfirmed := slices.DeleteFunc(slices.Clone(r.Failures), func(f suite.FailedTest) bool {
 		return f.PassesWith == suite.Usual || slices.Contains(failedAgain, f.Test)
 	})
-	again := control(ctx, t, c, suite.Usual, unconfirmed)
+	again := control(ctx, t, c, r, suite.Usual, unconfirmed)
 	for i := range r.Failures {
 		if f := &r.Failures[i]; again[f.Test] {
 			f.PassesWith = suite.Usual
@@ -67,10 +67,10 @@ func ConfirmTiming(ctx context.Context, t *testing.T, c suite.Invocation, r *sui
 	}
 }
 
-// control makes a control run, and reports for each failed test that it reaches whether that test passes now.
-func control(ctx context.Context, t *testing.T, c suite.Invocation, timing suite.Slowness, failures []suite.FailedTest) map[wire.Test]bool {
+// control makes a control run of the run first, and reports for each failed test that it reaches whether that test passes now.
+func control(ctx context.Context, t *testing.T, c suite.Invocation, first *suite.SuiteResult, timing suite.Slowness, failures []suite.FailedTest) map[wire.Test]bool {
 	c.Control = awaitedTests(c.Args, failures)
-	if c.Control == nil {
+	if c.Control == nil || first.StartedPrograms() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, controlLimit)

@@ -3,7 +3,7 @@ package wire
 import "time"
 
 // A JournalEntry is a later line of the file EnvSettings, as JSON. Unlike a GuestEvent, an entry does not change which
-// goroutine runs next, and it survives a crash in the same instant. Exactly one of the pointers is set.
+// goroutine runs next, and it survives a crash in the same instant. Exactly one of the fields after At is set.
 type JournalEntry struct {
 	// Test is the test that the entry is about, and At the time since the start of the run.
 	Test Test
@@ -18,4 +18,7 @@ type JournalEntry struct {
 	Summary *SyncSummary  `json:",omitempty"`
 	// MapLoop has no Test. It is written once for each loop, if FixedMapOrder.All is set.
 	MapLoop *MapLoop `json:",omitempty"`
+	// Plan and Shortcut have no Test. A Shortcut is written when the run first takes it.
+	Plan     *PlanPart `json:",omitempty"`
+	Shortcut Shortcut  `json:",omitempty"`
 }

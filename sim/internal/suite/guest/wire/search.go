@@ -9,9 +9,11 @@ import (
 // SearchSettings holds the settings of a run that belongs to a search. Only such a run reports the Origin of each request, its reads
 // from caches, and the details of a failure.
 type SearchSettings struct {
-	// AsPlain keeps the timing of a plain run: no time passes for new CRDs, an Eventually polls at its own rate, parallel
-	// tests resume at once, and ResyncAt has no effect.
+	// AsPlain keeps the timing of a plain run: no time passes for new CRDs, parallel tests resume at once, and ResyncAt has
+	// no effect.
 	AsPlain bool `json:",omitempty"`
+	// AllowsShortcuts lets the run take each Shortcut. A failure of such a run counts only if a run without them repeats it.
+	AllowsShortcuts bool `json:",omitempty"`
 	// Tests names the only Go tests and specs that run, unless it is nil. The specs run in this order.
 	Tests []string
 	// Parallel is the value of -test.parallel, or 0 for the default. With 1, all that happens belongs to the innermost test.

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"net/http"
+	"net/http/httptrace"
 	"reflect"
 	"runtime"
 	"strings"
@@ -26,7 +27,7 @@ func (s *apiServer) route(t *http.Transport, r *http.Request) http.RoundTripper 
 	}
 	enterSimulator()
 	defer leaveSimulator()
-	if needsConnection(t) {
+	if needsConnection(t) || tracesConnection(httptrace.ContextClientTrace(r.Context())) {
 		return &labeller{server: s, next: t}
 	}
 	return s.shortcut(t.TLSClientConfig, r.URL.Hostname())
@@ -71,6 +72,18 @@ func needsConnection(t *http.Transport) bool {
 	}
 	const plainDialer = "net.(*Dialer).DialContext-fm" // what client-go uses without rest.Config.Dial
 	return runtime.FuncForPC(reflect.ValueOf(t.DialContext).Pointer()).Name() != plainDialer
+}
+
+// tracesConnection reports whether a trace, which may be nil, has a hook that only a connection calls. client-go traces the
+// name lookups of every request, but envtest's addresses need none.
+func tracesConnection(t *httptrace.ClientTrace) bool {
+	if t == nil {
+		return false
+	}
+	tracesDial := t.GetConn != nil || t.GotConn != nil || t.ConnectStart != nil || t.ConnectDone != nil
+	tracesHandshake := t.TLSHandshakeStart != nil || t.TLSHandshakeDone != nil
+	tracesExchange := t.WroteHeaderField != nil || t.WroteHeaders != nil || t.WroteRequest != nil || t.GotFirstResponseByte != nil
+	return tracesDial || tracesHandshake || tracesExchange
 }
 
 // shortcut returns a RoundTripper that saves the cost of TLS and HTTP/2, and keeps a request on its sender's goroutine.

@@ -1,0 +1,153 @@
+package guest
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+const (
+	objectPath = "/api/v1/namespaces/default/configmaps/one"
+	writeTime  = 2 * time.Millisecond
+)
+
+// A worker plays a controller whose every write enqueues its key again.
+type worker struct {
+	*loops
+	queue    *queue
+	reported []string
+	passes   int
+}
+
+func withWorker(t *testing.T, allowsShortcuts bool, test func(*testing.T, *worker)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		newFakeRuntime()
+		w := &worker{queue: &queue{name: "stamper", streaks: map[any]*streak{}, waiting: map[any]bool{}}}
+		w.loops = &loops{shortcuts: testShortcuts(allowsShortcuts), working: map[uint64]*streak{}}
+		w.report = func(key wire.HotKey) { w.reported = append(w.reported, key.Queue+" "+key.Key) }
+		test(t, w)
+	})
+}
+
+func request(method, body string) *http.Request {
+	r, _ := http.NewRequest(method, "https://127.0.0.1"+objectPath, strings.NewReader(body))
+	return r
+}
+
+// pass makes one reconcile, and returns how long the worker has paused before it.
+func (w *worker) pass(method string, value int) time.Duration {
+	w.passes++
+	paused := timeOf(func() { w.observe(w.queue, lockstep.QueueGet, "default/one") })
+	time.Sleep(writeTime)
+	w.observeWrite(request(method, fmt.Sprintf(`{"resourceVersion":"%d","value":%d}`, w.passes, value)), wire.ActorController)
+	w.observe(w.queue, lockstep.QueueAdd, "default/one")
+	w.observe(w.queue, lockstep.QueueDone, "default/one")
+	return paused
+}
+
+// update makes passes whose values repeat with a period, and returns the sum of their pauses.
+func (w *worker) update(passes, period int) (paused time.Duration) {
+	for range passes {
+		paused += w.pass(http.MethodPut, w.passes%period)
+	}
+	return paused
+}
+
+const noPeriod = 1 << 30
+
+func TestALoopIsReportedOnceAndPausesOnlyWithShortcuts(t *testing.T) {
+	for name, period := range map[string]int{"new values": noPeriod, "a cycle": 3} {
+		for _, isAllowed := range []bool{false, true} {
+			withWorker(t, isAllowed, func(t *testing.T, w *worker) {
+				paused := w.update(loopLength-5, period)
+				isCycle := period != noPeriod
+				expectEqual(t, name+": reported early", w.reported != nil, isCycle)
+				paused += w.update(50, period)
+				expectEqual(t, name+": reported", w.reported[0], "stamper default/one")
+				expectEqual(t, name+": paused", paused > 0, isAllowed)
+				expectEqual(t, name+": counts as a shortcut", w.shortcuts.taken != nil, isAllowed)
+				reports := len(w.reported)
+				w.update(2*loopLength, period)
+				expectEqual(t, name+": reports", len(w.reported), reports)
+			})
+		}
+	}
+}
+
+func TestWhatIsNoLoopGetsNoPause(t *testing.T) {
+	for name, work := range map[string]func(*worker) time.Duration{
+		"a short job": func(w *worker) time.Duration { return w.update(loopLength-1, noPeriod) },
+		"a job that creates objects": func(w *worker) (paused time.Duration) {
+			for range 2 * loopLength {
+				paused += w.pass(http.MethodPost, 0)
+			}
+			return paused
+		},
+		"passes that a test provokes": func(w *worker) (paused time.Duration) {
+			for range 2 * loopLength {
+				paused += w.update(1, 1)
+				w.observeWrite(request(http.MethodPut, "{}"), wire.ActorTest)
+			}
+			return paused
+		},
+	} {
+		withWorker(t, true, func(t *testing.T, w *worker) {
+			expectEqual(t, name, work(w), 0)
+			expectEqual(t, name+": shortcuts", w.shortcuts.taken, nil)
+		})
+	}
+}
+
+func TestWhatEndsThePausesOfACycle(t *testing.T) {
+	for name, change := range map[string]func(*worker){
+		"the test edits the object": func(w *worker) { w.observeWrite(request(http.MethodPut, "{}"), wire.ActorTest) },
+		"the values become new":     func(w *worker) { w.update(progressPasses, noPeriod) },
+		"another key waits":         func(w *worker) { w.observe(w.queue, lockstep.QueueAdd, "default/two") },
+		"an Eventually runs short":  func(w *worker) { w.observePoll(time.Now().Add(-time.Second), 2*time.Second, time.Second) },
+	} {
+		withWorker(t, true, func(t *testing.T, w *worker) {
+			w.update(40, 3)
+			expectEqual(t, name+": pause before", w.update(1, 3), maxPause)
+			change(w)
+			expectEqual(t, name+": pause afterwards", w.update(1, noPeriod), 0)
+		})
+	}
+}
+
+func TestAnEndlessLoopPausesBesideAnEventually(t *testing.T) {
+	withWorker(t, true, func(t *testing.T, w *worker) {
+		w.update(loopLength+10, 3)
+		w.observePoll(time.Now().Add(-time.Second), 2*time.Second, time.Second)
+		expectEqual(t, "pause", w.update(1, 3), maxPause)
+	})
+}
+
+func TestAKeyThatEnqueuesItselfLetsTimePass(t *testing.T) {
+	withWorker(t, false, func(t *testing.T, w *worker) {
+		took := timeOf(func() {
+			for range 10 * instantReconciles {
+				for _, op := range []string{lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueDone} {
+					w.observe(w.queue, op, "default/one")
+				}
+			}
+		})
+		if took == 0 || w.reported != nil {
+			t.Errorf("want some time to pass and no report of a loop, got %v and %v", took, w.reported)
+		}
+	})
+}
+
+func TestComparableBodies(t *testing.T) {
+	first := comparableBody(request(http.MethodPut, `{"resourceVersion":"9","a":1}`))
+	expectEqual(t, "body with another version", comparableBody(request(http.MethodPut, `{"resourceVersion":"10","a":1}`)), first)
+	patch := request(http.MethodPatch, `[]`)
+	patch.Header.Set("Content-Type", "application/json-patch+json")
+	expectEqual(t, "JSON patch", comparableBody(patch), nil)
+}

@@ -1,0 +1,80 @@
+package guest
+
+import (
+	"testing"
+	"time"
+	"unsafe"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+func newRecord(plan wire.StallPlan) *syncRecord {
+	return &syncRecord{staller: newStaller(plan), counts: map[string]*int{}, byID: map[int]*placeUse{}, lastUsers: map[uintptr]objectUse{}}
+}
+
+func lockIn(id int, function string) *place {
+	return &place{id: id, SyncPlace: wire.SyncPlace{Verb: wire.SyncLock, Name: "lock in " + function, Stack: []wire.StackLine{{File: "a.go"}}}}
+}
+
+func TestAPlannedStallHoldsOneVisitOfItsName(t *testing.T) {
+	newFakeRuntime()
+	stall := wire.PlannedStall{SyncPoint: wire.SyncPoint{Name: "lock in Get", N: 3}, Delay: time.Second}
+	r := newRecord(wire.StallPlan{Stalls: []wire.PlannedStall{stall}, OnlyStalls: true})
+	expectEqual(t, "observes locks", r.needs(wire.SyncLock), true)
+	expectEqual(t, "observes sends", r.needs(wire.SyncSend), false)
+	var delays []time.Duration
+	for _, p := range []*place{lockIn(1, "Get"), lockIn(2, "Put"), lockIn(3, "Get"), lockIn(1, "Get"), lockIn(1, "Get")} {
+		delays = append(delays, r.delayAt(r.visit(p, 0)))
+	}
+	expectEqual(t, "delays", delays, []time.Duration{0, 0, 0, time.Second, 0})
+	expectEqual(t, "observes locks afterwards", r.needs(wire.SyncLock), false)
+}
+
+func TestNoiseRepeatsAndStaysWithinItsLimits(t *testing.T) {
+	newFakeRuntime()
+	for seed := range uint64(50) {
+		noise := wire.StallNoise{Seed: seed, Rate: 0.5, Longest: 100 * time.Millisecond, Total: 150 * time.Millisecond, Most: 4}
+		draw := func() (stalls []time.Duration) {
+			r := newRecord(wire.StallPlan{Noise: noise})
+			for id := range 100 {
+				if delay := r.delayAt(r.visit(lockIn(id, "Get"), 0)); delay > 0 {
+					stalls = append(stalls, delay)
+				}
+			}
+			return stalls
+		}
+		stalls := draw()
+		expectEqual(t, "a second run", draw(), stalls)
+		var total, longest time.Duration
+		for _, delay := range stalls {
+			total += delay
+			longest = max(longest, delay)
+		}
+		if len(stalls) == 0 || len(stalls) > noise.Most || total > noise.Total || longest > noise.Longest {
+			t.Errorf("want some stalls within %+v, got %v", noise, stalls)
+		}
+	}
+}
+
+func TestAVisitIsContendedIfAnotherGoroutineIsNext(t *testing.T) {
+	fake, r := newFakeRuntime(), newRecord(wire.StallPlan{})
+	lock := unsafe.Pointer(new(int))
+	for _, caller := range []uint64{1, 1, 2, 2, 2, 2} {
+		fake.caller = caller
+		r.touch(r.visit(lockIn(1, "Get"), 0), lock)
+	}
+	surveyed := r.summary(0).Places[0]
+	expectEqual(t, "contended visits", surveyed.Contended, []int{2})
+	expectEqual(t, "the first visits and the last", surveyed.Visits, []int{1, 2, 3, 6})
+}
+
+func TestTimersOfOnePlaceAreSummarized(t *testing.T) {
+	r := timerRecord{byID: map[int]*timerUse{}}
+	const start, timers = 100, 2 * keptTimers
+	for i := range timers {
+		firedAt := int64(start + i)
+		r.add(lockIn(1, "Poll"), wire.TimerUse{Length: time.Duration(timers - i)}, &firedAt)
+	}
+	r.add(lockIn(1, "Poll"), wire.TimerUse{Length: time.Hour}, new(int64))
+	expectEqual(t, "summary", r.summary(start), []wire.TimerUse{{Length: 1, Firings: timers, FiredAt: timers - 1}})
+}
