@@ -1,5 +1,5 @@
 // Package conformance compares the simulation with real servers. It may import all of the
-// simulator, and no package imports it. There are five comparisons:
+// simulator, and no package imports it. There are six comparisons:
 //   - API cases make the same client calls against a real kube-apiserver with etcd and against the
 //     simulated API server. The 429, 503 and 504 that faults inject are compared with real ones too.
 //   - Workload cases run against a real kube-controller-manager and against the simulated cluster.
@@ -8,6 +8,8 @@
 //   - Random clusters go through the real kube-scheduler and the fake one.
 //   - Random operations go to a real ovsdb-server and to the fake OVN northbound database.
 //   - Built-in scenarios run on real servers in real time.
+//   - The envtest suites among the fixtures run under stock Go, and must have the verdicts of the
+//     table realFixtures. The gate takes a sample of their tests.
 //
 // # API cases
 //

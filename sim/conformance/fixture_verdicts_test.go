@@ -1,0 +1,130 @@
+package conformance
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const (
+	examplesFolder = "../../fixtures/examples"
+	suiteFixture   = examplesFolder + "/suite"
+	// scratchFolder stands for a temporary folder in realFixture.env.
+	scratchFolder = "$SCRATCH"
+)
+
+// A realFixture says what the tests of a package do under stock Go on real envtest. A test that it does not name must pass.
+type realFixture struct {
+	// folder is relative to suiteFixture.
+	folder    string
+	env, args []string
+	// sample matches the tests that every change runs. Without it, only the night runs the package.
+	sample string
+	// failing names the tests that fail, and alone those that need a process of their own.
+	failing, alone []string
+	// leftOut has the reason for each test that cannot run.
+	leftOut map[string]string
+}
+
+var realFixtures = []realFixture{
+	{folder: "controller", sample: "."},
+	{folder: "features", sample: "."},
+	{folder: "testdata/dataraces"},
+	{folder: "testdata/hotloop", sample: ".", failing: []string{"TestStaysQuiet"}},
+	{
+		folder: "testdata/lookalikes", args: []string{"-ginkgo.label-filter=sound || advice"},
+		leftOut: map[string]string{"TestParallelOrders": "it has a race, which a real server decides at random"},
+	},
+	{
+		folder: "testdata/parity", env: []string{"PARITY_ASSETS=" + scratchFolder}, sample: "WatchResumes|TraceSees",
+		alone:   []string{"TestGleakSeesNoLeakInFreshProcess"},
+		leftOut: map[string]string{"TestServiceNameWithLeadingDigitIsInvalid": "it needs Kubernetes 1.35 or earlier"},
+	},
+	{folder: "testdata/races", env: []string{"FIXED=all"}},
+	{folder: "testdata/scale", env: []string{"SPECS=10", "OBJECTS=10"}},
+	{
+		folder: "testdata/troubles", sample: "JobThatCycles",
+		env: []string{"REPORT_FILE=" + scratchFolder + "/report", "CONTAINER_LOG=" + scratchFolder + "/containers"},
+		failing: []string{
+			"TestContainerOutlivesAFailure", "TestFailsOnlyAtFirst", "TestMistakeInADirectCall", "TestMistakeInAName",
+			"TestMistakeInAPredicate", "TestNeedsAnotherServer", "TestNeedsWholeCluster",
+		},
+		alone: []string{"TestLeftoverGoroutine"},
+		leftOut: map[string]string{
+			"TestCommittedCertificate": "it needs a clock that shows 2021",
+			"TestDoesNotWait":          "it has a race, which a real server decides at random",
+			"TestEndings":              "its specs hang or end the process, and use no server",
+			"TestLeftoverProgram":      "it sleeps for nine minutes, and uses no server",
+			"TestWantsExistingCluster": "it would use the cluster of whoever runs it",
+		},
+	},
+}
+
+// selected returns the tests of the sample, or all that can run.
+func (f realFixture) selected(t *testing.T, all bool) []string {
+	t.Helper()
+	sample := regexp.MustCompile(f.sample)
+	tests, _ := readFixture(t, filepath.Join(suiteFixture, f.folder))
+	return slices.DeleteFunc(tests, func(name string) bool {
+		isSampled := f.sample != "" && sample.MatchString(name)
+		isWanted := all || isSampled
+		return !isWanted || f.leftOut[name] != ""
+	})
+}
+
+// readFixture returns the top-level tests in a folder, and whether any of its test files imports envtest.
+func readFixture(t *testing.T, dir string) (tests []string, usesEnvtest bool) {
+	t.Helper()
+	files, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
+	for _, name := range files {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, imported := range file.Imports {
+			usesEnvtest = usesEnvtest || imported.Path.Value == `"sigs.k8s.io/controller-runtime/pkg/envtest"`
+		}
+		for _, declaration := range file.Decls {
+			f, isFunction := declaration.(*ast.FuncDecl)
+			if isFunction && f.Recv == nil && strings.HasPrefix(f.Name.Name, "Test") && f.Name.Name != "TestMain" {
+				tests = append(tests, f.Name.Name)
+			}
+		}
+	}
+	return tests, usesEnvtest
+}
+
+func TestEachFixtureWithEnvtestHasItsRealVerdicts(t *testing.T) {
+	err := filepath.WalkDir(examplesFolder, func(dir string, entry fs.DirEntry, err error) error {
+		if err != nil || !entry.IsDir() {
+			return err
+		}
+		_, usesEnvtest := readFixture(t, dir)
+		isListed := slices.ContainsFunc(realFixtures, func(f realFixture) bool { return filepath.Join(suiteFixture, f.folder) == dir })
+		if usesEnvtest && !isListed {
+			t.Errorf("%s uses envtest: add it to realFixtures, with the tests that fail on real envtest or cannot run there", dir)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range realFixtures {
+		tests, _ := readFixture(t, filepath.Join(suiteFixture, f.folder))
+		for _, name := range slices.Concat(f.failing, f.alone, slices.Sorted(maps.Keys(f.leftOut))) {
+			if !slices.Contains(tests, name) {
+				t.Errorf("%s has no %s: remove that name from realFixtures", f.folder, name)
+			}
+		}
+		if f.sample != "" && len(f.selected(t, false)) == 0 {
+			t.Errorf("%s has no test that matches the sample %q", f.folder, f.sample)
+		}
+	}
+}
