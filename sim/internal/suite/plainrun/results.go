@@ -52,6 +52,7 @@ func addDetail(r *report.Result, line string) { r.Detail = strings.TrimSpace(r.D
 
 // Runs returns what the report files list: each test with the verdict of the plain run. It repeats the suites that have
 // failed, for their messages. With withTimelines, the first few failed tests get a timeline, or the first few tests if all pass.
+// A suite that has started programs is not repeated.
 func (c *TracedCommand) Runs(ctx context.Context, run races.CaseRunner, withTimelines bool) (runs []page.Run) {
 	all := c.tests()
 	awaited := filter(all, func(t *ChosenTest) bool { return t.State != wire.Passed })
@@ -69,6 +70,14 @@ func (c *TracedCommand) Runs(ctx context.Context, run races.CaseRunner, withTime
 		isOwn := func(t *ChosenTest) bool { return t.Suite == s }
 		// A run without a verdict would take as long again, and may have no end.
 		if !slices.ContainsFunc(awaited, isOwn) || s.Ending >= suite.Hung || ctx.Err() != nil {
+			continue
+		}
+		if s.WhyNotRepeated != "" {
+			for i, t := range awaited {
+				if isOwn(t) {
+					addDetail(&runs[i].Result, s.WhyNotRepeated)
+				}
+			}
 			continue
 		}
 		r, unstarted := run(ctx, s.repetition(filter(awaited, isOwn), filter(shown, isOwn)))

@@ -25,6 +25,8 @@ type TracedSuite struct {
 	Hash    uint64
 	Elapsed time.Duration
 	Begun   []wire.Test `json:",omitempty"`
+	// WhyNotRepeated is the result of that method of suite.SuiteResult.
+	WhyNotRepeated string `json:",omitempty"`
 	// Tests begins with the tests that have not passed. It lists a test once for each of its runs, and lacks the skipped ones.
 	Tests []TracedTest
 }
@@ -43,6 +45,7 @@ func (s *TracedSuite) SetResult(r *suite.SuiteResult) {
 	s.Ending = r.Ending
 	s.Hash = r.Hash
 	s.Elapsed = r.Elapsed
+	s.WhyNotRepeated = r.WhyNotRepeated()
 	if len(r.OtherKubernetes) == 0 { // the version may come from a variable that a later command lacks
 		s.Kubernetes = r.Kubernetes
 	}
