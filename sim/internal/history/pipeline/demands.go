@@ -1,6 +1,9 @@
 package pipeline
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -15,14 +18,17 @@ func RecordDemands(p *Pipeline, result *explore.SessionResult) {
 	c := Conclude(p)
 	hasOwnThreshold := o.Cover.Minimum != nil
 	if len(o.Choice.Kinds) > 0 && !hasOwnThreshold && c.exercised() {
-		requireKinds(result, untestedKinds(c.Covered(), nil))
+		requireKinds(result, o.Choice.Kinds, c.Covered().NotExercised())
 	}
 	if from := o.Upgrade.From; from != "" && from != NoUpgrade {
 		requireUpgrade(result, from, p.takeovers)
 	}
 }
 
-func requireKinds(result *explore.SessionResult, untested []string) {
+func requireKinds(result *explore.SessionResult, named, notExercised []string) {
+	untested := slices.DeleteFunc(notExercised, func(kind string) bool {
+		return !slices.ContainsFunc(named, func(name string) bool { return strings.EqualFold(name, kind) })
+	})
 	outcome := verdict.Passed
 	if len(untested) > 0 {
 		outcome = verdict.Unfinished

@@ -12,10 +12,10 @@ func TestNamedWorkMustRun(t *testing.T) {
 		require func(*explore.SessionResult)
 		code    int
 	}{
-		"each kind is exercised": {func(r *explore.SessionResult) { requireKinds(r, nil) }, 0},
-		"one kind is not":        {func(r *explore.SessionResult) { requireKinds(r, []string{"Gear"}) }, 3},
-		"the upgrade runs":       {func(r *explore.SessionResult) { requireUpgrade(r, "v1", 2) }, 0},
-		"the upgrade does not":   {func(r *explore.SessionResult) { requireUpgrade(r, "v1", 0) }, 3},
+		"the named kind is exercised": {func(r *explore.SessionResult) { requireKinds(r, []string{"Gear"}, []string{"Shelf"}) }, 0},
+		"one kind is not":             {func(r *explore.SessionResult) { requireKinds(r, []string{"gear", "Shelf"}, []string{"Gear"}) }, 3},
+		"the upgrade runs":            {func(r *explore.SessionResult) { requireUpgrade(r, "v1", 2) }, 0},
+		"the upgrade does not":        {func(r *explore.SessionResult) { requireUpgrade(r, "v1", 0) }, 3},
 	} {
 		result := &explore.SessionResult{Summary: &render.Summary{}}
 		c.require(result)
