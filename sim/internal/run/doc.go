@@ -17,6 +17,7 @@
 //   - emulation makes Kubernetes' libraries behave as in an earlier release.
 //   - kubeversion chooses that release for a suite.
 //   - schemacache keeps client-go's parsed schema between processes.
+//   - secretdata hides the data of Secrets in what vmreplay shows.
 //   - setting holds the types that this package shares with the fakes and the API server.
 //   - state says what the cluster holds at a moment, and how two moments differ.
 //   - statetest writes runs down as text, for tests.

@@ -22,7 +22,7 @@ type Record struct {
 	Keys     []Key     `json:"keys"`
 	Checks   []Check   `json:"checks"`
 	Values   []Values  `json:"values"`
-	// Blobs holds each distinct object revision and JSON request or response body once.
+	// Blobs holds each distinct object revision and JSON request or response body once. The data of Secrets is hidden.
 	Blobs []json.RawMessage `json:"blobs"`
 	// Tester is the process that stands for the test in the run of a suite. It is empty for a scenario.
 	//

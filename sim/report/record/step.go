@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -67,8 +69,9 @@ const maxText = 2 << 10
 
 func (b *builder) exchange(x *engine.Exchange, out *Step) *Exchange {
 	e := &Exchange{Method: x.Method, Path: withoutWatchTimeout(x.Path), Args: x.Args, Code: x.Callers, Body: -1, Answer: -1}
-	e.Body = b.body(x.Body, nil)
-	e.Answer = b.body(x.Answer, e)
+	request, response := secretdata.Bodies(out.Kind, x)
+	e.Body = b.body(request, nil)
+	e.Answer = b.body(response, e)
 	// The response to a successful get is the object that was read.
 	if out.State < 0 && e.Answer >= 0 && out.Verb == "get" && !out.Failed {
 		out.State = e.Answer
@@ -98,20 +101,27 @@ func (b *builder) body(body []byte, into *Exchange) int {
 type pool struct {
 	list       []json.RawMessage
 	byText     map[string]int
-	byRevision map[writeKey]int
+	byRevision map[revisionKey]int
+	secrets    secretdata.Hider
+}
+
+// A revisionKey has the object's UID, because two clusters of one test use the same names and versions.
+type revisionKey struct {
+	writeKey
+	uid string
 }
 
 func newPool() *pool {
-	return &pool{list: []json.RawMessage{}, byText: map[string]int{}, byRevision: map[writeKey]int{}}
+	return &pool{list: []json.RawMessage{}, byText: map[string]int{}, byRevision: map[revisionKey]int{}}
 }
 
-// object returns the blob index of an object revision.
+// object returns the blob index of an object revision, without the data of Secrets.
 func (p *pool) object(r engine.Revision) int {
-	key := writeKey{r.Ref().Kind, r.Ref().Key(), r.Version()}
+	key := revisionKey{writeKey{r.Ref().Kind, r.Ref().Key(), r.Version()}, jsonobj.String(r.Content(), "metadata", "uid")}
 	if i, known := p.byRevision[key]; known {
 		return i
 	}
-	p.byRevision[key] = p.value(r.Content())
+	p.byRevision[key] = p.value(p.secrets.Content(r.Ref(), r))
 	return p.byRevision[key]
 }
 

@@ -15,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -234,6 +235,7 @@ const maxValueLength = 60
 
 // Fields describes what a write changed, one line per field: "status.phase: Pending -> Scheduling".
 // It returns nothing for a creation or deletion, except for a new Event, whose message it returns.
+// It hides the data of a Secret.
 func Fields(c engine.Change) []string {
 	if c.Before == nil && c.After != nil && strings.HasPrefix(c.Ref.Kind, "Event") {
 		event := c.After.Content()
@@ -245,8 +247,11 @@ func Fields(c engine.Change) []string {
 	if c.Before == nil || c.After == nil {
 		return nil
 	}
+	var secrets secretdata.Hider
+	before := secrets.Content(c.Ref, c.Before)
+	after := secrets.Content(c.Ref, c.After)
 	var out []string
-	compare("", c.Before.Content(), c.After.Content(), &out)
+	compare("", before, after, &out)
 	return out
 }
 
