@@ -21,6 +21,8 @@ type ClusterTap struct {
 	pending map[engine.Point]*suite.Operation
 	// changes are those of the step in progress.
 	changes []engine.Change
+	// writer is the wire.HeaderOrigin of the request that has made them.
+	writer string
 }
 
 // A RequestSource is an API server that knows which request is in progress.
@@ -39,7 +41,7 @@ func (r *RunRecorder) NewTap(cluster int, server RequestSource) *ClusterTap {
 // Attach gives the tap the engine whose configuration calls Inject and Executed.
 func (t *ClusterTap) Attach(e *engine.Engine) { t.engine = e }
 
-// EndTurn discards the steps of the last turn, unless FaultPlan.Shown selects a test that has run in it.
+// EndTurn discards the steps of the last turn, unless FaultPlan.Shown selects a test that has run in it. See shownTrace.
 func (t *ClusterTap) EndTurn() {
 	if t.Shown != nil {
 		t.shown.endTurn(t.engine.Trace(), t.shownLeft > 0)
@@ -84,6 +86,7 @@ func (t *ClusterTap) inCluster(ref engine.Ref) naming.ClusterObject {
 // Committed takes a write of the API server.
 func (t *ClusterTap) Committed(c engine.Change) {
 	t.changes = append(t.changes, c)
+	t.writer = t.server.Origin()
 	// Commits arrive in order, so the tracker needs no UIDs.
 	if c.Type == engine.Deleted {
 		t.tracker.Deleted(t.inCluster(c.Ref), "")
@@ -117,11 +120,18 @@ func (t *ClusterTap) Executed(step *engine.Step) {
 		o.Version = step.Version
 		o.Changes = t.changes
 		t.retries.observe(o)
-		if step.Exchange != nil {
-			for _, f := range o.Stack {
-				step.Exchange.Callers = append(step.Exchange.Callers, f.String()+" "+f.Function)
-			}
-		}
+		addCallers(step, o.Stack)
+	} else if len(t.changes) > 0 && step.Exchange != nil { // a write outside the tests, as in the suite's set-up
+		addCallers(step, t.DecodeOrigin(t.writer).Stack)
 	}
 	t.changes = nil
+}
+
+func addCallers(step *engine.Step, stack []wire.StackLine) {
+	if step.Exchange == nil {
+		return
+	}
+	for _, f := range stack {
+		step.Exchange.Callers = append(step.Exchange.Callers, f.String()+" "+f.Function)
+	}
 }
