@@ -17,6 +17,7 @@ setup_file() {
   hostile_page . pages/hostile.html
   large_page . pages/large.html
   tests_page "$BATS_FILE_TMPDIR" "$pages/tests.html"
+  suite_pages "$BATS_FILE_TMPDIR" "$pages"
   touch "$BATS_FILE_TMPDIR/started"
   node "$browser/run.mjs" "$pages" "$OUTCOMES" "$BATS_TEST_DIRNAME/../../.cache/screenshots"
 }
@@ -102,6 +103,14 @@ END
   "$VMREPLAY" test -C "$1/tests" --simulate --report "html=$2" >"$1/tests.out" 2>&1 || [[ $? == 1 ]]
 }
 
+# suite_pages FOLDER PAGES writes the reports of a failed envtest test, of a long one, and of a finding in a suite.
+suite_pages() {
+  local suite=$checkout/fixtures/examples/suite
+  "$VMREPLAY" test -C "$suite" ./testdata/troubles -run Rotation --report "html=$2/objects.html" >"$1/objects.out" 2>&1 || [[ $? == 1 ]]
+  "$VMREPLAY" test -C "$suite" ./testdata/troubles -run LargeRevisions --report "html=$2/cut.html" >"$1/cut.out" 2>&1
+  "$VMREPLAY" test -C "$suite" ./testdata/races -ginkgo.focus='pull secret' --budget 12 --report "html=$2/race.html" >"$1/race.out" 2>&1 || [[ $? == 1 ]]
+}
+
 # large_page FOLDER PAGE writes a report of one run with more than ten thousand events.
 large_page() {
   local events
@@ -166,6 +175,19 @@ passed() {
 }
 
 @test "the page of a plain run opens on its failed test, whose name and message stay text" { passed opens-on-the-failed-test; }
+@test "the page of a test shows the objects at each step, with the change, its writer and its line" { passed shows-objects-at-each-step; }
+@test "an object can be pinned, filtered and stepped through by keyboard" { passed pins-an-object; }
+@test "the objects stay text, fit a phone, and are accessible in both themes" { passed objects-stay-text-and-accessible; }
+@test "the page of a scenario shows objects too, and only some of many revisions" { passed shows-objects-of-a-scenario; }
+@test "a suite's finding shows where its runs part, and which objects end differently" { passed shows-where-runs-part; }
+@test "the page says what it leaves out of a long test" { passed says-what-is-left-out; }
+@test "the page has no data of a Secret" {
+  load helpers
+  local page=$BATS_FILE_TMPDIR/pages/objects.html text
+  text=$(cat "$page" && page_data "$page")
+  # aHVudGVy is "hunter" in base64.
+  [[ $text == *'"password":"(hidden, value 2)"'* && $text != *hunter* && $text != *aHVudGVy* ]]
+}
 
 # bats test_tags=night,commands
 @test "the first screen of a failed suite has the message, the explanation and the timeline" {
@@ -180,7 +202,7 @@ passed() {
 @test "ten thousand events draw few elements" { passed ten-thousand-events; }
 @test "screenshots, load times and frame times are saved for CI" {
   local kept=$BATS_TEST_DIRNAME/../../.cache/screenshots name
-  for name in open.png compare.png dropped.png difference.png dark.png narrow.png replicas.png hostile.png large.png open.json frames.json; do
+  for name in open.png compare.png dropped.png difference.png dark.png narrow.png replicas.png hostile.png large.png objects.png objects-dark.png parting.png open.json frames.json; do
     [[ -s $kept/$name && $kept/$name -nt $BATS_FILE_TMPDIR/started ]] || { echo "no check has saved $name"; return 1; }
   done
 }

@@ -83,13 +83,13 @@ export const checks = {
 
   async filters({ open, settled }) {
     const page = await openRun(open, 'none');
-    const all = await marks(page), listed = await page.textContent('.panel h3');
+    const all = await marks(page), listed = await page.textContent('#events-title');
     await page.selectOption('#kind', 'Pod');
     await settled(page);
     const some = await marks(page);
     assert.ok(some > 0 && some < all, `${some} of ${all} marks`);
     assert.deepEqual((await lanes(page)).filter((l) => l.includes('Migration')), []);
-    assert.notEqual(await page.textContent('.panel h3'), listed);
+    assert.notEqual(await page.textContent('#events-title'), listed);
     await page.selectOption('#kind', '');
     await page.fill('#object', 'virt-launcher');
     await settled(page);
@@ -289,7 +289,7 @@ export const checks = {
 
   async 'ten-thousand-events'({ open, settled, shot }) {
     const page = await open('large');
-    const events = await page.evaluate(() => Number(/of (\d+)/.exec(document.querySelector('.panel h3').textContent)[1]));
+    const events = await page.evaluate(() => Number(/of (\d+)/.exec(document.querySelector('#events-title').textContent)[1]));
     assert.ok(events >= 10000, `${events} events`);
     const elements = () => page.evaluate(() => document.querySelectorAll('.chart svg *').length);
     const rows = await page.locator('.row').count();

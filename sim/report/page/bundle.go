@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
@@ -34,12 +35,16 @@ type row struct{ list, text string }
 type member struct {
 	run    int
 	record *record.Record
+	// objects may be nil.
+	objects *overview.PageObjects
 }
 
 // bundled is one encoded run. It stores the row numbers of each list as ranges.
 type bundled struct {
 	End   float64          `json:"end"`
 	Lists map[string][]int `json:"lists"`
+	// Objects is nil for a run whose objects are known only from its steps.
+	Objects *bundledObjects `json:"objects,omitempty"`
 }
 
 func newBundle() *bundle {
@@ -55,7 +60,7 @@ func newBundle() *bundle {
 func (b *bundle) sortBlobs() map[string]int {
 	at := map[string]int{}
 	for _, m := range b.records {
-		for _, blob := range m.record.Blobs {
+		for _, blob := range slices.Concat(m.record.Blobs, blobsOf(m.objects)) {
 			at[string(blob)] = 0
 		}
 	}
@@ -83,7 +88,8 @@ func (b *bundle) sortLanes() {
 }
 
 // add encodes a run into the bundle. It does not modify the record.
-func (b *bundle) add(run int, r *record.Record, at map[string]int) error {
+func (b *bundle) add(m member, at map[string]int) error {
+	r := m.record
 	lanes, blobs := make([]int, len(r.Lanes)), make([]int, len(r.Blobs))
 	for i, l := range r.Lanes {
 		lanes[i] = b.lanes[l]
@@ -91,8 +97,8 @@ func (b *bundle) add(run int, r *record.Record, at map[string]int) error {
 	for i, blob := range r.Blobs {
 		blobs[i] = at[string(blob)]
 	}
-	out := &bundled{End: r.End, Lists: map[string][]int{}}
-	b.Runs[run] = out
+	out := &bundled{End: r.End, Lists: map[string][]int{}, Objects: bundleObjects(m.objects, at)}
+	b.Runs[m.run] = out
 	for field, list := range reflect.ValueOf(*r.Renumbered(lanes, blobs)).Fields() {
 		if list.Kind() != reflect.Slice || list.IsNil() {
 			continue
@@ -143,7 +149,7 @@ func (b *bundle) pack() (string, error) {
 	b.sortLanes()
 	at := b.sortBlobs()
 	for _, m := range b.records {
-		if err := b.add(m.run, m.record, at); err != nil {
+		if err := b.add(m, at); err != nil {
 			return "", err
 		}
 	}
@@ -172,7 +178,7 @@ func (b *bundling) add(i int, r Run) int {
 		b.at[key] = at
 		b.all = append(b.all, newBundle())
 	}
-	b.all[at].records = append(b.all[at].records, member{i, r.Record})
+	b.all[at].records = append(b.all[at].records, member{i, r.Record, overview.ObjectsOf(r.Evidence)})
 	return at
 }
 

@@ -25,7 +25,7 @@ import (
 type Run struct {
 	report.Result
 	Record *record.Record
-	// Evidence explains a failing run on the page of a search. It may be nil.
+	// Evidence explains a failing run on the page of a search, and completes the objects of the timeline. It may be nil.
 	Evidence *overview.PageEvidence
 }
 
@@ -121,7 +121,7 @@ func (v view) ShowsTests() bool { return len(v.Runs) > 0 && v.Runs[0].IsTest }
 var assets embed.FS
 
 // scripts are the page's JavaScript files, in dependency order.
-var scripts = []string{"dom", "time", "data", "yaml", "diff", "scale", "filter", "paint", "chart", "view", "details", "list", "compare", "url", "preview", "source", "search", "main"}
+var scripts = []string{"dom", "time", "data", "yaml", "diff", "scale", "filter", "paint", "chart", "view", "details", "revisions", "objects", "list", "compare", "url", "preview", "source", "search", "main"}
 
 var script = sync.OnceValue(func() template.JS {
 	var b strings.Builder
@@ -133,7 +133,9 @@ var script = sync.OnceValue(func() template.JS {
 	return template.JS(b.String())
 })
 
-var style = sync.OnceValue(func() template.CSS { return template.CSS(slices.Concat(asset("page.css"), asset("search.css"))) })
+var style = sync.OnceValue(func() template.CSS {
+	return template.CSS(slices.Concat(asset("page.css"), asset("objects.css"), asset("search.css")))
+})
 
 var layout = sync.OnceValue(func() *template.Template {
 	// Like the JavaScript function of the same name, visible escapes invisible characters, so that

@@ -140,7 +140,7 @@ func TestPageIsDeterministic(t *testing.T) {
 
 func TestBundleStoresSharedRowsOnce(t *testing.T) {
 	b := newBundle()
-	b.records = []member{{0, aRecord("x")}, {1, aRecord("x")}}
+	b.records = []member{{run: 0, record: aRecord("x")}, {run: 1, record: aRecord("x")}}
 	if _, err := b.pack(); err != nil {
 		t.Fatal(err)
 	}

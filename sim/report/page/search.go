@@ -31,7 +31,9 @@ type findingView struct {
 	// Timeline is the anchor of the finding's run, or "" if the page lacks its timeline.
 	Timeline template.URL
 	// Reference is the anchor of the same test's run without faults, or "".
-	Reference  template.URL
+	Reference template.URL
+	// Parting is nil unless the finding is a suite's and has a timeline.
+	Parting    *parting
 	Comparison *comparison
 	Sequence   *sequence
 }
@@ -65,6 +67,9 @@ func newSearchView(s *overview.PageSearch, runs []Run, entries []entry) (v *sear
 			view.addRun(runs[i], entries[i])
 			if next := i + 1; next < len(runs) && isReferenceOf(runs[next], runs[i]) && entries[next].Bundle >= 0 {
 				view.Reference = entries[next].Anchor
+				view.Parting = newParting(runs[i], runs[next])
+			} else if isOfSuite(runs[i]) && view.Timeline != "" {
+				view.Parting = &parting{}
 			}
 		}
 	}

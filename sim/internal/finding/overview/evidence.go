@@ -2,13 +2,15 @@ package overview
 
 import "github.com/vmreplay/vmreplay/sim/engine"
 
-// PageEvidence is what the page needs, besides the timeline, to explain a failing run.
+// PageEvidence is what the page needs, besides the timeline, to explain a run.
 type PageEvidence struct {
 	// Operators are the processes under test.
 	Operators []string
 	// FromSource reports that one of them is built from a source tree, and so can run under a debugger.
 	FromSource bool
 	Failures   []PageFailure
+
+	objects *PageObjects
 }
 
 // A PageFailure is a check that fails.

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -47,6 +48,7 @@ func (o *Reports) Run(r *run.Result, schedule ...engine.Fault) page.Run {
 	}
 	if o.Files.NeedsRecords() && len(r.Trace.Steps) > 0 {
 		out.Record, out.Evidence = recordOf(r, schedule), evidenceOf(r, len(schedule) > 0)
+		out.Evidence = revisions.OfTrace(r.Trace).AddTo(out.Evidence)
 	}
 	return out
 }

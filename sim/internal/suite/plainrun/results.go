@@ -107,7 +107,9 @@ func (t *ChosenTest) addRepetition(run *page.Run, r *suite.SuiteResult, withTime
 	}
 	run.Result = t.Result(v)
 	if withTimeline {
-		run.Record = v.Timeline()
+		recorded := v.PageRun()
+		run.Record = recorded.Record
+		run.Evidence = recorded.Evidence
 		run.Steps = len(v.Rows)
 	}
 }

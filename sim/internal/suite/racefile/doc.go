@@ -3,6 +3,6 @@
 // Each finding is a small YAML file that is the same on every machine. A search puts it into the user's cache, so that
 // commands accept its ID, and on request into the package's testdata.
 //
-// Replay runs the schedule of a race. Its View turns the run into the timeline, the record and the result that the writers
-// of sim/report render.
+// Replay runs the schedule of a race. Its View turns the run into the timeline, the objects, the record and the result
+// that the writers of sim/report render.
 package racefile

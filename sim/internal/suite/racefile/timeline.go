@@ -11,22 +11,26 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
-// trace returns the rows and notes as a trace, whose step i is v.Rows[i].
-func (v *View) trace() *engine.Trace {
+// trace returns some rows and all notes as a trace, whose step i is rows[i].
+func (v *View) trace(rows []*Row) *engine.Trace {
 	t := &engine.Trace{Hash: v.Run.Hash, End: v.Run.Elapsed}
-	for _, r := range v.Rows {
+	for _, r := range rows {
 		t.Steps = append(t.Steps, r.Step)
 	}
 	for _, n := range v.notes {
-		n.After, _ = slices.BinarySearchFunc(v.Rows, n, func(r *Row, n note) int { return cmp.Or(cmp.Compare(r.At, n.At), cmp.Compare(r.order, n.order)) })
+		n.After, _ = slices.BinarySearchFunc(rows, n, compareWithNote)
 		t.Notes = append(t.Notes, n.Note)
 	}
 	return t
 }
 
+func compareWithNote(r *Row, n note) int {
+	return cmp.Or(cmp.Compare(r.At, n.At), cmp.Compare(r.order, n.order))
+}
+
 // Print writes the timeline.
 func (v *View) Print(w io.Writer, o timeline.Options) error {
-	t, remarks := v.trace(), map[int][]string{}
+	t, remarks := v.trace(v.Rows), map[int][]string{}
 	for i, r := range v.Rows {
 		if o.Points {
 			t.Steps[i].Point = r.Name()

@@ -3,7 +3,6 @@ package racefile
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
 // ViewOfTest returns the view of one test and its subtests, in a run without faults.
@@ -22,6 +21,3 @@ func ViewOfTest(s *races.BuiltSuite, r *suite.SuiteResult, test *suite.TestRun) 
 	part.Elapsed = max(endOf(test, r), v.Rows[len(v.Rows)-1].At)
 	return v
 }
-
-// Timeline returns the steps and the verdict for a report.
-func (v *View) Timeline() *record.Record { return v.pageRun().Record }

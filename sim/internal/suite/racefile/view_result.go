@@ -5,15 +5,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
 const (
@@ -34,9 +31,8 @@ func Runs(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *
 
 // Runs returns the run with its timeline. If the schedule has faults, a run of the same tests without them follows.
 func (v *View) Runs(ctx context.Context, run races.CaseRunner) ([]page.Run, error) {
-	runs := []page.Run{v.pageRun()}
 	if len(v.race.Schedule.Faults()) == 0 {
-		return runs, nil
+		return []page.Run{v.PageRun()}, nil
 	}
 	plain := races.Race{ID: v.race.ID, Schedule: v.race.Schedule}
 	plain.Failure.DataRace = v.race.Failure.DataRace
@@ -49,9 +45,10 @@ func (v *View) Runs(ctx context.Context, run races.CaseRunner) ([]page.Run, erro
 	if err != nil {
 		return nil, err
 	}
-	reference := other.pageRun()
+	kept, keptOfOther := keptOfBoth(v.Rows, other.Rows, maxPageBytes)
+	reference := other.pageRun(keptOfOther)
 	reference.Variant, reference.Cause, reference.Replay, reference.Remark = referenceVariant, "", "", ""
-	return append(runs, reference), nil
+	return []page.Run{v.pageRun(kept), reference}, nil
 }
 
 // Result returns the verdict. Its Remark says how the run differs from the one that the search has found.
@@ -124,38 +121,4 @@ func packageFromHere(dir string) string {
 		return dir
 	}
 	return "./" + dir
-}
-
-func (v *View) pageRun() page.Run {
-	run := page.Run{Result: v.Result(), Record: v.record()}
-	for _, c := range run.Checks {
-		at := float64(c.At) / 1e3 // a record counts microseconds
-		run.Record.Checks = append(run.Record.Checks, record.Check{Name: c.Name, OK: c.OK, At: at, Message: c.Message, File: c.File, Line: c.Line})
-	}
-	if v.Test.Failure != nil {
-		run.Evidence = &overview.PageEvidence{Operators: []string{wire.ActorController, wire.StallProcess}, FromSource: true, Failures: []overview.PageFailure{{Check: checkName}}}
-	}
-	return run
-}
-
-func (v *View) record() *record.Record {
-	out := record.Of(record.Source{Trace: v.trace()})
-	out.Tester = wire.ActorTest
-	for i, r := range v.Rows {
-		s := &out.Steps[i]
-		s.Name, s.Fault, s.Remark = r.Name().String(), r.Fault(), r.remark()
-		if s.Local = r.isLocal(); s.Local {
-			s.Failed = r.isFailure()
-		}
-		if r.Side != 0 {
-			s.Race = fmt.Sprintf("operation %d of %d", r.Side, len(v.race.Sides))
-		}
-		if lane := (record.Lane{Process: s.Process, Sort: record.LaneRequests, Name: r.queue()}); lane.Name != "" {
-			if !slices.Contains(out.Lanes, lane) {
-				out.Lanes = append(out.Lanes, lane)
-			}
-			s.Lane = slices.Index(out.Lanes, lane)
-		}
-	}
-	return out
 }

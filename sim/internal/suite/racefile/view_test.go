@@ -94,7 +94,7 @@ func TestSpecTextsStayText(t *testing.T) {
 	if err := v.Print(&terminal, timeline.Options{}); err != nil || strings.Contains(terminal.String(), "\x1b") || strings.Count(terminal.String(), "<img") != 2 {
 		t.Errorf("want the name and the message without escapes, got %v:\n%q", err, &terminal)
 	}
-	if err := page.Write(&html, []page.Run{v.pageRun()}, page.Options{}); err != nil || strings.Contains(html.String(), "<img") || !strings.Contains(html.String(), "&lt;img") {
+	if err := page.Write(&html, []page.Run{v.PageRun()}, page.Options{}); err != nil || strings.Contains(html.String(), "<img") || !strings.Contains(html.String(), "&lt;img") {
 		t.Errorf("want the name as text on the page: %v", err)
 	}
 }

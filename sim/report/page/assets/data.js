@@ -18,7 +18,7 @@ async function load(index) {
   if (run.record || run.bundle < 0) return run;
   const bundle = await openBundle(run.bundle);
   const own = bundle.runs[run.index];
-  const record = { end: own.end, lanes: bundle.lanes, blobs: bundle.blobs, operators: run.operators || [] };
+  const record = { end: own.end, lanes: bundle.lanes, blobs: bundle.blobs, operators: run.operators || [], objects: own.objects || {} };
   for (const [name, pairs] of Object.entries(own.lists)) record[name] = rows(bundle.lists[name], pairs);
   run.record = prepare(record);
   return run;

@@ -1,7 +1,8 @@
 // Details is the panel that describes the selected event.
 class Details {
-  constructor(go) {
+  constructor(go, unmasked) {
     this.go = go; // selects another event
+    this.unmasked = unmasked; // is called when the masks have changed
     this.raw = false;
     this.body = el('div', { class: 'details', tabindex: 0, role: 'region', 'aria-label': 'Details of the selected event' });
     this.mask = el('button', { type: 'button', 'aria-pressed': 'false', id: 'unmask', title: 'managedFields, resourceVersion, uid, generation and time stamps', onclick: () => this.unmask() }, 'Show masked fields');
@@ -13,6 +14,7 @@ class Details {
     this.raw = !this.raw;
     this.mask.setAttribute('aria-pressed', String(this.raw));
     this.show(this.record, this.selected);
+    this.unmasked();
   }
 
   show(record, selected) {
@@ -66,9 +68,12 @@ class Details {
     return [el('h3', {}, title), this.diff(s.previous, s.state)];
   }
 
-  blob(i) {
+  blob(i) { return this.lines(this.record, i); }
+
+  // lines returns a blob of any record as YAML, with the masks that the user has chosen.
+  lines(record, i) {
     if (i < 0) return [];
-    const value = this.record.blobs[i];
+    const value = record.blobs[i];
     return yamlLines(this.raw ? value : masked(value, false));
   }
 
@@ -76,8 +81,7 @@ class Details {
     const a = this.blob(before), b = this.blob(after);
     const lines = before < 0 ? b.map((l) => ['+', l]) : after < 0 ? a.map((l) => ['-', l]) : shown(diffLines(a, b));
     if (lines.every(([mark]) => mark === ' ' || mark === '…')) return el('p', { class: 'soft' }, 'Only masked fields differ.');
-    const names = { '+': 'add', '-': 'del', '…': 'skip' };
-    return el('div', { class: 'diff mono', tabindex: 0, role: 'region', 'aria-label': 'Diff of the object' }, lines.map(([mark, line]) => el('div', { class: names[mark] }, `${mark} ${line}`)));
+    return el('div', { class: 'diff mono', tabindex: 0, role: 'region', 'aria-label': 'Diff of the object' }, diffRows(lines));
   }
 
   exchange(s, x) {

@@ -55,3 +55,7 @@ function shown(lines) {
   }
   return out;
 }
+
+const DIFF_CLASSES = { '+': 'add', '-': 'del', '…': 'skip' };
+
+function diffRows(lines) { return lines.map(([mark, line]) => el('div', { class: DIFF_CLASSES[mark] }, `${mark} ${line}`)); }

@@ -26,3 +26,6 @@ const byID = (id) => document.getElementById(id);
 function announce(text) { byID('live').textContent = visible(text); }
 
 function option(value, text, selected) { return el('option', { value, selected }, text); }
+
+// counted returns a number with its noun: "1 step", "2 steps".
+function counted(n, noun) { return `${n} ${noun}${n === 1 ? '' : 's'}`; }

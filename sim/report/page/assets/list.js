@@ -7,7 +7,7 @@ class List {
     this.items = [];
     this.inner = el('div', { role: 'presentation' });
     this.box = el('div', { class: 'list mono', role: 'listbox', tabindex: 0, id: 'events', 'aria-label': 'Events' }, this.inner);
-    this.title = el('h3', {}, 'Events');
+    this.title = el('h3', { id: 'events-title' }, 'Events');
     this.root = el('div', { class: 'panel' }, this.title, this.box);
     this.box.addEventListener('scroll', () => this.draw());
     this.box.addEventListener('keydown', (e) => {

@@ -3,7 +3,8 @@ class Viewer {
   constructor() {
     this.root = byID('viewer');
     this.state = { mode: 'compact', process: '', kind: '', object: '', logs: true, arrows: false };
-    this.details = new Details((s) => this.select(s));
+    this.details = new Details((s) => this.select(s), () => this.unmasked());
+    this.objects = new ObjectsPanel((s) => this.select(s), this.details);
     this.list = new List((s) => this.select(s));
   }
 
@@ -20,6 +21,7 @@ class Viewer {
     this.named = location.hash;
     Object.assign(this.state, filter);
     this.details.show(null, null);
+    this.objects.reset();
     this.draw();
     if (moment && run.record) this.select(atMoment(run.record, moment), this.charts[0]);
     for (const cell of document.querySelectorAll('.cell')) cell.classList.toggle('open', cell.getAttribute('href') === `#${run.anchor}`);
@@ -53,6 +55,7 @@ class Viewer {
     const parts = [
       this.lost ? el('p', { class: 'warn', id: 'lost' }, `This report has no run named ${this.lost}: its scenario or variant was renamed or not run. Another run is shown instead.`) : null,
       this.title(run), run.description ? el('p', { id: 'about' }, run.description) : null, this.explanation(run),
+      leftOutNotice(run),
       (run.warnings || []).map((w) => el('p', { class: 'warn' }, `${w.file}:${w.line}: warning: ${w.message}`)),
     ].flat().filter(Boolean);
     if (!run.record || run.record.steps.length === 0) {
@@ -63,9 +66,9 @@ class Viewer {
     this.charts = this.second ? [this.chart(run), this.chart(this.second)] : [this.chart(run)];
     this.root.replaceChildren(...[
       ...parts, this.controls(run),
-      this.second ? parting(run, this.second, this.part) : null,
+      this.second ? parting(run, this.second, this.part, this.details) : null,
       el('div', { class: `view${this.second ? ' two' : ''}` },
-        el('div', { class: 'stage' }, el('div', { class: `charts${this.second ? ' two' : ''}` }, this.charts.map((c) => c.root)), legend(), this.list.root),
+        el('div', { class: 'stage' }, el('div', { class: `charts${this.second ? ' two' : ''}` }, this.charts.map((c) => c.root)), legend(), this.objects.root, this.list.root),
         el('div', { class: 'side' }, this.details.root, this.checks(run.record))),
     ].filter(Boolean));
     this.refresh();
@@ -161,24 +164,37 @@ class Viewer {
     const chart = this.active || this.charts[0];
     const c = this.charts.includes(chart) ? chart : this.charts[0];
     this.list.fill(c.record, makeFilter(this.state), this.part < 0 ? undefined : this.part);
+    this.showObjects(c);
     c.draw();
+  }
+
+  showObjects(chart) {
+    const own = chart === this.active ? this.selected : null;
+    this.objects.show(chart.record, own, this.state, this.second ? chart.run.variant : '');
+  }
+
+  // unmasked redraws what shows objects, apart from the details.
+  unmasked() {
+    if (this.second) byID('parting').replaceWith(parting(this.run, this.second, this.part, this.details));
+    this.objects.draw();
   }
 
   // select highlights an event in its chart, the list and the details panel.
   select(s, chart) {
     const c = chart || (this.charts.includes(this.active) ? this.active : this.charts[0]);
-    if (c !== this.active) { this.active = c; this.list.selected = null; this.refresh(); }
+    if (c !== this.active) { this.active = c; this.selected = this.list.selected = null; this.refresh(); }
     this.selected = s;
     this.charts.forEach((x) => x.select(x === c ? s : null));
     this.list.select(s);
     this.details.show(c.record, s);
+    this.showObjects(c);
     this.scheduleURLUpdate();
     const name = s.sort === 'step' ? pointName(c.record.steps[s.index]) : s.sort === 'note' ? noteLine(c.record.notes[s.index]) : c.record.attempts[s.index].k.name;
     announce(name);
   }
 
   step(by, chart) {
-    if (chart !== this.active) { this.active = chart; this.list.selected = null; this.refresh(); }
+    if (chart !== this.active) { this.active = chart; this.selected = this.list.selected = null; this.refresh(); }
     this.list.move(by);
   }
 
@@ -205,6 +221,18 @@ class Viewer {
   zoom(by) { this.charts[0].zoom(by); }
 
   fit() { if (this.second) align(this.charts, this.part); else this.charts[0].fit(); }
+}
+
+// leftOutNotice says what the page lacks of a long run.
+function leftOutNotice(run) {
+  const { leftOutSteps, leftOutNotes, leftOutObjects } = run.record?.objects || {};
+  const parts = [
+    leftOutSteps && `${counted(leftOutSteps, 'step')} in the middle of the run`,
+    leftOutNotes && counted(leftOutNotes, 'queue operation'),
+    leftOutObjects && `what is written to ${counted(leftOutObjects, 'object')} before or outside these steps`,
+  ].filter(Boolean);
+  if (!parts.length) return null;
+  return el('p', { class: 'warn', id: 'cut' }, `To limit its size, this page leaves out ${new Intl.ListFormat('en').format(parts)}. `, el('code', {}, 'vmreplay show'), ' prints all steps, and with ', el('code', {}, '--object'), ' any object.');
 }
 
 // legend explains the marks.

@@ -204,7 +204,7 @@ func TestTestLeavesTheUsersClusterAlone(t *testing.T) {
 
 func TestTestExplainsFailures(t *testing.T) {
 	report := filepath.Join(t.TempDir(), "report")
-	_, notes := prebuilt(t, suiteFixture, troubles, "-test.skip=Endings|Cluster|Certificate|Leftover|Job|Container|Mistake").with("REPORT_FILE="+report).expect(exitFailed,
+	_, notes := prebuilt(t, suiteFixture, troubles, "-test.skip=Endings|Cluster|Certificate|Leftover|Job|Container|Mistake|Rotation|LargeRevisions").with("REPORT_FILE="+report).expect(exitFailed,
 		`1 passed, 3 failed`, `sensitive to timing: TestDoesNotWait passes if the requests of the test take longer$`, `TestFailsOnlyAtFirst passes when the run is repeated`,
 		`may come from vmreplay: .*--enable-admission-plugins=AlwaysPullImages`, `wording of Kubernetes 1.37, not of 1.34, .* TestNeedsAnotherServer$`, `under realEnvtest`,
 		`"configmap" reconciles default/one in a loop.*`+troubleLine(t, "cluster_test.go", "loops here"))
