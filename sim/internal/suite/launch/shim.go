@@ -53,24 +53,6 @@ func (p *process) wrap(ctx context.Context, command []string) (int, error) {
 // withShim returns the path of a script that runs its arguments with the shim first on the PATH.
 func (p *process) withShim() string { return p.session.Path("with-shim") }
 
-// verbsWithoutTests are the go commands that can start no test, unlike go run, go tool and go generate.
-var verbsWithoutTests = strings.Fields("build clean doc env fix fmt get help install list mod version vet work")
-
-// IsOtherGoCommand reports whether a command is one such as go env. An editor sends those through vmreplay test as well.
-func IsOtherGoCommand(command []string) bool {
-	if len(command) < 2 || command[0] != "go" {
-		return false
-	}
-	verb := command[1]
-	switch {
-	case verb == "-C" && len(command) > 3:
-		verb = command[3]
-	case strings.HasPrefix(verb, "-C=") && len(command) > 2:
-		verb = command[2]
-	}
-	return slices.Contains(verbsWithoutTests, verb)
-}
-
 // Go stands in for the go command under the user's command, and returns the exit code.
 func Go(ctx context.Context, args, env []string, streams console.Streams) (int, error) {
 	s, ctx, err := session.Join(ctx)

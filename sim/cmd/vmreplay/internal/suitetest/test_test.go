@@ -102,7 +102,8 @@ func TestTestUnderOtherCommands(t *testing.T) {
 	vmreplayTest(t, suiteFixture, "--", "sh", "-c", "go test "+troubles+" -run Certificate | cat; go test "+troubles+" -run Goroutine").
 		expect(exitFailed, `1 passed, 1 failed`, `although the command ended with exit code 0`)
 	again := "go test " + troubles + " -run AtFirst" // as gotestsum --rerun-fails does
-	vmreplayTest(t, suiteFixture, "--", "sh", "-c", again+" || "+again).with("REPORT_FILE="+filepath.Join(t.TempDir(), "report")).expect(exitOK, `1 passed, 1 failed`)
+	vmreplayTest(t, suiteFixture, "--", "sh", "-c", again+" || "+again).with("REPORT_FILE="+filepath.Join(t.TempDir(), "report")).
+		expect(exitOK, `1 passed, 0 failed.* 1 test passed only in a rerun`)
 
 	// The go command changes the PATH of the programs that it starts. ginkgo leaves its binary in the package for a while.
 	dir := t.TempDir()

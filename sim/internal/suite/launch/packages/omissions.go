@@ -38,7 +38,7 @@ type TaggedFile struct {
 	Tags string
 }
 
-// Omissions looks at the source of the main modules. all and s describe the packages of the command.
+// FindOmissions looks at the source of the main modules. all and s describe the packages of the command.
 func (p PackageLister) FindOmissions(ctx context.Context, g goargs.GoTestArgs, all []GoListEntry, s PackageSelection) (o Omissions) {
 	if g.RunsNoTest() { // such a command runs no test, so it cannot cover what another leaves out
 		return o

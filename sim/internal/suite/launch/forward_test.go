@@ -7,7 +7,7 @@ import (
 
 func TestOnlyGoCommandsThatStartNoTestAreForwarded(t *testing.T) {
 	for command, want := range map[string]bool{
-		"go env GOFLAGS": true, "go -C a list ./...": true, "go -C=a version": true,
+		"go env GOFLAGS": true, "go -C a list ./...": true, "go -C=a version": true, "go tool cover -func c.out": true,
 		"go test ./...": false, "go tool task test": false, "go run ./hack/test": false, "go generate": false, "go -C env test": false,
 		"go": false, "make env": false,
 	} {
