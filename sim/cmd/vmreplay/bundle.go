@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 )
 
 const bundleHelp = `bundle builds the operator and writes it to one file, with its companions, its last release
@@ -27,7 +28,7 @@ func (a *app) bundleCommand() *cobra.Command {
   GOOS=linux GOARCH=arm64 vmreplay bundle ~/widget-operator --out widgets.bundle`,
 	}
 	takesOperator(c, o, &o.Dir, func() error {
-		if err := refuseRaces("the folder of an operator", o.Dir); err != nil {
+		if _, err := saved.OperatorFolder.Resolve(o.Dir); err != nil {
 			return err
 		}
 		if os.Getenv("CGO_ENABLED") == "" {

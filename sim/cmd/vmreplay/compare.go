@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -48,6 +49,6 @@ hung or was nondeterministic.`,
 	a.allTreesFlags(c, &s, scenario.All)
 	a.verbosityFlags(c.Flags(), "print only the runs that differ", "")
 	completeSelection(c)
-	a.takesScenarios(c, nil, runScenarios)
+	a.takesScenarios(c, nil, runScenarios, saved.Scenarios)
 	return c
 }

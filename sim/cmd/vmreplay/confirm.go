@@ -13,12 +13,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -52,20 +52,21 @@ func (a *app) confirmCommand() *cobra.Command {
   vmreplay confirm --samples ~/widget-operator`,
 	}
 	var ofSamples []string
-	takesOperator(c, discovery, &argument, func() (err error) {
+	takesOperator(c, discovery, &argument, func() error {
 		if err := checkConfirmFlags(c, o, samples, ofSamples, argument); err != nil {
 			return err
 		}
-		var file *racefile.RaceFile
-		if !samples {
-			file, err = racefile.Find(argument)
-			if err != nil {
-				return err
-			}
+		rule := saved.AnyFinding
+		if samples {
+			rule = saved.OperatorFolder
+		}
+		arg, err := rule.Resolve(argument)
+		if err != nil {
+			return err
 		}
 		why := confirm.WhyNotOn(runtime.GOOS)
-		if why == "" && file != nil {
-			why = confirm.WhyNotRace(&file.Race)
+		if why == "" && arg.Kind == saved.SuiteFinding {
+			why = confirm.WhyNotRace(&arg.Race.Race)
 		}
 		if why != "" {
 			a.printIndented(string(confirm.Untried), []string{why})
@@ -81,8 +82,8 @@ func (a *app) confirmCommand() *cobra.Command {
 			discovery.Dir = argument
 			return a.confirmSamples(o, discovery, steps)
 		}
-		if file != nil {
-			return a.confirmRace(c, o, file, steps)
+		if arg.Kind == saved.SuiteFinding {
+			return a.confirmRace(c, o, arg, steps)
 		}
 		s.CodeSource.Deprecations, s.DefaultVariant = &a.deprecations, !c.Flags().Changed("variant")
 		s.Trees.Warnings, s.Trees.Progress, s.Trees.Isolation.Log = a.err, a.buildProgress(), &a.uses
@@ -143,19 +144,19 @@ func (a *app) confirmFinding(o *confirm.Options, s *scenario.Selection, argument
 	return a.printConfirmation(outcome)
 }
 
-func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, file *racefile.RaceFile, steps bool) error {
+func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, arg saved.Argument, steps bool) error {
 	for _, name := range []string{"settle", "trees", "tree", "variant"} {
 		if c.Flags().Changed(name) {
-			return fmt.Errorf("--%s does not apply to the finding of a suite: remove it", name)
+			return arg.RefuseFlag(name)
 		}
 	}
 	ctx := context.Background() // a signal ends the process, as in confirmFinding
-	s, release, err := launch.Open(ctx, file, launch.Options{Streams: a.streams(), Env: os.Environ()})
+	s, release, err := launch.Open(ctx, arg.Race, launch.Options{Streams: a.streams(), Env: os.Environ()})
 	if err != nil {
 		return err
 	}
 	defer release()
-	outcome, err := confirm.Race(ctx, o, s, &file.Race)
+	outcome, err := confirm.Race(ctx, o, s, &arg.Race.Race)
 	if err != nil {
 		return err
 	}

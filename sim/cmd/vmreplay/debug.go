@@ -34,7 +34,7 @@ same hash as without a debugger; if not, debug says so and exits with code 3.`,
 		Args:              exactlyOne(aFinding),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(_ *cobra.Command, args []string) error {
-			paths, err := a.resolveFindings(&o.Selection, args)
+			paths, err := a.scenarioFiles(&o.Selection, args)
 			if err != nil {
 				return err
 			}
@@ -52,16 +52,18 @@ same hash as without a debugger; if not, debug says so and exits with code 3.`,
 	c.Flags().StringVar(&o.At, "at", "", "stop right after this step instead: its number or its decision point (see: vmreplay show --steps --points)")
 	c.Flags().StringVar(&o.Listen, "listen", "", "serve VS Code or GoLand on this loopback address, such as 127.0.0.1:2345, instead of starting Delve's prompt")
 	completeSelection(c)
-	forSuites := []string{"at", "listen"}
-	a.takesRace(c, &o.Selection, forSuites, func(f namedRace) error {
-		return a.debugSuite(func(ctx context.Context) (*debug.Replay, error) {
-			return debug.PrepareRace(ctx, o, f.RaceFile, f.build)
-		})
-	})
-	a.takesTrace(c, &o.Selection, forSuites, func(test *plainrun.ChosenTest, build launch.Options) error {
-		return a.debugSuite(func(ctx context.Context) (*debug.Replay, error) {
-			return debug.PrepareTest(ctx, o, test, build)
-		})
+	a.takesSaved(c, &o.Selection, suiteCommand{
+		flags: []string{"at", "listen"},
+		race: func(f namedRace) error {
+			return a.debugSuite(func(ctx context.Context) (*debug.Replay, error) {
+				return debug.PrepareRace(ctx, o, f.RaceFile, f.build)
+			})
+		},
+		test: func(test *plainrun.ChosenTest, build launch.Options) error {
+			return a.debugSuite(func(ctx context.Context) (*debug.Replay, error) {
+				return debug.PrepareTest(ctx, o, test, build)
+			})
+		},
 	})
 	return c
 }

@@ -45,8 +45,9 @@ behind. It searches the changed code for bugs, and reports those that are new or
 A scenario of the project that fails here always fails the command. With --scenarios, diff runs
 nothing else.
 
---prove checks a fix. It runs only the scenarios that it names, and passes only if each is
-red on the base, because a check saw the bug, and green here. See docs/guides/diff.md.
+--prove checks a fix. It runs only the scenarios or findings that it names, and passes only if
+each is red on the base, because a check saw the bug, and green here, also with longer delays.
+See docs/guides/diff.md.
 
 Exit codes: 0 no new finding, 1 a failing scenario, a new or edited test that fails, a new
 finding, an upgrade hazard or no proof, 2 bad input or a revision that does not build, 3 no
@@ -93,7 +94,7 @@ func (a *app) diffCommand() *cobra.Command {
 	percentFlag(f, "min-changed-lines", "exit with 1 unless this `percent` of the changed lines ran", func(percent float64) { o.required.MinChangedLines = percent })
 	f.StringVar(&o.save, "save", "", "write each difference into this `folder`, as a scenario that is green here and red on the base; without a folder, use "+scenario.DefaultScenarios+" and keep the findings too")
 	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on both revisions, instead of the project's scenarios and the search; may be repeated")
-	f.StringArrayVar(&o.prove, "prove", nil, "the file, folder or name of a `scenario` that must be red on the base and green here; may be repeated")
+	f.StringArrayVar(&o.prove, "prove", nil, "the file, folder or name of a `scenario`, or the ID or file of a finding, that must be red on the base and green here; may be repeated")
 	f.StringSliceVar(&o.suites, "suites", nil, "the only `packages` whose tests run, without a budget, such as ./internal/...; or none (default: those near the change)")
 	f.IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)

@@ -35,6 +35,8 @@ func (a *app) prove(c *cobra.Command, o *diffOptions) error {
 	if err != nil {
 		return err
 	}
+	change.SuiteBuild = a.suiteBuild(&o.Search.Selection)
+	change.SuiteBuild.Stdout = change.SuiteBuild.Stderr // a program may read the proof
 	proof, err := change.Prove(ctx, o.prove)
 	if ctx.Err() != nil {
 		return a.interrupted("the fix is not proven")

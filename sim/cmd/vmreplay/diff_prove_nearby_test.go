@@ -29,9 +29,9 @@ func TestRenamingTheObjectOfASavedFaultIsNoFix(t *testing.T) {
 	expect(t, compare, exitFailed, "passes on neither revision", stillFails)
 	expect(t, run, exitFailed, stillFails)
 
-	const tried = "2 similar schedules did not show the bug, with delays of up to 1s"
+	const tried = "3 similar schedules did not show the bug, with delays of up to 1m0s"
 	r.replace("cmd/widgets.go", `o.mistake == "stale" || `, "")
-	expect(t, prove, exitOK, `"outcome": "proven"`, `"tried": 2`, tried)
+	expect(t, prove, exitOK, `"outcome": "proven"`, `"tried": 3`, tried)
 	expect(t, compare, exitOK, tried)
 	expect(t, run, exitOK, tried)
 
@@ -41,4 +41,30 @@ func TestRenamingTheObjectOfASavedFaultIsNoFix(t *testing.T) {
 	expect(t, strings.Fields("run vmreplay/found --trees vmreplay/trees.yaml"), exitOK, "1 warning")
 	r.replace(saved[0], "- point: ", "- optional: true\n    point: ")
 	expect(t, run, exitOK, "no similar one to try")
+}
+
+// The saved fault delays the event of a new ConfigMap for a few milliseconds.
+func TestASleepIsNoFixOfAScenario(t *testing.T) {
+	r := newPlainRepository(t, "stale")
+	t.Chdir(r.dir)
+	r.commitAll()
+	found := r.try("--budget 3 --scenario widget-created", exitFailed)
+	id := lineAfter(t, found, replayLabel+"vmreplay run ")
+	prove := []string{"diff", "HEAD", "--prove", id, "--format", "json"}
+	run := []string{"run", id}
+
+	const afterCreate = "!o.has(folder, part, w) {\n\t\t\treturn err\n\t\t}\n"
+	r.replace("cmd/widgets.go", afterCreate, afterCreate+"\t\ttime.Sleep(50 * time.Millisecond)\n")
+	const stillFails = "the saved schedule passes, but this similar one fails"
+	first := expect(t, prove, exitFailed, `"outcome": "red-nearby"`, stillFails, "comes 1s late")
+	if again := expect(t, prove, exitFailed); again != first {
+		t.Errorf("two proofs differ:\n%s\n%s", first, again)
+	}
+	expect(t, run, exitFailed, stillFails)
+	expect(t, []string{"test", "--replay", id}, exitBadInput, "found the finding of a scenario: pass it alone to vmreplay run")
+
+	const tried = "did not show the bug, with delays of up to 1m0s"
+	r.replace("cmd/widgets.go", `o.mistake == "stale" || `, "")
+	expect(t, prove, exitOK, `"outcome": "proven"`)
+	expect(t, run, exitOK, tried)
 }

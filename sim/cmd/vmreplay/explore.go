@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -82,7 +83,7 @@ func (a *app) exploreCommand() *cobra.Command {
 	a.sourceFlags(f, &s.Selection.CodeSource)
 	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
 	completeVariants(c)
-	a.takesScenarios(c, &s.Selection, runScenarios)
+	a.takesScenarios(c, &s.Selection, runScenarios, saved.Scenarios)
 	return c
 }
 

@@ -7,28 +7,19 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-// resolveFindings replaces the ID of a finding with its saved file, and completes s for its replay. It warns
-// if the finding's source has changed.
-func (a *app) resolveFindings(s *scenario.Selection, args []string) ([]string, error) {
-	if err := refuseRaces("a scenario or its finding", args...); err != nil {
-		return nil, err
-	}
-	if len(args) != 1 {
-		if i := slices.IndexFunc(args, scenario.NamesFinding); i >= 0 {
-			return nil, fmt.Errorf("%s: expected the ID of a finding alone, found %d arguments: replay one finding at a time", args[i], len(args))
-		}
-		return args, nil
-	}
-	path, record, err := scenario.ResolveFinding(s, args[0])
-	if warning := record.Warning(); warning != "" {
+// scenarioFiles is saved.ScenarioFiles, and prints its warning.
+func (a *app) scenarioFiles(s *scenario.Selection, args []string) ([]string, error) {
+	paths, warning, err := saved.ScenarioFiles(s, args)
+	if warning != "" {
 		fmt.Fprintln(a.err, "warning:", render.OnOneLine(warning))
 	}
-	return []string{path}, err
+	return paths, err
 }
 
 // printSavedFinding prints the finding that a saved scenario describes at its top.
@@ -42,7 +33,7 @@ func (a *app) printSavedFinding(path string) error {
 
 // planFindings is like Selection.Plan, but also accepts the ID of a finding.
 func (a *app) planFindings(s *scenario.Selection, args []string) (*scenario.Plan, error) {
-	paths, err := a.resolveFindings(s, args)
+	paths, err := a.scenarioFiles(s, args)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
@@ -97,12 +98,13 @@ func (a *app) treeFlags(c *cobra.Command, s *scenario.Selection) {
 	f.StringArrayVar(&t.As, "as", nil, "SET=VARIANT: also run a built-in controller's scenarios on the tree, and expect that variant's verdicts for this patch set; may be repeated")
 }
 
-// takesScenarios makes a command run the scenarios of scenariosOf. s is nil if a pack's scenarios do not apply.
-func (a *app) takesScenarios(c *cobra.Command, s *scenario.Selection, use scenarioUse) {
+// takesScenarios makes a command run the scenarios of scenariosOf. s is nil if a pack's scenarios do not apply. rule says
+// whether the command also takes the ID of a finding.
+func (a *app) takesScenarios(c *cobra.Command, s *scenario.Selection, use scenarioUse, rule saved.ArgumentRule) {
 	validate, run := c.Args, c.RunE
 	c.Args = cobra.ArbitraryArgs // validated below, once the defaults are filled in
 	c.RunE = func(c *cobra.Command, paths []string) error {
-		if err := refuseRaces("scenarios", paths...); err != nil {
+		if _, err := rule.ResolveAll(paths); err != nil {
 			return err
 		}
 		chosen, err := a.scenariosOf(c, s, paths, use)

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -44,7 +45,7 @@ func (a *app) listCommand() *cobra.Command {
 	a.filterFlags(c.Flags(), &s)
 	c.Flags().BoolVar(&variants, "variants", false, "list the variants of the controllers instead")
 	completeSelection(c)
-	a.takesScenarios(c, &s, loadWithFindings)
+	a.takesScenarios(c, &s, loadWithFindings, saved.Scenarios)
 	return c
 }
 

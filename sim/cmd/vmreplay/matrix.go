@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -50,7 +51,7 @@ fails without it.`,
 	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
 	completeSelection(c)
 	completeWords(c, "format", "table", "json")
-	a.takesScenarios(c, &s, runWithFindings)
+	a.takesScenarios(c, &s, runWithFindings, saved.ScenariosOrFinding)
 	return c
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -38,7 +39,8 @@ func (a *app) runCommand() *cobra.Command {
 that do not go as the scenario expects, and which variant passes which scenario.
 
 An ID names a finding that try, explore or test has saved. It is replayed as the search ran
-it, and fails until the bug is fixed.
+it, and fails until the bug is fixed. If it passes, similar schedules with longer delays
+follow, so a sleep is no fix.
 
 A run fails if an expression names a field that the schema lacks, or compares different
 types. A check about an object that never existed or a list that was always empty gets a
@@ -78,8 +80,8 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
 	completeSelection(c)
 	completeWords(c, "format", "table", "json", "junit")
-	a.takesScenarios(c, &s, runWithFindings)
-	a.takesRace(c, &s, []string{"repeat", "strict", "jobs", "format", "report", "quiet", "verbose"}, func(f namedRace) error {
+	a.takesScenarios(c, &s, runWithFindings, saved.ScenariosOrFinding)
+	runRace := func(f namedRace) error {
 		write, err := checkFlags()
 		if err != nil {
 			return err
@@ -88,7 +90,8 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 			write = nil
 		}
 		return a.runRace(f, r, write)
-	})
+	}
+	a.takesSaved(c, &s, suiteCommand{flags: []string{"repeat", "strict", "jobs", "format", "report", "quiet", "verbose"}, race: runRace})
 	a.takesSearch(c, &s, r, &format) // last, because a search takes other arguments
 	return c
 }

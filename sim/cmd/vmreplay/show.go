@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
@@ -85,11 +86,11 @@ printed, it repeats that run, and prints the steps of the first failed test or o
 	}
 	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
 	completeSelection(c)
-	a.takesScenarios(c, &s, runScenarios)
-	forSuites := []string{"brief", "code", "points", "steps", "quiet"}
-	a.takesRace(c, &s, forSuites, func(f namedRace) error { return a.showRace(f, options()) })
-	a.takesTrace(c, &s, forSuites, func(test *plainrun.ChosenTest, build launch.Options) error {
-		return a.showTest(test, build, options())
+	a.takesScenarios(c, &s, runScenarios, saved.ScenariosOrFinding)
+	a.takesSaved(c, &s, suiteCommand{
+		flags: []string{"brief", "code", "points", "steps", "quiet"},
+		race:  func(f namedRace) error { return a.showRace(f, options()) },
+		test:  func(test *plainrun.ChosenTest, build launch.Options) error { return a.showTest(test, build, options()) },
 	})
 	return c
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
@@ -136,7 +137,7 @@ func (a *app) testInMode(ctx context.Context, o gotest.Options, s *suiteFlags) (
 	case s.searches():
 		out, err = gotest.Search(ctx, o, s.limits)
 	case s.replay != "":
-		out, err = gotest.Replay(ctx, o, s.replay)
+		out, err = replayFinding(ctx, o, s.replay)
 	default:
 		return a.runTests(ctx, o, &s.session.Reports)
 	}
@@ -144,6 +145,15 @@ func (a *app) testInMode(ctx context.Context, o gotest.Options, s *suiteFlags) (
 		return err
 	}
 	return a.publishSuites(&s.session, out, s.format, ctx.Err() != nil)
+}
+
+// replayFinding carries out --replay.
+func replayFinding(ctx context.Context, o gotest.Options, idOrFile string) (*summary.SearchSummary, error) {
+	arg, err := saved.OnlySuiteFinding.Resolve(idOrFile)
+	if err != nil {
+		return nil, err
+	}
+	return gotest.Replay(ctx, o, arg.Race)
 }
 
 // runTests makes a plain run, and writes its reports.

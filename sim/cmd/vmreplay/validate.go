@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
@@ -44,7 +45,7 @@ different types.`,
 	a.sourceFlags(c.Flags(), source)
 	treesFileFlag(c.Flags(), &source.Trees)
 	a.verbosityFlags(c.Flags(), "print only errors", "also name each scenario that is valid")
-	a.takesScenarios(c, &s, loadWithFindings)
+	a.takesScenarios(c, &s, loadWithFindings, saved.Scenarios)
 	return c
 }
 

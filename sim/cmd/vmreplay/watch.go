@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 )
 
@@ -48,7 +49,7 @@ until it is fixed. Ctrl-C stops it with exit code 0.`,
 	a.treeFlags(c, &w.Selection)
 	c.Flags().StringVar(&listen, "listen", "127.0.0.1:0", "the loopback address to serve the report on; port 0 picks a free port")
 	completeSelection(c)
-	a.takesScenarios(c, &w.Selection, runWithFindings)
+	a.takesScenarios(c, &w.Selection, runWithFindings, saved.Scenarios)
 	return c
 }
 

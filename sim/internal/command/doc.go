@@ -12,4 +12,5 @@
 //   - debug replays a scenario, or the finding of a suite, under Delve.
 //   - diff compares two revisions of an operator.
 //   - fake writes the first version of a file of fakes.
+//   - saved says what an ID, a trace or a file names, for every command that takes one.
 package command

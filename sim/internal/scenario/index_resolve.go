@@ -24,6 +24,15 @@ func isID(text string) bool { return idPattern.MatchString(text) }
 // NamesFinding reports whether the argument of a command is the ID of a finding, and not a path.
 func NamesFinding(arg string) bool { return isID(arg) && !userfile.Exists(arg) }
 
+// KnowsFinding reports whether the argument of a command is the ID of a finding that the index or the project has.
+func KnowsFinding(arg string) bool {
+	if !NamesFinding(arg) {
+		return false
+	}
+	path, _ := inProject(arg) // ResolveFinding reports a damaged project file
+	return path != "" || len(records(arg)) > 0
+}
+
 // ResolveFinding returns the file that the argument of a command means: a path, or the ID of a finding. For an ID, it
 // completes s with the variant and the source trees of the search, as far as the user has chosen none; in
 // another checkout of the same module, those trees are the user's. For the path of a finding of try, it adds the

@@ -22,6 +22,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -40,6 +41,8 @@ type WorkingChange struct {
 	Tree *project.Tree
 	// Suites and Env are as in specs.Options.
 	Suites, Env []string
+	// SuiteBuild is how Prove builds the package of a suite's finding.
+	SuiteBuild launch.Options
 
 	revisions
 }

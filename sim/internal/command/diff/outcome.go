@@ -25,7 +25,7 @@ const (
 	noVerdict    outcome = "no-verdict"
 	untraced     outcome = "untraced"
 
-	// With these outcomes, the working tree passes the scenario without one of its faults.
+	// With these outcomes, the working tree passes the scenario as it is written.
 	redNearby        outcome = "red-nearby"
 	notExercisedHere outcome = "not-exercised-here"
 )
@@ -42,7 +42,7 @@ var explanations = map[outcome]string{
 	notRun:    "not run. Give the scenario a controller of type tree that runs this operator; if init has recorded it, pass no arguments after --",
 	noVerdict: "a run hung or was nondeterministic. Correct the cause below",
 	untraced:  "a check could not be evaluated, because " + capability.MissingSet{capability.QueueTracing}.Explain(),
-	redNearby: "red on the base, and red here with a similar schedule. The change only avoids the saved fault, so complete the fix",
+	redNearby: "red on the base, and red here with a similar schedule. The change only avoids or outlasts the saved fault, so complete the fix",
 	notExercisedHere: "red on the base, but a fault had no effect here, and there is no similar schedule. " +
 		"If the fix removes that request or event, add optional: true to the fault",
 }

@@ -1,13 +1,16 @@
 package diff
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -29,9 +32,11 @@ type Proof struct {
 	baseName string
 	gaps     []string
 	warnings int
+	// suiteFindings counts those among the Scenarios that are findings of suites.
+	suiteFindings int
 }
 
-// A ScenarioPair is one scenario on both revisions.
+// A ScenarioPair is one scenario on both revisions. For the finding of a suite, Scenario is its ID.
 type ScenarioPair struct {
 	Scenario string  `json:"scenario"`
 	Path     string  `json:"path"`
@@ -43,7 +48,7 @@ type ScenarioPair struct {
 	Here    []FailedScenario `json:"here"`
 	Remarks []string         `json:"remarks,omitempty"`
 	Replay  string           `json:"replay,omitempty"`
-	// Nearby counts the similar schedules that ran on the working tree because a fault had no effect there.
+	// Nearby counts the similar schedules that ran on the working tree.
 	Nearby *nearby.Attempts `json:"nearby,omitempty"`
 }
 
@@ -53,27 +58,74 @@ type FailedScenario struct {
 	Message string `json:"message"`
 }
 
-// Prove runs the scenarios that args name on both revisions. It searches only near a fault that no longer applies.
+// Prove runs what args name on both revisions: scenarios, and the findings of scenarios and suites. Similar schedules follow
+// each one that passes.
 func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error) {
 	if len(args) == 0 || slices.Contains(args, "") {
-		return nil, errors.New("--prove: expected the file, folder or name of a scenario, found an empty argument: check the variable that should hold it")
+		return nil, errors.New("--prove: expected a scenario or a finding, found an empty argument: check the variable that should hold it")
+	}
+	scenarios, suiteFindings, err := sortArguments(args)
+	if err != nil {
+		return nil, err
 	}
 	if c.Repository.IsCheckedOut(ctx, c.Base) {
 		return nil, fmt.Errorf("--prove: expected a base without the fix, found that the working tree is %s: name the commit before the fix, such as HEAD~1", c.Base)
 	}
 	defer c.Close()
-	if err := c.openQuietly(ctx); err != nil {
+	open := c.openQuietly
+	if len(scenarios) == 0 { // a suite needs no operator
+		open = c.copyBase
+	}
+	if err := open(ctx); err != nil {
 		return nil, err
 	}
+	proof := &Proof{Base: c.Base.Commit, baseName: c.Base.String(), gaps: c.files.Gaps(), Record: verdict.NewRecord()}
+	if len(scenarios) > 0 {
+		if err := c.proveScenarios(ctx, proof, scenarios); err != nil {
+			return nil, err
+		}
+	}
+	for _, arg := range suiteFindings {
+		if err := c.proveSuiteFinding(ctx, proof, arg); err != nil {
+			return nil, err
+		}
+	}
+	proof.Proven = proof.Record.Passed()
+	return proof, nil
+}
+
+// sortArguments returns the files, folders and names of the scenarios among args, and the findings of suites.
+func sortArguments(args []string) (scenarios []string, suiteFindings []saved.Argument, _ error) {
+	all, err := saved.AnyFinding.ResolveAll(args)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, arg := range all {
+		switch arg.Kind {
+		case saved.SuiteFinding:
+			suiteFindings = append(suiteFindings, arg)
+		case saved.ScenarioFinding: // the settings of its search are not used, because they describe only one revision
+			paths, _, err := saved.ScenarioFiles(new(scenario.Selection), []string{arg.Text})
+			if err != nil {
+				return nil, nil, err
+			}
+			scenarios = append(scenarios, paths...)
+		default:
+			scenarios = append(scenarios, arg.Text)
+		}
+	}
+	return scenarios, suiteFindings, nil
+}
+
+func (c *WorkingChange) proveScenarios(ctx context.Context, proof *Proof, args []string) error {
 	p, err := c.openPair(ctx, args)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	proof := &Proof{Base: c.Base.Commit, baseName: c.Base.String(), gaps: p.files.Gaps(), Record: verdict.NewRecord()}
 	for i := range p.head.cases {
 		after, err := p.head.run(i, c.Search.Seed)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		before, err := p.base.run(i, c.Search.Seed)
 		allowEitherSchema(before, after)
@@ -91,7 +143,7 @@ func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error
 			t.OnBase = p.failures(both.base.Run)
 		}
 		if ctx.Err() != nil {
-			return nil, ctx.Err()
+			return ctx.Err()
 		}
 		proof.add(t, c.Search.Reports.Replayed(both.head))
 	}
@@ -99,12 +151,11 @@ func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error
 		t := ScenarioPair{Scenario: nameOf(path), Path: path, Outcome: notRun, OnBase: []FailedScenario{}, Here: []FailedScenario{}}
 		proof.add(t, page.Run{Result: report.Result{Scenario: t.Scenario, Verdict: report.Fail}})
 	}
-	proof.Proven = proof.Record.Passed()
-	return proof, nil
+	return nil
 }
 
 func (p *Proof) add(t ScenarioPair, run page.Run) {
-	t.Message = explanations[t.Outcome]
+	t.Message = cmp.Or(t.Message, explanations[t.Outcome])
 	run.Path, run.Replay, run.Expected, run.Unexpected = t.Path, t.Replay, report.Pass, t.Message
 	item := replay.ItemOf(run.Result)
 	switch t.Outcome {

@@ -43,11 +43,24 @@ func (p *Proof) headline() string {
 	if p.Proven {
 		verdict = "the fix is proven"
 	}
-	text := fmt.Sprintf("%s: %d of %s saw the bug on the base and passed here", verdict, n, render.Plural(len(p.Scenarios), "scenario"))
+	text := fmt.Sprintf("%s: %d of %s saw the bug on the base and passed here", verdict, n, p.subjects())
 	if p.warnings > 0 {
 		text += "; " + render.Plural(p.warnings, "warning") + ", on which run --strict fails"
 	}
 	return text
+}
+
+// subjects counts what the proof has run.
+func (p *Proof) subjects() string {
+	scenarios := render.Plural(len(p.Scenarios)-p.suiteFindings, "scenario")
+	findings := render.Plural(p.suiteFindings, "saved schedule")
+	switch p.suiteFindings {
+	case 0:
+		return scenarios
+	case len(p.Scenarios):
+		return findings
+	}
+	return scenarios + " and " + findings
 }
 
 func (p *Proof) sections() []render.Section {

@@ -13,25 +13,29 @@ type replays struct {
 	base, head nearby.ScenarioReplay
 }
 
-// searchNearby tries similar schedules on each revision that passes the scenario with the index i without one of its faults.
-// before and after are the runs as written, and before is nil if the base rejects the scenario.
+// searchNearby tries similar schedules on each revision that passes the scenario with the index i. before and after are the
+// runs as written, and before is nil if the base rejects the scenario.
 func (p *pair) searchNearby(i int, before, after *run.Result) replays {
 	var r replays
-	var bug []string
+	var bug *nearby.KnownBug
 	if before != nil {
 		r.base = p.base.searchNearby(i, before, nil)
-		bug = slices.DeleteFunc(r.base.Run.Failed(), cause.IsAboutScenario)
-	}
-	appliedOnBase := func(point string) bool { return !slices.Contains(r.base.Run.Unapplied, point) }
-	if len(bug) > 0 && !slices.ContainsFunc(after.Unapplied, appliedOnBase) { // the bug needs none of the missing faults
-		r.head = nearby.ScenarioReplay{Run: after}
-		return r
+		bug = bugIn(r.base.Run)
 	}
 	r.head = p.head.searchNearby(i, after, bug)
 	return r
 }
 
-func (s *side) searchNearby(i int, asWritten *run.Result, bug []string) nearby.ScenarioReplay {
+// bugIn returns nil if no check of a run objects to the operator.
+func bugIn(r *run.Result) *nearby.KnownBug {
+	checks := slices.DeleteFunc(r.Failed(), cause.IsAboutScenario)
+	if len(checks) == 0 {
+		return nil
+	}
+	return &nearby.KnownBug{Checks: checks, Unapplied: r.Unapplied}
+}
+
+func (s *side) searchNearby(i int, asWritten *run.Result, bug *nearby.KnownBug) nearby.ScenarioReplay {
 	return nearby.Search(asWritten, bug, func(sc *run.Story) *run.Result { return s.judge(i, sc, asWritten.Seed) })
 }
 
@@ -41,10 +45,10 @@ func (r replays) outcome() outcome {
 		return unfit
 	}
 	found := judge(r.base.Run, r.head.Run)
-	switch {
-	case found == redOnBoth && r.head.FailsNearby():
+	switch here := r.head.Status(); {
+	case found == redOnBoth && here == nearby.FailsNearby:
 		return redNearby
-	case found == proven && r.head.UntestedFault() != nil:
+	case found == proven && here == nearby.Untested:
 		return notExercisedHere
 	}
 	return found

@@ -25,12 +25,19 @@ type revisions struct {
 	closers  []func()
 }
 
-// open copies the base, and discovers the operator in both revisions unless the user has described the tree.
-func (c *WorkingChange) open(ctx context.Context, o *pipeline.Options) (err error) {
+func (c *WorkingChange) copyBase(ctx context.Context) (err error) {
 	if c.files, err = c.Repository.Copy(ctx, c.Base); err != nil {
 		return err
 	}
 	c.closers = append(c.closers, c.files.Remove)
+	return nil
+}
+
+// open copies the base, and discovers the operator in both revisions unless the user has described the tree.
+func (c *WorkingChange) open(ctx context.Context, o *pipeline.Options) error {
+	if err := c.copyBase(ctx); err != nil {
+		return err
+	}
 	if c.Tree != nil {
 		return nil
 	}

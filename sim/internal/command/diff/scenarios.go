@@ -37,7 +37,7 @@ type comparison struct {
 	// fixed, failing and passing name the scenarios that fail only on the base, on both, and on neither. unjudged names
 	// those that pass on the working tree, and say nothing about the base.
 	fixed, failing, passing, unjudged []string
-	// searched says, for each scenario with a fault that no longer applies, which similar schedules were tried.
+	// searched says, for each scenario that needed some, which similar schedules were tried.
 	searched []string
 	// warnings are about the checks and stubs that tested nothing on the working tree.
 	warnings []string
@@ -221,7 +221,7 @@ func (c *comparison) sections() (all []render.Section) {
 	add("fixed", ", with the checks that failed on the base", c.fixed)
 	add("failing", " on both revisions", c.failing)
 	add("passing", " here, without a verdict on the base", c.unjudged)
-	add("nearby", " with a fault that no longer applies", c.searched)
+	add("nearby", " with similar schedules", c.searched)
 	add(render.LabelNotRun, " of another program, or recorded with other arguments", c.leftOut)
 	if len(c.warnings) > 0 {
 		all = append(all, render.Section{Label: "untested", Text: "vmreplay run --strict fails on these warnings", Details: c.warnings, Listing: "text"})

@@ -4,38 +4,39 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// longDelay replaces the shorter delays of a saved finding. Shrinking has left the shortest delay that showed the bug, and
-// changed code may need more.
-const longDelay = time.Second
-
-// A candidate is a scenario's schedule in which some faults have other points.
+// A candidate is a scenario's schedule in which some faults have other points or longer delays.
 type candidate struct {
 	schedule []story.Fault
-	// moved holds the indexes of those faults, in the order in which they were moved.
-	moved []int
+	// changed holds the indexes of those faults, in the order in which they were changed.
+	changed []int
+	// isLonger reports that a fault has a longer delay than in the scenario.
+	isLonger bool
 	// distance is larger for a candidate that resembles the saved schedule less.
 	distance int
 }
 
-// next returns the candidates that move one more fault, given the run of c. Faults move one at a time, because the point of
-// the second may exist only after the first has had its effect, as a retry does.
-func (c candidate) next(r *run.Result) []candidate {
+// moved returns the candidates that move one more fault that has had no effect in r, the run of c. Faults move one at a time,
+// because the point of the second may exist only after the first has had its effect, as a retry does.
+func (c candidate) moved(r *run.Result, mayLengthen bool) []candidate {
 	for i, f := range c.schedule {
-		if slices.Contains(c.moved, i) || !slices.Contains(r.Unapplied, f.Point) {
+		if slices.Contains(c.changed, i) || !slices.Contains(r.Unapplied, f.Point) {
 			continue
 		}
 		var all []candidate
 		for rank, point := range similarPoints(f.Fault, r) {
-			f.Point = point.String()
-			all = append(all, c.with(i, f, rank))
-			if r.Story.Grace > 0 && f.Delay > 0 && f.Delay < longDelay {
-				longer := f
-				longer.Delay = longDelay
-				all = append(all, c.with(i, longer, rank+1))
+			there := c.at(i, point, rank)
+			all = append(all, there)
+			if !mayLengthen {
+				continue
+			}
+			for step, delay := range longerDelays(f.Delay, point) {
+				all = append(all, there.delayed(i, delay, step+1))
 			}
 		}
 		if len(all) > 0 {
@@ -45,23 +46,92 @@ func (c candidate) next(r *run.Result) []candidate {
 	return nil
 }
 
-// with returns a copy of c that has another fault at an index.
-func (c candidate) with(index int, f story.Fault, distance int) candidate {
-	schedule := slices.Clone(c.schedule)
-	schedule[index] = f
-	return candidate{schedule: schedule, moved: append(slices.Clone(c.moved), index), distance: c.distance + distance}
-}
-
-// appliesIn reports whether the fault that was moved last has had an effect in the candidate's run.
-func (c candidate) appliesIn(r *run.Result) bool {
-	last := c.schedule[c.moved[len(c.moved)-1]]
-	return !slices.Contains(r.Unapplied, last.Point)
-}
-
-func (c candidate) longestDelay() time.Duration {
-	var longest time.Duration
-	for _, i := range c.moved {
-		longest = max(longest, c.schedule[i].Delay)
+// lengthened returns the candidates with longer delays at the faults that have had an effect in r, the run of c. Each delay
+// grows alone, because the bug may need the others to end first, and then all grow together.
+func (c candidate) lengthened(r *run.Result) (all []candidate) {
+	var together []candidate
+	for i, f := range c.schedule {
+		step := stepOf(f, r)
+		if step == nil {
+			continue
+		}
+		for rank, delay := range longerDelays(f.Delay, step.Point) {
+			all = append(all, c.delayed(i, delay, rank))
+			if rank == len(together) {
+				together = append(together, c)
+			}
+			together[rank] = together[rank].delayed(i, delay, rank)
+		}
 	}
-	return longest
+	changesOne := func(other candidate) bool { return len(other.changed) == 1 }
+	return append(all, slices.DeleteFunc(together, changesOne)...)
+}
+
+// renumbered returns the candidates that move a fault which has had an effect in r, the run of c, to a repetition of its
+// request or event. A change that sends one more request gives the saved number to another one.
+func (c candidate) renumbered(r *run.Result) (all []candidate) {
+	for i, f := range c.schedule {
+		step := stepOf(f, r)
+		if step == nil {
+			continue
+		}
+		for rank, point := range repetitions(step.Point, r) {
+			there := c.at(i, point, rank+1)
+			if longer := longerDelays(f.Delay, point); len(longer) > 0 {
+				there = there.delayed(i, longer[0], 0)
+			}
+			all = append(all, there)
+		}
+	}
+	return all
+}
+
+// A replay tries the delays of a search from shortestDelay to usualLimit. It leaves out the longer ones, because correct
+// controllers wait only a few minutes for their cache, as those of Kubernetes do.
+const shortestDelay, usualLimit = time.Second, time.Minute
+
+// longerDelays returns the delays that replace a saved one, the shortest first. Shrinking has left the shortest delay that
+// showed the bug, and a sleep outlasts that one.
+func longerDelays(saved time.Duration, at engine.Point) (all []time.Duration) {
+	if saved == 0 {
+		return nil
+	}
+	for _, delay := range slices.Sorted(slices.Values(fault.Delays(at))) {
+		isLonger := delay > saved && delay >= shortestDelay
+		isNeeded := delay <= usualLimit || len(all) == 0
+		if isLonger && isNeeded {
+			all = append(all, delay)
+		}
+	}
+	return all
+}
+
+// at returns a copy of c that has the fault with an index at another point.
+func (c candidate) at(index int, point engine.Point, distance int) candidate {
+	c = c.changing(index, distance)
+	c.schedule[index].Point = point.String()
+	return c
+}
+
+// delayed returns a copy of c in which the fault with an index has a longer delay.
+func (c candidate) delayed(index int, delay time.Duration, distance int) candidate {
+	c = c.changing(index, distance)
+	c.schedule[index].Delay = delay
+	c.isLonger = true
+	return c
+}
+
+func (c candidate) changing(index, distance int) candidate {
+	c.schedule = slices.Clone(c.schedule)
+	if !slices.Contains(c.changed, index) {
+		c.changed = append(slices.Clone(c.changed), index)
+	}
+	c.distance += distance
+	return c
+}
+
+// appliesIn reports whether the fault that was changed last has had an effect in the candidate's run.
+func (c candidate) appliesIn(r *run.Result) bool {
+	last := c.schedule[c.changed[len(c.changed)-1]]
+	return !slices.Contains(r.Unapplied, last.Point)
 }

@@ -75,31 +75,30 @@ func TestFaultsMoveToSimilarPoints(t *testing.T) {
 	for name, c := range map[string]struct {
 		saved *run.Story
 		judge func(*run.Story) *run.Result
-		want  NearbyOutcome
+		want  ReplayStatus
 		says  string
 	}{
-		"another name":      {savedWith(oldUpdate), fails, Failed, "fails: op: update Pod web-new #1 comes 1ms late"},
-		"another verb":      {savedWith("op: patch Pod web-new #1"), fails, Failed, "update Pod web-new #1"},
-		"another number":    {savedWith("op: update Pod web-new #3"), fails, Failed, "web-new #1"},
-		"a longer delay":    {savedWith(oldUpdate), failsAfter("holds", 1, time.Second), Failed, "1s late"},
-		"a renamed retry":   {twice, failsAfter("holds", 2, 0), Failed, "web-new #2"},
-		"a fix that loops":  {savedWith(oldUpdate), failsAfter(check.HotLoop, 1, 0), Failed, "web-new #1"},
-		"a fix that hangs":  {savedWith(oldUpdate), hangs, NoVerdict, "no verdict: op: update Pod web-new #1"},
-		"a fix":             {savedWith(oldUpdate), fixed, Passed, "24 similar schedules did not show the bug"},
-		"the limit of runs": {twice, fixed, Passed, "32 similar schedules"},
-		"another bug":       {savedWith(oldUpdate), failsAfter("ready", 1, 0), Passed, "another check (ready)"},
-		"an unmet step":     {savedWith(oldUpdate), failsAfter(check.TimelineHappens, 1, 0), Passed, "22 similar schedules"},
-		"a removed request": {savedWith("op: get Pod web-new #1"), fails, NothingToTry, "no similar one"},
+		"another name":      {savedWith(oldUpdate), fails, FailsNearby, "fails: op: update Pod web-new #1 comes 1ms late"},
+		"another verb":      {savedWith("op: patch Pod web-new #1"), fails, FailsNearby, "update Pod web-new #1"},
+		"another number":    {savedWith("op: update Pod web-new #3"), fails, FailsNearby, "web-new #1"},
+		"a longer delay":    {savedWith(oldUpdate), failsAfter("holds", 1, time.Second), FailsNearby, "1s late"},
+		"a renamed retry":   {twice, failsAfter("holds", 2, 0), FailsNearby, "web-new #2"},
+		"a fix that loops":  {savedWith(oldUpdate), failsAfter(check.HotLoop, 1, 0), FailsNearby, "web-new #1"},
+		"a fix that hangs":  {savedWith(oldUpdate), hangs, Inconclusive, "no verdict: op: update Pod web-new #1"},
+		"a fix":             {savedWith(oldUpdate), fixed, Passes, "32 similar schedules did not show the bug, with delays of up to 30s"},
+		"another bug":       {savedWith(oldUpdate), failsAfter("ready", 1, 0), Passes, "another check (ready)"},
+		"an unmet step":     {savedWith(oldUpdate), failsAfter(check.TimelineHappens, 1, 0), Passes, "29 similar schedules"},
+		"a removed request": {savedWith("op: get Pod web-new #1"), fails, Untested, "no similar one"},
 	} {
 		asWritten := c.judge(c.saved)
 		got := Search(asWritten, nil, c.judge)
-		if got.Attempts.Conclusion() != c.want || !strings.Contains(got.Remarks()[0], c.says) {
-			t.Errorf("%s: want %s with %q, got %s with %q", name, c.want, c.says, got.Attempts.Conclusion(), got.Remarks())
+		if got.Status() != c.want || !strings.Contains(got.Remarks()[0], c.says) {
+			t.Errorf("%s: want %d with %q, got %d with %q", name, c.want, c.says, got.Status(), got.Remarks())
 		}
-		if passes := c.want == Passed || c.want == NothingToTry; passes != (got.Run == asWritten) {
+		if passes := c.want == Passes || c.want == Untested; passes != (got.Run == asWritten) {
 			t.Errorf("%s: the verdict comes from the wrong run", name)
 		}
-		if (got.UntestedFault() != nil) != (c.want == NothingToTry) {
+		if (got.UntestedFault() != nil) != (c.want == Untested) {
 			t.Errorf("%s: got the untested fault %v", name, got.UntestedFault())
 		}
 	}
@@ -126,7 +125,111 @@ func TestOnlyAKnownBugIsJudgedByTheAuthorsDeadlines(t *testing.T) {
 	if Search(judge(written), nil, judge).FailsNearby() {
 		t.Error("a moved fault fails the scenario by a deadline")
 	}
-	if !Search(judge(written), []string{"in-time"}, judge).FailsNearby() {
+	if !Search(judge(written), &KnownBug{Checks: []string{"in-time"}}, judge).FailsNearby() {
 		t.Error("the check that shows the bug is forgiven")
+	}
+}
+
+const appliedUpdate = "op: update Pod web-new #1"
+
+// writtenWith is like savedWith, for a scenario that its author has written.
+func writtenWith(points ...string) *run.Story {
+	sc := savedWith(points...)
+	sc.Metadata.Name = "written"
+	sc.Grace = 0
+	return sc
+}
+
+func TestASleepIsNoFix(t *testing.T) {
+	known := &KnownBug{Checks: []string{"holds"}}
+	sleeps := func(d time.Duration) func(*run.Story) *run.Result { return failsAfter("holds", 1, d) }
+	missesDeadline := scripted(func(r *run.Result, delays []time.Duration) {
+		r.Checks[0].OK = delays[0] < time.Second || r.Story.Grace > 0
+	})
+	builtIn := savedWith(appliedUpdate)
+	builtIn.Controllers[0].Type = "model"
+	for name, c := range map[string]struct {
+		story *run.Story
+		bug   *KnownBug
+		judge func(*run.Story) *run.Result
+		want  ReplayStatus
+		says  string
+	}{
+		"a short sleep":             {savedWith(appliedUpdate), nil, sleeps(50 * time.Millisecond), FailsNearby, "passes, but this similar one fails: op: update Pod web-new #1 comes 1s late"},
+		"a long sleep":              {savedWith(appliedUpdate), nil, sleeps(10 * time.Second), FailsNearby, "30s late"},
+		"a sleep and another name":  {savedWith(oldUpdate), nil, sleeps(10 * time.Second), FailsNearby, "30s late"},
+		"a bug that needs both":     {savedWith(appliedUpdate, "op: update Pod web-new #2"), nil, needsTwoLongDelays, FailsNearby, "#1 comes 1s late; op: update Pod web-new #2 comes 1s late"},
+		"a sleep on a known bug":    {writtenWith(appliedUpdate), known, sleeps(50 * time.Millisecond), FailsNearby, "1s late"},
+		"a needless missing fault":  {writtenWith(appliedUpdate, oldUpdate), &KnownBug{known.Checks, []string{oldUpdate}}, sleeps(time.Second), FailsNearby, "the saved schedule passes"},
+		"a fix":                     {savedWith(appliedUpdate), nil, sleeps(time.Hour), Passes, "2 similar schedules did not show the bug, with delays of up to 30s"},
+		"a deadline in the delay":   {writtenWith(appliedUpdate), known, missesDeadline, Passes, "2 similar schedules"},
+		"another check":             {savedWith(appliedUpdate), nil, failsOtherCheck, Passes, "another check (ready)"},
+		"no stand-in for a fault":   {savedWith(appliedUpdate, "op: get Pod web-new #1"), nil, sleeps(time.Hour), Untested, "no similar one"},
+		"the delay of an author":    {writtenWith(appliedUpdate), nil, sleeps(time.Second), Passes, ""},
+		"a built-in controller":     {builtIn, nil, sleeps(time.Second), Passes, ""},
+		"a finding without a fault": {savedWith(), nil, sleeps(0), Passes, ""},
+	} {
+		got := Search(c.judge(c.story), c.bug, c.judge)
+		remark := strings.Join(got.Remarks(), "")
+		if got.Status() != c.want || !strings.Contains(remark, c.says) || (remark == "") != (c.says == "") {
+			t.Errorf("%s: want %d with %q, got %d with %q", name, c.want, c.says, got.Status(), remark)
+		}
+		if again := Search(c.judge(c.story), c.bug, c.judge); !slices.Equal(again.Remarks(), got.Remarks()) {
+			t.Errorf("%s: two replays differ: %q and %q", name, got.Remarks(), again.Remarks())
+		}
+	}
+}
+
+var needsTwoLongDelays = scripted(func(r *run.Result, delays []time.Duration) {
+	r.Checks[0].OK = len(delays) < 2 || slices.Min(delays) < time.Second
+})
+
+var failsOtherCheck = scripted(func(r *run.Result, delays []time.Duration) {
+	r.Checks = append(r.Checks, check.Result{Name: "ready", OK: delays[0] < time.Second})
+})
+
+func TestASavedFaultMovesToARepetitionOfItsRequest(t *testing.T) {
+	second := engine.Point{Process: "op", Verb: "update", Kind: "Pod", Object: "web-new", N: 2}
+	judge := func(sc *run.Story) *run.Result {
+		r := failsAfter("holds", 1, time.Hour)(sc)
+		if sc.Schedule[0].Point == second.String() {
+			r.Unapplied = nil
+			r.Checks[0].OK = false
+		}
+		return r
+	}
+	if got := Search(judge(savedWith(appliedUpdate)), nil, judge); !got.FailsNearby() || got.Run.Story.Schedule[0].Point != second.String() {
+		t.Errorf("want a failure at %s, got %q", second, got.Remarks())
+	}
+}
+
+// The user scales up at 0s and down again later. The check expects the larger size within 5s.
+func TestAnEventThatOvertakesALongerDelayFailsNoCheck(t *testing.T) {
+	for name, c := range map[string]struct {
+		down    time.Duration
+		lasting bool
+		want    ReplayStatus
+	}{
+		"the event comes during the delay":   {20 * time.Second, false, Passes},
+		"the event comes just after it":      {33 * time.Second, false, Passes},
+		"the controller has had enough time": {time.Minute, false, FailsNearby},
+		"the check is about the end state":   {20 * time.Second, true, FailsNearby},
+	} {
+		sc := savedWith(appliedUpdate)
+		sc.Timeline = []story.Event{{Name: "up"}, {Name: "down"}}
+		demand := &check.Eventually{Within: 5 * time.Second, Lasting: c.lasting}
+		demand.Of.Event = "up"
+		sc.Expect = []check.Check{{Name: "holds", Demand: demand}}
+		judge := scripted(func(r *run.Result, delays []time.Duration) {
+			stepOf(r.Story.Schedule[0], r).At = delays[0]
+			r.Events = []run.DoneEvent{{Index: 0}, {Index: 1, Step: len(r.Trace.Steps)}}
+			r.Trace.Steps = append(r.Trace.Steps, engine.Step{At: c.down})
+			r.Checks[0].OK = delays[0] < 30*time.Second
+		})
+		got := Search(judge(sc), nil, judge)
+		warns := strings.Contains(got.Remarks()[0], "could not be judged by holds")
+		if got.Status() != c.want || warns != (c.want == Passes) {
+			t.Errorf("%s: want %d, got %d with %q", name, c.want, got.Status(), got.Remarks())
+		}
 	}
 }

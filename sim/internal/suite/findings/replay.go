@@ -2,9 +2,7 @@ package findings
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -13,7 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
@@ -21,42 +18,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
-
-// Replay replays a finding on its built suite, with the suite's own output. It first finishes an analysis that the search has
-// not. seed stands in for the seed of that search if the finding does not have it.
-func Replay(ctx context.Context, j *Judging, s *races.BuiltSuite, f *racefile.RaceFile, seed uint64, streams console.Streams) (*SearchOutcome, error) {
-	l := NewCollector(j, s)
-	l.SavesReplayed = j.Save
-	f, err := l.finish(ctx, f, seed, streams.Stderr)
-	if err != nil {
-		return nil, err
-	}
-	if f == nil {
-		return Conclude(ctx, j, []*SuiteCollector{l}), nil
-	}
-	s.Seed = f.Race.Schedule.Seed
-	l.kept = []*racefile.RaceFile{f}
-	r, err := j.replay(ctx, s, f)
-	if err != nil {
-		return nil, err
-	} else if r.Outcome == races.Absent {
-		return nil, errors.New(absence(s, f, r))
-	}
-	l.AddReplayed(s, f, r)
-	current := *f
-	current.Race = *r.Race
-	if r.Outcome == races.FailsNearby {
-		current.Race = *raceNow(r)
-		current.Start = s.Start
-	}
-	if err := runAloud(ctx, j.Runner, streams, s, current.Race.Schedule); err != nil {
-		return nil, err
-	}
-	if j.Save {
-		l.save(&current)
-	}
-	return Conclude(ctx, j, []*SuiteCollector{l}), nil
-}
 
 // ReplayAfterTests replays the saved findings of the suites that go test has run. It returns nil if there are none.
 func ReplayAfterTests(ctx context.Context, j *Judging, s *session.TestSession, left packages.Omissions) (*SearchOutcome, error) {
@@ -83,84 +44,40 @@ func ReplayAfterTests(ctx context.Context, j *Judging, s *session.TestSession, l
 	return Conclude(ctx, j, all), nil
 }
 
-// outputFlags are the switches of a test binary that only change what it prints.
-var outputFlags = strings.Fields("test.v ginkgo.v ginkgo.vv ginkgo.no-color")
-
-// runAloud runs a schedule to the end of the binary, because a suite prints a failure only after its test.
-func runAloud(ctx context.Context, run races.CaseRunner, streams console.Streams, s *races.BuiltSuite, schedule races.Schedule) error {
-	c := s.Case(schedule.Seed, schedule.Plan())
-	c.Plan.Until = ""
-	c.Stdout = streams.Stdout
-	c.Stderr = streams.Stderr
-	for _, arg := range s.Args {
-		if slices.Contains(outputFlags, suite.FlagName(arg)) {
-			c.Args = append(suite.Args{arg}, c.Args...)
-		}
-	}
-	_, err := run(ctx, c)
-	return err
-}
-
 // replay finds out what has become of a finding. s has the finding's settings.
 func (j *Judging) replay(ctx context.Context, s *races.BuiltSuite, f *racefile.RaceFile) (races.Replayed, error) {
 	return races.Replay(ctx, s, &f.Race, races.Options{Run: j.Runner, Jobs: j.Jobs})
 }
 
-// Refresh is for the commands that show one run of a finding. It gives the finding the present names of its tests, and a
-// similar schedule that fails if the saved one does not. It prints what it has changed or tried.
-func Refresh(ctx context.Context, j Judging, s *races.BuiltSuite, f *racefile.RaceFile, w io.Writer) (races.Replayed, error) {
-	r, err := j.replay(ctx, s, f)
-	if err != nil {
-		return r, err
-	}
-	for _, renamed := range r.Renamed {
-		console.Say(w, describeRename(f, renamed)+updateHint(f))
-	}
-	if r.Outcome == races.Absent {
-		console.Say(w, absence(s, f, r))
-	}
-	if r.Tried > 0 || r.Untested() {
-		console.Say(w, f.Race.ID+": "+attempts(r))
-	}
-	f.Race = *r.Race
-	if r.Outcome == races.FailsNearby {
-		f.Race = *raceNow(r)
-	}
-	return r, nil
-}
-
+// AddReplayed enters what has become of a saved finding.
 func (l *SuiteCollector) AddReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) {
 	l.addKubernetes(s.Kubernetes)
 	for _, renamed := range r.Renamed {
 		l.note(NoteSaved, verdict.Passed, "%s", describeRename(f, renamed)+l.unlessSaving(updateHint(f)))
 	}
-	isDecided := r.Outcome == races.Fails || r.Outcome == races.Passes
+	isDecided := r.Outcome == nearby.Fails || r.Outcome == nearby.Passes
 	if f.Race.Advice != "" && isDecided {
 		l.noteReplayedAdvice(r)
 		return
 	}
-	switch id := f.Race.ID; r.Outcome {
-	case races.Inconclusive:
-		if r.Conclusion() == nearby.NoVerdict {
-			l.note(noteNoVerdict, verdict.Unfinished, "%s may still fail: %s, so look for a loop that never waits", id, attempts(r))
+	id := f.Race.ID
+	result := r.Outcome.Result(l.policyFor(id))
+	switch r.Outcome {
+	case nearby.Inconclusive:
+		if r.WithoutVerdict > 0 {
+			l.note(noteNoVerdict, result, "%s may still fail: %s, so look for a loop that never waits", id, attempts(r))
 			return
 		}
-		l.note(noteNoVerdict, verdict.Unfinished, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, ReplayCommand(id))
-	case races.Absent:
-		l.noteUntested(absence(s, f, r))
-	case races.FailsAnyway:
-		result := verdict.Failed
-		if slices.Contains(l.acceptedIDs(), id) {
-			result = verdict.Passed
-		}
+		l.note(noteNoVerdict, result, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, ReplayCommand(id))
+	case nearby.Absent:
+		l.note(NoteUntested, result, "%s", absence(s, f, r))
+	case nearby.Untested:
+		l.note(NoteUntested, result, "%s has tested nothing: %s; then delete %s", id, attempts(r), userfile.Relative(f.Path))
+	case nearby.FailsAnyway:
 		l.noteFailure(NoteBroken, result, races.Failed{Test: r.Race.Test, Failure: *r.Failure}, " in the replay of "+id+", even without its faults")
-	case races.Passes:
-		if r.Untested() {
-			l.noteUntested(fmt.Sprintf("%s has tested nothing: %s; then delete %s", id, attempts(r), userfile.Relative(f.Path)))
-			return
-		}
-		l.note(NoteSaved, verdict.Passed, "%s no longer fails: %s", id, attempts(r))
-	case races.Fails, races.FailsNearby:
+	case nearby.Passes:
+		l.note(NoteSaved, result, "%s no longer fails: %s", id, attempts(r))
+	case nearby.Fails, nearby.FailsNearby: // it is a finding again, to which --fail-on and --update-baseline apply too
 		race := raceNow(r)
 		found := Finding(s, race)
 		if f.IsSaved() {
@@ -169,7 +86,7 @@ func (l *SuiteCollector) AddReplayed(s *races.BuiltSuite, f *racefile.RaceFile, 
 		} else if !isFoundByID(f) {
 			found.Replay = ReplayCommand(userfile.Relative(f.Path))
 		}
-		if r.Outcome == races.FailsNearby {
+		if r.Outcome == nearby.FailsNearby {
 			found.Notes = append(found.Notes, r.Describe("race")+l.unlessSaving("; --replay with --save keeps it"))
 		}
 		if quoted := found.Account.Source; quoted != nil && f.HasCauseMoved() {
@@ -177,6 +94,10 @@ func (l *SuiteCollector) AddReplayed(s *races.BuiltSuite, f *racefile.RaceFile, 
 		}
 		l.add(found, failingRun{s, race})
 	}
+}
+
+func (l *SuiteCollector) policyFor(id string) nearby.ReplayPolicy {
+	return nearby.ReplayPolicy{Strict: l.Judging.Strict, Accepted: slices.Contains(l.acceptedIDs(), id)}
 }
 
 // isFoundByID reports whether the ID of a finding leads to its file, or to an equal one.
@@ -192,7 +113,7 @@ func isFoundByID(f *racefile.RaceFile) bool {
 func raceNow(r races.Replayed) *races.Race {
 	race := *r.Race
 	race.Schedule = r.Schedule
-	if r.Outcome == races.FailsNearby && len(r.Schedule.Faults()) > 0 {
+	if r.Outcome == nearby.FailsNearby && len(r.Schedule.Faults()) > 0 {
 		race.Trigger = cause.DescribeFaults(r.Schedule.Faults())
 	}
 	if !slices.EqualFunc(r.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
@@ -45,7 +46,7 @@ func ReplaySaved(ctx context.Context, all []*SuiteCollector) error {
 			case r == nil:
 				left++
 				planned.Set(replayItem(f), verdict.Passed, "")
-			case r.Outcome != races.Absent || len(later) == 0: // a build with other tags may have the test
+			case r.Outcome != nearby.Absent || len(later) == 0: // a build with other tags may have the test
 				replayed[f.Path] = true
 				planned.Set(replayItem(f), verdict.Passed, "") // the notes and findings have the result
 				l.AddReplayed(l.suiteFor(f), f, *r)
@@ -108,14 +109,6 @@ func (l *SuiteCollector) leavesOut(ctx context.Context, s *races.BuiltSuite, sch
 	return !isSkippedAnyway, err
 }
 
-func (l *SuiteCollector) noteUntested(text string) {
-	result := verdict.Passed
-	if l.Judging.Strict {
-		result = verdict.Failed
-	}
-	l.note(NoteUntested, result, "%s", text)
-}
-
 // NoteOutsideSuites enters the saved findings of the folders in which the session has built no suite into the first collector.
 func NoteOutsideSuites(s *session.TestSession, all []*SuiteCollector, left packages.Omissions) error {
 	for _, dir := range left.WithFindings {
@@ -135,7 +128,8 @@ func NoteOutsideSuites(s *session.TestSession, all []*SuiteCollector, left packa
 			reason = "could not be built for the replay: see above"
 		}
 		for _, f := range files {
-			all[0].noteUntested(fmt.Sprintf("%s was not replayed, because its package %s", userfile.Relative(f.Path), reason))
+			result := nearby.Absent.Result(all[0].policyFor(f.Race.ID))
+			all[0].note(NoteUntested, result, "%s was not replayed, because its package %s", userfile.Relative(f.Path), reason)
 		}
 	}
 	return nil

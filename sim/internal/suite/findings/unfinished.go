@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -79,10 +80,10 @@ func (l *SuiteCollector) replace(unfinished *racefile.RaceFile, race *races.Race
 	return f
 }
 
-// noteReplayedAdvice enters a replay of advice with the outcome races.Fails or races.Passes.
+// noteReplayedAdvice enters a replay of advice with the outcome nearby.Fails or nearby.Passes.
 func (l *SuiteCollector) noteReplayedAdvice(r races.Replayed) {
 	race := r.Race
-	if r.Outcome == races.Passes {
+	if r.Outcome == nearby.Passes {
 		l.note(NoteAdvice, verdict.Passed, "%s (%s) no longer shows in its schedule; one schedule proves little, so search again", race.ID, race.Advice)
 		return
 	}

@@ -124,9 +124,3 @@ func (v *View) Unapplied() []string { return v.race.Schedule.Unapplied(v.Run) }
 
 // Unfolded is like Rows, but has every repetition.
 func (v *View) Unfolded() []*Row { return v.unfolded }
-
-// IsAsSaved reports whether the run has had all tests and all faults of the schedule.
-func (v *View) IsAsSaved() bool {
-	isMissing := func(e races.FaultedTest) bool { return v.Run.Test(e.Name) == nil }
-	return len(v.Unapplied()) == 0 && !slices.ContainsFunc(v.race.Schedule.Entries, isMissing)
-}

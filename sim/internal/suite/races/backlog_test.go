@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -88,9 +89,9 @@ func TestAdviceShrinksAndReplays(t *testing.T) {
 	expectEqual(t, "ID", race.ID, r.Advice[0].Race.ID)
 	expectEqual(t, "tests", race.Schedule.Plan().Tests, []string{"spec"})
 	expectEqual(t, "faults", len(race.Schedule.Faults()), 1)
-	expectEqual(t, "replay", m.replay(race, m.run).Outcome, Fails)
+	expectEqual(t, "replay", m.replay(race, m.run).Outcome, nearby.Fails)
 	fixed := newModel(t, modelSpec{"spec", soundSpec})
-	expectEqual(t, "replay after the fix", fixed.replay(race, fixed.run).Outcome, Passes)
+	expectEqual(t, "replay after the fix", fixed.replay(race, fixed.run).Outcome, nearby.Passes)
 }
 
 func TestATestThatOnlyShiftsChanceLeavesTheTrigger(t *testing.T) {

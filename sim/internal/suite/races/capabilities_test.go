@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -85,22 +86,22 @@ func TestReplayWithoutACapability(t *testing.T) {
 	for _, c := range []struct {
 		missing       capability.Capability
 		before, after func(*play)
-		want          RaceStatus
+		want          nearby.ReplayStatus
 	}{
-		{capability.Specs, hastySpec, soundSpec, Absent},
-		{capability.WaitLimits, hastySpec, soundSpec, Absent},
-		{capability.WaitLimits, hastySpec, hastySpec, Fails},
-		{capability.QueueTracing, hastySpec, soundSpec, Passes},
-		{capability.QueueTracing, swallowingController, swallowingController, Absent},
-		{capability.Resync, swallowingController, swallowingController, Fails},
-		{capability.Resync, swallowingController, countingSpec, Absent},
+		{capability.Specs, hastySpec, soundSpec, nearby.Absent},
+		{capability.WaitLimits, hastySpec, soundSpec, nearby.Absent},
+		{capability.WaitLimits, hastySpec, hastySpec, nearby.Fails},
+		{capability.QueueTracing, hastySpec, soundSpec, nearby.Passes},
+		{capability.QueueTracing, swallowingController, swallowingController, nearby.Absent},
+		{capability.Resync, swallowingController, swallowingController, nearby.Fails},
+		{capability.Resync, swallowingController, countingSpec, nearby.Absent},
 	} {
 		t.Run(string(c.missing), func(t *testing.T) {
 			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
 			m := newModel(t, modelSpec{"spec", c.after})
 			r := m.replay(saved, m.without(c.missing))
 			expectEqual(t, "outcome", r.Outcome, c.want)
-			expectEqual(t, "names the capability", r.Lacks.Contains(c.missing), c.want == Absent)
+			expectEqual(t, "names the capability", r.Lacks.Contains(c.missing), c.want == nearby.Absent)
 		})
 	}
 }

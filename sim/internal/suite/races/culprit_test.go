@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -237,7 +238,7 @@ func TestAStaleCacheIsNoLeftover(t *testing.T) {
 	// A fix that does not work changes the blamed line and the order of the events.
 	race.ID = "00000000"
 	race.Schedule.Entries[0].Faults[0].Point += "0"
-	expectEqual(t, "replay", m.replay(race, m.run).Outcome, FailsNearby)
+	expectEqual(t, "replay", m.replay(race, m.run).Outcome, nearby.FailsNearby)
 }
 
 func TestDelaysThatOnlyDrawAMapOrderLeaveTheTrigger(t *testing.T) {

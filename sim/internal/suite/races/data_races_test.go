@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -67,13 +68,13 @@ func TestASavedDataRaceFailsUntilItIsFixed(t *testing.T) {
 	for what, c := range map[string]struct {
 		spec  modelSpec
 		flags []string
-		want  RaceStatus
+		want  nearby.ReplayStatus
 	}{
-		"unchanged":     {modelSpec{"pays", racy}, detector, Fails},
-		"renamed":       {modelSpec{"settles", racy}, detector, Fails},
-		"fixed":         {modelSpec{"pays", soundSpec}, detector, Passes},
-		"another race":  {modelSpec{"pays", withDataRace(soundSpec, "createOrder", "createService")}, detector, Passes},
-		"without -race": {modelSpec{"pays", soundSpec}, nil, Absent},
+		"unchanged":     {modelSpec{"pays", racy}, detector, nearby.Fails},
+		"renamed":       {modelSpec{"settles", racy}, detector, nearby.Fails},
+		"fixed":         {modelSpec{"pays", soundSpec}, detector, nearby.Passes},
+		"another race":  {modelSpec{"pays", withDataRace(soundSpec, "createOrder", "createService")}, detector, nearby.Passes},
+		"without -race": {modelSpec{"pays", soundSpec}, nil, nearby.Absent},
 	} {
 		m := newModel(t, c.spec).withLinesOnTop("added")
 		m.BuildFlags = c.flags

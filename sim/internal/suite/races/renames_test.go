@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -34,18 +35,18 @@ func TestASavedRaceFollowsItsSpec(t *testing.T) {
 	withoutDigests.OtherSpecs = ""
 	for name, c := range map[string]struct {
 		specs             []modelSpec
-		want, wantWithout RaceStatus
+		want, wantWithout nearby.ReplayStatus
 	}{
-		"renamed":                       {[]modelSpec{neighbour, {"chimes", hastySpec}}, Fails, Fails},
-		"renamed and fixed":             {[]modelSpec{neighbour, {"chimes", soundSpec}}, Passes, Passes},
-		"renamed with a false fix":      {[]modelSpec{neighbour, {"chimes", sleepingSpec}}, FailsNearby, FailsNearby},
-		"renamed with its objects":      {[]modelSpec{neighbour, {"chimes", about("bell", hastySpec)}}, Fails, Absent},
-		"only its objects are renamed":  {[]modelSpec{neighbour, {"a till rings", about("bell", hastySpec)}}, Fails, Fails},
-		"the container is renamed":      {[]modelSpec{{"a desk opens", neighbour.body}, {"a desk rings", hastySpec}}, Fails, Fails},
-		"deleted":                       {[]modelSpec{neighbour}, Absent, Absent},
-		"deleted beside a twin":         {[]modelSpec{{neighbour.name, soundSpec}}, Absent, Passes},
-		"replaced by an unrelated spec": {[]modelSpec{neighbour, {"a till counts", countingSpec}}, Absent, Absent},
-		"two equal successors":          {[]modelSpec{{"chimes", soundSpec}, {"tolls", soundSpec}}, Absent, Absent},
+		"renamed":                       {[]modelSpec{neighbour, {"chimes", hastySpec}}, nearby.Fails, nearby.Fails},
+		"renamed and fixed":             {[]modelSpec{neighbour, {"chimes", soundSpec}}, nearby.Passes, nearby.Passes},
+		"renamed with a false fix":      {[]modelSpec{neighbour, {"chimes", sleepingSpec}}, nearby.FailsNearby, nearby.FailsNearby},
+		"renamed with its objects":      {[]modelSpec{neighbour, {"chimes", about("bell", hastySpec)}}, nearby.Fails, nearby.Absent},
+		"only its objects are renamed":  {[]modelSpec{neighbour, {"a till rings", about("bell", hastySpec)}}, nearby.Fails, nearby.Fails},
+		"the container is renamed":      {[]modelSpec{{"a desk opens", neighbour.body}, {"a desk rings", hastySpec}}, nearby.Fails, nearby.Fails},
+		"deleted":                       {[]modelSpec{neighbour}, nearby.Absent, nearby.Absent},
+		"deleted beside a twin":         {[]modelSpec{{neighbour.name, soundSpec}}, nearby.Absent, nearby.Passes},
+		"replaced by an unrelated spec": {[]modelSpec{neighbour, {"a till counts", countingSpec}}, nearby.Absent, nearby.Absent},
+		"two equal successors":          {[]modelSpec{{"chimes", soundSpec}, {"tolls", soundSpec}}, nearby.Absent, nearby.Absent},
 	} {
 		m := newModel(t, c.specs...)
 		expectEqual(t, name, m.replay(saved, m.run).Outcome, c.want)
@@ -56,7 +57,7 @@ func TestASavedRaceFollowsItsSpec(t *testing.T) {
 func TestASavedRaceNeedsItsEarlierSpec(t *testing.T) {
 	saved := newModel(t, modelSpec{"a till rings", failsAfter("a till opens")}, modelSpec{"a till opens", soundSpec}).onlyRace()
 	m := newModel(t, modelSpec{"a till rings", failsAfter("a till unlocks")}, modelSpec{"a till unlocks", soundSpec})
-	expectEqual(t, "renamed", m.replay(saved, m.run).Outcome, Fails)
+	expectEqual(t, "renamed", m.replay(saved, m.run).Outcome, nearby.Fails)
 	m = newModel(t, modelSpec{"a till rings", failsAfter("a till opens")})
 	expectEqual(t, "deleted", m.replay(saved, m.run).Missing, MissingTest{"a till opens", Gone})
 }
@@ -70,7 +71,7 @@ func TestAReplayInABinaryThatReportsNoSpecs(t *testing.T) {
 func TestAReplayInASuiteThatFocusesOnOtherSpecs(t *testing.T) {
 	m := newModel(t, modelSpec{"spec", hastySpec})
 	r := m.replay(m.onlyRace(), ends(suite.SuiteResult{Ending: suite.Exited, ExitCode: 197}))
-	expectEqual(t, "outcome", r.Outcome, Absent)
+	expectEqual(t, "outcome", r.Outcome, nearby.Absent)
 	expectEqual(t, "missing test", r.Missing, MissingTest{"spec", Unfocused})
 }
 
@@ -85,6 +86,6 @@ func TestAStuckSimilarScheduleIsNoPass(t *testing.T) {
 		}
 		return m.run(ctx, c)
 	})
-	expectEqual(t, "outcome", r.Outcome, Inconclusive)
+	expectEqual(t, "outcome", r.Outcome, nearby.Inconclusive)
 	expectEqual(t, "schedules without a verdict", r.WithoutVerdict, 1)
 }

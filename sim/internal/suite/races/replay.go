@@ -13,7 +13,7 @@ import (
 
 // A Replayed is what has become of a saved schedule.
 type Replayed struct {
-	Outcome RaceStatus
+	Outcome nearby.ReplayStatus
 	// Failure and Schedule are set for the outcomes Fails, FailsNearby and FailsAnyway.
 	Failure  *wire.FailedAssertion
 	Schedule Schedule
@@ -31,28 +31,11 @@ type Replayed struct {
 	NeedsDetector bool
 }
 
-// A RaceStatus says whether a saved race is still there.
-type RaceStatus int
-
-// The values of RaceStatus.
-const (
-	// Inconclusive means that a run got stuck or was interrupted, or that the suite's set-up has failed.
-	Inconclusive RaceStatus = iota
-	// Absent means that the suite no longer has a test of the schedule, or skips it, or that the binary lacks a capability.
-	Absent
-	// FailsAnyway means that the test fails without the faults too.
-	FailsAnyway
-	Fails
-	// FailsNearby means that the saved schedule passes, but a similar one fails.
-	FailsNearby
-	Passes
-)
-
 // Replay runs a saved schedule. If that passes, it runs similar ones, because any change to the code shifts times and
 // numbers. It uses the options Run and Jobs.
 func Replay(ctx context.Context, s *BuiltSuite, saved *Race, o Options) (r Replayed, err error) {
 	if saved.Failure.DataRace != nil && !s.DetectsDataRaces() {
-		return Replayed{Race: saved, Outcome: Absent, NeedsDetector: true}, nil
+		return Replayed{Race: saved, Outcome: nearby.Absent, NeedsDetector: true}, nil
 	}
 	o.Run = s.RunnerFor(saved, o.Run)
 	r.Race = saved
@@ -71,7 +54,7 @@ func (s *search) replay(t *loop.T, race *Race) Replayed {
 	}
 	if result.FailsForFocus() {
 		if name, isIncomplete := race.Schedule.notRun(result); isIncomplete {
-			r.Outcome = Absent
+			r.Outcome = nearby.Absent
 			r.Missing = MissingTest{name, Unfocused}
 			return r
 		}
@@ -99,7 +82,7 @@ func (s *search) replay(t *loop.T, race *Race) Replayed {
 	}
 	name, isIncomplete := saved.notRun(result)
 	if test := result.Test(saved.Last().Name); isIncomplete && (test == nil || test.Failure == nil) {
-		r.Outcome = Absent
+		r.Outcome = nearby.Absent
 		r.Missing = f.explain(name)
 		return r
 	}
@@ -119,7 +102,7 @@ func isConclusive(r *suite.SuiteResult, s Schedule) bool {
 	return r.Passed() && !slices.ContainsFunc(r.Tests, func(other *suite.TestRun) bool { return other.Failure != nil })
 }
 
-func (r Replayed) failing(outcome RaceStatus, s Schedule, f *wire.FailedAssertion) Replayed {
+func (r Replayed) failing(outcome nearby.ReplayStatus, s Schedule, f *wire.FailedAssertion) Replayed {
 	r.Outcome = outcome
 	r.Schedule = s
 	r.Failure = f
@@ -127,7 +110,7 @@ func (r Replayed) failing(outcome RaceStatus, s Schedule, f *wire.FailedAssertio
 }
 
 func (r Replayed) lacking(missing capability.MissingSet) Replayed {
-	r.Outcome = Absent
+	r.Outcome = nearby.Absent
 	r.Lacks = missing
 	return r
 }
@@ -137,22 +120,23 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 	saved := r.Race.Schedule
 	if r.Race.Advice != "" {
 		if conduct := adviceIn(result, s.Suite, r.Race); conduct != nil {
-			return r.failing(Fails, saved, conduct)
+			return r.failing(nearby.Fails, saved, conduct)
 		}
-		r.Outcome = Passes
+		r.Outcome = nearby.Passes
 		return r
 	}
 	s.maxOperations = maxGrowth*result.Operations + extraOperations
 	if failure := result.Test(saved.Last().Name).Failure; failure != nil {
 		a := s.analysisOf(t, saved, result)
+		mayPassWithoutFaults := len(saved.Faults()) > 0 || r.Race.Failure.DataRace != nil
 		switch {
 		case failure.DataRace != nil:
-			return r.failing(Fails, saved, failure)
-		case (len(saved.Faults()) > 0 || r.Race.Failure.DataRace != nil) && a.testIn(a.run(saved.withoutFaults())).Failure != nil:
-			return r.failing(FailsAnyway, saved, failure)
+			return r.failing(nearby.Fails, saved, failure)
+		case mayPassWithoutFaults && a.testIn(a.run(saved.withoutFaults())).Failure != nil:
+			return r.failing(nearby.FailsAnyway, saved, failure)
 		case r.Race.Failure.DataRace != nil: // the data race is gone, and the failure is another one
 		case !saved.hasErrors() || !a.judge().clearsController() || a.isCutShort:
-			return r.failing(Fails, saved, failure)
+			return r.failing(nearby.Fails, saved, failure)
 		}
 		r.Other = failure
 	}
@@ -168,58 +152,6 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 		return s.judgeSimilar(t, r, similarStalls(saved, surveyed, len(r.Unapplied) > 0))
 	}
 	return s.judgeSimilar(t, r, similarSchedules(saved, result, len(r.Unapplied) > 0))
-}
-
-// judgeSimilar completes a replay whose saved schedule has not shown the race.
-func (s *search) judgeSimilar(t *loop.T, r Replayed, near []Schedule) Replayed {
-	near = affordable(near, r.Race)
-	var cases []loop.Case
-	for _, n := range near {
-		cases = append(cases, s.caseFor(t, s.Suite.Case(n.Seed, n.Plan())))
-	}
-	for i, ran := range t.Run(cases...) {
-		result := resultOf(t, ran)
-		if result == nil {
-			return r
-		}
-		if !result.HasVerdict() || result.Ending == suite.TimedOut && len(result.EndedBy) == 0 {
-			r.AddNoVerdict()
-			continue
-		}
-		test := result.Test(near[i].Last().Name)
-		if test == nil || test.State == wire.Skipped { // an earlier test has failed
-			continue
-		}
-		switch {
-		case test.Failure == nil:
-		case test.Failure.DataRace != nil:
-			r.AddFailure()
-			return r.failing(FailsNearby, near[i], test.Failure)
-		case r.Race.Failure.DataRace != nil:
-			r.Other = test.Failure
-		default:
-			a := s.analysisOf(t, near[i], result)
-			v := a.judge()
-			isSaved := r.recognizes(a, v)
-			switch {
-			case a.isCutShort:
-				return r
-			case v.excuse != "":
-			case isSaved:
-				r.AddFailure()
-				return r.failing(FailsNearby, near[i], test.Failure)
-			default:
-				r.Other = test.Failure
-			}
-		}
-		if len(r.Unapplied) == 0 || len(near[i].Unapplied(result)) < len(near[i].Faults()) { // another seed alone replaces no fault
-			r.AddPass(near[i].longestDelay())
-		}
-	}
-	if r.Conclusion() != nearby.NoVerdict {
-		r.Outcome = Passes
-	}
-	return r
 }
 
 // recognizes reports whether the failure of a similar schedule may be the saved race. It may make further runs.

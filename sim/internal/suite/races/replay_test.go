@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -36,22 +37,22 @@ func TestReplayAfterAnEdit(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		before, after func(*play)
-		want          RaceStatus
+		want          nearby.ReplayStatus
 		unapplied     int
 	}{
-		"the same race":                    {hastySpec, hastySpec, Fails, 0},
-		"the same bug":                     {swallowingController, swallowingController, Fails, 0},
-		"a fixed race":                     {hastySpec, soundSpec, Passes, 0},
-		"a fixed bug":                      {swallowingController, awaits("Service", 5*time.Second), Passes, 0},
-		"a fixed bug and a count of calls": {swallowingController, countingSpec, Passes, 0},
-		"a longer sleep":                   {hastySpec, sleepingSpec, FailsNearby, 0},
-		"a sleep beyond the usual delay":   {hastySpec, sleepsLong, FailsNearby, 0},
-		"a single retry":                   {swallowingController, retriesOnce, FailsNearby, 0},
-		"another verb":                     {hastySpec, patches, FailsNearby, 1},
-		"another kind":                     {hastySpec, awaits("Service", 5*time.Second), Passes, 1},
-		"the same race with another kind":  {hastySpec, awaits("Service", 0), FailsNearby, 1},
-		"a broken spec":                    {hastySpec, brokenSpec, FailsAnyway, 0},
-		"a skipped spec":                   {hastySpec, func(p *play) { p.State = wire.Skipped }, Absent, 0},
+		"the same race":                    {hastySpec, hastySpec, nearby.Fails, 0},
+		"the same bug":                     {swallowingController, swallowingController, nearby.Fails, 0},
+		"a fixed race":                     {hastySpec, soundSpec, nearby.Passes, 0},
+		"a fixed bug":                      {swallowingController, awaits("Service", 5*time.Second), nearby.Passes, 0},
+		"a fixed bug and a count of calls": {swallowingController, countingSpec, nearby.Passes, 0},
+		"a longer sleep":                   {hastySpec, sleepingSpec, nearby.FailsNearby, 0},
+		"a sleep beyond the usual delay":   {hastySpec, sleepsLong, nearby.FailsNearby, 0},
+		"a single retry":                   {swallowingController, retriesOnce, nearby.FailsNearby, 0},
+		"another verb":                     {hastySpec, patches, nearby.FailsNearby, 1},
+		"another kind":                     {hastySpec, awaits("Service", 5*time.Second), nearby.Passes, 1},
+		"the same race with another kind":  {hastySpec, awaits("Service", 0), nearby.FailsNearby, 1},
+		"a broken spec":                    {hastySpec, brokenSpec, nearby.FailsAnyway, 0},
+		"a skipped spec":                   {hastySpec, func(p *play) { p.State = wire.Skipped }, nearby.Absent, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
@@ -62,7 +63,7 @@ func TestReplayAfterAnEdit(t *testing.T) {
 			}
 			expectEqual(t, "outcome", r.Outcome, c.want)
 			expectEqual(t, "faults that no longer apply", len(r.Unapplied), c.unapplied)
-			expectEqual(t, "has a failure", r.Failure != nil, c.want != Passes && c.want != Absent)
+			expectEqual(t, "has a failure", r.Failure != nil, c.want != nearby.Passes && c.want != nearby.Absent)
 		})
 	}
 }
@@ -90,12 +91,12 @@ func TestAReplayThatDoesNotReachItsTest(t *testing.T) {
 	saved := m.onlyRace()
 	for name, c := range map[string]struct {
 		result suite.SuiteResult
-		want   RaceStatus
+		want   nearby.ReplayStatus
 	}{
-		"the spec is gone":      {suite.SuiteResult{}, Absent},
-		"the set-up fails":      {suite.SuiteResult{ExitCode: 1}, Inconclusive},
-		"its predecessor fails": {suite.SuiteResult{Tests: []*suite.TestRun{{Failure: &wire.FailedAssertion{}}, {Test: saved.Test, State: wire.Skipped}}}, Inconclusive},
-		"the run is stuck":      {suite.SuiteResult{Ending: suite.Hung}, Inconclusive},
+		"the spec is gone":      {suite.SuiteResult{}, nearby.Absent},
+		"the set-up fails":      {suite.SuiteResult{ExitCode: 1}, nearby.Inconclusive},
+		"its predecessor fails": {suite.SuiteResult{Tests: []*suite.TestRun{{Failure: &wire.FailedAssertion{}}, {Test: saved.Test, State: wire.Skipped}}}, nearby.Inconclusive},
+		"the run is stuck":      {suite.SuiteResult{Ending: suite.Hung}, nearby.Inconclusive},
 	} {
 		if r, err := Replay(t.Context(), m.BuiltSuite, saved, Options{Run: ends(c.result), Jobs: 1}); err != nil || r.Outcome != c.want {
 			t.Errorf("%s: got the outcome %v and the error %v, want %v", name, r.Outcome, err, c.want)
@@ -108,7 +109,7 @@ func TestAnInterruptedReplayDoesNotPass(t *testing.T) {
 	m := newModel(t, modelSpec{"spec", sleepingSpec})
 	for runs := range 12 {
 		ctx, run := m.interrupted(runs)
-		if r, _ := Replay(ctx, m.BuiltSuite, saved, Options{Run: run, Jobs: 1}); r.Outcome != Inconclusive && r.Outcome != FailsNearby {
+		if r, _ := Replay(ctx, m.BuiltSuite, saved, Options{Run: run, Jobs: 1}); r.Outcome != nearby.Inconclusive && r.Outcome != nearby.FailsNearby {
 			t.Errorf("after %d runs: %+v", runs, r)
 		}
 	}

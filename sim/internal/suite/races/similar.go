@@ -6,11 +6,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
-
-// A saved fault is moved to that many similar operations: more if its own is gone.
-const usualMoves, movesIfUnapplied = 3, 12
 
 // similarSchedules returns the schedules that resemble a saved one, whose run is r: with longer delays, with a write that keeps failing,
 // with each fault at similar operations, and with other seeds if the schedule depends on chance.
@@ -34,9 +32,9 @@ func similarSchedules(saved Schedule, r *suite.SuiteResult, isUnapplied bool) (a
 		}
 		add(again)
 	}
-	moves := usualMoves
+	moves := nearby.MovesIfApplied
 	if isUnapplied {
-		moves = movesIfUnapplied
+		moves = nearby.MovesIfUnapplied
 	}
 	for i, e := range longer.Entries {
 		for k, f := range e.Faults[:min(len(e.Faults), maxShortened)] {
@@ -55,7 +53,7 @@ func similarSchedules(saved Schedule, r *suite.SuiteResult, isUnapplied bool) (a
 		add(withAllMoved(longer, r))
 	}
 	if saved.Goroutines != 0 || len(saved.Faults()) == 0 {
-		for i := uint64(1); i <= movesIfUnapplied; i++ {
+		for i := uint64(1); i <= nearby.MovesIfUnapplied; i++ {
 			add(saved.reseeded(i))
 		}
 	}

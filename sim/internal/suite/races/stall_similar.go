@@ -3,15 +3,16 @@ package races
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // similarStalls is similarSchedules for a schedule with stalls, whose run r has surveyed them.
 func similarStalls(saved Schedule, r *suite.SuiteResult, isUnapplied bool) (all []Schedule) {
-	moves := usualMoves
+	moves := nearby.MovesIfApplied
 	if isUnapplied {
-		moves = movesIfUnapplied
+		moves = nearby.MovesIfUnapplied
 	}
 	for i, e := range saved.Entries {
 		test := r.Test(e.Name)
@@ -46,7 +47,7 @@ func similarStalls(saved Schedule, r *suite.SuiteResult, isUnapplied bool) (all 
 func similarPoints(saved wire.SyncPoint, test *suite.TestRun, r *suite.SuiteResult) (points []wire.SyncPoint) {
 	count := visitsOf(saved.Name, test)
 	nearest := min(saved.N, count)
-	for n := max(nearest-movesIfUnapplied, 1); n <= min(nearest+movesIfUnapplied, count); n++ {
+	for n := max(nearest-nearby.MovesIfUnapplied, 1); n <= min(nearest+nearby.MovesIfUnapplied, count); n++ {
 		points = append(points, wire.SyncPoint{Name: saved.Name, N: n})
 	}
 	distance := func(p wire.SyncPoint) int { return max(p.N-saved.N, saved.N-p.N) }

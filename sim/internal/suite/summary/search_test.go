@@ -84,16 +84,16 @@ func TestOutcomeOfAReplay(t *testing.T) {
 		code     int
 		pattern  string
 	}{
-		{races.Replayed{Outcome: races.Inconclusive}, 3, "the replay of a{8} got stuck"},
-		{races.Replayed{Outcome: races.Absent}, 0, "is gone.* 1 saved finding could not be replayed"},
-		{races.Replayed{Outcome: races.Passes, Attempts: nearby.Attempts{Unapplied: moved}}, 0, "tested nothing.* 1 saved finding could not be replayed"},
-		{races.Replayed{Outcome: races.Inconclusive, Attempts: nearby.Attempts{Tried: 3, WithoutVerdict: 1}}, 3, "1 of 3 similar schedules had no verdict"},
-		{races.Replayed{Outcome: races.Fails, Renamed: []races.RenamedTest{{From: "a", To: "b", Evidence: []string{"the same place"}}}}, 1, `"a" to "b", which has the same place`},
-		{races.Replayed{Outcome: races.Absent, Lacks: capability.MissingSet{capability.Specs}}, 0, "the capability specs.* 1 saved finding could not be replayed"},
-		{races.Replayed{Outcome: races.Absent, Missing: races.MissingTest{Reason: races.Unfocused}}, 0, "remove FIt.* 1 saved finding could not be replayed"},
-		{races.Replayed{Outcome: races.FailsAnyway}, 1, "even without its faults"},
-		{races.Replayed{Outcome: races.FailsNearby, Attempts: nearby.Attempts{Unapplied: moved, Tried: 1, Failed: 1}}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},
-		{races.Replayed{Outcome: races.Passes, Attempts: nearby.Attempts{Tried: 5, LongestDelay: time.Second}, Other: &race.Failure}, 0, "5 similar schedules .* up to 1s; one fails for another cause"},
+		{races.Replayed{Outcome: nearby.Inconclusive}, 3, "the replay of a{8} got stuck"},
+		{races.Replayed{Outcome: nearby.Absent}, 0, "is gone.* 1 saved finding could not be replayed"},
+		{races.Replayed{Outcome: nearby.Untested, Attempts: nearby.Attempts{Unapplied: moved}}, 0, "tested nothing.* 1 saved finding could not be replayed"},
+		{races.Replayed{Outcome: nearby.Inconclusive, Attempts: nearby.Attempts{Tried: 3, WithoutVerdict: 1}}, 3, "1 of 3 similar schedules had no verdict"},
+		{races.Replayed{Outcome: nearby.Fails, Renamed: []races.RenamedTest{{From: "a", To: "b", Evidence: []string{"the same place"}}}}, 1, `"a" to "b", which has the same place`},
+		{races.Replayed{Outcome: nearby.Absent, Lacks: capability.MissingSet{capability.Specs}}, 0, "the capability specs.* 1 saved finding could not be replayed"},
+		{races.Replayed{Outcome: nearby.Absent, Missing: races.MissingTest{Reason: races.Unfocused}}, 0, "remove FIt.* 1 saved finding could not be replayed"},
+		{races.Replayed{Outcome: nearby.FailsAnyway}, 1, "even without its faults"},
+		{races.Replayed{Outcome: nearby.FailsNearby, Attempts: nearby.Attempts{Unapplied: moved, Tried: 1, Failed: 1}}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},
+		{races.Replayed{Outcome: nearby.Passes, Attempts: nearby.Attempts{Tried: 5, LongestDelay: time.Second}, Other: &race.Failure}, 0, "5 similar schedules .* up to 1s; one fails for another cause"},
 	} {
 		l := sampleCollector(t, findings.Judging{})
 		c.replayed.Failure, c.replayed.Schedule = &race.Failure, race.Schedule
@@ -105,7 +105,7 @@ func TestOutcomeOfAReplay(t *testing.T) {
 
 func TestAReplayThatSavesDoesNotSuggestSaving(t *testing.T) {
 	race := sampleRace("aaaaaaaa", races.TestRace, time.Second)
-	replayed := races.Replayed{Outcome: races.FailsNearby, Race: race, Failure: &race.Failure, Schedule: race.Schedule, Renamed: []races.RenamedTest{{From: "a", To: "b"}}}
+	replayed := races.Replayed{Outcome: nearby.FailsNearby, Race: race, Failure: &race.Failure, Schedule: race.Schedule, Renamed: []races.RenamedTest{{From: "a", To: "b"}}}
 	for _, saves := range []bool{false, true} {
 		l := sampleCollector(t, findings.Judging{Save: saves})
 		l.SavesReplayed = saves

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -19,7 +20,7 @@ func TestAnUnsettledFailureNamesItsReplay(t *testing.T) {
 func TestReplayedAdviceFailsNothing(t *testing.T) {
 	race := sampleRace("aaaaaaaa", races.ControllerBug, time.Second)
 	race.Advice = "hot loop"
-	for outcome, pattern := range map[races.RaceStatus]string{races.Fails: `^advice .*Pod.* show a{8}.*; see the advice above$`, races.Passes: `no longer shows`} {
+	for outcome, pattern := range map[nearby.ReplayStatus]string{nearby.Fails: `^advice .*Pod.* show a{8}.*; see the advice above$`, nearby.Passes: `no longer shows`} {
 		l := sampleCollector(t, findings.Judging{})
 		l.AddReplayed(l.Built, racefile.Of(l.Built, race), races.Replayed{Outcome: outcome, Race: race, Failure: &race.Failure})
 		expectOutcome(t, l, 0, pattern)

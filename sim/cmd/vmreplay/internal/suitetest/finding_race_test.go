@@ -3,6 +3,7 @@ package suitetest
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -28,8 +29,8 @@ observed:
     - {what: the late event, point: 'controller: deliver Secret ADDED #1', stack: ['%s']}
 `
 
-// onStaleList returns a function that makes a command with the file of staleList as its argument.
-func onStaleList(t *testing.T) func(command string, flags ...string) testRun {
+// staleListFile writes staleList, and returns its path.
+func staleListFile(t *testing.T) string {
 	line := func(file, text string) string {
 		file = "testdata/races/" + file
 		before, _, found := strings.Cut(contentOf(t, filepath.Join(suiteFixture, file)), text)
@@ -43,6 +44,12 @@ func onStaleList(t *testing.T) func(command string, flags ...string) testRun {
 	if err := os.WriteFile(path, text, 0o600); err != nil {
 		t.Fatal(err)
 	}
+	return path
+}
+
+// onStaleList returns a function that makes a command with the file of staleList as its argument.
+func onStaleList(t *testing.T) func(command string, flags ...string) testRun {
+	path := staleListFile(t)
 	return func(command string, flags ...string) testRun {
 		return vmreplay(t, suiteFixture, append([]string{command, path}, flags...)...)
 	}
@@ -73,4 +80,48 @@ func TestOtherCommandsRefuseTheFindingOfASuite(t *testing.T) {
 	}
 	on("run", "other.yaml").expect(exitBadInput, `pass it alone`)
 	on("show", "--seed=2").expect(exitBadInput, `--seed: .* remove the flag`)
+}
+
+func TestASleepIsNoFixOfASuite(t *testing.T) {
+	file := staleListFile(t)
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(suiteFixture)); err != nil {
+		t.Fatal(err)
+	}
+	commit := exec.Command("sh", "-c", "git init -q && git add . && git -c user.name=me -c user.email=me@example.com commit -qm bug")
+	commit.Dir = dir
+	if out, err := commit.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	source := filepath.Join(dir, "testdata/races/accounts.go")
+	replace := func(path string, pairs ...string) {
+		if err := os.WriteFile(path, []byte(strings.NewReplacer(pairs...).Replace(contentOf(t, path))), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run := func() testRun { return vmreplay(t, dir, "run", file) }
+	replay := func() testRun { return vmreplayTest(t, dir, "--replay", file) }
+	prove := func() testRun { return vmreplay(t, dir, "diff", "HEAD", "--prove", file, "--format=json") }
+
+	const create = "r.Create(ctx, token); client.IgnoreAlreadyExists(err) != nil {\n\t\t\treturn ctrl.Result{}, err\n\t\t}"
+	replace(source, create, create+"; time.Sleep(50 * time.Millisecond)", `"errors"`, `"errors"; "time"`)
+	const stillFails = `saved\s+schedule\s+passes,\s+but\s+this\s+similar\s+one\s+fails`
+	first, _ := run().expect(exitFailed, stillFails, `bug of the controller +0123abcd`)
+	if again, _ := run().expect(exitFailed); again != first {
+		t.Errorf("two replays differ:\n%s\n%s", first, again)
+	}
+	replay().expect(exitFailed, stillFails)
+	prove().expect(exitFailed, `"outcome": "red-nearby"`, stillFails)
+
+	accepted := filepath.Join(t.TempDir(), "accepted.yaml")
+	if err := os.WriteFile(accepted, []byte(contentOf(t, file)+"accepted: next week\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	vmreplay(t, dir, "run", accepted).expect(exitOK, `0123abcd is accepted: next week`)
+
+	replace(source, `!fixed("duplicate")`, "false")
+	const tried = `0123abcd no longer fails: the saved schedule passes, and \d+ similar`
+	run().expect(exitOK, tried)
+	replay().expect(exitOK, tried)
+	prove().expect(exitOK, `"outcome": "proven"`, tried)
 }

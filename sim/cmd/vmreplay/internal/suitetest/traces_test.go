@@ -54,7 +54,7 @@ func TestShowAndReportsTakeAPlainRun(t *testing.T) {
 	if first != second || strings.Contains(notes, "modified") {
 		t.Errorf("want equal timelines and no warning, got\n%s\n%s\n%s", first, second, notes)
 	}
-	vmreplay(t, dir, "test", "--replay", trace).expect(exitBadInput, `the trace \w+ of a plain run: vmreplay show `+trace)
+	vmreplay(t, dir, "test", "--replay", trace).expect(exitBadInput, `found the trace of a plain run: vmreplay show `+trace)
 	vmreplay(t, dir, "show", trace, "--test=Leaves").expect(exitOK, `TestLeaves: pass`)
 	vmreplay(t, dir, "show", trace, "--test=Test").expect(exitBadInput, `fail +--test TestFinds\n +pass +--test TestLeaves`)
 

@@ -1,0 +1,125 @@
+package diff
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+)
+
+// suiteExplanations replace those explanations that give advice about a scenario.
+var suiteExplanations = map[outcome]string{
+	greenOnBoth:  "green on both revisions. Name a base without the fix, such as HEAD~1",
+	redOnBoth:    "red on both revisions. Complete the fix",
+	inverted:     "green on the base, red here. The change brings the race in",
+	notExercised: "the base does not show the race: it lacks the test or a faulted request, or the test fails there without any fault. Name the commit just before the fix",
+	notExercisedHere: "red on the base, but a fault had no effect here, and there is no similar schedule. " +
+		"Only a new search can show that the race is gone: vmreplay test --for 1m",
+}
+
+// proveSuiteFinding replays the finding of a suite on both revisions. Each runs its own tests, because the fix of a test's
+// race is a change to that test.
+func (c *WorkingChange) proveSuiteFinding(ctx context.Context, proof *Proof, arg saved.Argument) error {
+	f := arg.Race
+	if f.Race.Advice != "" {
+		return fmt.Errorf("--prove: expected a finding, found the advice %s, which fails no run: add an assertion that objects to it, and search again", f.Race.ID)
+	}
+	onBase := *f
+	onBase.Dir = c.files.Path(f.Dir)
+	if onBase.Dir == "" {
+		return fmt.Errorf("--prove: expected a finding of this repository, found %s, whose package is %s: run the command there", arg.Text, f.Dir)
+	}
+	here, err := c.replayHere(ctx, f)
+	if err != nil {
+		return err
+	}
+	base, err := c.replayOnBase(ctx, &onBase)
+	if err != nil {
+		return fmt.Errorf("cannot replay %s on %s: %s", arg.Text, c.Base, c.files.Relative(err.Error()))
+	}
+	t := ScenarioPair{
+		Scenario: f.Race.ID, Path: userfile.Relative(f.Path), Outcome: judgeReplays(base.Outcome, here.Outcome),
+		OnBase: failedTest(base, onBase.Dir), Here: failedTest(here.Replayed, f.Dir),
+		Replay: "vmreplay show " + report.Quote(arg.Text), Nearby: &here.Attempts,
+	}
+	t.Message = suiteExplanations[t.Outcome]
+	if base.Outcome == nearby.FailsNearby {
+		t.Remarks = append(t.Remarks, "on the base, "+base.Describe("race"))
+	}
+	for _, remark := range here.Remarks() {
+		t.Remarks = append(t.Remarks, "here, "+remark)
+	}
+	result := report.Result{Scenario: f.Race.Schedule.Last().Name, Controller: f.Package, Variant: f.Race.ID, Verdict: report.Pass}
+	if here.Failure != nil {
+		result.Verdict = report.Fail
+	}
+	proof.suiteFindings++
+	proof.add(t, page.Run{Result: result})
+	return nil
+}
+
+func (c *WorkingChange) replayHere(ctx context.Context, f *racefile.RaceFile) (*findings.NamedReplay, error) {
+	s, release, err := launch.Open(ctx, f, c.SuiteBuild)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	j := &findings.Judging{Runner: races.Simulate(c.Search.T), Jobs: c.Search.Jobs}
+	return findings.ReplayNamed(ctx, j, s, f, c.Search.Seed, c.SuiteBuild.Stderr)
+}
+
+func (c *WorkingChange) replayOnBase(ctx context.Context, f *racefile.RaceFile) (races.Replayed, error) {
+	if !userfile.Exists(f.Dir) {
+		return races.Replayed{Outcome: nearby.Absent}, nil
+	}
+	build := c.SuiteBuild
+	build.Env = revision.WithoutRepository(build.Env)
+	s, release, err := launch.Open(ctx, f, build)
+	if err != nil {
+		return races.Replayed{}, err
+	}
+	defer release()
+	return races.Replay(ctx, s, &f.Race, races.Options{Run: races.Simulate(c.Search.T), Jobs: c.Search.Jobs})
+}
+
+// judgeReplays returns what the replays of a suite's finding on the base and on the working tree say about a fix.
+func judgeReplays(base, here nearby.ReplayStatus) outcome {
+	result := here.Result(nearby.ReplayPolicy{Strict: true})
+	switch {
+	case !result.HasRun() || base == nearby.Inconclusive:
+		return noVerdict
+	case base == nearby.Passes && result == verdict.Passed:
+		return greenOnBoth
+	case base == nearby.Passes && here != nearby.Untested:
+		return inverted
+	case base != nearby.Fails && base != nearby.FailsNearby:
+		return notExercised
+	case result == verdict.Passed:
+		return proven
+	case here == nearby.FailsNearby:
+		return redNearby
+	case here == nearby.Untested:
+		return notExercisedHere
+	}
+	return redOnBoth
+}
+
+// failedTest returns the failure that a replay has shown in the package in dir.
+func failedTest(r races.Replayed, dir string) []FailedScenario {
+	if r.Failure == nil {
+		return []FailedScenario{}
+	}
+	message := racefile.Portable(r.Failure.Message, suite.ModuleOf(dir).Dir)
+	return []FailedScenario{{Check: r.Race.Schedule.Last().Name, Message: "fails" + findings.AtPlace(r.Failure.Place) + ": " + racefile.Brief(message)}}
+}

@@ -1,0 +1,54 @@
+package nearby
+
+import "github.com/vmreplay/vmreplay/sim/internal/verdict"
+
+// A ReplayStatus says whether a saved bug is still there.
+type ReplayStatus int
+
+const (
+	// Inconclusive means that a run got stuck or was interrupted, or that the suite's set-up has failed. That is no pass,
+	// because a false fix may spin where the bug failed. It is the zero value.
+	Inconclusive ReplayStatus = iota
+	// Absent means that the suite no longer has a test of the schedule, or skips it, or that the binary lacks a capability.
+	Absent
+	// Untested means that a saved fault had no effect, and that no similar schedule could take its place.
+	Untested
+	// FailsAnyway means that the test fails without the faults too.
+	FailsAnyway
+	// Fails means that the saved schedule shows the bug.
+	Fails
+	// FailsNearby means that the saved schedule passes, but a similar one shows the bug.
+	FailsNearby
+	// Passes means that neither the saved schedule nor a similar one shows the bug.
+	Passes
+)
+
+// A ReplayPolicy holds what the user has said about a saved finding.
+type ReplayPolicy struct {
+	// Strict demands that the finding is tested.
+	Strict bool
+	// Accepted reports that the finding's file or a baseline accepts its failure.
+	Accepted bool
+}
+
+// Result returns the verdict of a replay. A finding that could not be tested passes unless the policy is strict, and the
+// command has to name it in its headline.
+func (s ReplayStatus) Result(p ReplayPolicy) verdict.Result {
+	switch s {
+	case Passes:
+		return verdict.Passed
+	case Fails, FailsNearby, FailsAnyway:
+		return passedIf(p.Accepted)
+	case Absent, Untested:
+		return passedIf(!p.Strict)
+	default:
+		return verdict.Unfinished
+	}
+}
+
+func passedIf(isTolerated bool) verdict.Result {
+	if isTolerated {
+		return verdict.Passed
+	}
+	return verdict.Failed
+}
