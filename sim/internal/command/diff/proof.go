@@ -50,6 +50,8 @@ type ScenarioPair struct {
 	Replay  string           `json:"replay,omitempty"`
 	// Nearby counts the similar schedules that ran on the working tree.
 	Nearby *nearby.Attempts `json:"nearby,omitempty"`
+
+	remarksComeFirst bool
 }
 
 // A FailedScenario is a failed check, or the reason why a run has no verdict.
@@ -117,6 +119,14 @@ func sortArguments(args []string) (scenarios []string, suiteFindings []saved.Arg
 	return scenarios, suiteFindings, nil
 }
 
+// coloursOf describes the outcomes whose usual advice is wrong if the simulation ignores a part of the scenario.
+var coloursOf = map[outcome]string{
+	redOnBoth:   "red on both revisions",
+	greenOnBoth: "green on both revisions",
+	inverted:    "green on the base, red here",
+	redNearby:   "red on the base, and red here with a similar schedule",
+}
+
 func (c *WorkingChange) proveScenarios(ctx context.Context, proof *Proof, args []string) error {
 	p, err := c.openPair(ctx, args)
 	if err != nil {
@@ -136,6 +146,10 @@ func (c *WorkingChange) proveScenarios(ctx context.Context, proof *Proof, args [
 		proof.warnings += len(warnings)
 		t.Remarks = slices.Concat(both.remarks(), warnings)
 		t.Outcome = both.outcome()
+		if colours, hasAdvice := coloursOf[t.Outcome]; hasAdvice && replay.IgnoresInput(both.head) {
+			t.Message = colours + ", but the simulation ignores a part of the scenario. Resolve the warning below first"
+			t.remarksComeFirst = true
+		}
 		t.Nearby = both.head.Attempts
 		if err != nil {
 			t.OnBase = []FailedScenario{{"scenario", err.Error()}}

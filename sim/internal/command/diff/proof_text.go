@@ -3,6 +3,7 @@ package diff
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -68,7 +69,11 @@ func (p *Proof) sections() []render.Section {
 	for i := range p.Scenarios {
 		t := &p.Scenarios[i]
 		s := render.Section{Label: "proven", Text: t.Scenario + ": " + t.Message}
-		s.Details = append(append(brief("on the base", t.OnBase), brief("here", t.Here)...), t.Remarks...)
+		failures := slices.Concat(brief("on the base", t.OnBase), brief("here", t.Here))
+		s.Details = slices.Concat(failures, t.Remarks)
+		if t.remarksComeFirst {
+			s.Details = slices.Concat(t.Remarks, failures)
+		}
 		if t.Outcome != proven {
 			s.Label = "no proof"
 		}

@@ -159,4 +159,5 @@ func absence(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) string
 	return fmt.Sprintf(`%s was not replayed, because "%s" %s`, f.Race.ID, missing.Name, reason)
 }
 
+// RemoveFocus is the remedy for a suite in which some specs have the focus.
 const RemoveFocus = "remove FIt, FDescribe or Focus from the source, or run ginkgo unfocus"
