@@ -93,10 +93,18 @@ setup() {
 @test "docs/guides/ci.md, and the command of its workflow for the action" {
   run_part docs/guides/ci.md '' Sharding
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"
-  RUN=$(sed -n 's/^ *run: //p' .github/workflows/vmreplay.yaml) SUMMARY=true GITHUB_STEP_SUMMARY=$PWD/summary.md \
+  local workflow_command
+  workflow_command=$(sed -n 's/^ *run: //p' .github/workflows/vmreplay.yaml)
+
+  RUN='try --baseline vmreplay/baseline.yaml --budget 10 --fail-on regression --format summary' SUMMARY=true GITHUB_STEP_SUMMARY=$PWD/summary.md \
     RUNNER_TEMP=$BATS_TEST_TMPDIR run --separate-stderr "$checkout/hack/action/run.sh"
   assert_exit 0
   assert grep -q "0 new, 1 known, 0 gone" summary.md
+
+  cd ../vmreplay/fixtures/examples/suite
+  RUN=$workflow_command GITHUB_STEP_SUMMARY= run --separate-stderr "$checkout/hack/action/run.sh"
+  assert_exit 0
+  [[ $stderr == *' passed, 0 failed'* ]] || fail "expected the summary of the tests in: $stderr"
 }
 
 # bats test_tags=night,guides
@@ -218,7 +226,7 @@ EOF
   git -c commit.gpgsign=false commit --quiet --message release
   # install.bats runs the first two blocks that are skipped. The third is a Dockerfile, which needs a registry.
   # The fourth records a release, which needs the real vmreplay.
-  sed '/^## Troubleshooting$/,$d' "$checkout/docs/start/install.md" | cat - "$checkout/docs/contributing/compatibility.md" >"$BATS_TEST_TMPDIR/pages.md"
+  sed '/^## Troubleshooting$/,$d' "$checkout/docs/start/install.md" | cat - "$checkout"/docs/contributing/{release-files,compatibility}.md >"$BATS_TEST_TMPDIR/pages.md"
   SYSTEMS=linux/amd64 run_page "$BATS_TEST_TMPDIR/pages.md" 'go mod download' ../vmreplay/ 'FROM ' release=
   assert [ -s out/release/SHA256SUMS ]
 }

@@ -73,8 +73,8 @@ use_compiled_example() {
 # compiled_test NAME FLAG... runs one test of that binary.
 compiled_test() { run "$BATS_FILE_TMPDIR/widgets.test" -test.run "$@"; }
 
-# add_replaytest adds the package with the commands of docs/start/install.md.
-add_replaytest() { page_block docs/start/install.md 'go mod download' | bash -e; }
+# add_replaytest adds the package with the commands of docs/contributing/release-files.md.
+add_replaytest() { page_block docs/contributing/release-files.md 'go mod download' | bash -e; }
 
 # write_example writes the test and the scenario of the guide.
 write_example() {

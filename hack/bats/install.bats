@@ -105,8 +105,8 @@ assert_versions_unchanged() {
   refute_output --partial k8s.io
 }
 
-# manual_commands FIRST prints the block of docs/start/install.md whose first line starts with FIRST.
-manual_commands() { awk -v first="$1" 'index($0, first) == 1 { inside = 1 } /^```/ { inside = 0 } inside' "$checkout/docs/start/install.md"; }
+# manual_commands FIRST prints the block of the pages on installation whose first line starts with FIRST.
+manual_commands() { awk -v first="$1" 'index($0, first) == 1 { inside = 1 } /^```/ { inside = 0 } inside' "$checkout"/docs/{start/install,contributing/release-files}.md; }
 
 # The root module has the same package. It is in the module cache and GONOPROXY is set, so
 # go get alone would choose it.
