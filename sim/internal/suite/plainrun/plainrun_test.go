@@ -120,3 +120,16 @@ func TestReportsKeepThePlainVerdictsAndFewTimelines(t *testing.T) {
 		t.Errorf("got %+v, want a timeline, two messages and a pass", runs[9:])
 	}
 }
+
+func TestAReportRepeatsNoSuiteThatStartsPrograms(t *testing.T) {
+	s := suiteWithTests("a", "TestBad")
+	s.SetResult(&suite.SuiteResult{Remarks: []wire.Remark{{Kind: wire.StartedProgram, Subject: "docker"}}})
+	repeat := func(context.Context, suite.Invocation) (*suite.SuiteResult, error) {
+		t.Error("the suite runs again")
+		return &suite.SuiteResult{}, nil
+	}
+	got := commandWithSuites(s).Runs(t.Context(), repeat, true)[0]
+	if got.Verdict != report.Fail || !strings.Contains(got.Detail, "starts programs (docker)") {
+		t.Errorf("got %+v, want the failure and the reason", got.Result)
+	}
+}

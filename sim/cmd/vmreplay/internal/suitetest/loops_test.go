@@ -46,7 +46,7 @@ func TestNoRepetitionLeavesAContainerBehind(t *testing.T) {
 
 	log = filepath.Join(dir, "asked for")
 	trace := regexp.MustCompile(`trace (\w+)`).FindStringSubmatch(notes)[1]
-	vmreplay(t, suiteFixture, "show", trace).with("CONTAINER_LOG="+log).expect(exitFailed, `test: get Pass`)
+	vmreplay(t, suiteFixture, "show", trace).with("CONTAINER_LOG="+log).expect(exitFailed, `get +Pass default/one +404`)
 	prebuilt(t, suiteFixture, troubles, "-test.run=Container", "--budget=1").with("CONTAINER_LOG=" + log).expect(exitFailed)
 	got := contentOf(t, log)
 	if runs := strings.Count(got, "run"); runs < 3 || runs != strings.Count(got, "rm") {
