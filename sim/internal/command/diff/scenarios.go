@@ -75,7 +75,9 @@ func (c *comparison) run(ctx context.Context, paths []string) error {
 		return err
 	}
 	c.pair = p
-	c.Planned.Add(replay.Plan(p.head.cases))
+	for _, planned := range p.head.cases {
+		c.Planned.Plan(replay.PlannedItem(planned.Scenario, planned.Variant))
+	}
 	return new(loop.Loop).Do(ctx, func(t *loop.T) {
 		for i := 0; i < len(p.head.cases) && !t.Stopped(); i++ {
 			t.Check(c.compare(t, i))
