@@ -95,7 +95,7 @@ export const objectChecks = {
     await settled(page);
     assert.match(await page.textContent('#parting h3'), new RegExp(`after ${shared} identical steps`), 'the comparison parts at the same step');
     assert.deepEqual(await page.locator('.endings summary').allTextContents(), ['ServiceAccount default/builder']);
-    assert.match(await page.textContent('.endings .pair'), /without faults: changed at .* by controller registry at .*accounts\.go:\d+/);
+    assert.match(await page.textContent('.endings .pair'), /with faults: created at .* by test at .*without faults: changed at .* by controller registry at .*accounts\.go:\d+/);
     assert.deepEqual(await page.locator('.endings .del').allTextContents(), ['- imagePullSecrets:', '- - name: quay']);
     assert.deepEqual(await serious(page), []);
     await shot(page, 'parting', { fullPage: true });

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
@@ -17,8 +18,7 @@ import (
 func (a *app) showCommand() *cobra.Command {
 	var s scenario.Selection
 	var brief, points, code, steps bool
-	var objects []string
-	var at string
+	var objects revisions.ObjectQuery
 	r := a.runner()
 	options := func() timeline.Options {
 		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
@@ -31,19 +31,19 @@ requests and the fields that they changed, watch events and their delay, work qu
 operations and log lines. The verdict follows. An ID names a finding that try or explore
 has saved; show then ends with that finding in full.
 
-With --object, show prints objects as YAML instead, as they are at the end of the run or at
---at. It then exits with 0 whatever the verdict, and with 2 if there is no such object.
+With --object, show prints objects as YAML instead, as they are at the end of the run or the
+test, or at --at. Comments list the last revisions, with their writers and changed fields. show
+then exits with 0 whatever the verdict, and with 2 if there is no such object. The data of
+Secrets is always hidden.
 
 For a finding of vmreplay test, by its ID or its file, show prints the steps of the failing
 test, and marks the faults and the operations that race. For the TRACE that vmreplay test has
 printed, it repeats that run, and prints the steps of the first failed test or of --test.`,
 		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
-  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s`,
+  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s
+  vmreplay show 3f9a12c4 --object 'Deployment default/shop' --at 57`,
 		Args: exactlyOne(aFinding),
 		RunE: func(_ *cobra.Command, paths []string) error {
-			if at != "" && len(objects) == 0 {
-				return fmt.Errorf("--at %s: expected --object too, which says what to print at that instant", at)
-			}
 			p, err := a.planFindings(&s, paths)
 			if err != nil {
 				return err
@@ -52,8 +52,8 @@ printed, it repeats that run, and prints the steps of the first failed test or o
 			if len(p.Cases) != 1 {
 				return fmt.Errorf("%s: show takes one scenario and one variant, found %d runs: name a file", paths[0], len(p.Cases))
 			}
-			if len(objects) > 0 {
-				return r.ShowObjects(a.out, &p.Cases[0], objects, at)
+			if objects.IsSet() {
+				return r.ShowObjects(a.out, &p.Cases[0], objects)
 			}
 			result, err := r.Show(a.out, &p.Cases[0], options())
 			results := []report.Result{result}
@@ -78,19 +78,25 @@ printed, it repeats that run, and prints the steps of the first failed test or o
 	c.Flags().BoolVar(&brief, "brief", false, "one line per step, without queue operations, logs and fields")
 	c.Flags().BoolVar(&code, "code", false, "print the source line of each request")
 	c.Flags().BoolVar(&points, "points", false, "print the names of the decision points, for use in a scenario's schedule")
-	c.Flags().BoolVar(&steps, "steps", false, "number the steps, for vmreplay debug --at")
-	c.Flags().StringArrayVar(&objects, "object", nil, "print the `OBJECTS` 'KIND' or 'KIND NAMESPACE/NAME' as YAML; * matches any text (repeatable)")
-	c.Flags().StringVar(&at, "at", "", "the `INSTANT` for --object: a time such as 5s, or the name of a timeline event (default: the end)")
-	for _, ofTimeline := range []string{"brief", "code", "points", "steps"} {
-		c.MarkFlagsMutuallyExclusive("object", ofTimeline)
-	}
+	c.Flags().BoolVar(&steps, "steps", false, "number the steps, for the --at of show and debug")
+	objectFlags(c, &objects)
 	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
 	completeSelection(c)
 	a.takesScenarios(c, &s, runScenarios, saved.ScenariosOrFinding)
 	a.takesSaved(c, &s, suiteCommand{
-		flags: []string{"brief", "code", "points", "steps", "quiet"},
-		race:  func(f namedRace) error { return a.showRace(f, options()) },
-		test:  func(test *plainrun.ChosenTest, build launch.Options) error { return a.showTest(test, build, options()) },
+		flags: []string{"brief", "code", "points", "steps", "quiet", "object", "at"},
+		race: func(f namedRace) error {
+			if objects.IsSet() {
+				return a.showRaceObjects(f, objects)
+			}
+			return a.showRace(f, options())
+		},
+		test: func(test *plainrun.ChosenTest, build launch.Options) error {
+			if objects.IsSet() {
+				return a.showTestObjects(test, build, objects)
+			}
+			return a.showTest(test, build, options())
+		},
 	})
 	return c
 }

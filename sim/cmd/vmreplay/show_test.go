@@ -51,7 +51,9 @@ func TestShowObjects(t *testing.T) {
 		{"Job", "", 2, `never has an object of the kind Job`},
 		{"deploy/shop", "", 2, `expected a kind and an optional name`},
 		{"Pod", "1h", 2, `the end of the run at 20s, found 1h`},
-		{"Pod", "5", 2, `timeline \(noted\), found "5"`},
+		{"Pod", "soon", 2, `timeline \(noted\), found "soon"`},
+		{"Pod", "100000", 2, `expected a step from 1 to \d+, found 100000`},
+		{"cm note", "1s", 0, `\n#   1s, step \d+: created by user\n#   1s, step \d+: changed by user\n#     data.a: first -> second\n\z`},
 	} {
 		code, out, err := callCalmly(t, "show", file, "--object", c.object, "--at", c.at)
 		if code != c.code || !regexp.MustCompile("(?s)"+c.want).MatchString(out+err) {

@@ -8,7 +8,7 @@ import (
 )
 
 // partingSteps is how many steps of each run a parting shows. Where a delay swaps two steps, the first alone says little.
-const partingSteps = 3
+const partingSteps = 5
 
 // A parting is the place from which the run of a suite's finding differs from the run without faults.
 type parting struct {

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -72,6 +73,10 @@ func oracleDifference(d oracle.Difference) overview.PageDifference {
 
 // finalObjects returns a function that looks up an object as it is at the end of a run.
 func finalObjects(t *engine.Trace) func(kind, key string) map[string]any {
-	state := stateAfter(t, len(t.Steps))
-	return func(kind, key string) map[string]any { return state[engine.ParseKey(kind, key)].content }
+	objects := state.Objects{}
+	objects.Apply(t.Given)
+	for i := range t.Steps {
+		objects.Apply(t.Steps[i].Changes)
+	}
+	return objects.Object
 }

@@ -29,8 +29,13 @@ function follow(moved, others, part) {
 }
 
 // distinctName returns the name that distinguishes a run from another: the variant if both have the
-// same scenario, else the scenario, as for a finding and the scenario that it came from.
-function distinctName(run, other) { return run.scenario === other.scenario ? run.variant : run.scenario; }
+// same scenario, else the scenario, as for a finding and the scenario that it came from. The variant
+// of a suite's finding is an ID or the suite's arguments, which says less than that it has the faults.
+function distinctName(run, other) {
+  if (run.scenario !== other.scenario) return run.scenario;
+  const isOfSuite = run.operators?.[0] === 'test';
+  return isOfSuite && run.schedule && !other.schedule ? 'with faults' : run.variant;
+}
 
 // parting returns the panel that describes the first difference between two runs, and the
 // objects that end differently. masks is the Details panel, which knows the fields to leave out.

@@ -19,7 +19,9 @@ function objectLog(r) {
     w.object.writes.push(w);
     w.object.inTimeline ||= w.step !== undefined;
   }
-  const objects = [...byID.values()].sort((a, b) => b.inTimeline - a.inTimeline || (a.name < b.name ? -1 : 1));
+  // Of the objects that no step writes, the recent ones come first: a test's own set-up follows the CRDs.
+  const lastTime = (o) => (o.inTimeline ? 0 : o.writes.at(-1).at);
+  const objects = [...byID.values()].sort((a, b) => b.inTimeline - a.inTimeline || lastTime(b) - lastTime(a) || (a.name < b.name ? -1 : 1));
   r.log = { writes, objects, byID };
   return r.log;
 }

@@ -170,7 +170,7 @@ class Viewer {
 
   showObjects(chart) {
     const own = chart === this.active ? this.selected : null;
-    this.objects.show(chart.record, own, this.state, this.second ? chart.run.variant : '');
+    this.objects.show(chart.record, own, this.state, this.second ? distinctName(chart.run, chart.run === this.run ? this.second : this.run) : '');
   }
 
   // unmasked redraws what shows objects, apart from the details.

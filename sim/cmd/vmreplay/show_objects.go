@@ -1,0 +1,55 @@
+package main
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// objectFlags adds --object and --at to show, which has its flags for the timeline already.
+func objectFlags(c *cobra.Command, q *revisions.ObjectQuery) {
+	c.Flags().StringArrayVar(&q.Selectors, "object", nil, "print the `OBJECTS` 'KIND' or 'KIND NAMESPACE/NAME' as YAML; * matches any text (repeatable)")
+	c.Flags().StringVar(&q.At, "at", "", "the `INSTANT` for --object: a time such as 5s, a step's number or decision point, or the name of a timeline event (default: the end)")
+	for _, ofTimeline := range []string{"brief", "code", "points", "steps"} {
+		c.MarkFlagsMutuallyExclusive("object", ofTimeline)
+	}
+	c.PreRunE = func(*cobra.Command, []string) error {
+		if q.At != "" && !q.IsSet() {
+			return fmt.Errorf("--at %s: expected --object too, which says what to print at that instant", q.At)
+		}
+		return nil
+	}
+}
+
+// showRaceObjects replays the finding of a suite, and prints objects.
+func (a *app) showRaceObjects(f namedRace, q revisions.ObjectQuery) error {
+	return a.withRace(f, findings.Judging{}, func(_ context.Context, r *replayedRace) error {
+		return r.view.PrintObjects(a.out, q)
+	})
+}
+
+// showTestObjects repeats a plain run, and prints the objects of one test.
+func (a *app) showTestObjects(test *plainrun.ChosenTest, build launch.Options, q revisions.ObjectQuery) error {
+	ctx, stop := a.untilSignal()
+	defer stop()
+	release, err := launch.OpenTest(ctx, test, build)
+	if err != nil {
+		return err
+	}
+	defer release()
+	v, err := test.Repeat(ctx, races.Simulate(a.t))
+	if err != nil {
+		return err
+	}
+	if difference := test.Difference(v); difference != "" {
+		fmt.Fprintln(a.err, "warning:", difference)
+	}
+	return v.PrintObjects(a.out, q)
+}
