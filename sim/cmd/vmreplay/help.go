@@ -21,21 +21,23 @@ Usage: vmreplay COMMAND [flags], in your operator's repository
 
   test       run your Go tests and envtest suites unchanged; with --for, search them for races
   run        run scenarios, which are YAML tests of the whole operator; with --for, search them
-  reproduce  make the failure in a CI log or in a bug report happen again
+  reproduce  make a failure happen again, from any CI log or a report with the operator's log
   diff       show what your change does differently, and whether a test guards it
   try        look for bugs in an operator, without any test or configuration
   show       print the steps of a failed test or a finding, or the objects at one step
   new        write a scenario to start from, such as the regression test for a bug
 
 Examples:
-  vmreplay test ./...                  run the tests, with the flags of go test
+  vmreplay test ./...                  run the tests; the summary ends with the ID of the trace
   vmreplay test ./... --for 1m         find the races that make tests flaky; each gets an ID
-  vmreplay reproduce job.log           repeat the failure of a CI job
-  vmreplay show ID                     see what happened, step by step
+  vmreplay reproduce job.log           repeat the failure in a log of plain go test or Ginkgo
+  vmreplay show ID                     see the steps of that trace or race
+  vmreplay show ID --object 'Pod web'  see an object at the failure, and who changed it
   vmreplay test --replay ID --save     keep a race as a regression test
   vmreplay new scenario NAME           start a regression test for a bug, to edit and run
-  vmreplay diff HEAD --prove NAME      check that it fails without your fix, and passes with it
+  vmreplay diff main --prove NAME      check that it fails on main, and passes with your fix
   vmreplay diff                        review your branch against the default branch
+  vmreplay try --for 2m                look for bugs in an operator that has no tests
 
 Exit codes:
   0  everything that was planned ran and passed

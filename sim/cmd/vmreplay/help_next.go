@@ -29,7 +29,7 @@ var (
 
 var afterNew = []nextStep{
 	{"run NAME", "run the scenario"},
-	{"diff HEAD --prove NAME", "check that it fails without your fix, and passes with it"},
+	{"diff main --prove NAME", "check that it fails on main, and passes with your fix"},
 	thenExplain,
 	{"schema", "print the JSON schema, with which an editor completes scenarios"},
 	thenWatch,
