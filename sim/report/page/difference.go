@@ -8,6 +8,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
 )
 
 const (
@@ -60,7 +61,8 @@ func newComparison(all []overview.PageDifference) *comparison {
 		if i < 0 {
 			i, c.Objects = len(c.Objects), append(c.Objects, comparedObject{Name: d.Object.String()})
 		}
-		expected, found := yamlLines(d.Expected.JSON), yamlLines(d.Found.JSON)
+		expected := yamlLines(secretdata.Field(d.Object, d.Field, d.Expected.JSON))
+		found := yamlLines(secretdata.Field(d.Object, d.Field, d.Found.JSON))
 		c.Objects[i].Fields = append(c.Objects[i].Fields, comparedField{d.Field, newSide(d.Expected.State, expected, found), newSide(d.Found.State, found, expected)})
 	}
 	return c

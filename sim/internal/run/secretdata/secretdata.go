@@ -177,3 +177,17 @@ func embedsSecret(v any) bool {
 	}
 	return false
 }
+
+// Field returns the value of an object's field, whose path is as in "data.password", or is "" for the whole object.
+func Field(object engine.Ref, path string, value any) any {
+	isSecret := object.Kind == Kind
+	top, _, _ := strings.Cut(strings.ReplaceAll(path, "[", "."), ".")
+	isSecretPart := isDataField(top) || strings.Contains(path, lastApplied)
+	switch {
+	case isSecret && isSecretPart:
+		return unnumbered.data(path, value)
+	case isSecret && path == "metadata.annotations":
+		return unnumbered.object(path, map[string]any{"annotations": value}, true)["annotations"]
+	}
+	return unnumbered.value(path, value, isSecret)
+}

@@ -84,3 +84,17 @@ func TestAJSONPatchAndItsErrorAreHidden(t *testing.T) {
 		t.Errorf("%s has the password", got)
 	}
 }
+
+func TestField(t *testing.T) {
+	data := map[string]any{"a": "hunter2"}
+	for path, value := range map[string]any{
+		"": map[string]any{"data": data}, "data": data, "data.a": "hunter2", `stringData["a.b"]`: "hunter2",
+		"metadata.annotations": map[string]any{lastApplied: "hunter2"}, "metadata.annotations." + lastApplied: "hunter2",
+	} {
+		hidden, _ := json.Marshal(Field(engine.Ref{Kind: Kind}, path, value))
+		public, _ := json.Marshal(Field(engine.Ref{Kind: "ConfigMap"}, path, value))
+		if strings.Contains(string(hidden), "hunter2") || !strings.Contains(string(public), "hunter2") {
+			t.Errorf("%q: got %s for a Secret and %s for a ConfigMap", path, hidden, public)
+		}
+	}
+}
