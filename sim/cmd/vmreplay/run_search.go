@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
@@ -82,6 +83,9 @@ func checkRunFlags(f *pflag.FlagSet, searches bool, limit time.Duration) error {
 func (a *app) searchScenarios(c *cobra.Command, s *explore.Session, args []string, format string) error {
 	if i := slices.IndexFunc(args, scenario.NamesFinding); i >= 0 {
 		return fmt.Errorf("%s: expected a scenario to search, found the ID of a finding: leave out --for and --budget to replay it", args[i])
+	}
+	if _, err := saved.Scenarios.ResolveAll(args); err != nil {
+		return err
 	}
 	chosen, err := a.scenariosOf(c, &s.Selection, args, runScenarios)
 	if err != nil {
