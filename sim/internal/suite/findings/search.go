@@ -62,6 +62,9 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 		l.note(noteNoVerdict, verdict.Unfinished, "%d of %s got stuck, so a fault may make the code spin: look for a loop that never waits, "+
 			"or pass a longer --stuck if the tests really compute that long", found.Stuck, render.Plural(found.Rounds, "round"))
 	}
+	if found.FirstStuck != nil {
+		l.note(noteNoVerdict, verdict.Unfinished, "%s", found.FirstStuck)
+	}
 	for _, f := range found.Broken {
 		remark := " without any fault, and was not searched"
 		if f.Reason != "" {
