@@ -76,7 +76,9 @@ func (r *Record) Rerun(item Item) {
 func (r *Record) Add(other *Record) {
 	for _, e := range other.Entries() {
 		r.entryOf(e.Item).Forgiven += e.Forgiven
-		r.Set(e.Item, e.Result, e.Reason)
+		if e.hasResult {
+			r.Set(e.Item, e.Result, e.Reason)
+		}
 	}
 }
 

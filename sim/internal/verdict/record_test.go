@@ -57,6 +57,18 @@ func TestAPassHidesNoFailure(t *testing.T) {
 	}
 }
 
+func TestAnAddedPlanStillTakesItsResults(t *testing.T) {
+	r := NewRecord()
+	r.Add(NewRecord(first))
+	if r.Passed() {
+		t.Error("expected the planned item to need a result")
+	}
+	r.Set(first, Passed, "")
+	if !r.Passed() {
+		t.Errorf("expected the record to pass, found %v", r.Result())
+	}
+}
+
 func TestOnlyARerunOfTheSameItemForgives(t *testing.T) {
 	withDetector := first
 	withDetector.Setup = "-race"
