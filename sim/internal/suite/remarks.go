@@ -21,12 +21,12 @@ var NoContainerRuntime = []string{"DOCKER_HOST=unix://" + noContainerSocket, "CO
 // Unreachable lists for the user what a suite has failed to reach, or returns "".
 func Unreachable(remarks []wire.Remark) string {
 	targets := Subjects(remarks, wire.NoNetwork)
-	for i, address := range targets {
+	for i, address := range targets { // vmreplay has set the variables that lead to these, so their names would mean nothing to the user
 		switch address {
 		case NoClusterAddress:
-			targets[i] = "the cluster of $KUBECONFIG"
+			targets[i] = "a real cluster (through the default kubeconfig)"
 		case noContainerSocket:
-			targets[i] = "the container runtime of $DOCKER_HOST"
+			targets[i] = "a container runtime"
 		}
 	}
 	slices.Sort(targets)

@@ -74,7 +74,7 @@ func TestOutsideServersAreReasonsAndNoFindings(t *testing.T) {
 	}
 	reasons := []string{`docker.* no network, container runtime or real cluster`}
 	for _, target := range []string{
-		`registry\.invalid`, `metrics\.invalid`, `database\.invalid`, address, socket, `the cluster of \$KUBECONFIG`, `the container runtime of \$DOCKER_HOST`,
+		`registry\.invalid`, `metrics\.invalid`, `database\.invalid`, address, socket, `a real cluster \(through the default kubeconfig\)`, `a container runtime`,
 	} {
 		reasons = append(reasons, `no network, so it cannot reach [^"\n]*`+target)
 	}
