@@ -54,7 +54,7 @@ var realFixtures = []realFixture{
 		env: []string{"REPORT_FILE=" + scratchFolder + "/report", "CONTAINER_LOG=" + scratchFolder + "/containers"},
 		failing: []string{
 			"TestContainerOutlivesAFailure", "TestFailsOnlyAtFirst", "TestMistakeInADirectCall", "TestMistakeInAName",
-			"TestMistakeInAPredicate", "TestNeedsAnotherServer", "TestNeedsWholeCluster", "TestRotation",
+			"TestMistakeInAPredicate", "TestNeedsAnotherServer", "TestNeedsWholeCluster", "TestRotation", "TestWorkloadClusterIsDown",
 		},
 		alone: []string{"TestLeftoverGoroutine"},
 		leftOut: map[string]string{

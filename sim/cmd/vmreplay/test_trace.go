@@ -35,7 +35,7 @@ func (a *app) showTest(test *plainrun.ChosenTest, build launch.Options, o timeli
 		if err := test.Explain(ctx, a.t, v); err != nil {
 			return err
 		}
-		if err := a.printTest(test.Result(v)); err != nil {
+		if err := a.printTest(test.Result(v), test.Overview); err != nil {
 			return err
 		}
 	}
@@ -44,10 +44,16 @@ func (a *app) showTest(test *plainrun.ChosenTest, build launch.Options, o timeli
 }
 
 // printTest leaves out the message of a failure, with which the timeline ends.
-func (a *app) printTest(r report.Result) error {
+func (a *app) printTest(r report.Result, overview []string) error {
 	text := fmt.Sprintf("\n%s: %s\n", render.OnOneLine(r.Controller+" "+r.Scenario), r.Verdict)
 	if r.Detail != "" {
 		text += report.Printable(r.Detail) + "\n"
+	}
+	if len(overview) > 0 {
+		text += "\nThe failures of this trace, by cause:\n"
+	}
+	for _, line := range overview {
+		text += "  " + render.OnOneLine(line) + "\n"
 	}
 	_, err := fmt.Fprint(a.out, text)
 	return err

@@ -24,7 +24,7 @@
 //
 // Explaining:
 //
-//   - explain says why a test has failed, from a recorded repetition.
+//   - explain says why a test has failed, from a recorded repetition, and groups the failures that have one cause.
 //   - plainrun repeats a run without faults for show, debug and --report.
 //
 // Judging and printing:

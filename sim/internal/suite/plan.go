@@ -33,6 +33,8 @@ type FaultPlan struct {
 	FailsAny bool
 	// KeepsPassed keeps the operations of the tests that pass too, and KeepsTrace sets TestRun.Trace.
 	KeepsPassed, KeepsTrace bool
+	// KeepsPathRequests sets TestRun.PathRequests. It needs KeepsTrace.
+	KeepsPathRequests bool
 	// KeepsPanics adds the recovered panics of controllers to that trace.
 	KeepsPanics bool
 	// DropsBodies leaves the bodies of successful requests out of that trace.

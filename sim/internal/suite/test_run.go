@@ -31,6 +31,9 @@ type TestRun struct {
 	Waits         wire.Waits
 	// Operations are in the order in which they were raised.
 	Operations []*Operation
+	// PathRequests are the requests for no resource that the API server has, such as health probes, with
+	// FaultPlan.KeepsPathRequests. They are no operations: they take no fault, and their Point is their Step.
+	PathRequests []*Operation
 	// Errors are kept whenever Operations are.
 	Errors []ReconcileError
 	// Faults lists the faults that were injected. As FaultPlan.Faults, they give the same run as the rules that chose them.

@@ -15,5 +15,8 @@ type Streams struct {
 	BuildProgress io.Writer
 }
 
+// Prefix begins each line of Say.
+const Prefix = "vmreplay: "
+
 // Say prints a line of vmreplay among the output of the tests.
-func Say(w io.Writer, line string) { fmt.Fprintln(w, "vmreplay:", render.OnOneLine(line)) }
+func Say(w io.Writer, line string) { fmt.Fprintln(w, Prefix+render.OnOneLine(line)) }

@@ -77,11 +77,13 @@ func isControllersWatch(p engine.Point) bool {
 // followEvent finds out how far the watch event of a write has come.
 func (r *record) followEvent(w write) UnheededWrite {
 	u := UnheededWrite{APIAccess: r.accessOfWrite(w)}
-	for p, step := range r.steps {
+	for i := range r.steps {
+		step := &r.steps[i]
+		p := &step.Point
 		if p.Process != wire.ActorController || p.Kind != w.Ref.Kind {
 			continue
 		}
-		if isControllersWatch(p) {
+		if isControllersWatch(*p) {
 			u.IsWatched = true
 		}
 		if p.Verb == engine.VerbDeliver && p.Object == w.Ref.Key() && step.Raised >= w.step.At {

@@ -27,31 +27,41 @@ type inquiry struct {
 	subject engine.Ref
 	// shown holds the operations that the report has so far.
 	shown []*suite.Operation
+	// lastCall holds all operations of the call of FailureReport.DirectCall, and keys the keys of FailureReport.Keys.
+	lastCall []*suite.Operation
+	keys     []*suspect
 }
 
-// Failure explains a test of a run with FaultPlan.KeepsTrace. With KeepsPassed, it also knows the lines of the writes in earlier
-// tests. The result is nil if the test is nil, has not failed, or has not used a cluster.
+// Failure is Recording.Failure for a caller that explains only one test of a run.
 func Failure(result *suite.SuiteResult, test *suite.TestRun) *FailureReport {
+	return NewRecording(result).Failure(test)
+}
+
+// Failure explains a test. The result is nil if the test is nil, has not failed, or has not used a cluster.
+func (all *Recording) Failure(test *suite.TestRun) *FailureReport {
 	if test == nil || test.Failure == nil {
 		return nil
 	}
-	r := newRecord(result, test)
+	r := newRecord(all, test)
 	if r == nil {
 		return nil
 	}
 	byTest := filter(r.operations, (*suite.Operation).ByTest)
-	if len(byTest) == 0 {
+	ownRefusal := r.testsRefusal()
+	if len(byTest) == 0 && ownRefusal == nil {
 		return nil
 	}
 	q := &inquiry{record: r, report: &FailureReport{Place: test.Failure.Place, At: test.End - test.Start}}
-	if last := byTest[len(byTest)-1]; !isDirect(last) {
-		q.describeSubject(last)
+	if len(byTest) > 0 && !isDirect(byTest[len(byTest)-1]) {
+		q.describeSubject(byTest[len(byTest)-1])
 	}
-	q.report.DirectCall = q.showLast(lastDirectCall(byTest), maxAccesses)
-	if !result.Missing.Contains(capability.QueueTracing) {
+	q.lastCall = lastDirectCall(byTest)
+	q.report.DirectCall = q.showLast(q.lastCall, maxAccesses)
+	if !all.result.Missing.Contains(capability.QueueTracing) {
 		q.describeKeys()
 	}
-	q.report.Refused = q.showLast(q.lastingRefusals(), maxRefused)
+	q.describeRefusals(ownRefusal)
+	q.report.Names = q.namesInMessages()
 	return q.report
 }
 
@@ -146,35 +156,4 @@ func repeatsAny(o *suite.Operation, others []*suite.Operation) bool {
 	return slices.ContainsFunc(others, func(other *suite.Operation) bool {
 		return o.Point.Verb == other.Point.Verb && o.Object.Kind == other.Object.Kind && o.Status == other.Status && slices.Equal(o.Stack, other.Stack)
 	})
-}
-
-// lastingRefusals returns the refused requests of the code under test that the report lacks, unless a retry has succeeded.
-func (q *inquiry) lastingRefusals() (refused []*suite.Operation) {
-	type request struct {
-		verb, subresource string
-		object            engine.Ref
-	}
-	isRetried := map[request]bool{}
-	for _, o := range slices.Backward(q.operations) {
-		if isTestsOwn(o) || o.Status == 0 || o.At > q.test.End {
-			continue
-		}
-		asked := request{o.Point.Verb, o.Point.Detail, o.Object}
-		isRelevant := o.Point.Object != suite.Leftover || covers(q.subject, o.Object)
-		if isRefusal(o) && isRelevant && !isRetried[asked] && !repeatsAny(o, q.shown) {
-			refused = append(refused, o)
-		}
-		isRetried[asked] = true
-	}
-	slices.Reverse(refused)
-	return refused
-}
-
-// isRefusal reports whether a response is an error, other than the answer that an object exists or does not.
-func isRefusal(o *suite.Operation) bool {
-	answer := http.StatusNotFound
-	if o.Point.Verb == "create" {
-		answer = http.StatusConflict
-	}
-	return o.Status >= http.StatusBadRequest && o.Status != answer
 }

@@ -88,7 +88,7 @@ func TestExplanationsOfKeys(t *testing.T) {
 		}, []string{"cached get of Web shop/one (after its deletion)"}},
 		"no assertion": {func(s *scriptedTest) {
 			s.Failure = &wire.FailedAssertion{Message: "timeout"}
-		}, []string{"the test ends 10s after its start without a failed assertion"}},
+		}, []string{"the test ends without a failed assertion, as with a SpecTimeout, 10s after its start"}},
 		"running": {func(s *scriptedTest) { s.queue(lockstep.QueueGet, "") }, []string{"has been reconciling since 0s"}},
 		"never enqueued": {func(s *scriptedTest) {
 			s.now = time.Second
@@ -102,7 +102,7 @@ func TestExplanationsOfKeys(t *testing.T) {
 			s.request(wire.ActorController, "watch", 200, nil)
 			s.request(wire.ActorTest, "delete", 200, scriptedRevision{"metadata": map[string]any{"deletionTimestamp": "now", "finalizers": []any{"keep"}}})
 		}, []string{"no key was enqueued after the test's delete", "has reached no controller", "waits for the finalizers keep"}},
-		"refused outside a queue": {func(s *scriptedTest) { s.request(wire.ActorController, "patch", 403, nil) }, []string{"refused: patch of Web"}},
+		"refused outside a queue": {func(s *scriptedTest) { s.request(wire.ActorController, "patch", 403, nil) }, []string{"refused to the controller at 1s: patch of Web"}},
 	} {
 		s := &scriptedTest{TestRun: suite.TestRun{Start: 10 * time.Second, End: 20 * time.Second, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
 		s.now = s.Start

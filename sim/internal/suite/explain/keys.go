@@ -49,6 +49,7 @@ func (q *inquiry) describeKeys() {
 		if s.State() != check.KeyInWork && s.State() != check.KeyQueued {
 			s.outcome.Unheeded = q.unheededBy(s, max(since, q.test.Start+lastWakeUp(s.Key, queues)))
 		}
+		q.keys = append(q.keys, s)
 		q.report.Keys = append(q.report.Keys, s.outcome)
 	}
 	if len(suspects) == 0 && len(q.report.DirectCall) == 0 {
@@ -116,6 +117,16 @@ func (q *inquiry) suspects(queues *engine.Trace) (all []*suspect) {
 	return all
 }
 
+// lastFinished returns the last reconcile of a key that has ended, or the zero value.
+func lastFinished(k *check.Key) (last check.Attempt, exists bool) {
+	for _, a := range slices.Backward(k.Attempts) {
+		if !a.Running {
+			return a, true
+		}
+	}
+	return check.Attempt{}, false
+}
+
 // workerOf returns the Worker of the operations of a key's reconciles.
 func workerOf(k *check.Key) string { return k.Queue + " " + k.Name }
 
@@ -173,11 +184,10 @@ func (r *record) withIdleKeys(keys []*check.Key, names map[string]bool) []*check
 
 // lastError returns the error of a key's last finished reconcile, and how many of its reconciles have returned the same.
 func (r *record) lastError(k *check.Key, queues *engine.Trace) (text string, repeats int) {
-	finished := filter(k.Attempts, func(a check.Attempt) bool { return !a.Running })
-	if len(finished) == 0 {
+	last, hasFinished := lastFinished(k)
+	if !hasFinished {
 		return "", 0
 	}
-	last := finished[len(finished)-1]
 	// The times do not suffice: a reconcile that only reads caches can succeed at the instant at which another has failed.
 	hasSucceeded := slices.ContainsFunc(queues.Notes[last.FirstNote:last.LastNote], func(n engine.Note) bool {
 		return n.Op == lockstep.QueueForget && n.Source == k.Queue && n.Key == k.Name

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"path"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -17,58 +18,36 @@ import (
 
 // A record joins the operations of a run with the trace of the failed test's cluster, up to the failure.
 type record struct {
+	*Recording
 	test  *suite.TestRun
 	trace *engine.Trace
 	// operations are the requests and reads of the test and its controllers, without background work.
 	operations []*suite.Operation
-	errors     []suite.ReconcileError
-	steps      map[engine.Point]*engine.Step
-	// writes are all changes of the cluster in order, including those before the test.
+	// steps and writes are all those of the cluster in order, including those before the test.
+	steps  []engine.Step
 	writes []write
 }
 
-// A write is a change of one object, with the request that has made it.
-type write struct {
-	engine.Change
-	step *engine.Step
-	// operation is nil for the suite's set-up and for a fake.
-	operation *suite.Operation
-}
-
 // newRecord returns nil if the test has no cluster.
-func newRecord(result *suite.SuiteResult, test *suite.TestRun) *record {
-	r := &record{test: test, steps: map[engine.Point]*engine.Step{}}
-	for _, t := range result.Tests[:slices.Index(result.Tests, test)+1] { // a test that only reads caches has no trace of its own
+func newRecord(all *Recording, test *suite.TestRun) *record {
+	r := &record{Recording: all, test: test}
+	tests := all.result.Tests
+	for _, t := range tests[:slices.Index(tests, test)+1] { // a test that only reads caches has no trace of its own
 		r.trace = cmp.Or(t.Trace, r.trace)
 	}
 	if r.trace == nil {
 		return nil
 	}
 	r.operations = slices.DeleteFunc(slices.Clone(test.Operations), isBackground)
-	senders := map[engine.Point]*suite.Operation{}
-	for _, t := range result.Tests {
-		r.errors = append(r.errors, t.Errors...) // of parallel tests, any may have got an error
-		for _, o := range t.Operations {
-			if o.Cluster == r.trace && len(o.Changes) > 0 {
-				senders[o.Step] = o
-			}
-		}
-	}
-	for i := range r.trace.Steps {
-		step := &r.trace.Steps[i]
-		if step.At > test.End {
-			break
-		}
-		r.steps[step.Point] = step
-		for _, change := range step.Changes {
-			r.writes = append(r.writes, write{Change: change, step: step, operation: senders[step.Point]})
-		}
-	}
+	steps := r.trace.Steps
+	r.steps = steps[:sort.Search(len(steps), func(i int) bool { return steps[i].At > test.End })]
+	writes := all.indexOf(r.trace).writes
+	r.writes = writes[:sort.Search(len(writes), func(i int) bool { return writes[i].step.At > test.End })]
 	return r
 }
 
-// isBackground reports whether an operation says nothing about a failure: a watch or its event, a discovery request, the
-// work of envtest itself, or a controller's Lease or Event.
+// isBackground reports whether an operation says nothing about the objects of a test: a watch or its event, a request for no
+// resource, the work of envtest itself, or a controller's Lease or Event.
 func isBackground(o *suite.Operation) bool {
 	isWatch := o.IsEvent() || o.Point.Verb == "watch"
 	isHeartbeat := !o.ByTest() && state.IsHeartbeat(o.Object, nil)
@@ -99,7 +78,7 @@ func (w write) byTest() bool {
 
 // access describes an operation.
 func (r *record) access(o *suite.Operation) APIAccess {
-	a := APIAccess{Verb: o.Point.Verb, Subresource: o.Point.Detail, Object: o.Object, Actor: o.Actor, Stack: o.Stack}
+	a := APIAccess{Verb: o.Point.Verb, Subresource: o.Point.Detail, Object: o.Object, Actor: o.Actor, Queue: o.Queue, Stack: o.Stack}
 	if isDirect(o) {
 		a.Actor = wire.ActorController
 	}
@@ -113,12 +92,44 @@ func (r *record) access(o *suite.Operation) APIAccess {
 	if len(o.Changes) > 0 {
 		a.setChange(o.Changes[0])
 	}
-	if step := r.steps[o.Step]; step != nil && o.Cluster == r.trace && step.Failed() && step.Exchange != nil {
-		var status struct{ Message string }
-		_ = json.Unmarshal(step.Exchange.Answer, &status) // the code alone must do for a response that is no Status
-		a.Reason = status.Message
-	}
+	a.setExchange(r.stepOf(o))
 	return a
+}
+
+// accessOfStep describes a step, with the source lines of its operation if a test has that.
+func (r *record) accessOfStep(step *engine.Step) APIAccess {
+	if o := r.indexOf(r.trace).senders[step.Point]; o != nil {
+		return r.access(o)
+	}
+	p := step.Point
+	a := APIAccess{Verb: p.Verb, Subresource: p.Detail, At: step.At - r.test.Start, Actor: p.Process, Status: step.Status()}
+	a.setExchange(step)
+	return a
+}
+
+// setExchange takes the path and the API server's message. step may be nil.
+func (a *APIAccess) setExchange(step *engine.Step) {
+	a.Path = pathOf(step)
+	a.Reason = reasonOf(step)
+}
+
+// pathOf returns the path of a request for no resource that the API server has, or else "". step may be nil.
+func pathOf(step *engine.Step) string {
+	if step == nil || step.Exchange == nil || step.Point.Kind != "" {
+		return ""
+	}
+	withoutQuery, _, _ := strings.Cut(step.Exchange.Path, "?")
+	return withoutQuery
+}
+
+// reasonOf returns the message with which the API server has refused a request, or "". step may be nil.
+func reasonOf(step *engine.Step) string {
+	if step == nil || step.Exchange == nil || !step.Failed() {
+		return ""
+	}
+	var status struct{ Message string }
+	_ = json.Unmarshal(step.Exchange.Answer, &status) // the code alone must do for a response that is no Status
+	return status.Message
 }
 
 // isDeletedAt reports whether the last change of an object up to a time was its deletion.
@@ -133,11 +144,7 @@ func (r *record) isDeletedAt(object engine.Ref, at time.Duration) bool {
 
 // accessOfWrite describes a write.
 func (r *record) accessOfWrite(w write) APIAccess {
-	p := w.step.Point
-	a := APIAccess{Verb: p.Verb, Subresource: p.Detail, At: w.step.At - r.test.Start, Actor: p.Process, Status: w.step.Status()}
-	if w.operation != nil {
-		a = r.access(w.operation)
-	}
+	a := r.accessOfStep(w.step)
 	a.setChange(w.Change)
 	return a
 }

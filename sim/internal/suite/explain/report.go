@@ -1,6 +1,3 @@
-// Package explain says why a test has failed, from one recorded run: what the test read last, who wrote that object, and
-// what became of the work queue keys that have to do with it. The histories of the keys are those of package check, which
-// explains failed scenarios with them.
 package explain
 
 import (
@@ -35,8 +32,28 @@ type FailureReport struct {
 	Keys []KeyOutcome
 	// Unheeded is the test's last write, if controllers run and none has enqueued a key or written anything since.
 	Unheeded *UnheededWrite
+	// Refusal is the refused request from which the failure most likely follows, or nil.
+	Refusal *Refusal
 	// Refused holds the other requests that the API server has refused, and that have not succeeded later.
 	Refused []APIAccess
+	// Names holds the namespaces, names and UIDs of the test's objects that occur in Refusal or in the error of a key.
+	Names []string
+}
+
+// A Refusal is a request that the API server has refused or does not serve, and that has not succeeded later.
+type Refusal struct {
+	APIAccess
+	// OnlyPrecedes reports that nothing ties the request to the failure, except that a controller's error follows it.
+	OnlyPrecedes bool
+}
+
+// failingKey returns the first key whose last reconcile has returned an error, or nil.
+func (r *FailureReport) failingKey() *KeyOutcome {
+	i := slices.IndexFunc(r.Keys, func(k KeyOutcome) bool { return k.Error != "" })
+	if i < 0 {
+		return nil
+	}
+	return &r.Keys[i]
 }
 
 // An APIAccess is a request, or a read from a cache.
@@ -44,10 +61,14 @@ type APIAccess struct {
 	Verb, Subresource string
 	// Object has no name for a list.
 	Object engine.Ref
+	// Path takes the place of Object if the request is for no resource that the API server has, as a health probe is.
+	Path string
 	// At is negative for an access before the test.
 	At time.Duration
 	// Actor is wire.ActorTest, wire.ActorController or a fake. A reconciler that the test calls counts as a controller.
 	Actor string
+	// Queue names the controller whose reconcile makes the access. It may be empty.
+	Queue string
 	Stack []wire.StackLine
 	// Status is 0 for a read from a cache, and for a request that has no response yet.
 	Status int
@@ -88,6 +109,9 @@ func (r *FailureReport) HasInvalidObject() bool {
 	all := slices.Concat(r.DirectCall, r.Refused)
 	if r.Last != nil {
 		all = append(all, *r.Last)
+	}
+	if r.Refusal != nil {
+		all = append(all, r.Refusal.APIAccess)
 	}
 	for _, k := range r.Keys {
 		all = append(all, k.Accesses...)

@@ -9,79 +9,191 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 const (
-	maxFrames = 3
 	// stuckReconciles is how many reconciles in a row must change nothing for a key to count as stuck. A controller's own
 	// writes cause a few such reconciles.
 	stuckReconciles = 5
-	// maxMessage is how many bytes of an error are shown. Its end has the cause, so the middle is left out.
-	maxMessage = 360
+	// briefMessage is how many columns of a message the brief evidence has, and headlineError how many of an error a headline has.
+	briefMessage  = 200
+	headlineError = 52
 )
 
-// Lines returns the report as text, with details indented below their line. It returns nil for nil.
-func (r *FailureReport) Lines() (lines []string) {
+// Headline names the refused request or the controller's error from which the failure follows. It returns "" if there is
+// neither, and for nil.
+func (r *FailureReport) Headline() string {
+	if r == nil {
+		return ""
+	}
+	k := r.failingKey()
+	switch {
+	case r.Refusal != nil && k != nil:
+		return fmt.Sprintf("%s; then controller %q fails", r.Refusal.headline(), k.Queue)
+	case r.Refusal != nil:
+		return r.Refusal.headline()
+	case k == nil:
+		return ""
+	case k.Repeats > 1:
+		return fmt.Sprintf("controller %q keeps failing: %s", k.Queue, ErrorEnd(k.Error))
+	}
+	return fmt.Sprintf("controller %q fails: %s", k.Queue, ErrorEnd(k.Error))
+}
+
+// ErrorEnd returns as much of an error as a headline has room for. A wrapped error ends with its cause.
+func ErrorEnd(text string) string { return render.LastWords(text, headlineError) }
+
+func (r *Refusal) headline() string {
+	if r.Path == "" {
+		return fmt.Sprintf("the API server refuses the %s's %s of %s (%d)", r.Actor, r.Verb, path.Join(r.Object.Kind, r.Subresource), r.Status)
+	}
+	if r.Status == http.StatusNotFound {
+		return fmt.Sprintf("the API server does not serve %s (%d)", r.action(), r.Status)
+	}
+	return fmt.Sprintf("the API server refuses %s (%d)", r.action(), r.Status)
+}
+
+// Lines returns the whole report as text, with details indented below their line. It returns nil for nil.
+func (r *FailureReport) Lines() []string {
 	if r == nil {
 		return nil
 	}
-	lines = append(lines, r.failureLine())
-	lines = append(lines, r.subjectLines()...)
-	if len(r.DirectCall) > 0 {
-		stack := r.DirectCall[0].Stack
-		lines = append(lines, fmt.Sprintf("the test calls the code under test at %s, so no queue retries it; the last API calls in it:", stack[len(stack)-1]))
+	p := printer{FailureReport: r}
+	if headline := r.Headline(); headline != "" {
+		p.add(headline)
 	}
-	for _, a := range r.DirectCall {
-		lines = append(lines, "  "+a.String())
-	}
-	for _, k := range r.Keys {
-		lines = append(lines, k.lines()...)
-	}
-	if r.Unheeded != nil {
-		lines = append(lines, "no key was enqueued after "+r.Unheeded.describe("every controller"))
-	}
-	for _, a := range r.Refused {
-		lines = append(lines, "refused: "+a.String())
-	}
-	return lines
-}
-
-func (r *FailureReport) failureLine() string {
-	at := check.FormatTime(r.At)
+	p.add("the test " + r.Ending() + ", from which the times below count")
 	if r.Place.File == "" { // the recording learns of such a failure only when the test has ended
-		return fmt.Sprintf("the test ends %s after its start without a failed assertion, as with a SpecTimeout, so the steps below may be those of its clean-up", at)
+		p.add("the steps below may be those of its clean-up")
 	}
-	return fmt.Sprintf("the test fails at %s, %s after its start, from which the times below count", r.Place, at)
+	p.evidence()
+	return p.lines
 }
 
-func (r *FailureReport) subjectLines() []string {
-	if r.Last == nil {
-		return nil
+// Ending says where and when the test fails, as the rest of a sentence that begins with the test.
+func (r *FailureReport) Ending() string {
+	at := check.FormatTime(r.At)
+	if r.Place.File == "" {
+		return fmt.Sprintf("ends without a failed assertion, as with a SpecTimeout, %s after its start", at)
 	}
-	label := "its last read: "
-	if engine.IsWrite(r.Last.Verb) {
-		label = "its last request: "
-	}
-	lines := []string{label + r.Last.String()}
-	if r.IsAbsent {
-		lines = append(lines, "  nothing has created such an object")
-	}
-	for _, w := range r.Writes {
-		lines = append(lines, fmt.Sprintf("  last written by the %s %s: %s", w.Actor, w.when(), w))
-	}
-	if r.IsUnused && (len(r.Keys) > 0 || len(r.DirectCall) > 0) {
-		lines = append(lines, "  the recording has no read or write of that object by the code under test")
-	}
-	if len(r.Finalizers) > 0 {
-		lines = append(lines, "  its deletion waits for the finalizers "+strings.Join(r.Finalizers, ", "))
-	}
-	return lines
+	return fmt.Sprintf("fails at %s, %s after its start", r.Place, at)
 }
 
-func (k KeyOutcome) lines() []string {
+// BriefEvidence returns what Lines has after the ending, without call chains, earlier accesses and the middle of long
+// messages. If a controller returns an error, it leaves out the other keys and the writers of the test's object too.
+func (r *FailureReport) BriefEvidence() []string {
+	p := printer{FailureReport: r, isBrief: true}
+	p.evidence()
+	return p.lines
+}
+
+// A printer collects the lines of a report.
+type printer struct {
+	*FailureReport
+	isBrief bool
+	lines   []string
+}
+
+func (p *printer) add(line string) { p.lines = append(p.lines, line) }
+
+func (p *printer) evidence() {
+	if refusal := p.Refusal; refusal != nil {
+		p.refusal(refusal.APIAccess)
+	}
+	if k := p.failingKey(); k != nil && p.isBrief {
+		failing := *k
+		if p.Refusal != nil { // the refusal says more than the reconcile's last access
+			failing.Accesses = nil
+		}
+		p.key(failing)
+		p.lastAccess()
+		return
+	}
+	p.lastAccess()
+	p.subject()
+	p.directCall()
+	for _, k := range p.Keys {
+		p.key(k)
+	}
+	if p.Unheeded != nil {
+		p.add("no key was enqueued after " + p.Unheeded.describe("every controller"))
+	}
+	for _, a := range p.Refused {
+		p.refusal(a)
+	}
+}
+
+func (p *printer) refusal(a APIAccess) {
+	sender := "the " + a.Actor
+	if a.Queue != "" {
+		sender = fmt.Sprintf("controller %q", a.Queue)
+	}
+	p.access(fmt.Sprintf("refused to %s %s: ", sender, a.when()), a)
+}
+
+// isRefusal reports whether an access is that of FailureReport.Refusal, which has a line of its own.
+func (p *printer) isRefusal(a APIAccess) bool {
+	r := p.Refusal
+	return r != nil && r.At == a.At && r.Verb == a.Verb && r.Object == a.Object && r.Status == a.Status
+}
+
+func (p *printer) lastAccess() {
+	if p.Last == nil || p.isRefusal(*p.Last) {
+		return
+	}
+	label := "the test's last read: "
+	if engine.IsWrite(p.Last.Verb) {
+		label = "the test's last request: "
+	}
+	p.access(label, *p.Last)
+	if p.IsAbsent {
+		p.add("  nothing has created such an object")
+	}
+}
+
+func (p *printer) subject() {
+	for _, w := range p.Writes {
+		p.access(fmt.Sprintf("  last written by the %s %s: ", w.Actor, w.when()), w)
+	}
+	hasRun := len(p.Keys) > 0 || len(p.DirectCall) > 0
+	if p.IsUnused && hasRun {
+		p.add("  the recording has no read or write of that object by the code under test")
+	}
+	if len(p.Finalizers) > 0 {
+		p.add("  its deletion waits for the finalizers " + strings.Join(p.Finalizers, ", "))
+	}
+}
+
+func (p *printer) directCall() {
+	if len(p.DirectCall) == 0 {
+		return
+	}
+	stack := p.DirectCall[0].Stack
+	p.add(fmt.Sprintf("the test calls the code under test at %s, so no queue retries it", stack[len(stack)-1]))
+	p.accesses("that call", p.DirectCall)
+}
+
+// accesses adds the last accesses of a reconcile or of a call.
+func (p *printer) accesses(owner string, all []APIAccess) {
+	if p.isBrief {
+		all = filter(lastOf(all, 1), func(a APIAccess) bool { return !p.isRefusal(a) })
+	}
+	label := "  the last API calls of " + owner + ": "
+	if len(all) == 1 {
+		label = "  the last API call of " + owner + ": "
+	}
+	for _, a := range all {
+		if p.isRefusal(a) {
+			p.add(label + "the refused request above")
+		} else {
+			p.access(label, a)
+		}
+		label = "  then: "
+	}
+}
+
+func (p *printer) key(k KeyOutcome) {
 	controller := fmt.Sprintf("controller %q", k.Queue)
 	fate := cmp.Or(k.Fate, k.Key+" was never enqueued during the test")
 	if k.State == check.KeyWaits && k.Unchanging >= stuckReconciles { // more time is unlikely to help
@@ -89,131 +201,33 @@ func (k KeyOutcome) lines() []string {
 	} else if k.State == check.KeyWaits {
 		fate += "; the test fails before that"
 	}
-	lines := []string{controller + ": " + fate}
-	for i, a := range k.Accesses {
-		label := "  then: "
-		if i == 0 {
-			label = "  the last API calls of its last reconcile: "
-		}
-		if i == 0 && k.State == check.KeyInWork {
-			label = "  its latest API calls: "
-		}
-		lines = append(lines, label+a.String())
+	p.add(controller + ": " + fate)
+	if k.State == check.KeyInWork {
+		p.accesses("that reconcile", k.Accesses)
+	} else {
+		p.accesses("its last reconcile", k.Accesses)
 	}
 	if k.Error != "" {
-		lines = append(lines, fmt.Sprintf("  the error of %s: %s", render.Plural(k.Repeats, "reconcile"), k.errorText()))
+		p.add(fmt.Sprintf("  the error of %s: %s", render.Plural(k.Repeats, "reconcile"), p.errorText(k)))
 	}
 	for _, u := range k.Unheeded {
-		lines = append(lines, "  not enqueued after "+u.describe(controller))
+		p.add("  not enqueued after " + u.describe(controller))
 	}
-	return lines
 }
 
-// errorText abbreviates the message of a refusal that the error wraps, because the line of the request has that message.
-func (k KeyOutcome) errorText() string {
+// errorText abbreviates the message of the refusal in an error that wraps it, because the line of the request has that message.
+func (p *printer) errorText(k KeyOutcome) string {
 	text := k.Error
-	for _, a := range k.Accesses {
-		if a.hasMessage() {
-			text = strings.ReplaceAll(text, a.Reason, fmt.Sprintf("[the %d above]", a.Status))
-		}
+	if r := p.Refusal; r != nil && r.hasMessage() {
+		text = strings.ReplaceAll(text, r.Reason, fmt.Sprintf("[the %d above]", r.Status))
 	}
-	return shorten(text)
+	return p.message(text)
 }
 
-// describe says what was written, and why a receiver has not reacted.
-func (u UnheededWrite) describe(receiver string) string {
-	reason := "no controller watches that kind"
-	if u.IsDelivered {
-		reason = "the event arrived, and the watches, predicates or handlers of " + receiver + " left it out"
-	} else if u.IsWatched {
-		reason = "the event has reached no controller"
+// message puts a text on one line. The end of an error has its cause, so the brief form leaves out the middle.
+func (p *printer) message(text string) string {
+	if p.isBrief {
+		return render.WithoutMiddle(text, briefMessage)
 	}
-	return fmt.Sprintf("the %s's %s %s%s: %s", u.Actor, u.action(), u.when(), u.result(), reason)
-}
-
-// String puts the API server's message last, so that a long one does not hide the source line.
-func (a APIAccess) String() string {
-	text := a.action() + a.result() + a.source()
-	if a.hasMessage() {
-		text += ": " + shorten(a.Reason)
-	}
-	return text
-}
-
-// hasMessage reports whether the API server's message adds to the status. A 404 only repeats the object's name, except for a
-// create, where the namespace is missing.
-func (a APIAccess) hasMessage() bool {
-	return a.Reason != "" && (a.Status != http.StatusNotFound || a.Verb == "create")
-}
-
-func (a APIAccess) when() string {
-	if a.At < 0 {
-		return "before this test"
-	}
-	return "at " + check.FormatTime(a.At)
-}
-
-func (a APIAccess) action() string {
-	verb := a.Verb
-	if verb == suite.VerbRead && a.Object.Name == "" {
-		verb = "cached list"
-	} else if verb == suite.VerbRead {
-		verb = "cached get"
-	}
-	key := a.Object.Key()
-	if a.Object.Name == "" && a.Object.Namespace != "" {
-		key = "in " + a.Object.Namespace
-	}
-	return strings.TrimSpace(fmt.Sprintf("%s of %s %s", verb, path.Join(a.Object.Kind, a.Subresource), key))
-}
-
-func (a APIAccess) result() string {
-	switch {
-	case a.Status >= http.StatusBadRequest:
-		return fmt.Sprintf(" (%d %s)", a.Status, http.StatusText(a.Status))
-	case a.FollowsDeletion:
-		return " (after its deletion)"
-	case a.Fields != "":
-		return " (changes " + a.Fields + ")"
-	case a.Change == engine.Deleted:
-		return " (the object is gone)"
-	case a.Change != "" || a.Verb == suite.VerbRead:
-		return ""
-	case a.Status == 0:
-		return " (no response yet)"
-	case engine.IsWrite(a.Verb):
-		return " (changes nothing)"
-	}
-	return ""
-}
-
-// source names the line of a test, or the innermost functions of the code under test.
-func (a APIAccess) source() string {
-	if len(a.Stack) == 0 {
-		return ""
-	}
-	if a.Actor == wire.ActorTest {
-		return ", at " + a.Stack[0].String()
-	}
-	stack := filter(a.Stack, func(f wire.StackLine) bool { return !f.InTestFile() })
-	if len(stack) == 0 {
-		stack = a.Stack
-	}
-	var frames []string
-	for i, f := range stack[:min(len(stack), maxFrames)] {
-		place := f.String()
-		if i > 0 && f.File == stack[i-1].File {
-			place = fmt.Sprint("line ", f.Line)
-		}
-		frames = append(frames, fmt.Sprintf("%s (%s)", f.Function, place))
-	}
-	return ", in " + strings.Join(frames, ", from ")
-}
-
-func shorten(message string) string {
-	message = strings.Join(strings.Fields(message), " ")
-	if len(message) <= maxMessage {
-		return message
-	}
-	return strings.ToValidUTF8(message[:maxMessage/2]+" … "+message[len(message)-maxMessage/2:], "")
+	return strings.Join(strings.Fields(text), " ")
 }

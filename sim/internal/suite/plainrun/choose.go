@@ -18,6 +18,8 @@ type ChosenTest struct {
 	TracedTest
 	Trace string
 	Suite *TracedSuite
+	// Overview is that of the command, unless the user has named the test.
+	Overview []string
 	// isNameShared reports that another package has a test of this name.
 	isNameShared bool
 }
@@ -79,6 +81,7 @@ func (c *TracedCommand) Choose(name string) (*ChosenTest, error) {
 	case len(all) == 0:
 		return nil, fmt.Errorf("trace %s: expected a test that has run, found none: the output of vmreplay test says why", c.Trace)
 	case name == "" && (len(all) == 1 || all[0].State != wire.Passed):
+		all[0].Overview = c.Overview
 		return all[0], nil
 	case name == "":
 		return nil, fmt.Errorf("trace %s: expected a failed test, found %d that pass: choose one by a part of its name%s", c.Trace, len(all), list(all))

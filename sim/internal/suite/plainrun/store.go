@@ -23,7 +23,7 @@ func fileName(trace string) string {
 
 // Remember puts the command into the cache. It leaves out the variables, which may hold credentials.
 func (c *TracedCommand) Remember() error {
-	stored := TracedCommand{Trace: c.Trace}
+	stored := TracedCommand{Trace: c.Trace, Overview: c.Overview}
 	for _, s := range c.Suites {
 		kept := *s
 		kept.Binary = ""

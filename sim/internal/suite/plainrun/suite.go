@@ -13,6 +13,8 @@ import (
 type TracedCommand struct {
 	Trace  string
 	Suites []*TracedSuite
+	// Overview lists the causes of the failures with all their tests, of which the summary has named only a few.
+	Overview []string `json:",omitempty"`
 }
 
 // A TracedSuite is the plain run of one test binary.

@@ -25,7 +25,7 @@ func suspectedCapabilities(r *session.SuiteRecord) capability.MissingSet {
 		return nil
 	}
 	suspects := capability.NeededToPass()
-	if !r.HasVerdict() { // only a traced queue gets pauses when its controller loops
+	if !r.HasVerdict() { // only a traced queue lets time pass when a key enqueues itself without a request
 		suspects = append(suspects, capability.Profilers, capability.QueueTracing)
 	}
 	if r.Args.Value("ginkgo.parallel.total") != "" { // the processes may try to share one Environment

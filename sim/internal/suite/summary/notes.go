@@ -24,18 +24,8 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 		add("%s", strings.TrimSuffix(describeEnding(&r.SuiteResult, workDir)+": "+cause, ": "))
 	}
 	notes = append(notes, describeHangs(r.Hangs, workDir)...)
-	unchecked := 0
-	for _, f := range r.Failures {
-		if f.PassesWith != suite.Usual {
-			add("sensitive to timing: %s passes if the requests of the %s take longer", describeTest(f.Test, workDir), f.PassesWith)
-		} else if f.PassesAgain {
-			add("%s passes when the run is repeated, so it depends on something outside the simulation, such as a file", describeTest(f.Test, workDir))
-		} else if len(f.FailsWith) < 2 && !f.HasDataRace() {
-			unchecked++
-		}
-	}
-	if unchecked > 0 && r.HasVerdict() && !r.NoCluster {
-		add("the control runs did not reach %s, so timing may matter there: run each alone to find out", render.Plural(unchecked, "failure"))
+	if wantsRepetitions(r) && r.StartedPrograms() {
+		add("no failure is explained: %s", r.WhyNotRepeated())
 	}
 	for _, l := range r.Loops {
 		add("the controller %q reconciles %s in a loop, which makes the suite slow: each pass writes at %s", l.Queue, l.Key, suite.RelativeTo(workDir, cmp.Or(l.Place, "a line of a library")))
@@ -123,9 +113,6 @@ func doubtsAbout(r *session.SuiteRecord, workDir string) (doubts []string) {
 	if len(rejected) > 0 && wanted != newest {
 		doubts = append(doubts, fmt.Sprintf("the API server keeps the ungated validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
 			newest, wanted, render.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
-	}
-	if mayFailForPauses(r) {
-		doubts = append(doubts, "a controller that loops gets pauses between its passes")
 	}
 	if r.Ending == suite.Hung {
 		doubts = append(doubts, "virtual time advances only while every goroutine waits, so pass a longer --stuck if the suite really computes that long")

@@ -44,15 +44,7 @@ func SortRuns(records *session.SessionRecords) *session.SessionRecords {
 func (s *PlainSummary) Print(w io.Writer) {
 	all := s.Records.Total()
 	hasRuns := len(s.Records.Runs) > 0
-	lines := s.explanations()
-	for i := range s.Records.Runs {
-		r := &s.Records.Runs[i]
-		for _, note := range slices.Concat(notesOn(r, s.WorkDir), capabilityNotes(r)) {
-			if line := r.Package + ": " + note; !slices.Contains(lines, line) {
-				lines = append(lines, line)
-			}
-		}
-	}
+	lines := slices.Concat(s.explanations(), s.page().Fit(s.notesOnSuites()...))
 	lines = append(lines, all.Omissions.DescribeTagged(s.WorkDir)...)
 	if filter := s.Records.EmptySpecFilter(); filter != nil && all.OtherSpecs {
 		lines = append(lines, strings.Join(filter, " ")+" selects no spec of any suite")
@@ -71,6 +63,19 @@ func (s *PlainSummary) Print(w io.Writer) {
 	for _, line := range lines {
 		console.Say(w, line)
 	}
+}
+
+// notesOnSuites returns each note once, although a command may run a package several times.
+func (s *PlainSummary) notesOnSuites() (notes []string) {
+	for i := range s.Records.Runs {
+		r := &s.Records.Runs[i]
+		for _, note := range slices.Concat(notesOn(r, s.WorkDir), capabilityNotes(r)) {
+			if line := r.Package + ": " + note; !slices.Contains(notes, line) {
+				notes = append(notes, line)
+			}
+		}
+	}
+	return notes
 }
 
 // suggestsSimulation reports whether the command has simulated nothing, and could have with --simulate.

@@ -3,7 +3,6 @@ package summary
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
@@ -21,7 +20,7 @@ func (s *PlainSummary) TracedCommand(withForgiven bool) *plainrun.TracedCommand 
 	if file := g.Value("modfile"); file != "" {
 		flags = append(flags, "-modfile="+userfile.Absolute(file))
 	}
-	c := &plainrun.TracedCommand{Trace: s.trace()}
+	c := &plainrun.TracedCommand{Trace: s.trace(), Overview: s.failures().Listing()}
 	for i := range s.Records.Runs {
 		r := &s.Records.Runs[i]
 		if r.Args.OnlyLists() || r.Traced == nil {
@@ -48,7 +47,10 @@ func (s *PlainSummary) isForgiven(r *session.SuiteRecord, test plainrun.TracedTe
 func explanationOf(r *session.SuiteRecord, test plainrun.TracedTest, workDir string) []string {
 	switch test.State {
 	case wire.Failed:
-		e := explainedIn(r, suite.FailedTest{Test: test.Test})
+		e := explainedIn(r, test.Test)
+		if e == nil {
+			return nil
+		}
 		if e.Report != nil && e.OnlyNeighbours {
 			return append(e.Report.Lines(), "these lines come from a run of a part of the suite, so random names may differ from those of the timeline")
 		}

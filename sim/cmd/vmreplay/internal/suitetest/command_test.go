@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"sync"
 	"testing"
 
@@ -91,13 +92,16 @@ func (r testRun) with(variables ...string) testRun {
 	return r
 }
 
-// expect runs the command, checks its exit code and that each pattern matches its output, and returns that output.
+// unwrapped joins the lines that the summary has broken to fit the terminal.
+func unwrapped(output string) string { return strings.ReplaceAll(output, "\nvmreplay:       ", " ") }
+
+// expect runs the command, checks its exit code and that each pattern matches its unwrapped output, and returns the output.
 func (r testRun) expect(code int, patterns ...string) (stdout, stderr string) {
 	r.t.Helper()
 	var out, err bytes.Buffer
 	r.Stdout, r.Stderr = &out, &err
 	r.Run()
-	all := out.String() + err.String()
+	all := unwrapped(out.String() + err.String())
 	if got := r.ProcessState.ExitCode(); got != code {
 		r.t.Fatalf("%q: exit code %d, want %d\n%s", r.Args[1:], got, code, all)
 	}

@@ -26,7 +26,7 @@ func TestDetectorSeesOnlyTheSuite(t *testing.T) {
 		if strings.Contains(out, "FAIL: TestSound") || strings.Count(out, "WARNING: DATA RACE") != 7 {
 			t.Errorf("want one report for each racy test and no other, got\n%s", out)
 		}
-		if strings.Contains(notes, "may come from vmreplay") || strings.Contains(notes, "timing") {
+		if strings.Contains(unwrapped(notes), "may come from vmreplay") || strings.Contains(notes, "timing") {
 			t.Errorf("the notes doubt a data race:\n%s", notes)
 		}
 		return reportedAccesses(out)

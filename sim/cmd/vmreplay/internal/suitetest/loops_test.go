@@ -40,7 +40,7 @@ func TestNoRepetitionLeavesAContainerBehind(t *testing.T) {
 	log := filepath.Join(dir, "plain")
 	_, notes := prebuilt(t, suiteFixture, troubles, "-test.run=Container", "--report=html="+filepath.Join(dir, "report.html")).with("CONTAINER_LOG="+log).
 		expect(exitFailed, `not\s+repeated`, `starts\s+programs\s+\(sh\)`)
-	if got := contentOf(t, log); got != "run\nrm\n" || strings.Contains(notes, "did not reach") {
+	if got := contentOf(t, log); got != "run\nrm\n" || strings.Contains(unwrapped(notes), "did not reach") {
 		t.Errorf("want one run and one reason for that, got\n%s%s", got, notes)
 	}
 

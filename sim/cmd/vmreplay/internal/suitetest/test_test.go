@@ -209,7 +209,7 @@ func TestTestExplainsFailures(t *testing.T) {
 		`1 passed, 3 failed`, `sensitive to timing: TestDoesNotWait passes if the requests of the test take longer$`, `TestFailsOnlyAtFirst passes when the run is repeated`,
 		`may come from vmreplay: .*--enable-admission-plugins=AlwaysPullImages`, `wording of Kubernetes 1.37, not of 1.34, .* TestNeedsAnotherServer$`, `under realEnvtest`,
 		`"configmap" reconciles default/one in a loop.*`+troubleLine(t, "cluster_test.go", "loops here"))
-	if strings.Count(notes, "timing") != 1 || strings.Count(notes, "in a loop") != 1 {
+	if strings.Count(notes, "timing") != 1 || strings.Count(unwrapped(notes), "in a loop") != 1 {
 		t.Errorf("want one note on timing and one on a loop, got\n%s", notes)
 	}
 	if got := contentOf(t, report); !strings.Contains(got, "not found") {

@@ -62,6 +62,9 @@ func (t *ClusterTap) Inject(p engine.Point, request *engine.Request) engine.Faul
 		origin = t.DecodeOrigin(request.Header[wire.HeaderOrigin])
 	}
 	message := naming.APIMessage{Actor: p.Process, Verb: p.Verb, Detail: p.Detail, Object: t.inCluster(object), Origin: *origin}
+	if t.KeepsPathRequests && p.Kind == "" {
+		t.keepPathRequest(p, message, origin)
+	}
 	test, point := t.tracker.Assign(message)
 	if test == nil {
 		return engine.Fault{}
@@ -76,6 +79,21 @@ func (t *ClusterTap) Inject(p engine.Point, request *engine.Request) engine.Faul
 		o.Cluster = s.Trace
 	}
 	return o.Fault
+}
+
+// keepPathRequest adds a request for no resource to its test, unless envtest itself or a fake sends it.
+func (t *ClusterTap) keepPathRequest(p engine.Point, message naming.APIMessage, origin *wire.Origin) {
+	s := recordOf(t.tracker.Owner(message))
+	bySuite := p.Process == wire.ActorTest || p.Process == wire.ActorController
+	if s == nil || !bySuite || origin.SetUp {
+		return
+	}
+	o := &suite.Operation{Point: p, Step: p, Cluster: t.engine.Trace(), Origin: origin, Raised: t.engine.Elapsed()}
+	s.PathRequests = append(s.PathRequests, o)
+	t.pending[p] = o
+	if s.Trace == nil && o.ByTest() {
+		s.Trace = o.Cluster
+	}
 }
 
 func (t *ClusterTap) inCluster(ref engine.Ref) naming.ClusterObject {

@@ -13,8 +13,6 @@ import (
 )
 
 const (
-	// maxExplained is how many failures of a run are explained.
-	maxExplained = 3
 	// recordingLimit is the real time that the recorded repetition may take. A suite that has taken longer than longSuite
 	// might not reach its failures in that time, and repeats only their neighbours.
 	recordingLimit = time.Minute
@@ -30,11 +28,17 @@ type ExplainedFailure struct {
 	OnlyNeighbours bool
 	// Report is nil unless the test has failed again, and has used a cluster.
 	Report *explain.FailureReport
+	// Cause is set if the test has failed again.
+	Cause explain.Cause
 }
 
 // Failures makes the control runs and the recorded repetition at the same time, so that the user waits only for the
-// slowest. It adds the verdicts of the control runs to r. took is the real time of the first run.
+// slowest. It adds the verdicts of the control runs to r. took is the real time of the first run. It repeats nothing
+// if the suite has started programs.
 func Failures(ctx context.Context, t *testing.T, c suite.Invocation, r *suite.SuiteResult, took time.Duration) []ExplainedFailure {
+	if r.StartedPrograms() {
+		return nil
+	}
 	first := *r
 	first.Failures = slices.Clone(r.Failures) // CheckTiming writes to those of r
 	var controls sync.WaitGroup
@@ -61,7 +65,7 @@ func explainFailures(ctx context.Context, t *testing.T, c suite.Invocation, r *s
 	var failures []suite.FailedTest
 	for _, f := range r.Failures {
 		isListed := slices.ContainsFunc(failures, func(other suite.FailedTest) bool { return other.Test == f.Test })
-		if len(failures) < maxExplained && !isListed && f.Kind != wire.SuiteNode && !f.HasDataRace() {
+		if !isListed && !f.HasDataRace() {
 			failures = append(failures, f)
 		}
 	}
@@ -75,6 +79,7 @@ func explainFailures(ctx context.Context, t *testing.T, c suite.Invocation, r *s
 	if err != nil { // the verdict stands, and the summary says that the tests were not reached
 		recorded = &suite.SuiteResult{}
 	}
+	recording := explain.NewRecording(recorded)
 	for _, f := range failures {
 		e := ExplainedFailure{Test: f.Test, OnlyNeighbours: isLong}
 		for _, test := range recorded.Tests {
@@ -84,7 +89,8 @@ func explainFailures(ctx context.Context, t *testing.T, c suite.Invocation, r *s
 			e.State = test.State
 			if test.Failure != nil {
 				e.State = wire.Failed
-				e.Report = explain.Failure(recorded, test)
+				e.Report = recording.Failure(test)
+				e.Cause = explain.CauseOf(test.Failure, e.Report)
 				break
 			}
 		}

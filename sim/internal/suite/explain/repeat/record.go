@@ -21,6 +21,7 @@ func Record(ctx context.Context, t *testing.T, c suite.Invocation, r *suite.Suit
 	c = c.Repetition(r)
 	c.Control = awaitedTests(c.Args, failures)
 	c.Plan.KeepsPassed = true
+	c.Plan.KeepsPathRequests = true
 	c.Plan.MaxOperations = suite.MaxRecordedSteps
 	c.Plan.DropsBodies = true
 	if onlyNeighbours {

@@ -87,7 +87,7 @@ type SuiteRecord struct {
 	Traced *plainrun.TracedSuite
 	// NoCluster is as in suite.Options.
 	NoCluster bool
-	// Explanations are about the first few failures.
+	// Explanations are about the failures that were repeated.
 	Explanations []repeat.ExplainedFailure
 }
 

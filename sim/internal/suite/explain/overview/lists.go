@@ -1,0 +1,78 @@
+package overview
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+const (
+	// maxListed is how many tests or packages a line names, and maxName how many columns each name may have.
+	maxListed = 3
+	maxName   = 60
+)
+
+// Listing returns every cause and note with all its tests, for vmreplay show. It returns nil if only one test has failed.
+func (o *Overview) Listing() (lines []string) {
+	if len(o.failures) <= 1 {
+		return nil
+	}
+	add := func(heading string, tests []Failure) {
+		lines = append(lines, heading)
+		for _, f := range tests {
+			lines = append(lines, "  "+f.Package+": "+f.Description)
+		}
+	}
+	for _, g := range o.groups {
+		add(g.cause(), g)
+	}
+	for _, n := range o.notes() {
+		add(fmt.Sprintf(n.several, "these tests"), n.tests)
+	}
+	return lines
+}
+
+func namesOf(tests []Failure) string {
+	var names []string
+	for _, f := range tests {
+		names = append(names, f.shortName())
+	}
+	return enumerate(names)
+}
+
+func (f Failure) shortName() string {
+	name := render.WithoutMiddle(f.Name, maxName)
+	if f.Kind == wire.Spec {
+		return `"` + name + `"`
+	}
+	return name
+}
+
+func packagesOf(tests []Failure) string {
+	var packages []string
+	for _, f := range tests {
+		if !slices.Contains(packages, f.Package) {
+			packages = append(packages, f.Package)
+		}
+	}
+	return enumerate(packages)
+}
+
+// enumerate takes at least one item.
+func enumerate(items []string) string {
+	last := len(items) - 1
+	switch {
+	case len(items) > maxListed:
+		return fmt.Sprintf("%s and %d more", strings.Join(items[:maxListed], ", "), len(items)-maxListed)
+	case last > 0:
+		return strings.Join(items[:last], ", ") + " and " + items[last]
+	}
+	return items[0]
+}
+
+func filter(all []Failure, keeps func(Failure) bool) []Failure {
+	return slices.DeleteFunc(slices.Clone(all), func(f Failure) bool { return !keeps(f) })
+}
