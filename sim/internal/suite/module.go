@@ -46,7 +46,8 @@ func (m Module) Locate(f *wire.FailedAssertion) {
 // and the compiler names a library's function literal after the user's function into which it has inlined it.
 func (m Module) OwnLines(stack []wire.StackLine) (kept []wire.StackLine) {
 	for _, f := range stack {
-		if f.File = m.Relative(f.File); !strings.Contains(f.File, "@v") && !strings.HasPrefix(f.File, "vendor/") {
+		f.File = m.Relative(f.File)
+		if !strings.Contains(f.File, "@v") && !strings.HasPrefix(f.File, "vendor/") {
 			kept = append(kept, f)
 		}
 	}

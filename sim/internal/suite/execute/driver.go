@@ -90,7 +90,8 @@ func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	d.progress.Elapsed, d.actions = now, d.actions[:0]
 	var rest []lockstep.Arrival
 	for _, a := range arrivals {
-		if !d.route(&a, now) {
+		isRouted := d.route(&a, now)
+		if !isRouted {
 			rest = append(rest, a)
 		}
 	}
@@ -133,13 +134,22 @@ func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
 		if a.System != "" {
 			return false
 		}
-		if slices.ContainsFunc(d.environments, func(e *environment.SimulatedEnvironment) bool { return e.Admit(*a, now) }) {
-			return true
+		for _, e := range d.environments {
+			isAdmitted := e.Admit(*a, now)
+			if isAdmitted {
+				return true
+			}
 		}
 		a.System = "a stopped API server"
 		return false
 	case lockstep.Cancel:
-		return slices.ContainsFunc(d.environments, func(e *environment.SimulatedEnvironment) bool { return e.Cancel(a.ID) })
+		for _, e := range d.environments {
+			isCanceled := e.Cancel(a.ID)
+			if isCanceled {
+				return true
+			}
+		}
+		return false
 	case lockstep.Note:
 		d.note(a, now)
 	case lockstep.Exit, lockstep.Panic:

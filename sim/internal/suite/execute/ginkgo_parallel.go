@@ -37,7 +37,8 @@ func runnerOf(args suite.Args) *runner {
 
 // leaveAllToFirst gives all specs to the first process. It must precede that process's first spec.
 func (r *runner) leaveAllToFirst() {
-	if r.processes = 1; r.next > 0 {
+	r.processes = 1
+	if r.next > 0 {
 		r.next = math.MaxInt32
 	}
 }

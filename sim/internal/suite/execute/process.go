@@ -49,7 +49,8 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 		s.CPUProfile = filepath.Join(folder, "suite-"+strconv.Itoa(os.Getpid())+".cpu")
 	}
 	if profile := c.Args.Value("test.cpuprofile"); profile != "" && c.IsFirstRun() {
-		if s.CPUProfile = profile; !filepath.IsAbs(profile) {
+		s.CPUProfile = profile
+		if !filepath.IsAbs(profile) {
 			s.CPUProfile = filepath.Join(c.Args.Value("test.outputdir"), profile)
 		}
 	}

@@ -57,7 +57,8 @@ func (q *inquiry) unheededByAll(queues *engine.Trace) *UnheededWrite {
 
 // isWakeUp reports whether a handler enqueues a key, perhaps with a delay, as opposed to a reconcile that requeues it.
 func isWakeUp(n engine.Note) bool {
-	return n.Worker == "" && (n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited)
+	enqueues := n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited
+	return n.Worker == "" && enqueues
 }
 
 // lastWakeUp returns the time at which a handler has last enqueued a key, or 0.

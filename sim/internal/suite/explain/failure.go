@@ -129,7 +129,8 @@ func lastDirectCall(byTest []*suite.Operation) (call []*suite.Operation) {
 		if !isDirect(o) {
 			continue
 		}
-		if i > 0 && (!isDirect(byTest[i-1]) || caller(byTest[i-1]) != caller(o)) {
+		continuesCall := i > 0 && isDirect(byTest[i-1]) && caller(byTest[i-1]) == caller(o)
+		if !continuesCall {
 			call = nil
 		}
 		call = append(call, o)

@@ -50,7 +50,8 @@ func (a APIAccess) describeFrame(f wire.StackLine) string {
 // hasMessage reports whether the API server's message adds to the status. A 404 only repeats the object's name, except for a
 // create, where the namespace is missing.
 func (a APIAccess) hasMessage() bool {
-	return a.Reason != "" && (a.Status != http.StatusNotFound || a.Verb == "create")
+	onlyRepeatsName := a.Status == http.StatusNotFound && a.Verb != "create"
+	return a.Reason != "" && !onlyRepeatsName
 }
 
 func (a APIAccess) when() string {

@@ -122,9 +122,10 @@ func withoutDisputedExcuses(notes []finding.Note) []finding.Note {
 
 // isComplete reports whether a search has looked everywhere, so that it may call a baseline entry gone.
 func isComplete(r *finding.Report) bool {
+	showsGap := func(n finding.Note) bool { return IsObjection(n) || n.Kind == NoteUnsettled }
+	isInDoubt := func(f finding.Finding) bool { return f.Doubt != "" }
 	return r.Variant == allTests && r.Suite.Tests > 0 && r.Suite.Stuck == 0 &&
-		!slices.ContainsFunc(r.Suite.Notes, func(n finding.Note) bool { return IsObjection(n) || n.Kind == NoteUnsettled }) &&
-		!slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.Doubt != "" })
+		!slices.ContainsFunc(r.Suite.Notes, showsGap) && !slices.ContainsFunc(r.Findings, isInDoubt)
 }
 
 // judgeReports returns the verdict on some reports: each suite, each note that objects, and each finding is an item.
@@ -177,7 +178,8 @@ func (out *SearchOutcome) runs(ctx context.Context) (all []page.Run) {
 			}
 			all = append(all, page.Run{Result: failed})
 		}
-		if whole.Baseline = r.Baseline(); !slices.ContainsFunc(r.Suite.Notes, IsObjection) {
+		whole.Baseline = r.Baseline()
+		if !slices.ContainsFunc(r.Suite.Notes, IsObjection) {
 			all = append(all, page.Run{Result: whole})
 		}
 	}

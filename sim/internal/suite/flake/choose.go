@@ -42,10 +42,12 @@ func Choose(ctx context.Context, log *testlog.TestLog, o *Options) (*ChosenFailu
 	}
 	c := chooser{Options: o, checkout: checkout, isSuite: map[string]bool{}}
 	if o.Package != "" {
-		if c.dir = o.Package; !filepath.IsAbs(c.dir) {
+		c.dir = o.Package
+		if !filepath.IsAbs(c.dir) {
 			c.dir = userfile.Absolute(filepath.Join(o.Dir, c.dir))
 		}
-		if c.dir, err = filepath.Rel(checkout.Root, userfile.RealPath(c.dir)); err != nil || !checkout.HasTests(c.dir) {
+		c.dir, err = filepath.Rel(checkout.Root, userfile.RealPath(c.dir))
+		if err != nil || !checkout.HasTests(c.dir) {
 			return nil, fmt.Errorf("--package: expected a folder of %s that has tests, found %s", checkout.Root, o.Package)
 		}
 	}

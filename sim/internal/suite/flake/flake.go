@@ -104,7 +104,8 @@ func (s *search) search(ctx context.Context) (*races.SuiteReport, error) {
 	if slices.ContainsFunc(reports[0].Races, func(r *races.Race) bool { return r.Class != races.Undecided && o.Goal.IsMetBy(r.Test, &r.Failure) }) {
 		return reports[0], nil
 	}
-	if o.Goal.Tests, err = s.withPredecessors(ctx, at); o.Goal.Tests != nil {
+	o.Goal.Tests, err = s.withPredecessors(ctx, at)
+	if o.Goal.Tests != nil {
 		reports, err = races.Search(ctx, []*races.BuiltSuite{s.suite}, o)
 	}
 	return reports[0], err

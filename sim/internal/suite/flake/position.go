@@ -56,7 +56,8 @@ func (s *search) position(ctx context.Context) (at position, _ error) {
 			return at, err
 		}
 		if specs := slices.Concat(r.Order...); len(specs) > 0 {
-			if s.name, err = s.choice.Among(specs); err != nil {
+			s.name, err = s.choice.Among(specs)
+			if err != nil {
 				return at, err
 			}
 			return position{[]string{runner}, specs[:slices.Index(specs, s.name)]}, nil

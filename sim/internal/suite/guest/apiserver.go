@@ -76,7 +76,8 @@ const unauthorized = `{"kind":"Status","apiVersion":"v1","metadata":{},"status":
 func (s *apiServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c := &client{server: s}
 	if chain := r.TLS.PeerCertificates; len(chain) > 0 {
-		if c.user = chain[0]; !s.trusts(c.user) {
+		c.user = chain[0]
+		if !s.trusts(c.user) {
 			w.Header().Set("Content-Type", "application/json")
 			w.WriteHeader(http.StatusUnauthorized)
 			_, _ = io.WriteString(w, unauthorized) // fails only if the client has disconnected
@@ -96,7 +97,8 @@ func (s *apiServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(answer.StatusCode)
 	for buffer := make([]byte, 32<<10); err == nil; { // a watch must deliver each event at once
 		var n int
-		if err = http.NewResponseController(w).Flush(); err == nil {
+		err = http.NewResponseController(w).Flush()
+		if err == nil {
 			n, err = answer.Body.Read(buffer)
 		}
 		_, _ = w.Write(buffer[:n]) // the next Flush has the same error

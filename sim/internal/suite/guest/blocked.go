@@ -138,7 +138,10 @@ func (g *seenGoroutine) holds() (found []lockHold) {
 }
 
 func inProgram(f runtime.Frame) bool {
-	return f.Function != "" && (isOwn(f) || isOutsideStandardLibrary(packageOf(f)))
+	if f.Function == "" {
+		return false
+	}
+	return isOwn(f) || isOutsideStandardLibrary(packageOf(f))
 }
 
 // placeOfStack leaves the number of the goroutine to the caller.

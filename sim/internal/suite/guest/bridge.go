@@ -67,7 +67,8 @@ func (b *bridge) open() {
 			}
 			return syscall.Listen(fd, syscall.SOMAXCONN)
 		})
-		if b.sockets[port] = fd; err != nil {
+		b.sockets[port] = fd
+		if err != nil {
 			go b.host.remark(wire.PortTaken, fmt.Sprintf("%d (%v)", port, err))
 		}
 	}
@@ -121,7 +122,8 @@ func newSocket(setUp func(fd int) error) (int, error) {
 		return -1, err
 	}
 	syscall.CloseOnExec(fd)
-	if err = setUp(fd); err == nil {
+	err = setUp(fd)
+	if err == nil {
 		err = syscall.SetNonblock(fd, true)
 	}
 	if err != nil {

@@ -134,9 +134,10 @@ func (b *deadlockBuilder) relevance(g *seenGoroutine) int {
 	}
 	isOfTest := b.scopes.isInside(b.scopes.all[g.test], b.test)
 	isInModule := isWrittenByUser(g.waitingFrame())
+	belongsToUser := isOfTest || isInModule
 	isChild := g.parent == b.numbered[0]
 	switch {
-	case g.wait == wire.WaitsToSend && (isOfTest || isInModule):
+	case g.wait == wire.WaitsToSend && belongsToUser:
 		return 4
 	case isChild && isInModule:
 		return 3

@@ -12,7 +12,8 @@ type failedCall struct {
 // testFor names the Go test that fails, if a goroutine of the test caller makes the call. That is the receiver, unless a
 // subtest calls Fatal on a test around it, as through a Gomega that the outer test has made. Such a call ends the subtest.
 func (c failedCall) testFor(caller string) string {
-	if c.receiver == "" || c.isFatal && strings.HasPrefix(caller, c.receiver+"/") {
+	endsSubtest := c.isFatal && strings.HasPrefix(caller, c.receiver+"/")
+	if c.receiver == "" || endsSubtest {
 		return caller
 	}
 	return c.receiver

@@ -37,10 +37,11 @@ func (s *snapshot) extend(links []chainLink, holder *seenGoroutine, visited map[
 	// Go lets any goroutine unlock, and a stalled one may be about to.
 	staysLocked := isLong && !slices.ContainsFunc(s.all, (*seenGoroutine).isStalled)
 	repeated := slices.IndexFunc(links, func(l chainLink) bool { return l.waiter == holder })
+	isFinal := repeated < last || staysLocked // a goroutine may lock twice to wait for another one's unlock
 	switch {
 	case holder == nil && staysLocked:
 		return lockChain{links, wire.ExitedHolder, last}
-	case repeated >= 0 && (repeated < last || staysLocked): // a goroutine may lock twice to wait for another one's unlock
+	case repeated >= 0 && isFinal:
 		return lockChain{links, wire.LockCycle, repeated}
 	case holder == nil || visited[holder.id]:
 		return lockChain{links: links}
@@ -71,7 +72,10 @@ func (s *snapshot) isBlockedForGood(g *seenGoroutine) bool {
 	}
 	return !slices.ContainsFunc(s.all, func(other *seenGoroutine) bool {
 		mayAwaitResult := other.parent == g.id && g.wait != wire.WaitsToSend
-		return other.isStalled() || mayAwaitResult && !other.waitsForPeer()
+		if other.isStalled() {
+			return true
+		}
+		return mayAwaitResult && !other.waitsForPeer()
 	})
 }
 

@@ -149,7 +149,8 @@ func (s *streak) begin(testWrote time.Time) {
 		s.cycle.seen = nil
 	}
 	s.isActive, s.isWoken = true, false
-	if s.instant++; time.Since(s.began) > timerResolution/10 {
+	s.instant++
+	if time.Since(s.began) > timerResolution/10 {
 		s.instant = 0
 	}
 	if s.instant > instantReconciles {

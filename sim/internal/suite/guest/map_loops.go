@@ -26,7 +26,8 @@ func installMapOrder(j *journal, order *wire.FixedMapOrder) {
 		key := wholeStackKey()
 		if _, isKnown := isFixed[key]; !isKnown {
 			loop, hasLine := mapLoopOf(cachedCallers())
-			isFixed[key] = hasLine && (order.All || slices.Contains(order.Loops, loop))
+			isSelected := order.All || slices.Contains(order.Loops, loop)
+			isFixed[key] = hasLine && isSelected
 			if hasLine && order.All && !isReported[loop] {
 				isReported[loop] = true
 				j.write(wire.JournalEntry{MapLoop: &loop})

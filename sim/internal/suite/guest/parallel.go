@@ -99,7 +99,11 @@ func (s *scopes) failing(call failedCall) (*scope, string) {
 	}
 	name := call.testFor(s.goTest())
 	named := s.unfinished[wire.Test{Kind: wire.GoTest, Name: name}]
-	if named == nil || current != nil && current.Kind != wire.GoTest && s.all[current.outer] == named {
+	if named == nil {
+		return current, name
+	}
+	isSpecOfNamed := current != nil && current.Kind != wire.GoTest && s.all[current.outer] == named
+	if isSpecOfNamed {
 		return current, name
 	}
 	return named, name

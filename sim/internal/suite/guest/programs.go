@@ -144,7 +144,8 @@ func (p *programs) wait(pid int, wait func() (*os.ProcessState, error)) (state *
 func (p *programs) pace() {
 	for len(p.started) > 0 || p.bridge.connections > 0 {
 		p.outside.do(func() { time.Sleep(timerResolution) })
-		if p.ticks++; p.ticks%100 == 0 {
+		p.ticks++
+		if p.ticks%100 == 0 {
 			p.progress()
 			maps.DeleteFunc(p.started, func(pid, _ int) bool { return !p.awaited[pid] && hasEnded(pid) })
 		}

@@ -44,7 +44,10 @@ func usesProxy(t *http.Transport, r *http.Request) bool {
 // isValidHeader applies the rules of RFC 9110 for the names and values of fields.
 func isValidHeader(header http.Header) bool {
 	endsName := func(c rune) bool { return c <= ' ' || c > '~' || strings.ContainsRune(`"(),/:;<=>?@[\]{}`, c) }
-	isControl := func(c rune) bool { return c < ' ' && c != '\t' || c == 0x7f }
+	isControl := func(c rune) bool {
+		isASCIIControl := c < ' ' || c == 0x7f
+		return isASCIIControl && c != '\t'
+	}
 	for name, values := range header {
 		if name == "" || strings.ContainsFunc(name, endsName) {
 			return false
@@ -64,8 +67,11 @@ func needsConnection(t *http.Transport) bool {
 	if t.Dial != nil || t.DialTLS != nil || t.DialTLSContext != nil || t.ResponseHeaderTimeout != 0 {
 		return true
 	}
-	if c := t.TLSClientConfig; c != nil && (c.VerifyConnection != nil || c.VerifyPeerCertificate != nil || c.MaxVersion != 0) {
-		return true
+	if c := t.TLSClientConfig; c != nil {
+		restrictsHandshake := c.VerifyConnection != nil || c.VerifyPeerCertificate != nil || c.MaxVersion != 0
+		if restrictsHandshake {
+			return true
+		}
 	}
 	if t.DialContext == nil {
 		return false

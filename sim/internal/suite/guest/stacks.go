@@ -50,7 +50,8 @@ func ownPlace(stack []runtime.Frame) string {
 
 func isOwn(f runtime.Frame) bool {
 	rest, ok := strings.CutPrefix(f.Function, ownModule())
-	return ok && strings.IndexAny(rest, "./") == 0 || inTestFile(f)
+	isInModule := ok && strings.IndexAny(rest, "./") == 0
+	return isInModule || inTestFile(f)
 }
 
 // isWrittenByUser is like isOwn, but excludes a library's code that was inlined into the user's.

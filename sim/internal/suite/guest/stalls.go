@@ -147,7 +147,10 @@ func (s *stalls) setTimer(length time.Duration, repeats bool, firedAt *int64) ti
 		return 0
 	}
 	parent, _ := creator()
-	byTest := p.OnTest || s.helped[parent] && len(p.Stack) == 0
+	byTest := p.OnTest
+	if !byTest {
+		byTest = s.helped[parent] && len(p.Stack) == 0
+	}
 	test.sync.timers.add(p, wire.TimerUse{Length: length.Round(timerResolution), Repeats: repeats, ByTest: byTest}, firedAt)
 	return s.settings.Stalls[test.Name].Extensions[p.key]
 }

@@ -87,7 +87,10 @@ func siteIn(stack []runtime.Frame, verb wire.SyncVerb) (site int, isPlace bool) 
 		return site, !strings.HasPrefix(pkg, "vmreplay/")
 	}
 	runsTests := strings.HasPrefix(pkg, "github.com/onsi/ginkgo") || strings.HasPrefix(pkg, "github.com/onsi/gomega")
-	return site, isOwn(stack[site]) || isOutsideStandardLibrary(pkg) && !runsTests
+	if isOwn(stack[site]) {
+		return site, true
+	}
+	return site, isOutsideStandardLibrary(pkg) && !runsTests
 }
 
 func onlySynchronizes(f runtime.Frame) bool {

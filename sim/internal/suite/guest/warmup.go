@@ -28,7 +28,8 @@ func installWarmUp() (beforeTest func()) {
 	return func() {
 		enterSimulator()
 		defer leaveSimulator()
-		if at := started.Swap(0); at != 0 {
+		at := started.Swap(0)
+		if at != 0 {
 			time.Sleep(time.Until(time.Unix(0, at).Add(beforeNextTest)))
 		}
 	}

@@ -124,5 +124,6 @@ const realTimeGrace = 45 * time.Second
 // hasSavedFindings reports whether a binary that runs in the working directory needs to be kept for replays.
 func hasSavedFindings(args suite.Args) bool {
 	entries, err := os.ReadDir(racefile.Folder)
-	return (len(entries) > 0 || errors.Is(err, fs.ErrPermission)) && !args.OnlyLists()
+	mayHaveFindings := len(entries) > 0 || errors.Is(err, fs.ErrPermission)
+	return mayHaveFindings && !args.OnlyLists()
 }

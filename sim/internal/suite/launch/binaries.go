@@ -25,7 +25,7 @@ func binariesFolder(g goargs.GoTestArgs, packages []string) (dir string, release
 	here, _ := os.Getwd() // without it, checkouts merely share a folder
 	key := sha256.Sum256(fmt.Append(nil, here, packages, g.Only(goargs.LoadFlags...), g.MeasuresCoverage(), g.HasAny("race")))
 	dir = filepath.Join(root, diskcache.Builds, diskcache.Programs, fmt.Sprintf("test-%x", key[:12]))
-	if os.MkdirAll(dir, 0o755) != nil {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", nil
 	}
 	held, err := diskcache.Hold(dir)

@@ -59,11 +59,13 @@ func RunTests(ctx context.Context, o *Options) (_ *session.TestSession, exitCode
 // begin creates the session of a command, which release removes.
 func begin(ctx context.Context, o *Options, m session.SessionMode) (_ *process, release func(), err error) {
 	session.SilenceLibraries()
-	if o.Args, err = goargs.ChangeDirectory(o.Args); err != nil {
+	o.Args, err = goargs.ChangeDirectory(o.Args)
+	if err != nil {
 		return nil, nil, err
 	}
 	s := &session.TestSession{Options: o.Options, Mode: m, OnlySuites: o.OnlySuites, UserTempDir: tempDirOf(o.Env), ReplaysSaved: o.ReplaysSaved, NeedsDetector: o.needsDetector}
-	if s.WorkDir, err = os.Getwd(); err != nil {
+	s.WorkDir, err = os.Getwd()
+	if err != nil {
 		return nil, nil, err
 	}
 	settings, err := packages.ReadSettings(s.WorkDir, o.KubernetesFlag)
@@ -90,7 +92,8 @@ func begin(ctx context.Context, o *Options, m session.SessionMode) (_ *process, 
 		s.Remove()
 	}
 	p := &process{ProcessStarter: child.ProcessStarter{Streams: o.Streams}, session: s, ownFlags: o.OwnFlags}
-	if p.Env, err = s.Environment(session.LeaveShim(o.Env)); err != nil {
+	p.Env, err = s.Environment(session.LeaveShim(o.Env))
+	if err != nil {
 		release()
 		return nil, nil, err
 	}

@@ -80,7 +80,7 @@ func (c *TracedCommand) Choose(name string) (*ChosenTest, error) {
 	switch {
 	case len(all) == 0:
 		return nil, fmt.Errorf("trace %s: expected a test that has run, found none: the output of vmreplay test says why", c.Trace)
-	case name == "" && (len(all) == 1 || all[0].State != wire.Passed):
+	case name == "" && hasDefault(all):
 		all[0].Overview = c.Overview
 		return all[0], nil
 	case name == "":
@@ -119,4 +119,9 @@ func (t *TracedTest) verdict() string {
 		return report.Pass
 	}
 	return report.Fail
+}
+
+// hasDefault reports whether the first of one or more tests needs no name to be chosen.
+func hasDefault(all []*ChosenTest) bool {
+	return len(all) == 1 || all[0].State != wire.Passed
 }

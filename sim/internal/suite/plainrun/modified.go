@@ -17,7 +17,7 @@ func (s *TracedSuite) ModifiedFile() (file string) {
 	_ = fs.WalkDir(os.DirFS(s.Module.Dir), ".", func(name string, e fs.DirEntry, _ error) error { // the build reports what cannot be read
 		switch {
 		case e == nil || name == ".":
-		case e.IsDir() && (strings.HasPrefix(e.Name(), ".") || e.Name() == "node_modules"):
+		case e.IsDir() && isIgnoredFolder(e.Name()):
 			return fs.SkipDir
 		case slices.Contains(sourceExtensions, path.Ext(name)) && s.precedes(e):
 			file = name
@@ -31,4 +31,8 @@ func (s *TracedSuite) ModifiedFile() (file string) {
 func (s *TracedSuite) precedes(e fs.DirEntry) bool {
 	info, err := e.Info()
 	return err == nil && info.ModTime().After(s.Began)
+}
+
+func isIgnoredFolder(name string) bool {
+	return strings.HasPrefix(name, ".") || name == "node_modules"
 }

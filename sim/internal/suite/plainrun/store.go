@@ -55,7 +55,8 @@ func Find(arg string) (*TracedCommand, error) {
 	}
 	c := new(TracedCommand)
 	err = json.Unmarshal(text, c)
-	if err == nil && (c.Trace != arg || slices.Contains(c.Suites, nil)) {
+	isIncomplete := c.Trace != arg || slices.Contains(c.Suites, nil)
+	if err == nil && isIncomplete {
 		err = errors.New("its fields are incomplete")
 	}
 	if err != nil {

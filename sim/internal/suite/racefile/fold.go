@@ -26,7 +26,8 @@ func fold(rows []*Row) []*Row {
 			continue
 		}
 		key := poll{r.Point.Name(), r.Outcome, lines(r.Stack())}
-		if equal[key] = append(equal[key], r); r.Side != 0 {
+		equal[key] = append(equal[key], r)
+		if r.Side != 0 {
 			endQuiet()
 		}
 	}

@@ -46,7 +46,8 @@ func (v *View) record(kept []int) (_ *record.Record, leftOutNotes int) {
 		if n := gapBefore(kept, i+1); n > 0 {
 			s.Remark = strings.TrimPrefix(fmt.Sprintf("%s; the page leaves out the next %d steps", s.Remark, n), "; ")
 		}
-		if s.Local = r.isLocal(); s.Local {
+		s.Local = r.isLocal()
+		if s.Local {
 			s.Failed = r.isFailure()
 		}
 		if r.Side != 0 {

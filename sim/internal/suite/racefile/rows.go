@@ -120,7 +120,8 @@ func rowsOf(r *suite.SuiteResult, last *suite.TestRun) ([]*Row, []note) {
 	c := collector{unplaced: map[stepKey][]*Row{}, repliesLate: map[stepKey]bool{}, ends: map[*suite.TestRun]time.Duration{}}
 	var traces []*engine.Trace
 	for _, t := range r.Tests {
-		if t == last || len(t.Operations)+len(t.Stalls) > 0 && !t.HasSpecs {
+		hasOwnRows := len(t.Operations)+len(t.Stalls) > 0 && !t.HasSpecs
+		if t == last || hasOwnRows {
 			c.addTest(t, endOf(t, r))
 			if t.Trace != nil && !slices.Contains(traces, t.Trace) {
 				traces = append(traces, t.Trace)
@@ -228,7 +229,8 @@ func (c *collector) addNotes(t *engine.Trace, all []engine.Note) {
 	}
 	get := slices.IndexFunc(queued, func(n engine.Note) bool { return n.Op == lockstep.QueueGet })
 	for _, n := range slices.Insert(queued, get+1, reads...) {
-		if c.order++; n.Source == wire.SourceCache {
+		c.order++
+		if n.Source == wire.SourceCache {
 			kind, key, _ := strings.Cut(n.Op, " ")
 			c.place(readKey(engine.ParseKey(kind, key), n.At))
 		} else {
@@ -241,12 +243,14 @@ func (c *collector) addStep(t *engine.Trace, s engine.Step) {
 	c.order++
 	byFake := s.Point.Process != wire.ActorTest && s.Point.Process != wire.ActorController
 	isLateReply := s.Point.Verb == engine.VerbAnswer && c.repliesLate[replyKey(s.Point, s.Raised)]
+	isChangeByFake := byFake && len(s.Changes) > 0
+	needsOwnRow := isChangeByFake || isLateReply
 	if row := c.place(stepKey{s.Point, s.At}); row != nil {
 		row.Step = s
 		if _, isLate := row.Operation.Fault.Effect.(fault.LateReply); isLate {
 			c.repliesLate[replyKey(s.Point, s.At)] = true
 		}
-	} else if (byFake && len(s.Changes) > 0 || isLateReply) && c.isShown(t, s.At) {
+	} else if needsOwnRow && c.isShown(t, s.At) {
 		c.rows = append(c.rows, &Row{Step: s, order: c.order})
 	}
 }

@@ -29,7 +29,8 @@ func (v *View) PrintStallPoints(ctx context.Context, run races.CaseRunner, w io.
 	test := r.Test(v.Test.Name)
 	if test == nil || test.Sync == nil { // the binary has crashed, which it may not do without the faults
 		c.Plan.Faults = nil
-		if r, err = run(ctx, c); err != nil {
+		r, err = run(ctx, c)
+		if err != nil {
 			return err
 		}
 		test = r.Test(v.Test.Name)

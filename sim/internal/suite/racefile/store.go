@@ -74,7 +74,8 @@ func (f *RaceFile) Save() (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if kept.Accepted = cmp.Or(earlier.Accepted, f.Accepted); kept.Text() == earlier.Text() { // the user's comments stay
+		kept.Accepted = cmp.Or(earlier.Accepted, f.Accepted)
+		if kept.Text() == earlier.Text() { // the user's comments stay
 			return path, nil
 		}
 	}
@@ -113,7 +114,8 @@ func Saved(dir string) (all []*RaceFile, _ error) {
 func Find(arg string) (*RaceFile, error) {
 	path := arg
 	if scenario.NamesFinding(arg) {
-		if path = inModule(arg); path == "" {
+		path = inModule(arg)
+		if path == "" {
 			path = inCache(arg)
 		}
 	}
@@ -157,7 +159,7 @@ func inModule(id string) (found string) {
 	root := currentModule()
 	_ = fs.WalkDir(os.DirFS(root), ".", func(dir string, e fs.DirEntry, err error) error { // a folder that cannot be read has no finding
 		if err == nil && e.IsDir() {
-			if dir != "." && (strings.ContainsAny(e.Name()[:1], "._") || e.Name() == "vendor" || e.Name() == "node_modules") {
+			if dir != "." && isIgnoredFolder(e.Name()) {
 				return fs.SkipDir
 			}
 			if path := filepath.Join(root, dir, Folder, id+".yaml"); userfile.Exists(path) {
@@ -195,15 +197,22 @@ func open(path string) (*RaceFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	if f.Path, f.Dir = userfile.Absolute(path), packageOf(path); f.Dir != "" {
+	f.Path, f.Dir = userfile.Absolute(path), packageOf(path)
+	if f.Dir != "" {
 		return f, nil
 	}
 	module := currentModule()
 	if searched := searchedModule(path); userfile.Exists(searched) && source.ModulePath(searched) != source.ModulePath(module) {
 		module = searched
 	}
-	if f.Dir = filepath.Join(module, f.Package); module == "" || !userfile.Exists(f.Dir) {
+	f.Dir = filepath.Join(module, f.Package)
+	if module == "" || !userfile.Exists(f.Dir) {
 		return nil, fmt.Errorf("%s: expected the package %s of finding %s, found no such folder in this module: run the command in the module that was searched", shown, f.Package, f.Race.ID)
 	}
 	return f, nil
+}
+
+// isIgnoredFolder reports whether a folder holds dependencies, or is one that the go command ignores.
+func isIgnoredFolder(name string) bool {
+	return strings.ContainsAny(name[:1], "._") || name == "vendor" || name == "node_modules"
 }

@@ -11,7 +11,8 @@ func ViewOfTest(s *races.BuiltSuite, r *suite.SuiteResult, test *suite.TestRun) 
 	part.Tests = nil
 	for _, t := range r.Tests {
 		isDuringTest := test.Start <= t.Start && t.Start <= endOf(test, r) // -count repeats the names
-		if t == test || t.Name != test.Name && t.IsWithin(test.Name) && isDuringTest {
+		isSubtest := t.Name != test.Name && t.IsWithin(test.Name) && isDuringTest
+		if t == test || isSubtest {
 			part.Tests = append(part.Tests, t)
 		}
 	}

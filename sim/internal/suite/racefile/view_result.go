@@ -82,7 +82,8 @@ func (v *View) Result() report.Result {
 			r.Why = append(r.Why, side.String())
 		}
 		r.Why = append(r.Why, race.Waits...)
-		if r.Why = append(r.Why, race.Evidence...); race.Cause.File != "" {
+		r.Why = append(r.Why, race.Evidence...)
+		if race.Cause.File != "" {
 			r.CodeFile, r.CodeLine = v.fileOf(race.Cause), race.Cause.Line
 		}
 	}
@@ -117,7 +118,8 @@ func fromHere(path string) string {
 }
 
 func packageFromHere(dir string) string {
-	if dir = fromHere(dir); dir == "." || filepath.IsAbs(dir) {
+	dir = fromHere(dir)
+	if dir == "." || filepath.IsAbs(dir) {
 		return dir
 	}
 	return "./" + dir

@@ -102,8 +102,11 @@ func (c Caution) failure() *wire.FailedAssertion {
 // adviceIn returns the conduct that a race advises on as a failure, or nil if a run does not show that conduct.
 func adviceIn(r *suite.SuiteResult, s *BuiltSuite, race *Race) *wire.FailedAssertion {
 	for _, c := range cautionsOf(r, s.Module) {
+		if c.Kind != race.Advice {
+			continue
+		}
 		// A fix that does not work may still have changed the line that the ID digests.
-		if c.Kind == race.Advice && (c.Place == race.Cause || c.idIn(s) == race.ID) {
+		if c.Place == race.Cause || c.idIn(s) == race.ID {
 			return c.failure()
 		}
 	}

@@ -84,7 +84,8 @@ func (b *backlog) familiarity(s *suspect) int {
 
 // file adds a suspect, and starts an analyst if one is free.
 func (s *search) file(t *loop.T, found *suspect) {
-	if s.waiting = append(s.waiting, found); s.analysts >= maxAnalysts && !s.meetsGoal(found) {
+	s.waiting = append(s.waiting, found)
+	if s.analysts >= maxAnalysts && !s.meetsGoal(found) {
 		return
 	}
 	s.analysts++
@@ -106,7 +107,8 @@ func (s *search) file(t *loop.T, found *suspect) {
 func (s *search) deservesAnalysis(found *suspect) bool {
 	isExplained := s.explained[siteOf(found.test.Test, found.test.Failure)] != nil
 	isNewDeadlock := found.test.Failure.Deadlock != nil && s.analysed[found.symptom] == 0
-	if isExplained && !isNewDeadlock && (found.schedule.hasStalls() || found.isNarrowed) {
+	mayBeAnotherWay := found.schedule.hasStalls() || found.isNarrowed
+	if isExplained && !isNewDeadlock && mayBeAnotherWay {
 		return s.meetsGoal(found)
 	}
 	return s.analysed[found.symptom] < maxAnalyses || s.meetsGoal(found)
@@ -211,7 +213,8 @@ func (s *search) analyse(t *loop.T, a *analysis) {
 		s.Excused = withFailed(s.Excused, failedOf(a.failing, passesLater))
 		return
 	}
-	if s.add(a, a.race(v)); s.meetsGoal(found) {
+	s.add(a, a.race(v))
+	if s.meetsGoal(found) {
 		t.Stop()
 	}
 }
@@ -221,10 +224,14 @@ const maxUnprovoked = 3
 
 // settleUnprovoked finds out whether a test that fails without faults has a race. SuiteReport.Broken has the test in any case.
 func (s *search) settleUnprovoked(t *loop.T, found *suspect) {
-	if a := newAnalysis(t, s, found); a.shrink() {
-		if v := a.judge(); v.excuse == "" && !a.isCutShort {
-			s.add(a, a.race(v))
-		}
+	a := newAnalysis(t, s, found)
+	repeats := a.shrink()
+	if !repeats {
+		return
+	}
+	v := a.judge()
+	if v.excuse == "" && !a.isCutShort {
+		s.add(a, a.race(v))
 	}
 }
 
@@ -245,7 +252,8 @@ func (s *search) add(a *analysis, race *Race) {
 	site := siteOf(race.Test, &race.Failure)
 	s.explained[site] = cmp.Or(s.explained[site], known)
 	if known != race {
-		if known.Runs++; race.Test.Name != known.Test.Name && !slices.Contains(known.Also, race.Test.Name) {
+		known.Runs++
+		if race.Test.Name != known.Test.Name && !slices.Contains(known.Also, race.Test.Name) {
 			known.Also = append(known.Also, race.Test.Name)
 		}
 		return

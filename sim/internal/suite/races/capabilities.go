@@ -53,10 +53,11 @@ func (s *search) effectOfMissing(c capability.Capability) string {
 	}
 	hasRaces := len(s.Races) > 0
 	hasExcusedError := slices.ContainsFunc(s.Excused, func(f Failed) bool { return f.NeedsError })
+	hasJudgedFailure := hasRaces || hasExcusedError
 	switch {
 	case c == capability.QueueTracing && s.Trials > 0:
 		return "the search could not fail the controllers' writes"
-	case c == capability.Resync && (hasRaces || hasExcusedError):
+	case c == capability.Resync && hasJudgedFailure:
 		return "the search may have overlooked that a failure is a controller's bug"
 	case c == capability.CacheReads && hasRaces:
 		return "the classes and IDs of the findings are uncertain"

@@ -51,7 +51,7 @@ func (a *analysis) race(v verdict) *Race {
 		}
 		rival := overtaker(all, faulted, odd)
 		r.Sides, blamed = a.sidesOf(rival, faulted), blameFor(faulted)
-		if rival != nil && (len(blamed.lines) == 0 || faulted.ByTest() && v.class == ControllerBug) {
+		if rival != nil && needsOtherBlame(blamed, faulted, v.class) {
 			blamed = blameFor(rival)
 		}
 	}
@@ -81,6 +81,14 @@ func overlaps(a, b engine.Ref) bool {
 	return a.Kind == b.Kind && agree(a.Namespace, b.Namespace) && agree(a.Name, b.Name)
 }
 
+// needsOtherBlame reports whether the blame for a faulted operation has no line, or puts a controller's bug in the test.
+func needsOtherBlame(blamed blame, faulted *suite.Operation, class RaceClass) bool {
+	if len(blamed.lines) == 0 {
+		return true
+	}
+	return faulted.ByTest() && class == ControllerBug
+}
+
 // rivalOf returns the controller's write with which an operation of the test races, or nil. hasty may be nil.
 func rivalOf(hasty *suite.Operation, failing, passing *suite.TestRun) *suite.Operation {
 	if hasty == nil {
@@ -90,13 +98,15 @@ func rivalOf(hasty *suite.Operation, failing, passing *suite.TestRun) *suite.Ope
 	isOver := func(o *suite.Operation) bool { return o.At > 0 && o.At <= hasty.At }
 	earlier := filter(failing.Operations, func(o *suite.Operation) bool { return concerns(o) && len(o.Changes) > 0 && isOver(o) })
 	isTestLate := slices.ContainsFunc(failing.Operations, func(o *suite.Operation) bool { return hasFault(o) && o.ByTest() })
-	if len(earlier) > 0 && (hasty.Status == http.StatusConflict || isTestLate) {
+	isOvertaken := hasty.Status == http.StatusConflict || isTestLate
+	if len(earlier) > 0 && isOvertaken {
 		return earlier[len(earlier)-1]
 	}
 	hidesState := func(o *suite.Operation) bool {
 		return o.IsEvent() && hasFault(o) && hasty.Point.Verb == suite.VerbRead && o.Object.Kind == hasty.Object.Kind
 	}
-	if pending := first(failing.Operations, func(o *suite.Operation) bool { return !isOver(o) && (concerns(o) || hidesState(o)) }); pending != nil {
+	affectsHasty := func(o *suite.Operation) bool { return concerns(o) || hidesState(o) }
+	if pending := first(failing.Operations, func(o *suite.Operation) bool { return !isOver(o) && affectsHasty(o) }); pending != nil {
 		return pending
 	}
 	// The failing run has ended before the write was even sent.
@@ -123,11 +133,12 @@ func overtaker(all []*suite.Operation, late *suite.Operation, odd []*suite.Opera
 	stale := filter(meanwhile, func(o *suite.Operation) bool {
 		return !o.ByTest() && !o.IsWrite() && len(o.Stack) > 0 && slices.ContainsFunc(objects, func(r engine.Ref) bool { return overlaps(o.Object, r) })
 	})
+	mayPrecede := func(read, w *suite.Operation) bool { return read.At <= w.Raised || !slices.Contains(all, w) }
 	var best *suite.Operation
 	nearest := 0
 	for _, w := range odd {
 		for _, read := range slices.Backward(stale) {
-			if shared := sharedCalls(read.Stack, w.Stack); shared > nearest && (read.At <= w.Raised || !slices.Contains(all, w)) {
+			if shared := sharedCalls(read.Stack, w.Stack); shared > nearest && mayPrecede(read, w) {
 				best, nearest = read, shared
 			}
 		}

@@ -67,7 +67,8 @@ func (a *analysis) racesOutsideCluster() *suite.Operation {
 		return nil
 	}
 	moved := a.schedule.withFaults(len(a.schedule.Entries)-1, fault.Schedule{{Point: next.Point.String(), Delay: all[i].Fault.Lasts()}})
-	if !a.getsFurther(a.testIn(a.run(moved))) {
+	control := a.testIn(a.run(moved))
+	if !a.getsFurther(control) {
 		return nil
 	}
 	return all[i]

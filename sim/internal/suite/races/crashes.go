@@ -12,5 +12,6 @@ func forIdentity(f *wire.FailedAssertion) *wire.FailedAssertion {
 
 // failsInSavedFile reports whether a failure is in the file of a saved one. A saved crash may have no place.
 func failsInSavedFile(f, saved *wire.FailedAssertion) bool {
-	return f.Place.File == saved.Place.File || f.IsCrash && saved.Place.File == ""
+	mayBeSavedCrash := f.IsCrash && saved.Place.File == ""
+	return f.Place.File == saved.Place.File || mayBeSavedCrash
 }

@@ -39,7 +39,8 @@ func staleRead(test *suite.TestRun, run []*suite.Operation) (read, event *suite.
 	late := filter(run, func(o *suite.Operation) bool { return o.IsEvent() && hasFault(o) })
 	missedBy := func(read *suite.Operation) *suite.Operation {
 		return first(late, func(e *suite.Operation) bool {
-			isPending := e.Raised <= read.At && (e.At == 0 || e.At > read.At)
+			isUndelivered := e.At == 0 || e.At > read.At
+			isPending := e.Raised <= read.At && isUndelivered
 			return isPending && overlaps(e.Object, read.Object)
 		})
 	}

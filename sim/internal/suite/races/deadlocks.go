@@ -33,7 +33,10 @@ func isInTestFile(p wire.GoroutinePlace) bool { return len(p.Stack) > 0 && !inCo
 func (a *analysis) keepsDeadlock(s Schedule, t *suite.TestRun) bool {
 	wanted := decisiveDeadlock(a.suspect.test.Failure, s)
 	found := decisiveDeadlock(t.Failure, s)
-	return wanted == nil || found != nil && found.Shape >= wanted.Shape
+	if wanted == nil {
+		return true
+	}
+	return found != nil && found.Shape >= wanted.Shape
 }
 
 // judgeDeadlock says whose race a deadlock is. It returns false for a failure that other runs must judge.
@@ -44,12 +47,13 @@ func judgeDeadlock(a *analysis) (verdict, bool) {
 	}
 	v := verdict{class: classOfDeadlock(d)}
 	plain := a.testIn(a.run(a.plain(a.schedule)))
+	holderMayGoOn := d.Shape == wire.BlockedHolder && !d.IsHang
 	switch passes := a.getsFurther(plain); {
 	case passes && a.schedule.hasStalls():
 		v.evidence = []string{"the test passes without the stall"}
 	case passes:
 		v.evidence = []string{needsOnlyChance}
-	case d.Shape == wire.NoLock || d.Shape == wire.BlockedHolder && !d.IsHang: // it may wait for something that the run lacks
+	case d.Shape == wire.NoLock || holderMayGoOn: // it may wait for something that the run lacks
 		return verdict{}, false
 	}
 	return v, true
@@ -90,7 +94,9 @@ func causesOf(d *wire.Deadlock) (causes []wire.GoroutinePlace) {
 		if w.IsCause && w.Holder != nil && !w.Holder.IsPending {
 			causes = append(causes, w.Holder.GoroutinePlace)
 		}
-		if w.IsCause && (w.Holder == nil || d.Shape == wire.LockCycle && !isAnyWriter) {
+		isPartOfCycle := d.Shape == wire.LockCycle && !isAnyWriter
+		waitMatters := w.Holder == nil || isPartOfCycle
+		if w.IsCause && waitMatters {
 			causes = append(causes, w.GoroutinePlace)
 		}
 	}

@@ -37,8 +37,9 @@ func objectOf(o *suite.Operation) string {
 // sidesOf describes operations, of which some may be nil or equal, in the order in which the failing run has executed them.
 func (a *analysis) sidesOf(racing ...*suite.Operation) (sides []Contender) {
 	run := a.operations()
+	isOfOtherRun := func(o *suite.Operation) bool { return !o.ByTest() && !slices.Contains(run, o) }
 	timeOf := func(o *suite.Operation) time.Duration {
-		if o.At == 0 || !o.ByTest() && !slices.Contains(run, o) {
+		if o.At == 0 || isOfOtherRun(o) {
 			return math.MaxInt64
 		}
 		return o.At
@@ -47,8 +48,10 @@ func (a *analysis) sidesOf(racing ...*suite.Operation) (sides []Contender) {
 	slices.SortStableFunc(racing, func(a, b *suite.Operation) int { return cmp.Compare(timeOf(a), timeOf(b)) })
 	for _, o := range racing {
 		side := sideOf(run, o)
-		for _, t := range a.result.Tests { // the operation may be that of a control run, which has the same points
-			if slices.Contains(t.Operations, o) || t == a.failing && !slices.Contains(run, o) && first(t.Operations, at(o.Point)) != nil {
+		for _, t := range a.result.Tests {
+			// The operation may be that of a control run, which has the same points.
+			hasCounterpart := t == a.failing && !slices.Contains(run, o) && first(t.Operations, at(o.Point)) != nil
+			if slices.Contains(t.Operations, o) || hasCounterpart {
 				side.Test, side.Point = t.Name, o.Point.String()
 			}
 		}
@@ -121,7 +124,8 @@ func (a *analysis) trigger() (lines []string) {
 	tests := treeOf(a.result)
 	for _, t := range a.result.Tests {
 		isRival := tests.rivalAround(t.Name, a.failing.Name) != nil
-		isListed := t.Kind != wire.SuiteNode && (steps <= 1 || !slices.Contains(a.suspect.group, t.Name))
+		isCountedStep := steps > 1 && slices.Contains(a.suspect.group, t.Name)
+		isListed := t.Kind != wire.SuiteNode && !isCountedStep
 		if isListed && !isRival && t.Name != a.failing.Name && !slices.Contains(a.failing.Parents, t.Name) {
 			lines = append(lines, fmt.Sprintf("%q runs first", t.Name))
 		}

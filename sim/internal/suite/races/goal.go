@@ -26,7 +26,8 @@ func (g *ReportedFailure) IsMetBy(t wire.Test, f *wire.FailedAssertion) bool {
 
 // IsWithin reports whether a test has a name, or is a subtest of the Go test with that name. A report may name only the parent.
 func IsWithin(t wire.Test, name string) bool {
-	return t.Name == name || t.Kind != wire.Spec && strings.HasPrefix(t.Name, name+"/")
+	isSubtest := t.Kind != wire.Spec && strings.HasPrefix(t.Name, name+"/")
+	return t.Name == name || isSubtest
 }
 
 // after returns the goal's tests with other specs before the one that has failed.
@@ -51,7 +52,8 @@ const companyInterval, maxCompany = 4, 4
 // after those specs that precede it in Ginkgo's order, the nearest first, and then after any others.
 func (g *ReportedFailure) company(order [][]string, seed uint64) func(number int) []string {
 	own, earlier := g.position(order)
-	if own < 0 || len(order) == 1 && len(earlier) == 0 {
+	isAlone := len(order) == 1 && len(earlier) == 0
+	if own < 0 || isAlone {
 		return nil
 	}
 	others := slices.Concat(order[own+1:], order[:own])

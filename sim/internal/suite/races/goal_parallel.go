@@ -57,7 +57,11 @@ func companyOf(name string, r *suite.SuiteResult) (company parallelCompany) {
 	for i, test := range r.Tests {
 		position[test] = i
 		rival := tests.rivalAround(test.Name, name)
-		if rival == nil || rival.State != wire.Passed && rival.State != wire.Failed {
+		if rival == nil {
+			continue
+		}
+		hasVerdict := rival.State == wire.Passed || rival.State == wire.Failed
+		if !hasVerdict {
 			continue
 		}
 		if rival == test {

@@ -118,7 +118,10 @@ func exhaustedWait(t *suite.TestRun, limit time.Duration) time.Duration {
 // delaysAWrite reports whether a test whose own requests are late makes any write later for it.
 func delaysAWrite(t *suite.TestRun) bool {
 	late, write := first(t.Operations, hasFault), last(t.Operations, isTestWrite)
-	return write != nil && (late == nil || write.Raised > late.Raised || write.Fault.Delay > 0)
+	if write == nil {
+		return false
+	}
+	return late == nil || write.Raised > late.Raised || write.Fault.Delay > 0
 }
 
 // quietSince returns the time at which the last fault of the controllers and the last write of the test were over.

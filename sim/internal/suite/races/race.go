@@ -182,7 +182,8 @@ func siteOf(t wire.Test, f *wire.FailedAssertion) string {
 // withFailed adds a failure to a list that has one entry for each line and reason.
 func withFailed(all []Failed, f Failed) []Failed {
 	if slices.ContainsFunc(all, func(known Failed) bool {
-		hasSameReason := known.Reason == f.Reason || known.isSequel && f.isSequel
+		areBothSequels := known.isSequel && f.isSequel
+		hasSameReason := known.Reason == f.Reason || areBothSequels
 		return siteOf(known.Test, &known.Failure) == siteOf(f.Test, &f.Failure) && hasSameReason && known.NeedsError == f.NeedsError
 	}) {
 		return all

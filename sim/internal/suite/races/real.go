@@ -89,7 +89,8 @@ func RunReal(ctx context.Context, c RealCase) (*RealResult, error) {
 // command returns the command that starts the test binary, with dir as its temporary folder.
 func (c *RealCase) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, c.Suite.Binary, c.Suite.ReplayArgs()...)
-	if cmd.SysProcAttr = execute.IsolatedProcessTree(); cmd.SysProcAttr == nil {
+	cmd.SysProcAttr = execute.IsolatedProcessTree()
+	if cmd.SysProcAttr == nil {
 		return nil, ErrNoNamespaces
 	}
 	parallel := c.Suite.ParallelLimit()

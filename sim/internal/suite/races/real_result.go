@@ -36,13 +36,14 @@ func (r *RealResult) read(reports io.Reader, test string, namesakes int, module 
 	var ended wire.TestState
 	for decoder := json.NewDecoder(reports); !r.hasVerdict(); {
 		var report wire.RealEvent
-		if decoder.Decode(&report) != nil {
+		if err := decoder.Decode(&report); err != nil {
 			return
 		}
 		if f := report.Failure; f != nil {
 			module.Locate(f)
 		}
-		switch r.Reports = append(r.Reports, report); {
+		r.Reports = append(r.Reports, report)
+		switch {
 		case report.Test != test:
 		case report.Failure != nil:
 			r.State, r.Failure = wire.Failed, report.Failure
@@ -54,7 +55,9 @@ func (r *RealResult) read(reports io.Reader, test string, namesakes int, module 
 			if ended != wire.Passed {
 				ended = report.State
 			}
-			if r.State, namesakes = "", namesakes-1; namesakes <= 0 {
+			r.State = ""
+			namesakes--
+			if namesakes <= 0 {
 				r.State = ended
 			}
 		}

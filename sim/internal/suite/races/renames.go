@@ -55,7 +55,9 @@ type follower struct {
 // notRun returns the name of the last entry that a run has left out or skipped.
 func (s Schedule) notRun(r *suite.SuiteResult) (name string, found bool) {
 	for _, e := range slices.Backward(s.Entries) {
-		if t := r.Test(e.Name); t == nil || t.State == wire.Skipped && e.Name == s.Last().Name {
+		t := r.Test(e.Name)
+		skipsLast := t != nil && t.State == wire.Skipped && e.Name == s.Last().Name
+		if t == nil || skipsLast {
 			return e.Name, true
 		}
 	}
@@ -131,7 +133,8 @@ func (f follower) successorOf(name string) *candidate {
 	}
 	all = slices.DeleteFunc(all, func(c *candidate) bool { return !c.isCredible(withObjects == 1) })
 	slices.SortStableFunc(all, likelierFirst)
-	if len(all) == 0 || len(all) > 1 && likelierFirst(all[0], all[1]) == 0 {
+	isTie := len(all) > 1 && likelierFirst(all[0], all[1]) == 0
+	if len(all) == 0 || isTie {
 		return nil
 	}
 	return all[0]
@@ -140,14 +143,16 @@ func (f follower) successorOf(name string) *candidate {
 // passesWithoutFaults reports whether a test needs the faults of a schedule to fail, if that schedule has any.
 func (f follower) passesWithoutFaults(name string, s Schedule) bool {
 	plain := f.whole.Test(name)
-	return len(s.Faults()) == 0 || plain != nil && plain.Failure == nil
+	passes := plain != nil && plain.Failure == nil
+	return len(s.Faults()) == 0 || passes
 }
 
 func (f follower) candidates(name string) (all []*candidate) {
 	isLast := name == f.race.Test.Name
 	newSpecs := slices.DeleteFunc(slices.Concat(f.whole.Order...), func(spec string) bool { return !f.isUnknown(spec) })
 	for _, test := range f.whole.Tests {
-		isOtherKind := test.Kind == wire.SuiteNode || test.HasSpecs || isLast && f.race.Test.Kind != "" && test.Kind != f.race.Test.Kind
+		differsFromSavedKind := isLast && f.race.Test.Kind != "" && test.Kind != f.race.Test.Kind
+		isOtherKind := test.Kind == wire.SuiteNode || test.HasSpecs || differsFromSavedKind
 		if isOtherKind || !f.isUnknown(test.Name) || f.whole.Test(test.Name) != test {
 			continue
 		}
@@ -184,7 +189,11 @@ var goTestName = regexp.MustCompile(`^Test\S*$`)
 // withParents makes the schedule run the Go tests that are now around a test. name is that test's saved name.
 func (f follower) withParents(name string, test *suite.TestRun) follower {
 	wasParent := func(e FaultedTest) bool {
-		return !f.exists(e.Name) && (strings.HasPrefix(name, e.Name+"/") || test.Kind == wire.Spec && goTestName.MatchString(e.Name))
+		if f.exists(e.Name) {
+			return false
+		}
+		mayHaveRunSpec := test.Kind == wire.Spec && goTestName.MatchString(e.Name)
+		return strings.HasPrefix(name, e.Name+"/") || mayHaveRunSpec
 	}
 	for _, parent := range test.Parents {
 		s := f.race.Schedule

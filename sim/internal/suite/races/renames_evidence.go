@@ -40,7 +40,8 @@ func (c *candidate) comparePlace(saved *Race, m suite.Module) {
 	body := saved.Failure.Stack[len(saved.Failure.Stack)-1]
 	for _, o := range filter(c.test.Operations, byTest) {
 		for _, line := range o.Stack { // the compiler numbers function literals, so the name of a spec's function survives new lines
-			c.samePlace = c.samePlace || line.File == body.File && line.Function == body.Function
+			isInBody := line.File == body.File && line.Function == body.Function
+			c.samePlace = c.samePlace || isInBody
 		}
 	}
 }
@@ -68,7 +69,8 @@ func (c *candidate) compareOperations(saved *Race, name string, run *suite.TestR
 		}
 	}
 	c.hasPoints = len(points) > 0
-	c.sameOperations = c.sameOperations || found > 0 && 2*found >= len(points)
+	reachesHalf := found > 0 && 2*found >= len(points)
+	c.sameOperations = c.sameOperations || reachesHalf
 	if run.Failure != nil && run.Failure.DataRace != nil { // only the saved data race fails a test
 		c.sameOperations = true
 	}
@@ -77,8 +79,14 @@ func (c *candidate) compareOperations(saved *Race, name string, run *suite.TestR
 // reachesStall reports whether a test has had a stall, or has come to a place with the name of its point.
 func reachesStall(run *suite.TestRun, f engine.Fault) bool {
 	point, isStall := wire.ParseSyncPoint(f.Point)
+	if !isStall {
+		return false
+	}
+	if hasPoint(run.Faults, f.Point) {
+		return true
+	}
 	hasName := func(p wire.SurveyedPlace) bool { return p.Name == point.Name }
-	return isStall && (hasPoint(run.Faults, f.Point) || run.Sync != nil && slices.ContainsFunc(run.Sync.Places, hasName))
+	return run.Sync != nil && slices.ContainsFunc(run.Sync.Places, hasName)
 }
 
 // mentions reports whether the text of a Contender names an object, apart from a generated suffix. A file has no other
@@ -104,7 +112,8 @@ func (c *candidate) isCredible(objectsAreUnique bool) bool {
 	case c.hasObjects && !c.sameObjects:
 		return false
 	}
-	isSingledOut := c.samePlace || c.sameFailure || c.sameObjects && objectsAreUnique
+	isOnlyWithObjects := c.sameObjects && objectsAreUnique
+	isSingledOut := c.samePlace || c.sameFailure || isOnlyWithObjects
 	return isSingledOut && len(c.evidence()) > 1
 }
 

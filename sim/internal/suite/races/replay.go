@@ -81,7 +81,9 @@ func (s *search) replay(t *loop.T, race *Race) Replayed {
 		return r
 	}
 	name, isIncomplete := saved.notRun(result)
-	if test := result.Test(saved.Last().Name); isIncomplete && (test == nil || test.Failure == nil) {
+	test := result.Test(saved.Last().Name)
+	hasFailed := test != nil && test.Failure != nil
+	if isIncomplete && !hasFailed {
 		r.Outcome = nearby.Absent
 		r.Missing = f.explain(name)
 		return r
@@ -128,15 +130,9 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 	s.maxOperations = maxGrowth*result.Operations + extraOperations
 	if failure := result.Test(saved.Last().Name).Failure; failure != nil {
 		a := s.analysisOf(t, saved, result)
-		mayPassWithoutFaults := len(saved.Faults()) > 0 || r.Race.Failure.DataRace != nil
-		switch {
-		case failure.DataRace != nil:
-			return r.failing(nearby.Fails, saved, failure)
-		case mayPassWithoutFaults && a.testIn(a.run(saved.withoutFaults())).Failure != nil:
-			return r.failing(nearby.FailsAnyway, saved, failure)
-		case r.Race.Failure.DataRace != nil: // the data race is gone, and the failure is another one
-		case !saved.hasErrors() || !a.judge().clearsController() || a.isCutShort:
-			return r.failing(nearby.Fails, saved, failure)
+		outcome, counts := a.judgeSavedFailure(r.Race, failure)
+		if counts {
+			return r.failing(outcome, saved, failure)
 		}
 		r.Other = failure
 	}
@@ -152,6 +148,30 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 		return s.judgeSimilar(t, r, similarStalls(saved, surveyed, len(r.Unapplied) > 0))
 	}
 	return s.judgeSimilar(t, r, similarSchedules(saved, result, len(r.Unapplied) > 0))
+}
+
+// judgeSavedFailure returns the outcome of a replay whose saved schedule has failed. counts is false if that failure is
+// another one than the saved race.
+func (a *analysis) judgeSavedFailure(race *Race, failure *wire.FailedAssertion) (outcome nearby.ReplayStatus, counts bool) {
+	saved := race.Schedule
+	if failure.DataRace != nil {
+		return nearby.Fails, true
+	}
+	mayPassWithoutFaults := len(saved.Faults()) > 0 || race.Failure.DataRace != nil
+	if mayPassWithoutFaults {
+		plain := a.testIn(a.run(saved.withoutFaults()))
+		if plain.Failure != nil {
+			return nearby.FailsAnyway, true
+		}
+	}
+	if race.Failure.DataRace != nil { // the data race is gone, and the failure is another one
+		return nearby.Fails, false
+	}
+	if !saved.hasErrors() {
+		return nearby.Fails, true
+	}
+	v := a.judge()
+	return nearby.Fails, !v.clearsController() || a.isCutShort
 }
 
 // recognizes reports whether the failure of a similar schedule may be the saved race. It may make further runs.
@@ -179,7 +199,11 @@ func (r *Race) mayHaveClass(class RaceClass) bool {
 	if r.Class == ControllerBug && class == Undecided && !changesTiming(r.Schedule) { // only pinpoint decides the class of a map loop
 		return true
 	}
-	return r.Class == class || r.Class == Undecided && (r.IsUnfinished || r.Schedule.hasOnlyStalls())
+	if r.Class == class {
+		return true
+	}
+	mayBeDecidedLater := r.IsUnfinished || r.Schedule.hasOnlyStalls()
+	return r.Class == Undecided && mayBeDecidedLater
 }
 
 // analysisOf returns the analysis of a schedule that needs no shrinking. Its last test has failed in the run r.

@@ -33,7 +33,8 @@ func Search(ctx context.Context, suites []*BuiltSuite, o Options) ([]*SuiteRepor
 	err := (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) {
 		for _, s := range suites {
 			one := newSearch(s, o)
-			if searches = append(searches, one); len(suites) > 1 {
+			searches = append(searches, one)
+			if len(suites) > 1 {
 				one.roundsPerTurn = sharedRoundsPerTurn
 			}
 			t.Spawn(loop.SuiteRound, one.explore)
@@ -85,7 +86,8 @@ func (s *search) run(t *loop.T, c suite.Invocation) *suite.SuiteResult {
 
 // explore is the task that makes the reference run and the rounds.
 func (s *search) explore(t *loop.T) {
-	if !s.prepare(t) {
+	canSearch := s.prepare(t)
+	if !canSearch {
 		return
 	}
 	for !t.Stopped() && s.hasBudget() {

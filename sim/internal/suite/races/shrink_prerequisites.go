@@ -62,7 +62,8 @@ func (c prerequisiteCounts) likely(earlier []FaultedTest) (some []FaultedTest) {
 		most = max(most, c[e.Name])
 	}
 	for i, e := range earlier {
-		isSetUp := c[e.Name] == most && (most > 0 || i < nearTests)
+		mayBeSetUp := most > 0 || i < nearTests
+		isSetUp := c[e.Name] == most && mayBeSetUp
 		if isSetUp || i >= len(earlier)-nearTests {
 			some = append(some, e)
 		}

@@ -112,9 +112,11 @@ func similar(f engine.Fault, t *suite.TestRun) []*suite.Operation {
 
 // onOtherKinds returns the operations that would resemble a fault's if they had its kind. The first of each name come first.
 func onOtherKinds(f engine.Fault, t *suite.TestRun) []*suite.Operation {
+	allowsEffect := func(o *suite.Operation) bool { return o.MayFail() || !suite.IsError(f) }
 	all := filter(t.Operations, func(o *suite.Operation) bool {
-		sameType := o.Point.Verb == f.Verb() || o.IsWrite() && engine.IsWrite(f.Verb())
-		takesFault := !hasFault(o) && (o.MayFail() || !suite.IsError(f))
+		areBothWrites := o.IsWrite() && engine.IsWrite(f.Verb())
+		sameType := o.Point.Verb == f.Verb() || areBothWrites
+		takesFault := !hasFault(o) && allowsEffect(o)
 		return o.Point.Process == f.Process() && sameType && takesFault && !resembles(f)(o)
 	})
 	slices.SortStableFunc(all, func(a, b *suite.Operation) int { return a.Point.N - b.Point.N })

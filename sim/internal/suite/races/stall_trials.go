@@ -33,7 +33,8 @@ func stallSurveyOf(test *suite.TestRun, r *suite.SuiteResult) *stallSurvey {
 	}
 	places := slices.DeleteFunc(slices.Clone(test.Sync.Places), func(p wire.SurveyedPlace) bool { return p.IsLeftover && len(test.Operations) == 0 })
 	hasSecond := slices.ContainsFunc(places, func(p wire.SurveyedPlace) bool { return !p.OnTest || p.Verb == wire.SyncStart })
-	if len(places) == 0 || !hasSecond && !test.Sync.IsParallel {
+	isOnlyGoroutine := !hasSecond && !test.Sync.IsParallel
+	if len(places) == 0 || isOnlyGoroutine {
 		return nil
 	}
 	s := &stallSurvey{stallLimits: stallLimitsOf(test, r)}

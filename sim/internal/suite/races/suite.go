@@ -84,8 +84,12 @@ func Simulate(t *testing.T) CaseRunner {
 		var last suite.Tail
 		c.Stderr = io.MultiWriter(c.Stderr, &last)
 		r, err := execute.Run(ctx, t, c)
-		if err != nil || r.Ending != suite.Crashed && r.Ending != suite.Exited {
+		if err != nil {
 			return r, err
+		}
+		endsAbruptly := r.Ending == suite.Crashed || r.Ending == suite.Exited
+		if !endsAbruptly {
+			return r, nil
 		}
 		if len(r.EndedBy) > 0 { // the binary has named the test
 			return r, nil

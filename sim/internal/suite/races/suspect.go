@@ -38,7 +38,10 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 	s.tests = treeOf(r)
 	own := slices.Index(r.Tests, test)
 	for i, other := range r.Tests {
-		if other.Kind != wire.SuiteNode && other.Name != test.Name && (i < own || s.tests.beginsDuring(other, test)) {
+		if other.Kind == wire.SuiteNode || other.Name == test.Name {
+			continue
+		}
+		if i < own || s.tests.beginsDuring(other, test) {
 			s.schedule.Entries = append(s.schedule.Entries, FaultedTest{other.Name, other.Faults})
 		}
 	}

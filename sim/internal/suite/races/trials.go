@@ -93,10 +93,11 @@ func (s *survey) varySpeeds(add addTrial) {
 
 // delayEach delays one watch, or the operations of one name.
 func (s *survey) delayEach(add addTrial) {
+	isReadByTest := func(o *suite.Operation) bool { return o.ByTest() && !o.IsWrite() }
 	for _, o := range s.operations {
 		kind, name := o.Point.Kind, o.Point.Name()
 		switch {
-		case o.Point.Object == suite.Leftover || o.ByTest() && !o.IsWrite():
+		case o.Point.Object == suite.Leftover || isReadByTest(o):
 		case o.IsEvent():
 			add(rankBroad, "stale cache of "+kind, late(func(o *suite.Operation) bool { return o.IsEvent() && o.Point.Kind == kind }, s.long))
 			add(rankSecond, "late "+name, late(named(o.Point), s.long))
@@ -126,7 +127,8 @@ func (s *survey) failWrites(add addTrial) {
 	writes := map[string][]*suite.Operation{}
 	for _, o := range s.failable {
 		line := lineOf(o)
-		if writes[line] = append(writes[line], o); len(writes[line]) == 1 {
+		writes[line] = append(writes[line], o)
+		if len(writes[line]) == 1 {
 			lines = append(lines, line)
 		}
 	}

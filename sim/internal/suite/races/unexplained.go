@@ -37,7 +37,8 @@ func (r *SuiteReport) listOnce() {
 	take := func(from []Failed, withErrors bool) (taken []Failed) {
 		for _, f := range from {
 			site := siteOf(f.Test, &f.Failure)
-			if !isListed[site] && (withErrors || !f.NeedsError) {
+			isWanted := withErrors || !f.NeedsError
+			if !isListed[site] && isWanted {
 				isListed[site] = true
 				taken = append(taken, f)
 			}

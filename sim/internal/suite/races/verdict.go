@@ -50,7 +50,11 @@ func (a *analysis) judge() verdict {
 	if missing := a.result.Missing.Among(capability.CacheReads, capability.QueueTracing); missing != nil {
 		v.evidence = append(v.evidence, "the named operations may be the wrong ones: "+missing.Problem())
 	}
-	if v.class == ControllerBug && a.passesWithGarbageCollector() {
+	needsCollector := false
+	if v.class == ControllerBug {
+		needsCollector = a.passesWithGarbageCollector()
+	}
+	if needsCollector {
 		const lack = "it passes with the garbage collector that a real cluster has and envtest lacks"
 		if a.schedule.hasErrors() {
 			return verdict{excuse: lack, endsRight: true}
@@ -76,7 +80,8 @@ func verdictSoFar(a *analysis) verdict {
 // unexpectedRejection is like rejectedWrite, but returns nil if a passing run gets the same answer.
 func unexpectedRejection(failing, passing *suite.TestRun) *suite.Operation {
 	w := rejectedWrite(failing)
-	if w == nil || slices.ContainsFunc(passing.Operations, func(o *suite.Operation) bool { return o.Point == w.Point && o.Status == w.Status }) {
+	hasSameAnswer := func(o *suite.Operation) bool { return o.Point == w.Point && o.Status == w.Status }
+	if w == nil || slices.ContainsFunc(passing.Operations, hasSameAnswer) {
 		return nil
 	}
 	return w
@@ -120,13 +125,17 @@ func (a *analysis) control() verdict {
 			return v
 		}
 		if a.failsAgain(patient) {
-			if pause = longer; patient.End-quietSince(patient) > patience/3 { // the assertion is patient by itself
+			pause = longer
+			if patient.End-quietSince(patient) > patience/3 { // the assertion is patient by itself
 				break
 			}
 		}
 	}
-	if pause > 0 && a.failsAgain(a.testIn(a.run(a.paused(plain, short)))) {
-		return a.blameTest(failedRead(a.failing), passing, "the test expects a transient state: without any fault, it fails if it looks later")
+	if pause > 0 {
+		later := a.testIn(a.run(a.paused(plain, short)))
+		if a.failsAgain(later) {
+			return a.blameTest(failedRead(a.failing), passing, "the test expects a transient state: without any fault, it fails if it looks later")
+		}
 	}
 	if w := a.racesOutsideCluster(); w != nil {
 		return a.blameTest(w, passing, "the controller reacts to the test's write before the test has done its next step outside the cluster, such as setting up a fake")
@@ -188,8 +197,11 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 		return verdict{class: Undecided, hasty: hasty, rival: rivalOf(hasty, stuck, passing), evidence: append(stays, curedByWaiting+", but a user need not wait: if users may act as the test does, fix the controller")}
 	case wrong == "":
 		return verdict{class: Undecided, endsRight: true, evidence: []string{"the cluster ends as in a passing run, so the test objects to something else, such as a count of calls, an Event or a metric"}}
-	case a.failsAgain(inStep) && a.getsFurther(a.inStep(a.plain(a.schedule), short)):
-		return verdict{class: ControllerBug, evidence: append(stays, "the test fails too if it waits for the controllers after each of its writes")}
+	case a.failsAgain(inStep):
+		plainInStep := a.inStep(a.plain(a.schedule), short)
+		if a.getsFurther(plainInStep) {
+			return verdict{class: ControllerBug, evidence: append(stays, "the test fails too if it waits for the controllers after each of its writes")}
+		}
 	}
 	return verdict{class: Undecided, evidence: stays}
 }

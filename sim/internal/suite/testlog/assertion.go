@@ -80,7 +80,7 @@ func (t *LocatedTest) assertion(m *Message) *Assertion {
 			continue
 		}
 		mayPanic := a.Lines == nil && p != m.Place // any line can
-		a.HasMoved = a.HasMoved || t.isShifted(l) || !mayPanic && !t.calls(l, func(name string) bool { return !loggingCall.MatchString(name) })
+		a.HasMoved = a.HasMoved || t.isShifted(l) || !t.mayFailAt(l, mayPanic)
 		a.Lines, a.isNamed = append(a.Lines, l), a.isNamed || p == m.Place
 	}
 	return a
@@ -119,6 +119,11 @@ func (t *LocatedTest) calls(l LocatedLine, fits func(name string) bool) bool {
 	})
 }
 
+// mayFailAt reports whether a line can fail a test: by a panic, or by a call that does more than log.
+func (t *LocatedTest) mayFailAt(l LocatedLine, mayPanic bool) bool {
+	return mayPanic || t.calls(l, func(name string) bool { return !loggingCall.MatchString(name) })
+}
+
 // isShifted reports whether a line is now in another test, or its file declares the spec elsewhere than the log says.
 func (t *LocatedTest) isShifted(l LocatedLine) bool {
 	if declared := t.line(t.Declared); slices.Equal(declared.Files, l.Files) &&
@@ -131,26 +136,34 @@ func (t *LocatedTest) isShifted(l LocatedLine) bool {
 // Matches reports whether a failure is this one. places holds its line and its stack, relative to the checkout.
 func (a *Assertion) Matches(message string, places []LogPlace) bool {
 	if a.Lines == nil || len(places) == 0 { // a crash has no places
-		return a.HasText(message) && (a.Text != "" || a.Lines == nil)
+		textSuffices := a.Text != "" || a.Lines == nil
+		return a.HasText(message) && textSuffices
 	}
 	for i, l := range a.Lines {
 		among := places
 		if i == 0 && a.isNamed {
 			among = places[:1]
 		}
-		if !slices.ContainsFunc(among, func(p LogPlace) bool {
-			return slices.Contains(l.Files, p.File) && (a.HasMoved || a.checkout.isOneCall(p.File, p.Line, l.Number))
-		}) {
+		if !slices.ContainsFunc(among, func(p LogPlace) bool { return a.isAt(l, p) }) {
 			return false
 		}
 	}
 	return !a.HasMoved || a.HasText(message)
 }
 
+// isAt reports whether a line of the assertion is at a place. If the assertion has moved, the file suffices.
+func (a *Assertion) isAt(l LocatedLine, p LogPlace) bool {
+	if !slices.Contains(l.Files, p.File) {
+		return false
+	}
+	return a.HasMoved || a.checkout.isOneCall(p.File, p.Line, l.Number)
+}
+
 // isOneCall reports whether two lines belong to one chain of calls, such as Eventually and its Should.
 func (c *Modules) isOneCall(file string, a, b int) bool {
 	calls := c.parse(file).calls
-	return a == b || calls[a].start != 0 && calls[a].start == calls[b].start
+	haveSameStart := calls[a].start != 0 && calls[a].start == calls[b].start
+	return a == b || haveSameStart
 }
 
 // variable matches what differs between two runs: paths, generated suffixes, and words with digits such as times and addresses.

@@ -49,7 +49,8 @@ func withoutRepeats(all []*LoggedFailure) (distinct []*LoggedFailure) {
 	for _, f := range all {
 		i := slices.IndexFunc(distinct, func(known *LoggedFailure) bool {
 			isSamePackage := known.Package == f.Package || known.Package == "" || f.Package == ""
-			return f.Name != "" && known.Name == f.Name && isSamePackage && (known.Basis != RunnerOutput || f.Basis != RunnerOutput)
+			areBothFromRunner := known.Basis == RunnerOutput && f.Basis == RunnerOutput
+			return f.Name != "" && known.Name == f.Name && isSamePackage && !areBothFromRunner
 		})
 		if i < 0 {
 			distinct = append(distinct, f)
@@ -175,7 +176,8 @@ func (c *Modules) mayHave(file string, mentioned *LoggedFailure) bool {
 // test, the mentioned one must be in the same file. The line of a helper only needs the same package.
 func (c *Modules) mayHavePrinted(mentioned, f *LoggedFailure, isInOtherTest bool) bool {
 	isPhrase := mentioned.Kind == Spec && mentioned.Basis == ShortName && mentioned.Origin.Line > 1 // line 1 is the title
-	if isPhrase || mentioned.Kind != f.Kind && !f.isCrash() {
+	kindFits := mentioned.Kind == f.Kind || f.isCrash()
+	if isPhrase || !kindFits {
 		return false
 	}
 	files := c.testFilesOf(f)

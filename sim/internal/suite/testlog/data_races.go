@@ -52,7 +52,8 @@ func (s *stream) assignDataRaces(f *LoggedFailure) {
 // a report counts only if it has a test file, because an operator's log may have reports too.
 func (s *stream) endDataRaces() {
 	f := &LoggedFailure{Origin: s.races.origin, Package: s.pkg, DataRaces: s.races.unassigned, Shuffle: s.specs.shuffle}
-	if f.DataRaces != nil && s.log.HasTests && len(s.log.Failures) == 0 || slices.ContainsFunc(f.racingLines(), wire.StackLine.InTestFile) {
+	isOnlyFailure := f.DataRaces != nil && s.log.HasTests && len(s.log.Failures) == 0
+	if isOnlyFailure || slices.ContainsFunc(f.racingLines(), wire.StackLine.InTestFile) {
 		s.log.add(f)
 	}
 	s.races = dataRaces{}
@@ -123,7 +124,8 @@ func (t *LocatedTest) ownLine(logged wire.MemoryAccess) (_ LocatedLine, function
 func (t *LocatedTest) HasDataRace(found *wire.DataRace) bool {
 	return slices.ContainsFunc(t.DataRaces, func(logged *wire.DataRace) bool {
 		same := func(i, k int) bool { return t.isSameAccess(logged.Accesses[i], found.Accesses[k]) }
-		return same(0, 0) && same(1, 1) || same(0, 1) && same(1, 0)
+		sameInOrder := func(first, second int) bool { return same(0, first) && same(1, second) }
+		return sameInOrder(0, 1) || sameInOrder(1, 0)
 	})
 }
 
@@ -132,8 +134,10 @@ func (t *LocatedTest) HasDataRace(found *wire.DataRace) bool {
 func (t *LocatedTest) isSameAccess(logged, found wire.MemoryAccess) bool {
 	line, function := t.ownLine(logged)
 	if line.Files == nil {
-		return logged.Site.File == "" || logged.Site.File == found.Site.File && logged.Site.Function == found.Site.Function
+		isSameFunction := logged.Site.File == found.Site.File && logged.Site.Function == found.Site.Function
+		return logged.Site.File == "" || isSameFunction
 	}
 	own := found.Line()
-	return slices.Contains(line.Files, path.Join(t.Module, own.File)) && (own.Line == line.Number || own.Function == function)
+	isSameLineOrFunction := own.Line == line.Number || own.Function == function
+	return slices.Contains(line.Files, path.Join(t.Module, own.File)) && isSameLineOrFunction
 }

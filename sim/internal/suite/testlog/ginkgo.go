@@ -69,7 +69,17 @@ var (
 )
 
 func (s *specs) read(text string) {
-	if s.state == inHeading && s.readHeading(text) || s.readSuite(text) || strings.Contains(text, "]") && s.readMarked(text) {
+	isUsed := false
+	if s.state == inHeading {
+		isUsed = s.readHeading(text)
+	}
+	if !isUsed {
+		isUsed = s.readSuite(text)
+	}
+	if !isUsed && strings.Contains(text, "]") {
+		isUsed = s.readMarked(text)
+	}
+	if isUsed {
 		return
 	}
 	if m := githubPlace.find(text); m != nil {
@@ -94,7 +104,12 @@ func (s *specs) read(text string) {
 		s.state, s.open.Stack = inStack, nil
 	case s.state == afterMessage && s.open.Text == "Test Panicked":
 		s.open.Text = text
-	case s.state == inStack && (s.open.addFrame(text) || strings.HasSuffix(text, ")")):
+	case s.state == inStack:
+		isFrame := s.open.addFrame(text)
+		isCall := strings.HasSuffix(text, ")")
+		if !isFrame && !isCall {
+			s.state = idle
+		}
 	default:
 		s.state = idle
 	}
@@ -137,7 +152,7 @@ func (s *specs) readMarked(text string) bool {
 		if place, _, ok := cutPlace(m[2]); ok {
 			cmp.Or(s.current, &s.early).note(&Message{Place: place, IsFailure: true})
 		}
-	} else if m := summaryEntry.find(text); m != nil && (nodeMark.MatchString(m[2]) || suiteNode.MatchString(m[2])) {
+	} else if m := summaryEntry.find(text); m != nil && namesNode(m[2]) {
 		s.current, s.early.Messages = &LoggedFailure{TimedOut: m[1] == "TIMEDOUT"}, nil
 		s.name(m[2])
 		s.state = inSummary
@@ -145,9 +160,17 @@ func (s *specs) readMarked(text string) bool {
 		s.beginMessage(strings.TrimSuffix(text, m[0]))
 		s.endMessage(m[1], m[2])
 	} else {
-		return s.beginMessage(text) || s.readLoneName(text)
+		hasBegun := s.beginMessage(text)
+		if !hasBegun {
+			return s.readLoneName(text)
+		}
 	}
 	return true
+}
+
+// namesNode reports whether a text has the mark of a node, such as "[It]" or "[BeforeSuite]".
+func namesNode(text string) bool {
+	return nodeMark.MatchString(text) || suiteNode.MatchString(text)
 }
 
 // readLoneName reads a spec's name in an excerpt that lacks the line before it.

@@ -47,12 +47,21 @@ var (
 )
 
 func (g *goTests) read(text string, indent int) {
-	if g.readVerdict(text, indent) || g.readPackage(text) || g.readPanic(text) {
+	isUsed := g.readVerdict(text, indent)
+	if !isUsed {
+		isUsed = g.readPackage(text)
+	}
+	if !isUsed {
+		isUsed = g.readPanic(text)
+	}
+	if isUsed {
 		return
 	}
 	place, rest, startsMessage := cutMessage(text)
+	mayHaveLostIndent := g.indent == 0 && !startsMessage // as in an excerpt
+	isContinuation := indent > g.indent || mayHaveLostIndent
 	switch {
-	case g.open != nil && (indent > g.indent || g.indent == 0 && !startsMessage): // an excerpt may have lost its indentation
+	case g.open != nil && isContinuation:
 		g.continueMessage(text)
 	case startsMessage:
 		for _, v := range g.verdicts {
@@ -79,13 +88,15 @@ func (g *goTests) read(text string, indent int) {
 // cutMessage splits the first line of a message, such as "a_test.go:12: late", before its second colon.
 func cutMessage(text string) (place LogPlace, rest string, ok bool) {
 	place, rest, ok = cutPlace(text)
-	return place, rest, ok && (rest == ":" || strings.HasPrefix(rest, ": "))
+	hasSecondColon := rest == ":" || strings.HasPrefix(rest, ": ")
+	return place, rest, ok && hasSecondColon
 }
 
 // endsCrash reports whether a test's message follows a panic outside any known test, which was then only logged.
 func (g *goTests) endsCrash(text string) bool {
 	_, _, startsMessage := cutMessage(text)
-	return g.crash != nil && g.crash.Messages[0] == g.open && (startsMessage || strings.HasPrefix(text, "Error Trace:"))
+	isMessage := startsMessage || strings.HasPrefix(text, "Error Trace:")
+	return g.crash != nil && g.crash.Messages[0] == g.open && isMessage
 }
 
 func (g *goTests) continueMessage(text string) {
@@ -95,8 +106,11 @@ func (g *goTests) continueMessage(text string) {
 		m.addFrame(value)
 	case label == "Test" && len(m.Stack) > 0 && g.current.Name == "":
 		g.fail(value, g.pkg)
-	case !m.addFrame(text):
-		m.write(text)
+	default:
+		isFrame := m.addFrame(text)
+		if !isFrame {
+			m.write(text)
+		}
 	}
 }
 
@@ -211,7 +225,8 @@ func (g *goTests) readPanic(text string) bool {
 	case isOpen && g.stackBegun && strings.HasPrefix(text, "goroutine "):
 		g.open = nil
 	case isOpen:
-		g.stackBegun = g.open.addFrame(text) || g.stackBegun
+		isFrame := g.open.addFrame(text)
+		g.stackBegun = g.stackBegun || isFrame
 	case strings.HasPrefix(text, "panic: ") && !strings.HasPrefix(text, "panic: test timed out"):
 		g.beginPanic(text)
 	default:

@@ -47,9 +47,12 @@ func (l *TestLog) addJUnit(name string, text io.Reader) error {
 	for {
 		line, _ := d.InputPos()
 		token, err := d.Token()
-		if _, isDamaged := errors.AsType[*xml.SyntaxError](err); errors.Is(err, io.EOF) || isDamaged && len(l.Failures) > 0 {
+		_, isDamaged := errors.AsType[*xml.SyntaxError](err)
+		isDamagedAfterFailure := isDamaged && len(l.Failures) > 0
+		if errors.Is(err, io.EOF) || isDamagedAfterFailure {
 			return nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return fmt.Errorf("expected a whole JUnit file: %w: download it again, or pass the job's log", err)
 		}
 		switch t := token.(type) {

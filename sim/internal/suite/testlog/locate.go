@@ -70,7 +70,8 @@ func (c *Modules) Find(failure *LoggedFailure, dir string) ([]*LocatedTest, erro
 		return nil, fmt.Errorf(`%s: expected the name of a test, or a line within exactly one, found neither: add the test's name or its line "--- FAIL" to the report`, t.Origin)
 	}
 	if t.Name == "" {
-		if t.around = c.specAround(failure); t.around == nil {
+		t.around = c.specAround(failure)
+		if t.around == nil {
 			return nil, fmt.Errorf("%s: expected the name of a spec, or a line within one, found neither: %w", t.Origin, ErrNoSpec)
 		}
 		t.Name = t.around.name()
@@ -113,7 +114,10 @@ func (t *LocatedTest) in(dirs []string, withComputed bool) (found []*LocatedTest
 	for _, dir := range dirs {
 		one := *t
 		one.Dir, one.Module = dir, t.Checkout.moduleOf(dir)
-		one.declarations = slices.DeleteFunc(t.Checkout.declared(t.Kind, dir), func(d *declaration) bool { return d.isComputed && !withComputed || !d.mayBe(t.Name) })
+		one.declarations = slices.DeleteFunc(t.Checkout.declared(t.Kind, dir), func(d *declaration) bool {
+			isExcluded := d.isComputed && !withComputed
+			return isExcluded || !d.mayBe(t.Name)
+		})
 		if len(one.declarations) > 0 {
 			found = append(found, &one)
 		}
@@ -138,7 +142,8 @@ func (c *Modules) named(f *LoggedFailure, dirs []string) []string {
 	for _, p := range placesOf(f) {
 		var found []string
 		for _, file := range c.filesFor(p.File) {
-			if (p == f.Declared || strings.HasSuffix(file, "_test.go")) && slices.Contains(dirs, path.Dir(file)) {
+			isOfTest := p == f.Declared || strings.HasSuffix(file, "_test.go")
+			if isOfTest && slices.Contains(dirs, path.Dir(file)) {
 				found = append(found, path.Dir(file))
 			}
 		}
@@ -193,7 +198,8 @@ func (t *LocatedTest) RunsSpecs() bool {
 func (t *LocatedTest) Runners() []string {
 	var all, certain []string
 	for _, d := range t.Checkout.declared(GoTest, t.Dir) {
-		if all = append(all, d.name()); d.runsSpecs {
+		all = append(all, d.name())
+		if d.runsSpecs {
 			certain = append(certain, d.name())
 		}
 	}

@@ -142,8 +142,11 @@ func (x *nameIndex) markedSpec(line string) string {
 
 // markedName returns the part of a line that may be a spec's name, if the line has a mark such as "[It]", or else "".
 func markedName(text string) string {
-	if !strings.Contains(text, "[It] ") && !strings.Contains(text, "Each] ") || !nodeMark.MatchString(text) ||
-		strings.Contains(text, " @ ") || strings.HasPrefix(text, "In [") { // the timeline and progress reports name nodes too
+	mayHaveMark := strings.Contains(text, "[It] ") || strings.Contains(text, "Each] ")
+	if !mayHaveMark || !nodeMark.MatchString(text) {
+		return ""
+	}
+	if strings.Contains(text, " @ ") || strings.HasPrefix(text, "In [") { // the timeline and progress reports name nodes too
 		return ""
 	}
 	if _, _, isPlace := cutPlace(nodeMark.ReplaceAllString(text, "")); isPlace {

@@ -52,12 +52,13 @@ func (c *Modules) add(file string, d fs.DirEntry, err error) error {
 	switch name := path.Base(file); {
 	case file == ".":
 		return err
-	case d.IsDir() && (name == "vendor" || name == "node_modules" || name[0] == '.' || name[0] == '_' || strings.Contains(name, "@")):
+	case d.IsDir() && isIgnoredFolder(name):
 		return fs.SkipDir
 	case name == "go.mod":
 		c.modules[path.Dir(file)] = modfile.ModulePath(c.read(file))
 	case path.Ext(name) == ".go":
-		if c.files[name] = append(c.files[name], file); strings.HasSuffix(name, "_test.go") {
+		c.files[name] = append(c.files[name], file)
+		if strings.HasSuffix(name, "_test.go") {
 			c.tests[path.Dir(file)] = append(c.tests[path.Dir(file)], file)
 		}
 	}
@@ -132,4 +133,9 @@ func (c *Modules) filesFor(logged string) []string {
 		return c.files[logged]
 	}
 	return c.best(logged, c.files[path.Base(logged)])
+}
+
+// isIgnoredFolder reports whether a folder holds dependencies, or is one that the go command ignores.
+func isIgnoredFolder(name string) bool {
+	return name == "vendor" || name == "node_modules" || name[0] == '.' || name[0] == '_' || strings.Contains(name, "@")
 }

@@ -41,7 +41,8 @@ func (t *LocatedTest) Among(names []string) (string, error) {
 	for _, fits := range rules {
 		found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !fits(name) })
 		slices.Sort(found)
-		if found = slices.Compact(found); len(found) == 1 {
+		found = slices.Compact(found)
+		if len(found) == 1 {
 			return found[0], nil
 		} else if len(found) > 1 {
 			return "", fmt.Errorf("%s: expected one spec for %q, found %d: pass more of the log, with the spec's full text, such as:%s", t.Origin, t.Name, len(found), listed(found))

@@ -51,7 +51,8 @@ func (l *TestLog) IsUncertain() bool {
 		return false
 	}
 	f := l.Failures[0]
-	return f.Basis >= NameOnly || f.Basis == LineOnly && f.Kind == GoTest && f.Name != "" && !f.isCrash() && !l.HasTests
+	mayBeReportersTest := f.Basis == LineOnly && f.Kind == GoTest && f.Name != "" && !f.isCrash() && !l.HasTests
+	return f.Basis >= NameOnly || mayBeReportersTest
 }
 
 // MayBeAboutOperator reports whether the input can be read as an operator's bug report. r is that reading.
@@ -74,7 +75,10 @@ func (l *TestLog) explains(line bugreport.LogLine) bool {
 	isMarked := markedName(line.Text) != ""
 	return slices.ContainsFunc(l.Failures, func(f *LoggedFailure) bool {
 		mayHaveOutput := f.Basis < NameOnly || markedName(f.mention.text) != ""
-		if isMarked || mayHaveOutput && l.fragments.inOneBlock(line.Origin, f.Origin) {
+		if isMarked {
+			return true
+		}
+		if mayHaveOutput && l.fragments.inOneBlock(line.Origin, f.Origin) {
 			return true
 		}
 		return spacedWords(strings.TrimPrefix(line.Text, f.Package)) == spacedWords(f.Name)

@@ -58,7 +58,8 @@ func (d *declaration) mayBe(name string) bool {
 	rest := folded(name)
 	for _, text := range d.texts {
 		var found bool
-		if _, rest, found = strings.Cut(rest, folded(text)); !found {
+		_, rest, found = strings.Cut(rest, folded(text))
+		if !found {
 			return strings.HasSuffix(folded(d.name()), folded(name)) // an excerpt may lack the containers
 		}
 	}

@@ -114,18 +114,28 @@ func (l *TestLog) Add(name string, text io.Reader) (err error) {
 
 // add adds a failure, or returns the entry that its test already has. Runners repeat each failure in a summary.
 func (l *TestLog) add(f *LoggedFailure) *LoggedFailure {
-	if l.HasTests = true; len(l.Failures) >= maxFailures {
+	l.HasTests = true
+	if len(l.Failures) >= maxFailures {
 		return f
 	}
 	for _, known := range l.Failures {
-		if known.Kind == f.Kind && f.Name != "" && Unlabelled(known.Name) == Unlabelled(f.Name) && (known.Package == f.Package || known.Package == "") &&
-			(strings.HasPrefix(known.Name, f.Name) || strings.HasPrefix(f.Name, known.Name)) {
+		if f.isRepeatOf(known) {
 			known.Package = f.Package
 			return known
 		}
 	}
 	l.Failures = append(l.Failures, f)
 	return f
+}
+
+// isRepeatOf reports whether a failure is of the same test as an earlier one. Either name may lack its last labels.
+func (f *LoggedFailure) isRepeatOf(known *LoggedFailure) bool {
+	if known.Kind != f.Kind || f.Name == "" || Unlabelled(known.Name) != Unlabelled(f.Name) {
+		return false
+	}
+	packageFits := known.Package == f.Package || known.Package == ""
+	labelsFit := strings.HasPrefix(known.Name, f.Name) || strings.HasPrefix(f.Name, known.Name)
+	return packageFits && labelsFit
 }
 
 // Unlabelled returns the text of a spec without the brackets at its end.
@@ -189,7 +199,8 @@ func (m *Message) addFrame(line string) bool {
 		return true
 	}
 	p, rest, ok := cutPlace(line)
-	if ok = ok && rest == ""; ok && len(m.Stack) < maxFrames {
+	ok = ok && rest == ""
+	if ok && len(m.Stack) < maxFrames {
 		m.Stack = append(m.Stack, p)
 	}
 	return ok
@@ -200,7 +211,10 @@ const digits = "0123456789"
 // cutPlace splits a text that starts with "file.go:12". Only an absolute path may have spaces.
 func cutPlace(text string) (_ LogPlace, rest string, ok bool) {
 	file, after, found := strings.Cut(text, ".go:")
-	if !found || strings.ContainsAny(file, " \t") && file[0] != '/' {
+	if !found {
+		return LogPlace{}, "", false
+	}
+	if strings.ContainsAny(file, " \t") && file[0] != '/' {
 		return LogPlace{}, "", false
 	}
 	rest = strings.TrimLeft(after, digits)

@@ -105,9 +105,10 @@ func parseEvent(line string) (event, bool) {
 }
 
 func (s *stream) readEvent(e event) {
+	isCurrent := s.tests.current != nil && s.tests.current.Name == e.Test
 	if e.Test != "" && e.Action == "fail" {
 		s.tests.fail(e.Test, s.pkg)
-	} else if e.Test != "" && e.Output != "" && (s.tests.current == nil || s.tests.current.Name != e.Test) {
+	} else if e.Test != "" && e.Output != "" && !isCurrent {
 		s.tests.enter(e.Test)
 	}
 	for part := range strings.Lines(e.Output) {
@@ -134,7 +135,7 @@ func withoutPrefix(line string) string {
 	}
 	if ok {
 		line = rest
-		if len(line) >= 3 && strings.Trim(line[:2], digits) == "" && (line[2] == 'O' || line[2] == 'E') { // GitLab's stream, such as "01O "
+		if startsWithGitLabStream(line) {
 			line = line[min(len(line), 4):]
 		}
 	}
@@ -143,6 +144,14 @@ func withoutPrefix(line string) string {
 		return " " + rest
 	}
 	return strings.TrimPrefix(line, "##[error]")
+}
+
+// startsWithGitLabStream reports whether a line starts with the number and the type of a stream, such as "01O ".
+func startsWithGitLabStream(line string) bool {
+	if len(line) < 3 || strings.Trim(line[:2], digits) != "" {
+		return false
+	}
+	return line[2] == 'O' || line[2] == 'E'
 }
 
 // cutTime removes a time such as "2026-05-01T12:00:00.1Z ", "[2026-05-01 12:00:00] " or "12:00:00 ".

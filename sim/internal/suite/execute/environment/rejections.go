@@ -21,7 +21,8 @@ func (s *server) mayDependOnVersion(r *engine.Request, rejection *engine.Respons
 		body = rejection.JSON()
 	}
 	var status metav1.Status
-	if json.Unmarshal(body, &status) != nil || status.Details == nil {
+	err := json.Unmarshal(body, &status)
+	if err != nil || status.Details == nil {
 		return false
 	}
 	if s.isCustomGroup(status.Details.Group) && r.Process != wire.ActorTest {
@@ -29,7 +30,8 @@ func (s *server) mayDependOnVersion(r *engine.Request, rejection *engine.Respons
 	}
 	isUniversal := func(c metav1.StatusCause) bool {
 		isImmutable := strings.HasSuffix(c.Message, validation.FieldImmutableErrorMsg) // such a cause has no type of its own
-		return strings.HasPrefix(c.Field, "metadata.") || isImmutable && r.Process != wire.ActorTest
+		isImmutableForController := isImmutable && r.Process != wire.ActorTest         // a test may depend on the wording
+		return strings.HasPrefix(c.Field, "metadata.") || isImmutableForController
 	}
 	return len(status.Details.Causes) > 0 && !slices.ContainsFunc(status.Details.Causes, isUniversal)
 }

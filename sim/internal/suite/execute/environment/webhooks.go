@@ -91,8 +91,13 @@ func (w *webhooks) recall(url string, review []byte) []byte {
 			OldObject json.RawMessage
 		}
 	}
-	if json.Unmarshal(call.review, &then) != nil || json.Unmarshal(review, &now) != nil ||
-		now.Kind != "AdmissionReview" || !bytes.Equal(then.Request.OldObject, now.Request.OldObject) {
+	if err := json.Unmarshal(call.review, &then); err != nil {
+		return nil
+	}
+	if err := json.Unmarshal(review, &now); err != nil {
+		return nil
+	}
+	if now.Kind != "AdmissionReview" || !bytes.Equal(then.Request.OldObject, now.Request.OldObject) {
 		return nil
 	}
 	return bytes.ReplaceAll(call.answer, []byte(then.Request.UID), []byte(now.Request.UID))

@@ -211,10 +211,11 @@ func TestARunLastsUntilTheLastSpecWithOneText(t *testing.T) {
 
 func TestRetriesWithoutBackOff(t *testing.T) {
 	for name, c := range map[string]struct {
-		from            wire.Origin
-		statuses        []int
-		objects         int
-		backsOff, storm bool
+		from       wire.Origin
+		statuses   []int
+		objects    int
+		backsOff   bool
+		isReported bool
 	}{
 		"a failed write":            {fromReconciler, []int{500}, 1, false, true},
 		"two failed writes":         {fromReconciler, []int{500}, 2, false, true},
@@ -234,7 +235,7 @@ func TestRetriesWithoutBackOff(t *testing.T) {
 			}
 		}
 		var want []wire.StackLine
-		if c.storm {
+		if c.isReported {
 			want = []wire.StackLine{{File: "web.go", Line: 7}}
 		}
 		expectEqual(t, name, r.retries.places, want)

@@ -84,7 +84,10 @@ func (in *Injector) raise(m naming.APIMessage) *operation {
 	o := &operation{APIMessage: m, test: test, point: point.String()}
 	mayFail := naming.MayFail(m.Verb, m.Object.Kind, &m.Origin)
 	for _, f := range in.settings.Faults {
-		if f.Test == test.Name && f.Point == o.point && (mayFail || !f.IsError()) {
+		if f.Test != test.Name || f.Point != o.point {
+			continue
+		}
+		if mayFail || !f.IsError() {
 			o.fault = f
 		}
 	}

@@ -125,11 +125,13 @@ func (t *transport) write(o *operation, r *http.Request) (*http.Response, error)
 	if err != nil || response.StatusCode >= http.StatusMultipleChoices || o.Detail != "" || r.URL.Query().Has("dryRun") {
 		return response, err
 	}
-	switch m := metadataOf(body); {
+	m := metadataOf(body)
+	isDeleted := o.Verb == "delete" || m.isBeingDeleted
+	switch {
 	case response.StatusCode == http.StatusCreated:
 		o.Object.Name = m.name
 		t.added(o, m.uid)
-	case (o.Verb == "delete" || m.isBeingDeleted) && !m.isHeld && o.Object.Kind != "Namespace": // whose finalizers are in its spec
+	case isDeleted && !m.isHeld && o.Object.Kind != "Namespace": // whose finalizers are in its spec
 		t.deleted(o.Object, m.uid)
 	}
 	return response, nil

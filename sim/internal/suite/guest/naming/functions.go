@@ -45,8 +45,9 @@ func declaredFunction(line wire.StackLine) string {
 		return plain
 	}
 	last := declared[len(declared)-1]
+	mayHoldTest := last == "init" || strings.HasPrefix(last, "Test")
 	switch {
-	case line.InTestFile() && (last == "init" || strings.HasPrefix(last, "Test")):
+	case line.InTestFile() && mayHoldTest:
 		return theTest // the specs of a package are literals in its initializer
 	case isLiteral:
 		return last

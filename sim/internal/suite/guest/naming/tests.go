@@ -136,5 +136,8 @@ func (s *TestScope[T]) Parents() []*TestScope[T] {
 
 // Contains reports whether a test that begins is a part of one that runs.
 func Contains(outer, inner wire.Test) bool {
-	return outer.Kind == wire.GoTest && (inner.Kind != wire.GoTest || strings.HasPrefix(inner.Name, outer.Name+"/"))
+	if outer.Kind != wire.GoTest {
+		return false
+	}
+	return inner.Kind != wire.GoTest || strings.HasPrefix(inner.Name, outer.Name+"/")
 }

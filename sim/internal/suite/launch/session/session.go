@@ -56,7 +56,8 @@ type TestSession struct {
 
 // Create writes the session's folder. The other processes stop when end is called, or when this process dies.
 func (s *TestSession) Create() (end func(), err error) {
-	if s.dir, err = os.MkdirTemp("", "test"); err != nil {
+	s.dir, err = os.MkdirTemp("", "test")
+	if err != nil {
 		return nil, err
 	}
 	settings, err := os.Create(filepath.Join(s.dir, settingsFile))
