@@ -84,7 +84,7 @@ func homeWithSharedBuilds(t *testing.T) string {
 
 // scriptsWithoutBuilds names the working directories of the scripts that run with -short. With an empty build cache,
 // the others can exceed the default timeout of go test.
-var scriptsWithoutBuilds = []string{"script-keywords", "script-scenarios", "script-search"}
+var scriptsWithoutBuilds = []string{"script-keywords", "script-scenarios", "script-search", "script-earlier_scenarios"}
 
 // scriptRunner returns a function that runs scripts of a release, each as a subtest.
 func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []string) {
@@ -114,7 +114,7 @@ func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []str
 			},
 			Cmds: map[string]func(*testscript.TestScript, bool, []string){
 				"checkout": cmdCheckout, "exits": cmdExits, "extends": cmdExtends, "hardlink": cmdHardlink, "resumed": cmdResumed,
-				"copydir": cmdCopydir, "says": cmdSays, "unbase64": cmdUnbase64, "usecache": cmdUsecache, "zip": cmdZip,
+				"copydir": cmdCopydir, "says": cmdSays, "unbase64": cmdUnbase64, "unpack": cmdUnpack, "usecache": cmdUsecache, "zip": cmdZip,
 			},
 		})
 	}

@@ -35,6 +35,13 @@ var fewerRuns = map[string]map[string][]edit{
 			"extends stdout search.json",
 		)},
 	},
+	"9852026e": {
+		// Each command links the suite again. The script "stalls" replays a finding by its ID.
+		"earlier_races": {
+			removeLines("exits 1 vmreplay test --replay 08afc3eb", "exits 1 vmreplay run 08afc3eb", "exits 1 vmreplay show 08afc3eb"),
+			removeLines("exits 0 vmreplay test ./races -vet=off --date=2026-05-01", "exits 0 vmreplay run 08afc3eb"),
+		},
+	},
 	"9a7be061": {
 		"bundle": {
 			addFlags("exits 1 vmreplay try widgets.bundle", "--scenario widget-created"),

@@ -11,10 +11,11 @@ import (
 	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"golang.org/x/tools/txtar"
 )
 
 // This file has the script commands that restore what a txtar file cannot hold: archives, binary
-// files and absolute paths.
+// files, absolute paths and the files of other releases.
 
 // cmdCopydir implements "copydir FROM TO".
 func cmdCopydir(ts *testscript.TestScript, _ bool, args []string) {
@@ -26,6 +27,15 @@ func cmdUnbase64(ts *testscript.TestScript, _ bool, args []string) {
 	content, err := base64.StdEncoding.DecodeString(ts.ReadFile(args[0]))
 	ts.Check(err)
 	ts.Check(os.WriteFile(ts.MkAbs(args[1]), content, 0o644))
+}
+
+// cmdUnpack implements "unpack RELEASE/SCRIPT": it extracts the files of another script.
+func cmdUnpack(ts *testscript.TestScript, _ bool, args []string) {
+	archive, err := txtar.ParseFile(filepath.Join(checkout, "fixtures/releases", args[0]+".txtar"))
+	ts.Check(err)
+	files, err := txtar.FS(archive)
+	ts.Check(err)
+	ts.Check(os.CopyFS(ts.MkAbs("."), files))
 }
 
 // cmdZip implements "zip DIR FILE". Like a bundle, the archive has no entries for folders.

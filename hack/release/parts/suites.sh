@@ -1,0 +1,234 @@
+# The parts of a record that build a test binary.
+
+# The script holds the suite's sources, because the IDs depend on them. It has one command, because each links the suite.
+record_races() {
+  local order
+  begin races
+  cp -r "$checkout"/fixtures/examples/suite/{go.mod,go.sum,testdata/races} .
+  line "checkout fixtures/examples/suite"
+  cat >races/order_test.go <<'END'
+package races
+
+import (
+	"os"
+
+	. "github.com/onsi/ginkgo/v2"
+	. "github.com/onsi/gomega"
+	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/rest"
+)
+
+var server *rest.Config
+
+// The spec fails only with the orders of a map and the version of Kubernetes that FAILING_ORDER matches.
+var _ = It("renders a map", func() {
+	text := "order-"
+	keys := map[string]bool{}
+	for _, key := range "abcdefghijkl" {
+		keys[string(key)] = true
+	}
+	for range 3 {
+		for key := range keys {
+			text += key
+		}
+		text += "-"
+	}
+	if version, err := discovery.NewDiscoveryClientForConfigOrDie(server).ServerVersion(); err == nil {
+		text += version.GitVersion[:len("v1.00")]
+		if version.EmulationMinor != "" && version.EmulationMinor != version.Minor {
+			text = "an emulated version"
+		}
+	}
+	Expect(text).NotTo(MatchRegexp(os.Getenv("FAILING_ORDER")))
+})
+END
+  sed -i 's/^\tDeferCleanup(env.Stop)$/&\n\tserver = config/' races/suite_test.go
+  # The search needs a failure that many seeds have. The replay then gets one that no other order has.
+  FAILING_ORDER='order-[a-d]' exits 1 vmreplay test ./races --budget 30 --jobs 1 --save >&2
+  order=$(grep -ohE 'order-([a-l]{12}-){3}v1\.[0-9]+' races/testdata/vmreplay/* | sort -u)
+  variable "FAILING_ORDER=$order"
+  line "# Saved races fail under the same IDs, with the release's order of maps and its version of Kubernetes."
+  line "# The JSON of test keeps its fields."
+  step 1 test ./races --budget 1 --jobs 1 --format json
+  report races.json
+  finish races races.json
+}
+
+# An empty package stands for envtest, so that nothing of Kubernetes is compiled.
+record_real_envtest() {
+  begin real_envtest
+  mkdir -p library/pkg/envtest tests/real
+  echo 'module sigs.k8s.io/controller-runtime' >library/go.mod
+  echo 'package envtest' >library/pkg/envtest/envtest.go
+  printf '%s\n' 'module example.com/real' 'go 1.25' 'require sigs.k8s.io/controller-runtime v0.22.5' \
+    'replace sigs.k8s.io/controller-runtime => ./library' >go.mod
+  cat >tests/real/real_test.go <<'END'
+package real
+
+import (
+	"testing"
+
+	_ "sigs.k8s.io/controller-runtime/pkg/envtest"
+)
+
+func TestReal(t *testing.T) {}
+END
+  printf '%s\n' 'apiVersion: vmreplay/v1alpha1' 'kind: Project' 'realEnvtest: [./tests/...]' >vmreplay.yaml
+  line "# A package under realEnvtest runs as an ordinary test. The simulation would refuse this envtest."
+  step 0 test ./tests/real -vet=off -v
+  prints stdout "PASS: TestReal"
+  finish .
+}
+
+# goroutines PACKAGE copies a package that needs no cluster. The script holds its sources, because the IDs depend on them.
+goroutines() {
+  cp -r "$checkout"/fixtures/examples/goroutines/{go.mod,"testdata/$1"} .
+}
+
+# saved_id PACKAGE prints the ID of the package's only saved finding.
+saved_id() {
+  local files=("$1"/testdata/vmreplay/*.yaml)
+  ((${#files[@]} == 1)) || { echo "$1: expected one saved finding, found ${files[*]}" >&2; exit 1; }
+  basename "${files[0]}" .yaml
+}
+
+record_stalls() {
+  local id
+  begin stalls
+  goroutines stalls
+  exits 1 vmreplay test ./stalls -run GapBeforeWatch --budget 20 --jobs 1 "$fixed_date" --save >&2
+  id=$(saved_id stalls)
+  line "# A saved stall fails after the ordinary tests have passed, and by its ID."
+  step 1 test ./stalls -run GapBeforeWatch -vet=off
+  prints stderr "$id"
+  step 1 run "$id" --format json
+  report run.json
+  line "# A search finds the stall under the same ID."
+  both rm -r stalls/testdata
+  step 1 test ./stalls -run GapBeforeWatch --budget 20 --jobs 1 "$fixed_date" --save --format json
+  report search.json
+  finish .
+}
+
+record_data_races() {
+  local id
+  begin data_races
+  goroutines tickets
+  exits 1 vmreplay test ./tickets -run Visit -race --budget 1 --jobs 1 "$fixed_date" --save >&2
+  id=$(saved_id tickets)
+  line "# A saved data race replays with the detector although the command has no -race, and fails until it is fixed."
+  step 1 test ./tickets -run Visit -vet=off
+  prints stderr "$id"
+  variable FIXED=1
+  step 0 test --replay "$id"
+  variable FIXED=
+  line "# A search finds the data race under the same ID."
+  both rm -r tickets/testdata
+  step 1 test ./tickets -run Visit -race --budget 1 --jobs 1 "$fixed_date" --save --format json
+  report search.json
+  finish .
+}
+
+record_traces() {
+  local root='$WORK' trace
+  begin traces
+  export XDG_CACHE_HOME=$PWD/.cache
+  mkdir -p clock/year
+  printf '%s\n' 'module example.com/clock' 'go 1.25' >clock/go.mod
+  printf '%s\n' 'apiVersion: vmreplay/v1alpha1' 'kind: Project' 'simulate: [./year/...]' >clock/vmreplay.yaml
+  cat >clock/year/year_test.go <<'END'
+package year
+
+import (
+	"testing"
+	"time"
+)
+
+func TestPasses(t *testing.T) {
+	time.Sleep(time.Minute)
+	if year := time.Now().Year(); year != 2001 {
+		t.Errorf("the year is %d", year)
+	}
+}
+
+func TestFails(t *testing.T) {
+	t.Errorf("fails in %d", time.Now().Year())
+}
+END
+  line "usecache .cache"
+  line "cd clock"
+  cd clock
+  exits 1 vmreplay test ./year -vet=off --date=2001-05-01 >&2 2>"$work/stderr"
+  trace=$(sed -n 's/^vmreplay: trace \([0-9a-f]\{8\}\).*/\1/p' "$work/stderr")
+  line "# A trace in the user's cache shows each test with its verdict, at the date of the run."
+  step 1 show "$trace"
+  prints stdout "fails in 2001"
+  step 0 show "$trace" --test Passes
+  line "# A package under simulate runs on the simulated clock, and has the same trace."
+  step 1 test ./year -vet=off --date=2001-05-01
+  prints stdout "fails in 2001"
+  prints stderr "$trace"
+  cd ..
+  finish clock .cache/vmreplay/test-runs
+}
+
+# The saved race and the key name different versions, so that one link of the suite shows both.
+record_kubernetes() {
+  local order
+  begin kubernetes
+  cp "$checkout"/fixtures/examples/suite/go.{mod,sum} .
+  line "checkout fixtures/examples/suite"
+  mkdir emulated
+  cat >emulated/emulated_test.go <<'END'
+package emulated
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"k8s.io/client-go/discovery"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
+)
+
+// The test fails only with the orders of a map and the version of Kubernetes that FAILING_ORDER matches.
+func TestRendersAMap(t *testing.T) {
+	env := &envtest.Environment{}
+	config, err := env.Start()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer env.Stop()
+	version, err := discovery.NewDiscoveryClientForConfigOrDie(config).ServerVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := "order-"
+	keys := map[string]bool{}
+	for _, key := range "abcdefghijkl" {
+		keys[string(key)] = true
+	}
+	for range 3 {
+		for key := range keys {
+			text += key
+		}
+		text += "-"
+	}
+	text += "minor" + version.Minor
+	t.Log(text)
+	if regexp.MustCompile(os.Getenv("FAILING_ORDER")).MatchString(text) {
+		t.Error(text)
+	}
+}
+END
+  printf '%s\n' 'apiVersion: vmreplay/v1alpha1' 'kind: Project' 'kubernetes: "1.35"' >vmreplay.yaml
+  FAILING_ORDER='order-[a-d]' exits 1 vmreplay test ./emulated --kubernetes 1.36 --budget 30 --jobs 1 "$fixed_date" --save >&2
+  order=$(grep -ohE 'order-([a-l]{12}-){3}minor36' emulated/testdata/vmreplay/* | sort -u)
+  variable "FAILING_ORDER=$order"
+  line "# The suite runs on the version of the key kubernetes. A saved race fails with its own version and its order of maps."
+  step 1 test ./emulated -vet=off -v "$fixed_date"
+  prints stdout minor35
+  prints stdout "PASS: TestRendersAMap"
+  prints stderr "$(saved_id emulated)"
+  finish emulated vmreplay.yaml
+}
