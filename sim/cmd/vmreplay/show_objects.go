@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // objectFlags adds --object and --at to show, which has its flags for the timeline already.
@@ -31,6 +32,9 @@ func objectFlags(c *cobra.Command, q *revisions.ObjectQuery) {
 // showRaceObjects replays the finding of a suite, and prints objects.
 func (a *app) showRaceObjects(f namedRace, q revisions.ObjectQuery) error {
 	return a.withRace(f, findings.Judging{}, func(_ context.Context, r *replayedRace) error {
+		for _, remark := range r.replay.Remarks() {
+			fmt.Fprintln(a.err, report.Printable(remark))
+		}
 		return r.view.PrintObjects(a.out, q)
 	})
 }
