@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A Cause holds the values by which failures are grouped. The first of Request, Error and Line that is set decides.
-type Cause struct {
+// A FailureCause holds the values by which failures are grouped. The first of Request, Error and Line that is set decides.
+type FailureCause struct {
 	Request RefusedRequest
 	// OnlyPrecedes is as in Refusal. Error must then agree too, or a harmless probe would merge all failures.
 	OnlyPrecedes bool
@@ -41,8 +41,8 @@ type FailedLine struct {
 }
 
 // CauseOf returns the cause of a failure. report is nil for a test that has not used a cluster.
-func CauseOf(failure *wire.FailedAssertion, report *FailureReport) Cause {
-	c := Cause{Line: FailedLine{Place: failure.Place}}
+func CauseOf(failure *wire.FailedAssertion, report *FailureReport) FailureCause {
+	c := FailureCause{Line: FailedLine{Place: failure.Place}}
 	if len(failure.Stack) > 0 {
 		c.Line.Place = failure.Stack[0]
 	}
@@ -84,7 +84,7 @@ func (l *FailedLine) setEvidence(report *FailureReport) {
 }
 
 // Equals reports whether two failures have one cause.
-func (c Cause) Equals(other Cause) bool {
+func (c FailureCause) Equals(other FailureCause) bool {
 	switch {
 	case c.Request.Status != 0 || other.Request.Status != 0:
 		isTied := !c.OnlyPrecedes && !other.OnlyPrecedes
@@ -97,11 +97,11 @@ func (c Cause) Equals(other Cause) bool {
 }
 
 // HasErrorOf reports whether one controller returns the same error in two failures, or whether neither failure has an error.
-func (c Cause) HasErrorOf(other Cause) bool {
+func (c FailureCause) HasErrorOf(other FailureCause) bool {
 	return c.Queue == other.Queue && agreeApartFromNames(c.Error, other.Error, c.Names, other.Names)
 }
 
-func (c Cause) hasRequestOf(other Cause) bool {
+func (c FailureCause) hasRequestOf(other FailureCause) bool {
 	one := c.Request
 	another := other.Request
 	return one.withoutTexts() == another.withoutTexts() &&

@@ -22,7 +22,7 @@ type scriptedCase struct {
 }
 
 // play runs a script for the object with a key, and explains the failure.
-func play(key string, script func(*scriptedCase)) (Cause, *FailureReport) {
+func play(key string, script func(*scriptedCase)) (FailureCause, *FailureReport) {
 	s := &scriptedCase{object: engine.ParseKey("Web", key), now: 10 * time.Second}
 	s.TestRun = suite.TestRun{Start: s.now, End: 20 * time.Second, Trace: &engine.Trace{}}
 	s.Failure = &wire.FailedAssertion{Place: wire.StackLine{File: "web_test.go", Line: len(key)}}

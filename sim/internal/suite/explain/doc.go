@@ -3,5 +3,5 @@
 // those of package check, which explains failed scenarios with them.
 //
 //   - repeat makes the recorded run and the control runs.
-//   - overview groups the failures of a command by their Cause, and fits them on a screen.
+//   - overview groups the failures of a command by their FailureCause, and fits them on a screen.
 package explain

@@ -27,11 +27,11 @@ func wantsRepetitions(r *session.SuiteRecord) bool {
 
 // failures returns the failed tests of all suites.
 func (s *PlainSummary) failures() *overview.Overview {
-	var all []overview.Failure
+	var all []overview.ExaminedFailure
 	for i := range s.Records.Runs {
 		r := &s.Records.Runs[i]
 		for _, f := range r.Failures {
-			all = append(all, overview.Failure{
+			all = append(all, overview.ExaminedFailure{
 				FailedTest:      f,
 				Package:         r.Package,
 				Description:     describeTest(f.Test, s.WorkDir),

@@ -110,7 +110,9 @@ func (g group) withEvidence() []string {
 // otherErrors keeps a shared refusal from hiding a second mistake.
 func (g group) otherErrors() []string {
 	first := g[0].Repetition.Cause
-	others := filter(g, func(f Failure) bool { return f.Repetition.Cause.Error != "" && !f.Repetition.Cause.HasErrorOf(first) })
+	others := filter(g, func(f ExaminedFailure) bool {
+		return f.Repetition.Cause.Error != "" && !f.Repetition.Cause.HasErrorOf(first)
+	})
 	if len(others) == 0 {
 		return nil
 	}
@@ -120,7 +122,7 @@ func (g group) otherErrors() []string {
 }
 
 // ending says where and when a test with a report fails.
-func (f Failure) ending() string {
+func (f ExaminedFailure) ending() string {
 	return fmt.Sprintf("%s %s, in %s", f.Description, f.Repetition.Report.Ending(), repetitionName(f.Repetition.OnlyNeighbours))
 }
 

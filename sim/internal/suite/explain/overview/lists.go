@@ -20,7 +20,7 @@ func (o *Overview) Listing() (lines []string) {
 	if len(o.failures) <= 1 {
 		return nil
 	}
-	add := func(heading string, tests []Failure) {
+	add := func(heading string, tests []ExaminedFailure) {
 		lines = append(lines, heading)
 		for _, f := range tests {
 			lines = append(lines, "  "+f.Package+": "+f.Description)
@@ -35,7 +35,7 @@ func (o *Overview) Listing() (lines []string) {
 	return lines
 }
 
-func namesOf(tests []Failure) string {
+func namesOf(tests []ExaminedFailure) string {
 	var names []string
 	for _, f := range tests {
 		names = append(names, f.shortName())
@@ -43,7 +43,7 @@ func namesOf(tests []Failure) string {
 	return enumerate(names)
 }
 
-func (f Failure) shortName() string {
+func (f ExaminedFailure) shortName() string {
 	name := render.WithoutMiddle(f.Name, maxName)
 	if f.Kind == wire.Spec {
 		return `"` + name + `"`
@@ -51,7 +51,7 @@ func (f Failure) shortName() string {
 	return name
 }
 
-func packagesOf(tests []Failure) string {
+func packagesOf(tests []ExaminedFailure) string {
 	var packages []string
 	for _, f := range tests {
 		if !slices.Contains(packages, f.Package) {
@@ -73,6 +73,6 @@ func enumerate(items []string) string {
 	return items[0]
 }
 
-func filter(all []Failure, keeps func(Failure) bool) []Failure {
-	return slices.DeleteFunc(slices.Clone(all), func(f Failure) bool { return !keeps(f) })
+func filter(all []ExaminedFailure, keeps func(ExaminedFailure) bool) []ExaminedFailure {
+	return slices.DeleteFunc(slices.Clone(all), func(f ExaminedFailure) bool { return !keeps(f) })
 }

@@ -14,7 +14,7 @@ type wording struct{ one, several string }
 // A note says the same about some tests.
 type note struct {
 	wording
-	tests []Failure
+	tests []ExaminedFailure
 }
 
 // Notes returns each note about the failures once, with a few of the tests that it concerns.
@@ -44,7 +44,7 @@ func (o *Overview) notes() (all []note) {
 }
 
 // onExplanation says why the recorded repetition does not explain a failure, or returns nil.
-func (f Failure) onExplanation() []wording {
+func (f ExaminedFailure) onExplanation() []wording {
 	if f.Repetition == nil || f.Repetition.State == wire.Failed || f.PassesAgain {
 		return nil
 	}
@@ -62,7 +62,7 @@ func (f Failure) onExplanation() []wording {
 }
 
 // onTiming says what the control runs have shown. It returns nil if the test fails in both.
-func (f Failure) onTiming() []wording {
+func (f ExaminedFailure) onTiming() []wording {
 	switch {
 	case f.PassesWith != suite.Usual:
 		condition := "if the requests of the " + string(f.PassesWith) + " take longer"

@@ -1,5 +1,5 @@
 // Package overview tells the failures of one vmreplay test on one screen. It groups the failures of all suites by their
-// explain.Cause, so that one cause is explained once, and so is each note about several tests.
+// explain.FailureCause, so that one cause is explained once, and so is each note about several tests.
 package overview
 
 import (
@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A Failure is a failed test with all that the repetitions have shown.
-type Failure struct {
+// An ExaminedFailure is a failed test with all that the repetitions have shown.
+type ExaminedFailure struct {
 	suite.FailedTest
 	// Package is the folder of the suite, and Description names the test in a sentence.
 	Package, Description string
@@ -23,16 +23,16 @@ type Failure struct {
 
 // An Overview holds the failures of a command.
 type Overview struct {
-	failures []Failure
+	failures []ExaminedFailure
 	// groups are in the order of their first failures.
 	groups []group
 }
 
 // A group holds the failures with one cause. The first provides the evidence.
-type group []Failure
+type group []ExaminedFailure
 
 // New groups failures. Of the failures of one test, as -count or a rerun gives them, the first counts.
-func New(failures []Failure) *Overview {
+func New(failures []ExaminedFailure) *Overview {
 	type testOfPackage struct {
 		pkg  string
 		test wire.Test
@@ -57,7 +57,7 @@ func New(failures []Failure) *Overview {
 // Count returns the number of failed tests.
 func (o *Overview) Count() int { return len(o.failures) }
 
-func (o *Overview) addToGroup(f Failure) {
+func (o *Overview) addToGroup(f ExaminedFailure) {
 	i := slices.IndexFunc(o.groups, func(g group) bool { return g[0].Repetition.Cause.Equals(f.Repetition.Cause) })
 	if i < 0 {
 		o.groups = append(o.groups, group{f})
@@ -68,7 +68,7 @@ func (o *Overview) addToGroup(f Failure) {
 
 // hasCause reports whether the recorded repetition explains the failure. A test that passes in a control run with the usual
 // timing has a note instead.
-func (f Failure) hasCause() bool {
+func (f ExaminedFailure) hasCause() bool {
 	return f.Repetition != nil && f.Repetition.State == wire.Failed && !f.PassesAgain
 }
 

@@ -15,9 +15,9 @@ import (
 var assertion = &wire.FailedAssertion{Place: wire.StackLine{File: "web_test.go", Line: 12}}
 
 // failures returns tests that fail at one line with one report, which may be nil.
-func failures(prefix string, n int, report *explain.FailureReport) (all []Failure) {
+func failures(prefix string, n int, report *explain.FailureReport) (all []ExaminedFailure) {
 	for i := range n {
-		f := Failure{Package: "./web", Description: fmt.Sprint(prefix, i)}
+		f := ExaminedFailure{Package: "./web", Description: fmt.Sprint(prefix, i)}
 		f.Test = wire.Test{Kind: wire.GoTest, Name: f.Description}
 		f.Repetition = &repeat.ExplainedFailure{Test: f.Test, State: wire.Failed, Report: report, Cause: explain.CauseOf(assertion, report)}
 		all = append(all, f)
@@ -40,7 +40,7 @@ func expectOnce(t *testing.T, lines []string, parts ...string) {
 }
 
 func TestTheLargestCauseKeepsItsEvidenceAmongMany(t *testing.T) {
-	var all []Failure
+	var all []ExaminedFailure
 	for i := range 40 {
 		all = append(all, failures(fmt.Sprint("TestRare", i, "_"), 1, withError(fmt.Sprint("rare ", i)))...)
 	}

@@ -29,7 +29,7 @@ type ExplainedFailure struct {
 	// Report is nil unless the test has failed again, and has used a cluster.
 	Report *explain.FailureReport
 	// Cause is set if the test has failed again.
-	Cause explain.Cause
+	Cause explain.FailureCause
 }
 
 // Failures makes the control runs and the recorded repetition at the same time, so that the user waits only for the
