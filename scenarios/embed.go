@@ -1,6 +1,5 @@
-// Package scenarios holds the built-in scenarios, one YAML file each, with one
-// directory per controller. docs/guides/scenarios.md introduces the scenario language by
-// example.
+// Package scenarios (an implementation detail of vmreplay) holds the built-in scenarios, one YAML file each, with one
+// directory per controller. docs/guides/scenarios.md introduces the scenario language by example.
 package scenarios
 
 import "embed"

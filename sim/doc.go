@@ -16,21 +16,22 @@
 //	go doc github.com/vmreplay/vmreplay/sim/internal/run.Result
 //	go doc -u github.com/vmreplay/vmreplay/sim/internal/run.loader # the methods of a Simulator
 //
-// Packages for writing and running scenarios:
+// Users also import these packages:
+//
+//   - lockstep/replaytest: searches for schedules that break a controller, from a Go test.
+//   - lockstep and election: connect a binding, the file that starts a user's controller, to a run.
+//   - apiserver, apiserver/fake and apiserver/crd: the simulated kube-apiserver, also behind a fake clientset.
+//   - packs: the products that ship with this module.
+//
+// The other packages are implementation details, as their first sentences say, although their released names keep
+// working. These are the largest (see docs/contributing/architecture.md):
 //
 //   - story: the scenario language, with one file for each event, fault and check.
+//   - engine: the event loop, which grants one request or watch event at a time.
+//   - cluster: fakes of the standard cluster components, and a toolkit for writing more.
 //   - search: finds schedules that make a scenario fail, and shrinks them.
 //   - report: renders results as tables, JUnit and HTML, and traces as text.
 //   - tree: builds and runs a controller from its own source tree, with patches.
-//   - packs: the products that ship with this module.
-//
-// Packages that implement the simulation (see docs/contributing/architecture.md):
-//
-//   - cluster: fakes of the standard cluster components, and a toolkit for writing more.
-//   - apiserver: the simulated kube-apiserver. Package conformance compares it with the real one.
-//   - engine: the event loop, which grants one request or watch event at a time.
-//   - lockstep: runs controllers in a synctest bubble and blocks their requests until they are granted.
-//   - election: leader election among the replicas of a controller.
 //
 // Only the packs, the command and the conformance tests may refer to a product, and imports between these
 // packages have no cycle. The tests of internal/util/layout enforce both rules.

@@ -1,5 +1,5 @@
-// Package engine is the event loop of a run. It decides, one step at a time, which API request is
-// answered, which watch event is delivered and which fake runs next, and it records these steps in
+// Package engine (an implementation detail of vmreplay) is the event loop of a run. It decides, one step at a time,
+// which API request is answered, which watch event is delivered and which fake runs next, and it records these steps in
 // a trace.
 //
 // An Engine is single-threaded. It never blocks, starts no goroutine and never reads a clock:

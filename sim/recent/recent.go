@@ -1,4 +1,5 @@
-// Package recent provides a cache that evicts the entries that were not used recently.
+// Package recent (an implementation detail of vmreplay) provides a cache that evicts the entries that were not used
+// recently.
 package recent
 
 // size is large enough for the objects that most runs of a scenario share. That many pods take

@@ -1,6 +1,6 @@
-// Package search looks for schedules that make a scenario fail. It runs the scenario with faults,
-// groups the failures by cause, shrinks one failure of each cause, and saves it as a scenario that
-// replays without the search.
+// Package search (an implementation detail of vmreplay) looks for schedules that make a scenario fail. It runs the
+// scenario with faults, groups the failures by cause, shrinks one failure of each cause, and saves it as a scenario
+// that replays without the search.
 //
 // A Search starts with the run without faults. Next come batches of faults of
 // one type, such as delaying every event of one watch or failing every first write, which show

@@ -1,5 +1,5 @@
-// Package story defines the scenario language and loads scenarios from YAML files. Errors give the
-// position and the reason.
+// Package story (an implementation detail of vmreplay) defines the scenario language and loads scenarios from YAML
+// files. Errors give the position and the reason.
 //
 // Package syntax reads, documents and writes individual fields. Each event, check and fault is one
 // file in package event, check or fault. It registers itself in that package's keyword table, which

@@ -1,5 +1,5 @@
-// Package garbage fakes the garbage collector of kube-controller-manager, following the rules in
-// docs/reference/cluster.md#garbage-collection.
+// Package garbage (an implementation detail of vmreplay) fakes the garbage collector of kube-controller-manager,
+// following the rules in docs/reference/cluster.md#garbage-collection.
 //
 // The real collector caches every kind, which would cost over a hundred requests per run, and
 // processes dependents in map order. The fake observes writes directly and takes steps only for

@@ -1,5 +1,5 @@
-// Package stages fakes components that only change an object after a delay. It runs files in KWOK's
-// Stage format, which specify the objects to select, the delay, and the change. Existing KWOK
+// Package stages (an implementation detail of vmreplay) fakes components that only change an object after a delay. It
+// runs files in KWOK's Stage format, which specify the objects to select, the delay, and the change. Existing KWOK
 // stages work unchanged, except that template functions that cannot be deterministic are rejected
 // (docs/reference/cluster.md#kwok-stages).
 //

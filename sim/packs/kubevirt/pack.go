@@ -1,4 +1,5 @@
-// Package kubevirt is the pack for KubeVirt. It has KubeVirt's kinds and fakes of its controllers.
+// Package kubevirt (an implementation detail of vmreplay) is the pack for KubeVirt. It has KubeVirt's kinds and fakes of
+// its controllers.
 package kubevirt
 
 import (

@@ -1,5 +1,5 @@
-// Package goroot builds the patched runtime: modified copies of Go source files that make any code
-// in a testing/synctest bubble deterministic. `go build -overlay` compiles the copies in place of
+// Package goroot (an implementation detail of vmreplay) builds the patched runtime: modified copies of Go source files
+// that make any code in a testing/synctest bubble deterministic. `go build -overlay` compiles the copies in place of
 // the installed files, which are not modified.
 //
 // With the patches, one goroutine of a bubble runs at a time, until it blocks, yields or exits. All

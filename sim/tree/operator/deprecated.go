@@ -1,5 +1,5 @@
-// Package operator finds what it takes to run the operator of a repository, and generates scenarios
-// for it. It forwards to the packages discover, history, oracle and diagnose under sim/internal,
+// Package operator (an implementation detail of vmreplay) finds what it takes to run the operator of a repository, and
+// generates scenarios for it. It forwards to the packages discover, history, oracle and diagnose under sim/internal,
 // which document the behavior.
 //
 // Deprecated: Run "vmreplay try" or "vmreplay init" instead. This package gets no new features.

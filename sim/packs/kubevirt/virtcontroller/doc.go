@@ -1,5 +1,5 @@
-// Package virtcontroller fakes KubeVirt's virt-controller: three controllers that share one cache,
-// each with its own queue. The VM and VMI controllers are in subpackages. This package holds the
+// Package virtcontroller (an implementation detail of vmreplay) fakes KubeVirt's virt-controller: three controllers
+// that share one cache, each with its own queue. The VM and VMI controllers are in subpackages. This package holds the
 // migration controller, with the whole state machine of a VirtualMachineInstanceMigration
 // (kubevirt.md#migration-phases).
 //
