@@ -35,7 +35,7 @@ for system in "${systems[@]}"; do
 done
 
 # The image contains only the binary: no shell, Go or git. It can run a bundle or built-in controllers,
-# or be copied into an image that has Go. See docs/start/install.md.
+# or be copied into an image that has Go. See docs/contributing/release-files.md.
 image=$work/image
 mkdir -p "$image/blobs/sha256"
 
