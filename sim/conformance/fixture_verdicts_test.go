@@ -35,7 +35,10 @@ type realFixture struct {
 
 var realFixtures = []realFixture{
 	{folder: "controller", sample: "."},
-	{folder: "features", sample: "."},
+	{
+		folder: "features", sample: ".",
+		leftOut: map[string]string{"TestSettingsOfMakefile": "it needs the build tag of the fixture's Makefile, and uses no server"},
+	},
 	{folder: "testdata/dataraces"},
 	{folder: "testdata/hotloop", sample: ".", failing: []string{"TestStaysQuiet"}},
 	{
