@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -51,7 +52,7 @@ func TestShortcutsChangeNoFinding(t *testing.T) {
 			expectEqual(t, name+": a replay takes shortcuts", c.Plan.AllowsShortcuts, false)
 			return m.run(ctx, c)
 		}})
-		if err != nil || replayed.Outcome != Fails {
+		if err != nil || replayed.Outcome != nearby.Fails {
 			t.Errorf("%s: want the replay to fail, got %+v and the error %v", name, replayed, err)
 		}
 	}

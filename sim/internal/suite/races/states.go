@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
@@ -80,11 +81,19 @@ func fieldDifference(own, usual []engine.Revision) string {
 	has, wants := fieldsOf(odd), left[0]
 	for _, path := range slices.Concat(slices.Sorted(maps.Keys(wants)), slices.Sorted(maps.Keys(has))) {
 		if has[path] != wants[path] && len(has) > 0 && len(wants) > 0 {
-			return fmt.Sprintf("%s of %s is %.80s instead of %.80s", path, odd.Ref(), cmp.Or(has[path], "absent"), cmp.Or(wants[path], "absent"))
+			return fmt.Sprintf("%s of %s is %.80s instead of %.80s", path, odd.Ref(), shownValue(odd, path, has[path]), shownValue(odd, path, wants[path]))
 		}
 	}
 	if len(has) == 0 {
 		return odd.Ref().String() + " is still terminating"
 	}
 	return odd.Ref().String() + " has not been deleted"
+}
+
+// shownValue returns the value of a field as a finding may print it, which hides the data of a Secret.
+func shownValue(object engine.Revision, path, value string) any {
+	if value == "" {
+		return "absent"
+	}
+	return secretdata.Field(object.Ref(), path, value)
 }
