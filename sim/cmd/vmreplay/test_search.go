@@ -132,7 +132,7 @@ func (a *app) testSuites(f *pflag.FlagSet, o gotest.Options, s *suiteFlags) (err
 }
 
 func (a *app) testInMode(ctx context.Context, o gotest.Options, s *suiteFlags) (err error) {
-	var out *summary.SearchSummary
+	var out *summary.SearchText
 	switch {
 	case s.searches():
 		out, err = gotest.Search(ctx, o, s.limits)
@@ -148,7 +148,7 @@ func (a *app) testInMode(ctx context.Context, o gotest.Options, s *suiteFlags) (
 }
 
 // replayFinding carries out --replay.
-func replayFinding(ctx context.Context, o gotest.Options, idOrFile string) (*summary.SearchSummary, error) {
+func replayFinding(ctx context.Context, o gotest.Options, idOrFile string) (*summary.SearchText, error) {
 	arg, err := saved.OnlySuiteFinding.Resolve(idOrFile)
 	if err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func (a *app) runTests(ctx context.Context, o gotest.Options, reports *replay.Re
 	return errors.Join(err, unwritten)
 }
 
-func (a *app) publishSuites(s *explore.Session, out *summary.SearchSummary, format string, interrupted bool) error {
+func (a *app) publishSuites(s *explore.Session, out *summary.SearchText, format string, interrupted bool) error {
 	write, err := a.searchWriter(format)
 	if err != nil {
 		return err

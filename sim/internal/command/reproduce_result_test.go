@@ -10,7 +10,7 @@ import (
 func TestNotReproducedNeedsARun(t *testing.T) {
 	for name, c := range map[string]struct {
 		outcome directed.Reproduction
-		result  verdict.Result
+		result  verdict.ItemResult
 	}{
 		"the finding decides":    {directed.Reproduction{Verdict: directed.Reproduced}, verdict.Passed},
 		"some run comes nearest": {directed.Reproduction{Verdict: directed.NotReached, Nearest: &directed.Nearest{}}, verdict.Passed},

@@ -44,7 +44,7 @@ func savedThings(t *testing.T) {
 		}
 	}
 	here, _ := os.Getwd()
-	if err := scenario.AddRecord(scenario.Record{ID: scenarioID, Repository: here, Scenario: filepath.Join(here, scenarioFile), Variant: "none"}); err != nil {
+	if err := scenario.AddRecord(scenario.FindingRecord{ID: scenarioID, Repository: here, Scenario: filepath.Join(here, scenarioFile), Variant: "none"}); err != nil {
 		t.Fatal(err)
 	}
 	if err := (&plainrun.TracedCommand{Trace: traceID}).Remember(); err != nil {

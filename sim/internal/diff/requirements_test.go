@@ -25,7 +25,7 @@ func TestTheRecordOfAComparison(t *testing.T) {
 		name     string
 		answer   effect.ChangeReport
 		required Requirements
-		search   verdict.Result
+		search   verdict.ItemResult
 		code     int
 		says     string
 	}{

@@ -49,7 +49,7 @@ var (
 )
 
 // object records an item that has not passed, and says so in the headline.
-func (r *DiffResult) object(item verdict.Item, result verdict.Result, headline string) {
+func (r *DiffResult) object(item verdict.Item, result verdict.ItemResult, headline string) {
 	r.Planned.Set(item, result, headline)
 	r.Summary.Nothing = headline
 }

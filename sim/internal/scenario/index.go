@@ -31,8 +31,8 @@ const roomForFinding = 64 * diskcache.MiB
 // recordFile is the name of the record in the folder of a finding.
 const recordFile = "finding.json"
 
-// A Record says how to replay a finding. Once it is saved, its paths are absolute.
-type Record struct {
+// A FindingRecord says how to replay a finding. Once it is saved, its paths are absolute.
+type FindingRecord struct {
 	ID    string `json:"id"`
 	Title string `json:"title"`
 	// Scenario is the saved file.
@@ -105,7 +105,7 @@ func makeFolder(dir string) error {
 }
 
 // AddRecord puts a record into the index, and removes the oldest findings beyond the limits.
-func AddRecord(r Record) error {
+func AddRecord(r FindingRecord) error {
 	dir, err := findingFolder(r.Repository, r.ID)
 	if err != nil {
 		return err
@@ -134,11 +134,13 @@ func enforceLimits(dir string) error {
 
 // removeCopies removes from the folder of a finding the files of its earlier record, which may be nil, and what failed
 // attempts have left. It spares recent files, which another process may be writing.
-func removeCopies(dir string, current, earlier *Record) {
+func removeCopies(dir string, current, earlier *FindingRecord) {
 	entries, _ := os.ReadDir(dir) // the next Add tries again
 	for _, e := range entries {
 		path := filepath.Join(dir, e.Name())
-		holds := func(r *Record) bool { return r != nil && (r.Scenario == path || filepath.Dir(r.Scenario) == path) }
+		holds := func(r *FindingRecord) bool {
+			return r != nil && (r.Scenario == path || filepath.Dir(r.Scenario) == path)
+		}
 		info, err := e.Info()
 		if err == nil && e.Name() != recordFile && !holds(current) && (holds(earlier) || time.Since(info.ModTime()) > time.Hour) {
 			_ = os.RemoveAll(path)
@@ -146,7 +148,7 @@ func removeCopies(dir string, current, earlier *Record) {
 	}
 }
 
-func (r *Record) makeAbsolute() {
+func (r *FindingRecord) makeAbsolute() {
 	for _, path := range append(r.paths(), &r.Scenario) {
 		if *path != "" && (path != &r.Trees.Dir || userfile.Exists(*path)) { // otherwise it is the name of a tree
 			*path = userfile.Absolute(*path)
@@ -175,7 +177,7 @@ func prune(dir string, n int) error {
 }
 
 // records returns the records with an ID whose scenarios still exist, the latest first.
-func records(id string) (all []*Record) {
+func records(id string) (all []*FindingRecord) {
 	base, err := indexRoot()
 	if err != nil {
 		return nil
@@ -186,18 +188,18 @@ func records(id string) (all []*Record) {
 			all = append(all, r)
 		}
 	}
-	slices.SortFunc(all, func(a, b *Record) int {
+	slices.SortFunc(all, func(a, b *FindingRecord) int {
 		return cmp.Or(b.saved.Compare(a.saved), cmp.Compare(a.Repository, b.Repository))
 	})
 	return all
 }
 
 // readRecord returns the record in the folder of a finding, or nil if it is missing or damaged.
-func readRecord(dir string) *Record {
+func readRecord(dir string) *FindingRecord {
 	path := filepath.Join(dir, recordFile)
 	text, _ := os.ReadFile(path)
 	info, err := os.Stat(path)
-	if r := new(Record); err == nil && json.Unmarshal(text, r) == nil {
+	if r := new(FindingRecord); err == nil && json.Unmarshal(text, r) == nil {
 		r.saved = info.ModTime()
 		return r
 	}

@@ -31,7 +31,7 @@ func rootOf(dir string) string {
 }
 
 // checkout returns r.Checkout, or else reads it from the disk. It is nil if the code is not in a module.
-func (r *Record) checkout() *SavedCheckout {
+func (r *FindingRecord) checkout() *SavedCheckout {
 	if r.Checkout != nil {
 		return r.Checkout
 	}
@@ -49,13 +49,13 @@ func (r *Record) checkout() *SavedCheckout {
 }
 
 // hasOtherCheckoutHere reports whether the user is in another checkout of the finding's module.
-func (r *Record) hasOtherCheckoutHere() bool {
+func (r *FindingRecord) hasOtherCheckoutHere() bool {
 	was, here := r.checkout(), rootOf(".")
 	return was != nil && was.Root != here && source.ModulePath(filepath.Join(here, was.ModuleDir)) == was.Module
 }
 
 // moveHere makes r and s refer to the user's checkout, if that is another one of the finding's module.
-func (r *Record) moveHere(s *Selection) {
+func (r *FindingRecord) moveHere(s *Selection) {
 	if !r.hasOtherCheckoutHere() {
 		return
 	}
@@ -72,7 +72,7 @@ func (r *Record) moveHere(s *Selection) {
 
 // paths returns the fields of r that name inputs of the replay, other than its scenario. It first copies those that
 // r shares with the caller.
-func (r *Record) paths() []*string {
+func (r *FindingRecord) paths() []*string {
 	paths := []*string{&r.Repository, &r.Project, &r.Trees.Dir, &r.Trees.Binding, &r.Trees.Patches, &r.Trees.File}
 	if r.Source != nil {
 		source := *r.Source

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
-// AddFindingFile stores a file of a finding that has no scenario, and so no Record. It returns the file's path.
+// AddFindingFile stores a file of a finding that has no scenario, and so no FindingRecord. It returns the file's path.
 func AddFindingFile(repository, id, name string, content []byte) (string, error) {
 	dir, err := findingFolder(repository, id)
 	if err != nil {

@@ -37,7 +37,7 @@ func KnowsFinding(arg string) bool {
 // completes s with the variant and the source trees of the search, as far as the user has chosen none; in
 // another checkout of the same module, those trees are the user's. For the path of a finding of try, it adds the
 // trees if nothing else names any. The record is nil if the index has none.
-func ResolveFinding(s *Selection, arg string) (path string, _ *Record, _ error) {
+func ResolveFinding(s *Selection, arg string) (path string, _ *FindingRecord, _ error) {
 	if !NamesFinding(arg) {
 		return arg, resolvePath(s, arg), nil
 	}
@@ -47,7 +47,7 @@ func ResolveFinding(s *Selection, arg string) (path string, _ *Record, _ error) 
 		if path, err := inProject(arg); path != "" || err != nil {
 			return path, nil, err
 		}
-		if i := slices.IndexFunc(all, (*Record).hasOtherCheckoutHere); i >= 0 {
+		if i := slices.IndexFunc(all, (*FindingRecord).hasOtherCheckoutHere); i >= 0 {
 			r = all[i]
 		} else if err := requireOne(arg, all); err != nil {
 			return "", nil, err
@@ -63,13 +63,13 @@ func ResolveFinding(s *Selection, arg string) (path string, _ *Record, _ error) 
 }
 
 // savedHere returns the record that was saved in the user's repository or working directory, or nil.
-func savedHere(all []*Record) *Record {
+func savedHere(all []*FindingRecord) *FindingRecord {
 	here := userfile.Absolute(".")
-	i := slices.IndexFunc(all, func(r *Record) bool {
+	i := slices.IndexFunc(all, func(r *FindingRecord) bool {
 		return filepath.IsLocal(run.SeenFrom(r.Repository, here)) && !r.hasOtherCheckoutHere() // one checkout may contain another
 	})
 	if i < 0 {
-		i = slices.IndexFunc(all, func(r *Record) bool { return r.Dir == here })
+		i = slices.IndexFunc(all, func(r *FindingRecord) bool { return r.Dir == here })
 	}
 	if i < 0 {
 		return nil
@@ -91,7 +91,7 @@ func inProject(id string) (string, error) {
 	return "", nil
 }
 
-func requireOne(id string, all []*Record) error {
+func requireOne(id string, all []*FindingRecord) error {
 	switch len(all) {
 	case 0:
 		return fmt.Errorf("%s: expected a file or the ID of a saved finding, found neither on this machine: repeat the search that reported it, which saves it. An upgrade hazard is not saved: its Replay line has the vmreplay diff that shows it. A trace of vmreplay test works only with show and debug, on the machine that ran the tests", id)
@@ -106,7 +106,7 @@ func requireOne(id string, all []*Record) error {
 }
 
 // resolvePath returns the record of a saved file, or nil.
-func resolvePath(s *Selection, path string) *Record {
+func resolvePath(s *Selection, path string) *FindingRecord {
 	parts := fileName.FindStringSubmatch(path)
 	if parts == nil {
 		return nil
@@ -121,7 +121,7 @@ func resolvePath(s *Selection, path string) *Record {
 		}
 	}
 	all := records(parts[1])
-	i := slices.IndexFunc(all, func(r *Record) bool { return r.Scenario == userfile.Absolute(path) })
+	i := slices.IndexFunc(all, func(r *FindingRecord) bool { return r.Scenario == userfile.Absolute(path) })
 	if i < 0 {
 		return nil
 	}
@@ -135,7 +135,7 @@ func resolvePath(s *Selection, path string) *Record {
 func choosesTrees(s *Selection) bool { return s.Trees.Dir != "" || s.Trees.File != "" }
 
 // apply completes a selection with the settings of the search.
-func (r *Record) apply(s *Selection) {
+func (r *FindingRecord) apply(s *Selection) {
 	if s.DefaultVariant || s.Variant == "" {
 		s.Variant, s.DefaultVariant = r.Variant, false
 	}
@@ -169,7 +169,7 @@ func or(chosen, saved []string) []string {
 
 // Warning says that the replay runs another checkout than the user is in, or that the marked source has changed since
 // the finding was saved. It returns "" otherwise. r may be nil.
-func (r *Record) Warning() string {
+func (r *FindingRecord) Warning() string {
 	if root := render.RepositoryRoot("."); r != nil && r.Trees.File != "" && userfile.Exists(filepath.Join(root, ".git")) && root != render.RepositoryRoot(r.Repository) && r.Dir != userfile.Absolute(".") {
 		return fmt.Sprintf("finding %s replays the code in %s, not this checkout: repeat the search here to replay it here", r.ID, r.Repository)
 	}

@@ -33,7 +33,7 @@ func write(t *testing.T, path, text string) string {
 }
 
 // save puts a finding into the cache, and returns its scenario.
-func save(t *testing.T, r Record) string {
+func save(t *testing.T, r FindingRecord) string {
 	t.Helper()
 	dir, err := NewFindingFolder(r.Repository, r.ID)
 	if err != nil {
@@ -49,7 +49,7 @@ func save(t *testing.T, r Record) string {
 func TestResolveFindingPrefersTheRepositoryOfTheUser(t *testing.T) {
 	emptyCache(t)
 	one, two := t.TempDir(), t.TempDir()
-	first := save(t, Record{ID: id, Repository: one, Variant: "none", Trees: SavedTrees{File: "trees.yaml"}})
+	first := save(t, FindingRecord{ID: id, Repository: one, Variant: "none", Trees: SavedTrees{File: "trees.yaml"}})
 	trees := userfile.Absolute("trees.yaml")
 	t.Chdir(t.TempDir())
 	s := Selection{Variant: All, DefaultVariant: true}
@@ -57,7 +57,7 @@ func TestResolveFindingPrefersTheRepositoryOfTheUser(t *testing.T) {
 		t.Errorf("from elsewhere: got %s, %+v, error %v", path, s, err)
 	}
 
-	second := save(t, Record{ID: id, Repository: two})
+	second := save(t, FindingRecord{ID: id, Repository: two})
 	for dir, want := range map[string]string{one: first, two: second, filepath.Dir(write(t, one+"/cmd/a.go", "")): first} {
 		t.Chdir(dir)
 		s := Selection{Variant: "fixed"}
@@ -73,7 +73,7 @@ func TestResolveFindingPrefersTheRepositoryOfTheUser(t *testing.T) {
 
 func TestResolveFindingWithoutARecord(t *testing.T) {
 	emptyCache(t)
-	write(t, filepath.Join(save(t, Record{ID: id, Repository: "."}), "../..", recordFile), "{")
+	write(t, filepath.Join(save(t, FindingRecord{ID: id, Repository: "."}), "../..", recordFile), "{")
 	if _, _, err := ResolveFinding(&Selection{}, id); err == nil || !strings.Contains(err.Error(), "repeat the search") {
 		t.Errorf("got the error %v for a damaged record", err)
 	}
@@ -101,7 +101,7 @@ func TestResolveFindingWithoutARecord(t *testing.T) {
 func TestChangedSourceIsReported(t *testing.T) {
 	emptyCache(t)
 	const source = "package p\n\nfunc f() {\n\tg()\n}\n"
-	save(t, Record{ID: id, Repository: ".", Source: render.Quote(write(t, "a.go", source), 4, "f")})
+	save(t, FindingRecord{ID: id, Repository: ".", Source: render.Quote(write(t, "a.go", source), 4, "f")})
 	_, r, err := ResolveFinding(&Selection{}, id)
 	if err != nil || r.Warning() != "" {
 		t.Fatalf("got the warning %q, error %v", r.Warning(), err)
@@ -118,11 +118,11 @@ func TestTheIndexIsBounded(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	oldest := save(t, Record{ID: id, Repository: "."})
+	oldest := save(t, FindingRecord{ID: id, Repository: "."})
 	age(filepath.Join(oldest, "../.."))
 	var latest string
 	for i := range maxFindings {
-		latest = save(t, Record{ID: fmt.Sprintf("%08x", i), Repository: "."})
+		latest = save(t, FindingRecord{ID: fmt.Sprintf("%08x", i), Repository: "."})
 	}
 	repository := filepath.Join(latest, "../../..")
 	if left, _ := os.ReadDir(repository); len(left) != maxFindings || userfile.Exists(oldest) {
@@ -130,7 +130,7 @@ func TestTheIndexIsBounded(t *testing.T) {
 	}
 	age(repository)
 	for i := range maxRepositories {
-		save(t, Record{ID: id, Repository: fmt.Sprint(i)})
+		save(t, FindingRecord{ID: id, Repository: fmt.Sprint(i)})
 	}
 	if left, _ := os.ReadDir(filepath.Dir(repository)); len(left) != maxRepositories || userfile.Exists(latest) {
 		t.Errorf("got %d repositories, the oldest among them: %v", len(left), userfile.Exists(latest))
@@ -140,7 +140,7 @@ func TestTheIndexIsBounded(t *testing.T) {
 // A finding that cannot be saved again, as on a full disk, keeps its earlier copy.
 func TestAFailedSaveLosesNothing(t *testing.T) {
 	emptyCache(t)
-	first := save(t, Record{ID: id, Repository: "."})
+	first := save(t, FindingRecord{ID: id, Repository: "."})
 	abandoned, err := NewFindingFolder(".", id)
 	if err != nil {
 		t.Fatal(err)
@@ -148,14 +148,14 @@ func TestAFailedSaveLosesNothing(t *testing.T) {
 	if path, _, err := ResolveFinding(&Selection{}, id); err != nil || path != first {
 		t.Fatalf("got %s, error %v; want %s", path, err, first)
 	}
-	second := save(t, Record{ID: id, Repository: "."})
+	second := save(t, FindingRecord{ID: id, Repository: "."})
 	if path, _, err := ResolveFinding(&Selection{}, id); err != nil || path != second || userfile.Exists(first) || !userfile.Exists(abandoned) {
 		t.Errorf("got %s, error %v; want %s in place of the first copy, and the folder that may still be written", path, err, second)
 	}
 	if err := os.Chtimes(abandoned, time.Time{}, time.Unix(1, 0)); err != nil {
 		t.Fatal(err)
 	}
-	if save(t, Record{ID: id, Repository: "."}); userfile.Exists(abandoned) {
+	if save(t, FindingRecord{ID: id, Repository: "."}); userfile.Exists(abandoned) {
 		t.Error("the folder of the failed attempt remains")
 	}
 }
@@ -171,7 +171,7 @@ func TestAnotherCheckoutOfTheModuleIsReplayed(t *testing.T) {
 	sibling, nested, unrelated := checkout(userfile.Absolute("second"), "a.example"), checkout(first+"/worktree", "a.example"), checkout(userfile.Absolute("other"), "b.example")
 	trees := write(t, userfile.Absolute("trees.yaml"), "{apiVersion: vmreplay/v1alpha1, kind: Project, trees: [{name: operator, dir: first/operator, main: {}}]}")
 	t.Chdir(first)
-	scenario := save(t, Record{ID: id, Repository: "operator", Trees: SavedTrees{File: trees}})
+	scenario := save(t, FindingRecord{ID: id, Repository: "operator", Trees: SavedTrees{File: trees}})
 	check := func(dir, arg string, chosen Trees, want string, warns bool) {
 		t.Helper()
 		t.Chdir(dir)

@@ -10,7 +10,7 @@ type Record struct {
 // An Entry is a planned item with its result.
 type Entry struct {
 	Item
-	Result Result
+	Result ItemResult
 	// Reason tells the user why the item has not passed. It may be empty if the item's own output says why.
 	Reason string
 	// Forgiven counts the earlier failures that a rerun has replaced.
@@ -46,7 +46,7 @@ func (r *Record) entryOf(item Item) *Entry {
 }
 
 // Set records a result. Of several results for one item the greatest counts, so a pass never hides a failure.
-func (r *Record) Set(item Item, result Result, reason string) {
+func (r *Record) Set(item Item, result ItemResult, reason string) {
 	e := r.entryOf(item)
 	if e.hasResult && e.Result >= result {
 		return
@@ -91,7 +91,7 @@ func (r *Record) Entries() []Entry {
 }
 
 // ResultOf returns the result of an item. An item that is not planned has not started.
-func (r *Record) ResultOf(item Item) Result {
+func (r *Record) ResultOf(item Item) ItemResult {
 	if r == nil {
 		return NotStarted
 	}
@@ -103,7 +103,7 @@ func (r *Record) ResultOf(item Item) Result {
 }
 
 // Result returns the greatest result. It is Passed only if the record has an item, and every item has passed.
-func (r *Record) Result() Result {
+func (r *Record) Result() ItemResult {
 	entries := r.Entries()
 	if len(entries) == 0 {
 		return NotStarted

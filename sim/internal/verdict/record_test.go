@@ -14,17 +14,17 @@ var (
 func TestExitCodes(t *testing.T) {
 	for _, c := range []struct {
 		name    string
-		results []Result
+		results []ItemResult
 		code    int
 	}{
 		{"nothing is planned", nil, 3},
-		{"all pass", []Result{Passed, Passed}, 0},
-		{"one fails", []Result{Passed, Failed}, 1},
-		{"one never starts", []Result{Passed, NotStarted}, 3},
-		{"one is unfinished", []Result{Unfinished, Passed}, 3},
-		{"a failure outweighs what it has kept from starting", []Result{Failed, NotStarted, Unfinished}, 1},
-		{"a hang outweighs a failure", []Result{Failed, Unreliable}, 3},
-		{"bad input outweighs all", []Result{Failed, Rejected, Unreliable}, 2},
+		{"all pass", []ItemResult{Passed, Passed}, 0},
+		{"one fails", []ItemResult{Passed, Failed}, 1},
+		{"one never starts", []ItemResult{Passed, NotStarted}, 3},
+		{"one is unfinished", []ItemResult{Unfinished, Passed}, 3},
+		{"a failure outweighs what it has kept from starting", []ItemResult{Failed, NotStarted, Unfinished}, 1},
+		{"a hang outweighs a failure", []ItemResult{Failed, Unreliable}, 3},
+		{"bad input outweighs all", []ItemResult{Failed, Rejected, Unreliable}, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := NewRecord()
@@ -40,7 +40,7 @@ func TestExitCodes(t *testing.T) {
 
 func TestZeroValuesHaveNoVerdict(t *testing.T) {
 	var record *Record
-	var result Result
+	var result ItemResult
 	for name, code := range map[string]Code{"code": {}, "record": record.Code(), "result": result.Code()} {
 		if code.Int() != 3 {
 			t.Errorf("the zero %s: expected exit code 3, found %d", name, code.Int())
@@ -74,7 +74,7 @@ func TestOnlyARerunOfTheSameItemForgives(t *testing.T) {
 	withDetector.Setup = "-race"
 	for _, c := range []struct {
 		name    string
-		earlier Result
+		earlier ItemResult
 		rerun   Item
 		passes  bool
 	}{
@@ -96,13 +96,13 @@ func TestOnlyARerunOfTheSameItemForgives(t *testing.T) {
 	}
 }
 
-func TestTheTallyCountsWhatNeverStarted(t *testing.T) {
+func TestTheCountsIncludeWhatNeverStarted(t *testing.T) {
 	third := Item{Kind: Test, Name: "TestThird"}
 	r := NewRecord(first, second, third, Item{Kind: Package, Name: "./a"})
 	r.Set(first, Failed, "")
 	r.Rerun(first)
 	r.Set(second, Unfinished, "")
-	want := Tally{Passed: 1, Forgiven: 1, NoVerdict: 1, NotStarted: 1}
+	want := ItemCounts{Passed: 1, Forgiven: 1, NoVerdict: 1, NotStarted: 1}
 	if got := r.Count(Test); got != want {
 		t.Errorf("expected %+v, found %+v", want, got)
 	}
@@ -148,7 +148,7 @@ func TestRemovingOrFailingAnyResultNeverPasses(t *testing.T) {
 			removed := NewRecord(items...)
 			passAllBut(random, removed, items, spared)
 			expectObjection(t, seed, removed, item)
-			for _, result := range []Result{Unfinished, NotStarted, Failed, Unreliable, Rejected} {
+			for _, result := range []ItemResult{Unfinished, NotStarted, Failed, Unreliable, Rejected} {
 				spoiled := NewRecord(items...)
 				spoiled.Set(item, result, "")
 				passAllBut(random, spoiled, items, spared)

@@ -1,11 +1,11 @@
 package verdict
 
-// A Result says what has become of a planned item. The results are ordered: of two results, the greater decides the exit code.
-type Result int
+// An ItemResult says what has become of a planned item. The results are ordered: of two results, the greater decides the exit code.
+type ItemResult int
 
 const (
 	// Passed means that the item has run and passed.
-	Passed Result = iota - 2
+	Passed ItemResult = iota - 2
 	// Unfinished means that the item has not run to its end, for example because the user has interrupted a search.
 	Unfinished
 	// NotStarted is the result of an item until the command records another. It is the zero value.
@@ -20,7 +20,7 @@ const (
 )
 
 // Code returns the exit code of a command whose greatest result is r.
-func (r Result) Code() Code {
+func (r ItemResult) Code() Code {
 	switch r {
 	case Passed:
 		return codeOf(numberPassed)
@@ -34,10 +34,10 @@ func (r Result) Code() Code {
 }
 
 // HasRun reports whether the item has passed or failed.
-func (r Result) HasRun() bool { return r == Passed || r == Failed }
+func (r ItemResult) HasRun() bool { return r == Passed || r == Failed }
 
 // String returns the word for the result in reports.
-func (r Result) String() string {
+func (r ItemResult) String() string {
 	switch r {
 	case Passed:
 		return "passed"
@@ -55,7 +55,7 @@ func (r Result) String() string {
 }
 
 // ResultOfCode returns the result for an exit code that a report has stored. It outweighs a failure only for bad input.
-func ResultOfCode(number int) Result {
+func ResultOfCode(number int) ItemResult {
 	switch number {
 	case numberPassed:
 		return Passed

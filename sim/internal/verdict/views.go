@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// A Tally counts the items of one kind, for a headline.
-type Tally struct {
+// ItemCounts count the items of one kind, for a headline.
+type ItemCounts struct {
 	Passed, Failed int
 	// NotStarted counts the items that never began, and NoVerdict all other items that have neither passed nor failed.
 	NotStarted, NoVerdict int
@@ -14,8 +14,8 @@ type Tally struct {
 	Forgiven int
 }
 
-// Count returns the tally of one kind of items.
-func (r *Record) Count(kind Kind) (t Tally) {
+// Count returns the counts of one kind of items.
+func (r *Record) Count(kind Kind) (t ItemCounts) {
 	for _, e := range r.Entries() {
 		if e.Kind != kind {
 			continue

@@ -21,7 +21,7 @@ func atTime(at time.Duration) instant { return instant{at, math.MaxInt} }
 
 func (l *ObjectLog) afterStep(number int) instant { return instant{l.Steps[number-1].At, number} }
 
-func (i instant) follows(w *ObjectWrite) bool { return w.At <= i.at && w.Position < i.steps }
+func (i instant) follows(w *WrittenRevision) bool { return w.At <= i.at && w.Position < i.steps }
 
 func (i instant) String() string { return check.FormatTime(i.at) }
 

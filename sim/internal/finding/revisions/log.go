@@ -14,7 +14,7 @@ import (
 // An ObjectLog holds the writes of a run, and places them among the steps of its timeline.
 type ObjectLog struct {
 	// Writes are in order.
-	Writes []ObjectWrite
+	Writes []WrittenRevision
 	// Steps are those that vmreplay show numbers.
 	Steps []LoggedStep
 	// Events are the named events of a scenario.
@@ -39,8 +39,8 @@ type LoggedEvent struct {
 	Step int
 }
 
-// An ObjectWrite is one revision of an object, or its deletion.
-type ObjectWrite struct {
+// A WrittenRevision is one revision of an object, or its deletion.
+type WrittenRevision struct {
 	engine.Change
 	// Cluster counts from 1. It is 0 if the run has only one.
 	Cluster int
@@ -61,17 +61,17 @@ type object struct {
 	cluster int
 }
 
-func (w *ObjectWrite) object() object { return object{w.Ref, w.Cluster} }
+func (w *WrittenRevision) object() object { return object{w.Ref, w.Cluster} }
 
-func (w *ObjectWrite) deletes() bool { return w.After == nil || w.Type == engine.Deleted }
+func (w *WrittenRevision) deletes() bool { return w.After == nil || w.Type == engine.Deleted }
 
 // isEarlier reports whether the write precedes the timeline.
-func (w *ObjectWrite) isEarlier() bool { return w.Position == 0 && !w.IsListed }
+func (w *WrittenRevision) isEarlier() bool { return w.Position == 0 && !w.IsListed }
 
 // WritesOf returns the writes of a step, with its time, process and callers.
-func WritesOf(s *engine.Step) (all []ObjectWrite) {
+func WritesOf(s *engine.Step) (all []WrittenRevision) {
 	for _, c := range s.Changes {
-		w := ObjectWrite{Change: c, At: s.At, Actor: s.Point.Process}
+		w := WrittenRevision{Change: c, At: s.At, Actor: s.Point.Process}
 		if s.Exchange != nil {
 			w.Callers = s.Exchange.Callers
 		}
@@ -84,7 +84,7 @@ func WritesOf(s *engine.Step) (all []ObjectWrite) {
 func OfTrace(t *engine.Trace) *ObjectLog {
 	l := &ObjectLog{To: t.End}
 	for _, c := range t.Given {
-		l.Writes = append(l.Writes, ObjectWrite{Change: c})
+		l.Writes = append(l.Writes, WrittenRevision{Change: c})
 	}
 	for i := range t.Steps {
 		s := &t.Steps[i]
@@ -101,22 +101,22 @@ func OfTrace(t *engine.Trace) *ObjectLog {
 
 // Normalized reduces the writes before the timeline to one for each object that exists at its start. That includes an object
 // that the API server has created for itself, which no trace has until a write replaces it.
-func Normalized(writes []ObjectWrite) []ObjectWrite {
-	var initial []ObjectWrite
+func Normalized(writes []WrittenRevision) []WrittenRevision {
+	var initial []WrittenRevision
 	seen := map[object]bool{}
 	for _, w := range writes {
 		if !seen[w.object()] && w.Before != nil && !w.isEarlier() {
-			initial = append(initial, ObjectWrite{Change: engine.Change{Type: engine.Added, Ref: w.Ref, After: w.Before}, Cluster: w.Cluster})
+			initial = append(initial, WrittenRevision{Change: engine.Change{Type: engine.Added, Ref: w.Ref, After: w.Before}, Cluster: w.Cluster})
 		}
 		seen[w.object()] = true
 	}
-	writes = withoutSuperseded(writes, (*ObjectWrite).isEarlier)
-	writes = slices.DeleteFunc(writes, func(w ObjectWrite) bool { return w.isEarlier() && w.deletes() })
+	writes = withoutSuperseded(writes, (*WrittenRevision).isEarlier)
+	writes = slices.DeleteFunc(writes, func(w WrittenRevision) bool { return w.isEarlier() && w.deletes() })
 	return append(initial, writes...)
 }
 
 // withoutSuperseded returns a copy in which, of the selected writes between two steps, each object has only its last.
-func withoutSuperseded(writes []ObjectWrite, isSelected func(*ObjectWrite) bool) (kept []ObjectWrite) {
+func withoutSuperseded(writes []WrittenRevision, isSelected func(*WrittenRevision) bool) (kept []WrittenRevision) {
 	type place struct {
 		object
 		position int

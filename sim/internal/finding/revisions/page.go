@@ -34,10 +34,10 @@ func (l *ObjectLog) AddPartTo(e *overview.PageEvidence, kept []int, leftOutNotes
 	return overview.WithObjects(e, objects)
 }
 
-func pageObjects(writes []ObjectWrite, limit int) *overview.PageObjects {
+func pageObjects(writes []WrittenRevision, limit int) *overview.PageObjects {
 	out := &overview.PageObjects{Clusters: map[int]int{}}
 	isInTimeline := map[object]bool{}
-	for _, w := range withoutSuperseded(writes, func(w *ObjectWrite) bool { return !w.IsListed }) {
+	for _, w := range withoutSuperseded(writes, func(w *WrittenRevision) bool { return !w.IsListed }) {
 		if !w.IsListed {
 			out.Unlisted = append(out.Unlisted, w.forPage())
 			continue
@@ -82,7 +82,7 @@ func beyondLimit(writes []overview.PageWrite, isInTimeline map[object]bool, limi
 	return leftOut
 }
 
-func (w *ObjectWrite) forPage() overview.PageWrite {
+func (w *WrittenRevision) forPage() overview.PageWrite {
 	out := overview.PageWrite{Type: w.Type, Object: w.Ref, Cluster: w.Cluster, At: w.At, Position: w.Position, Actor: w.Actor, Callers: w.Callers}
 	var secrets secretdata.Hider
 	if w.Before != nil && !w.isEarlier() {

@@ -61,7 +61,7 @@ func (l *ObjectLog) Print(w io.Writer, q ObjectQuery, catalog []expr.Kind) error
 }
 
 // yamlOf uses the encoder of kubectl without its detour through JSON, which rejects some control characters.
-func yamlOf(w *ObjectWrite) (string, error) {
+func yamlOf(w *WrittenRevision) (string, error) {
 	content := new(secretdata.Hider).Content(w.Ref, w.After)
 	metadata := maps.Clone(jsonobj.Map(content, "metadata"))
 	delete(metadata, "managedFields") // as kubectl does
@@ -74,7 +74,7 @@ func comment(indent int, text string) string {
 	return "# " + strings.Repeat("  ", indent) + strings.Join(strings.Fields(report.Printable(text)), " ") + "\n"
 }
 
-func (w *ObjectWrite) origin() string {
+func (w *WrittenRevision) origin() string {
 	if w.Actor == "" {
 		return "unchanged since the start"
 	}
@@ -109,7 +109,7 @@ func (l life) comments() string {
 }
 
 // describe says when a write happens, and who makes it at which line.
-func (w *ObjectWrite) describe() string {
+func (w *WrittenRevision) describe() string {
 	if w.Actor == "" {
 		return "exists at the start"
 	}

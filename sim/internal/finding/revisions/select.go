@@ -15,7 +15,7 @@ import (
 )
 
 // A life holds the writes of one object in the whole run.
-type life []*ObjectWrite
+type life []*WrittenRevision
 
 // lives returns the life of each object, ordered by name.
 func (l *ObjectLog) lives() (all []life) {
@@ -39,7 +39,7 @@ func (o object) String() string {
 
 // until returns the writes up to an instant.
 func (l life) until(i instant) life {
-	return slices.DeleteFunc(slices.Clone(l), func(w *ObjectWrite) bool { return !i.follows(w) })
+	return slices.DeleteFunc(slices.Clone(l), func(w *WrittenRevision) bool { return !i.follows(w) })
 }
 
 func (l life) exists() bool { return len(l) > 0 && !l[len(l)-1].deletes() }

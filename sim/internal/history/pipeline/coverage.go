@@ -58,7 +58,7 @@ func (s *Conclusion) recordCoverage(record *verdict.Record) {
 }
 
 // judgeCoverage returns the result that the coverage alone gives, and why if it is not Passed.
-func (s *Conclusion) judgeCoverage() (result verdict.Result, why string) {
+func (s *Conclusion) judgeCoverage() (result verdict.ItemResult, why string) {
 	switch least, percent := s.options.Cover.Minimum, s.Covered().Percent(); {
 	case s.Scope.Interrupted(): // the command says that its results are incomplete
 	case least == nil && !s.exercised() && s.Clock.Expired && lacksTime(s.Covered().Kinds):

@@ -128,7 +128,7 @@ func (d *Derivation) relocate(r *report.Result) {
 // Variations for the file's folder, because a copy has relative paths.
 func (d *Derivation) Keep(entry *finding.Finding, file string, render func(history.Variations) ([]byte, error)) string {
 	record := d.session.RecordOf(d.original)
-	explore.Cache(entry, record.Repository, func(dir string) (scenario.Record, error) {
+	explore.Cache(entry, record.Repository, func(dir string) (scenario.FindingRecord, error) {
 		there := d.Variations
 		there.Dir, record.Scenario = dir, filepath.Join(dir, file)
 		text, err := render(there)

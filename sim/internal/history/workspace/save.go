@@ -60,13 +60,13 @@ func (w *Folders) Discard(path string) error {
 // Adopt makes a file of the project the saved scenario of a finding.
 func (w *Folders) Adopt(f *finding.Finding, path string) {
 	f.File, f.Replay, f.Account.Search = path, w.runCommand(path), ""
-	explore.Index(f, scenario.Record{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: scenario.All})
+	explore.Index(f, scenario.FindingRecord{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: scenario.All})
 }
 
 // Cache saves a finding in the user's cache, with its own copy of the CRDs and trees that it needs. save writes the
 // finding to the given folders, and sets f.File.
 func (w *Folders) Cache(f *finding.Finding, save func(*Folders) error) {
-	explore.Cache(f, w.Subject.Operator.Dir, func(dir string) (scenario.Record, error) {
+	explore.Cache(f, w.Subject.Operator.Dir, func(dir string) (scenario.FindingRecord, error) {
 		cached := *w
 		cached.Found, cached.support, cached.crds = dir, filepath.Join(dir, supportFolder), crdLayout{}
 		cached.isUsual = false
@@ -76,8 +76,8 @@ func (w *Folders) Cache(f *finding.Finding, save func(*Folders) error) {
 }
 
 // recordOf returns how to replay a scenario that was saved in these folders.
-func (w *Folders) recordOf(path string) scenario.Record {
-	r := scenario.Record{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: scenario.All}
+func (w *Folders) recordOf(path string) scenario.FindingRecord {
+	r := scenario.FindingRecord{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: scenario.All}
 	if w.Subject.Installing {
 		r.Project = w.Subject.ProjectPath()
 	} else if !w.Subject.ProjectIsCurrent() {

@@ -60,7 +60,7 @@ func remarksOn(record *verdict.Record) (remarks []string) {
 }
 
 // Require records a condition on the command as a whole. If it has not passed, the summary gets a section with the reason.
-func (r *SessionResult) Require(name string, result verdict.Result, reason string) {
+func (r *SessionResult) Require(name string, result verdict.ItemResult, reason string) {
 	if result == verdict.Passed {
 		reason = ""
 	} else {

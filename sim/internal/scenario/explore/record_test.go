@@ -74,7 +74,7 @@ func TestTheRecordOfASearch(t *testing.T) {
 }
 
 func TestTheRecordOfMergedShards(t *testing.T) {
-	objecting := func(kind verdict.Kind, result verdict.Result) func(*finding.Report) {
+	objecting := func(kind verdict.Kind, result verdict.ItemResult) func(*finding.Report) {
 		return func(r *finding.Report) {
 			r.Objections = []finding.Objection{{Kind: string(kind), Result: result.String()}}
 		}

@@ -59,7 +59,7 @@ type ScenarioTest struct {
 
 // Run rebuilds the test binary with the patched runtime, runs the scenario at path as written,
 // and then searches from it.
-func (t *ScenarioTest) Run(path string) (verdict.Result, error) {
+func (t *ScenarioTest) Run(path string) (verdict.ItemResult, error) {
 	binary, warning, err := tree.Rebuild(t.Argv[0], t.Log)
 	if err != nil {
 		return verdict.Rejected, err
@@ -166,7 +166,7 @@ func (t *ScenarioTest) ensemble() *lockstep.Ensemble {
 }
 
 // explain prints why a scenario fails as it is written.
-func (t *ScenarioTest) explain(r *run.Result) (verdict.Result, error) {
+func (t *ScenarioTest) explain(r *run.Result) (verdict.ItemResult, error) {
 	if t.Verbose {
 		if err := timeline.Print(t.Log, r.Trace, timeline.Options{Notes: true, Fields: true}); err != nil {
 			return verdict.Rejected, err
@@ -186,7 +186,7 @@ func (t *ScenarioTest) explain(r *run.Result) (verdict.Result, error) {
 }
 
 // search runs schedules until one fails, and saves that one beside the scenario.
-func (t *ScenarioTest) search(s *run.Story, source story.Source) (verdict.Result, error) {
+func (t *ScenarioTest) search(s *run.Story, source story.Source) (verdict.ItemResult, error) {
 	var unsaved error
 	q := &faults.Query{
 		Setting:  faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: OperatorBound, Tree: t.tree()},

@@ -23,7 +23,7 @@ func (s *Session) Save(running *faults.Search, start *Seed, f *finding.Finding) 
 		Index(f, record)
 		return nil
 	}
-	Cache(f, record.Repository, func(dir string) (scenario.Record, error) {
+	Cache(f, record.Repository, func(dir string) (scenario.FindingRecord, error) {
 		err := running.Write(f, start.Source, dir)
 		record.Scenario = f.File
 		return record, err
@@ -32,8 +32,8 @@ func (s *Session) Save(running *faults.Search, start *Seed, f *finding.Finding) 
 }
 
 // RecordOf returns how to replay a scenario that is derived from start, without its file.
-func (s *Session) RecordOf(start *Seed) scenario.Record {
-	record := scenario.Record{Repository: render.RepositoryRoot("."), Variant: start.Variant, CRDs: s.Selection.CRDs, Trees: scenario.TreesOf(&s.Selection.Trees)}
+func (s *Session) RecordOf(start *Seed) scenario.FindingRecord {
+	record := scenario.FindingRecord{Repository: render.RepositoryRoot("."), Variant: start.Variant, CRDs: s.Selection.CRDs, Trees: scenario.TreesOf(&s.Selection.Trees)}
 	if p, err := scenario.Project(s.Selection.ProjectDir); err == nil { // the search has read the same file
 		record.Project = p.Path
 	}
@@ -42,8 +42,8 @@ func (s *Session) RecordOf(start *Seed) scenario.Record {
 
 // Cache saves a finding in the user's cache and indexes it. write puts its files into dir. The finding does not
 // keep their paths, because reports do not depend on the machine. If saving fails, the finding gets a note.
-func Cache(f *finding.Finding, repository string, write func(dir string) (scenario.Record, error)) {
-	var record scenario.Record
+func Cache(f *finding.Finding, repository string, write func(dir string) (scenario.FindingRecord, error)) {
+	var record scenario.FindingRecord
 	dir, err := scenario.NewFindingFolder(repository, f.ID)
 	if err == nil {
 		record, err = write(dir)
@@ -64,7 +64,7 @@ func IndexedID(f *finding.Finding) string {
 }
 
 // Index lets commands find a saved finding by its ID. If that fails, they still find its file.
-func Index(f *finding.Finding, record scenario.Record) {
+func Index(f *finding.Finding, record scenario.FindingRecord) {
 	record.ID, record.Title, record.Source = f.ID, f.Summary(), f.Account.Source
 	f.Account.Indexed = scenario.AddRecord(record) == nil
 }

@@ -21,7 +21,7 @@ var (
 	hung  = report.Result{Scenario: "spin", Path: "spin.yaml", Variant: "all", Verdict: report.Fail, Expected: report.Pass, Status: report.Hung}
 )
 
-func entry(kind verdict.Kind, name string, result verdict.Result, reason string) verdict.Entry {
+func entry(kind verdict.Kind, name string, result verdict.ItemResult, reason string) verdict.Entry {
 	return verdict.Entry{Item: verdict.Item{Kind: kind, Name: name}, Result: result, Reason: reason}
 }
 

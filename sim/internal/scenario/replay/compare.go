@@ -41,7 +41,7 @@ func (r *PlanRunner) Compare(s *scenario.Selection, paths []string) ([]report.Pa
 	return pairs, record, nil
 }
 
-func agreementOf(p report.Pair) verdict.Result {
+func agreementOf(p report.Pair) verdict.ItemResult {
 	switch {
 	case isUnreliable(p.Model) || isUnreliable(p.Real):
 		return verdict.Unreliable

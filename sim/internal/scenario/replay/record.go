@@ -40,7 +40,7 @@ func RecordOf(results ...report.Result) *verdict.Record {
 	return record
 }
 
-func resultOf(r report.Result) verdict.Result {
+func resultOf(r report.Result) verdict.ItemResult {
 	switch {
 	case isUnreliable(r):
 		return verdict.Unreliable

@@ -61,7 +61,7 @@ func TestTry(t *testing.T) {
 func TestTheVerdictOfAReplay(t *testing.T) {
 	const passed, failed, unfinished = verdict.Passed, verdict.Failed, verdict.Unfinished
 	policies := []ReplayPolicy{{}, {Strict: true}, {Accepted: true}, {Strict: true, Accepted: true}}
-	for status, want := range map[ReplayStatus][]verdict.Result{
+	for status, want := range map[ReplayStatus][]verdict.ItemResult{
 		Inconclusive: {unfinished, unfinished, unfinished, unfinished},
 		Absent:       {passed, failed, passed, failed},
 		Untested:     {passed, failed, passed, failed},

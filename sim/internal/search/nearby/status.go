@@ -33,7 +33,7 @@ type ReplayPolicy struct {
 
 // Result returns the verdict of a replay. A finding that could not be tested passes unless the policy is strict, and the
 // command has to name it in its headline.
-func (s ReplayStatus) Result(p ReplayPolicy) verdict.Result {
+func (s ReplayStatus) Result(p ReplayPolicy) verdict.ItemResult {
 	switch s {
 	case Passes:
 		return verdict.Passed
@@ -46,7 +46,7 @@ func (s ReplayStatus) Result(p ReplayPolicy) verdict.Result {
 	}
 }
 
-func passedIf(isTolerated bool) verdict.Result {
+func passedIf(isTolerated bool) verdict.ItemResult {
 	if isTolerated {
 		return verdict.Passed
 	}

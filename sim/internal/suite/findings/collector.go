@@ -61,11 +61,11 @@ func NewCollector(j *Judging, s *races.BuiltSuite) *SuiteCollector {
 	return &SuiteCollector{Judging: j, Built: s, report: newReport(s), planned: verdict.NewRecord()}
 }
 
-func (l *SuiteCollector) note(kind string, result verdict.Result, format string, args ...any) {
+func (l *SuiteCollector) note(kind string, result verdict.ItemResult, format string, args ...any) {
 	l.report.Suite.Notes = append(l.report.Suite.Notes, finding.Note{Kind: kind, Text: fmt.Sprintf(format, args...), ExitCode: result.Code().Int()})
 }
 
-func (l *SuiteCollector) noteFailure(kind string, result verdict.Result, f races.Failed, remark string) {
+func (l *SuiteCollector) noteFailure(kind string, result verdict.ItemResult, f races.Failed, remark string) {
 	message := racefile.Portable(f.Failure.Message, l.Built.Module.Dir)
 	if !l.Judging.Layout.Verbose {
 		message = Gist(racefile.Brief(message), maxNoteMessage)

@@ -104,7 +104,7 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 
 // resultOfUnexplained returns the result of a failure that is no finding yet. Most tests that fail only after an injected
 // error count their calls, which is no mistake.
-func resultOfUnexplained(f races.Failed) verdict.Result {
+func resultOfUnexplained(f races.Failed) verdict.ItemResult {
 	if f.NeedsError {
 		return verdict.Passed
 	}

@@ -37,7 +37,7 @@ const (
 	NoVerdict          FlakeVerdict = "no-verdict"
 )
 
-func (v FlakeVerdict) result() verdict.Result {
+func (v FlakeVerdict) result() verdict.ItemResult {
 	switch v {
 	case NotReached, OtherFailure:
 		return verdict.Passed

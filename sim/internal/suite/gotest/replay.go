@@ -13,7 +13,7 @@ import (
 
 // Replay builds the package of one finding, and replays that finding with the suite's own output. It first finishes
 // an analysis that the search has not. o.Start, if it is set, replaces the finding's date.
-func Replay(ctx context.Context, o Options, f *racefile.RaceFile) (*summary.SearchSummary, error) {
+func Replay(ctx context.Context, o Options, f *racefile.RaceFile) (*summary.SearchText, error) {
 	if o.Save && f.Race.Advice != "" {
 		return nil, fmt.Errorf("--save: expected a finding, found the advice %s, which fails no run: add an assertion that objects to it, and search again", f.Race.ID)
 	}

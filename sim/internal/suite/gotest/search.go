@@ -20,7 +20,7 @@ import (
 )
 
 // Search builds the suites, replays their saved findings, and searches their tests. After a signal it returns what it has.
-func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchSummary, error) {
+func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchText, error) {
 	o.ReplaysSaved = l.Shard <= 1
 	built, release, err := launch.BuildInSession(ctx, &o.Options)
 	if errors.Is(err, launch.ErrOnlyOrdinary) && !o.Simulate {
@@ -66,7 +66,7 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchS
 }
 
 // Merge returns the outcome of the merged reports of shards.
-func Merge(ctx context.Context, j findings.Judging, reports []*finding.Report) (*summary.SearchSummary, error) {
+func Merge(ctx context.Context, j findings.Judging, reports []*finding.Report) (*summary.SearchText, error) {
 	out, err := findings.Merge(ctx, j, reports)
 	if err != nil {
 		return nil, err

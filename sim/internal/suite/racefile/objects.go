@@ -54,7 +54,7 @@ func (v *View) objectLog() *revisions.ObjectLog {
 			}
 		}
 	}
-	slices.SortStableFunc(log.Writes, func(a, b revisions.ObjectWrite) int { return cmp.Compare(a.Position, b.Position) })
+	slices.SortStableFunc(log.Writes, func(a, b revisions.WrittenRevision) int { return cmp.Compare(a.Position, b.Position) })
 	log.Writes = revisions.Normalized(log.Writes)
 	return log
 }
@@ -71,9 +71,9 @@ func (v *View) clusters() (all []*engine.Trace) {
 
 // placeWrites returns the writes of one cluster. A write without a row follows the rows of earlier times, and the row of the
 // write before it.
-func (v *View) placeWrites(t *engine.Trace, rowOf map[writeID]int) (all []revisions.ObjectWrite) {
+func (v *View) placeWrites(t *engine.Trace, rowOf map[writeID]int) (all []revisions.WrittenRevision) {
 	for _, c := range t.Given {
-		all = append(all, revisions.ObjectWrite{Change: c})
+		all = append(all, revisions.WrittenRevision{Change: c})
 	}
 	passed := 0
 	for i := range t.Steps {

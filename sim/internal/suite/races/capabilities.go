@@ -38,7 +38,7 @@ func (s Schedule) neededForSimilar() []capability.Capability {
 func (s *search) accountForMissing() {
 	for _, c := range s.missing {
 		explanation := capability.MissingSet{c}.Explain()
-		if effect := s.effectOfMissing(c); effect != "" && s.NoVerdict == "" {
+		if effect := effectOfMissing(s, c); effect != "" && s.NoVerdict == "" {
 			s.NoVerdict = effect + ", because " + explanation
 		} else {
 			s.Advice = append(s.Advice, Caution{Kind: string(c), Text: explanation})
@@ -47,7 +47,7 @@ func (s *search) accountForMissing() {
 }
 
 // effectOfMissing says what the search could not do without a capability, or returns "" if it has not needed that one.
-func (s *search) effectOfMissing(c capability.Capability) string {
+func effectOfMissing(s *search, c capability.Capability) string {
 	if s.options.Goal != nil { // such a search fails no write, and any race with the reported failure answers it
 		return ""
 	}

@@ -56,7 +56,7 @@ func (a *analysis) inStep(s Schedule, wait time.Duration) *suite.TestRun {
 
 // racesOutsideCluster returns the test's write whose late reply is the only fault, if the same stall just before the test's
 // next request does no harm. The cluster cannot tell those two apart.
-func (a *analysis) racesOutsideCluster() *suite.Operation {
+func racesOutsideCluster(a *analysis) *suite.Operation {
 	all := a.failing.Operations
 	i := slices.IndexFunc(all, func(o *suite.Operation) bool { return o.ByTest() && o.Fault.Effect != nil })
 	if i < 0 || len(a.schedule.Faults()) > 1 {
@@ -74,7 +74,7 @@ func (a *analysis) racesOutsideCluster() *suite.Operation {
 	return all[i]
 }
 
-func (a *analysis) passesWithGarbageCollector() bool {
+func passesWithGarbageCollector(a *analysis) bool {
 	fakes := a.search.Suite.Fakes.Names
 	if slices.Contains(fakes, garbageCollector) || !deletesAnOwner(a.operations()) {
 		return false

@@ -30,7 +30,7 @@ func isBlockedByTest(w wire.GoroutineWait) bool {
 func isInTestFile(p wire.GoroutinePlace) bool { return len(p.Stack) > 0 && !inCodeUnderTest(p.Stack) }
 
 // keepsDeadlock reports whether a smaller schedule still has the suspect's deadlock. A stall alone may fail the same line.
-func (a *analysis) keepsDeadlock(s Schedule, t *suite.TestRun) bool {
+func keepsDeadlock(a *analysis, s Schedule, t *suite.TestRun) bool {
 	wanted := decisiveDeadlock(a.suspect.test.Failure, s)
 	found := decisiveDeadlock(t.Failure, s)
 	if wanted == nil {

@@ -53,7 +53,7 @@ func (s Schedule) withoutTests(matches func(name string) bool) Schedule {
 }
 
 // runsAlone reports whether the smallest schedule has only the failing test with its parents and its steps.
-func (a *analysis) runsAlone() bool {
+func runsAlone(a *analysis) bool {
 	tests := treeOf(a.result)
 	own := a.failing.Name
 	return holdsForAll(a.schedule.Entries, func(e FaultedTest) bool {

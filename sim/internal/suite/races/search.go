@@ -168,7 +168,7 @@ func (s *search) prepare(t *loop.T) bool {
 		s.rounds.company = g.company(r.Order, s.Suite.Seed)
 		return s.rounds.isSubject(g.test())
 	}
-	s.checkUnits(t)
+	checkUnits(t, s)
 	return len(s.rounds.subjects) > 0
 }
 

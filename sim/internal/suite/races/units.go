@@ -107,7 +107,7 @@ func (all *rounds) narrow(r *round, isWanted func(*subject) bool) []*subject {
 }
 
 // checkUnits makes every round run all tests if one that can stall fails without the others, because it builds on them.
-func (s *search) checkUnits(t *loop.T) {
+func checkUnits(t *loop.T, s *search) {
 	units := unitsFor(s.rounds.subjectsThat((*subject).canStall), s.rounds.units)
 	units = slices.DeleteFunc(units, func(u *unit) bool { return u.points > pointsPerRound })
 	distinct := map[*unit]bool{}

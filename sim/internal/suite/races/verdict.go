@@ -52,7 +52,7 @@ func (a *analysis) judge() verdict {
 	}
 	needsCollector := false
 	if v.class == ControllerBug {
-		needsCollector = a.passesWithGarbageCollector()
+		needsCollector = passesWithGarbageCollector(a)
 	}
 	if needsCollector {
 		const lack = "it passes with the garbage collector that a real cluster has and envtest lacks"
@@ -91,7 +91,7 @@ func unexpectedRejection(failing, passing *suite.TestRun) *suite.Operation {
 func (a *analysis) control() verdict {
 	plain := a.plain(a.schedule)
 	passing := a.testIn(a.run(plain))
-	if a.suspect.isUnprovoked && a.runsAlone() {
+	if a.suspect.isUnprovoked && runsAlone(a) {
 		return a.controlUnprovoked()
 	}
 	disturbed, isDisturbed := a.controlParallel()
@@ -137,7 +137,7 @@ func (a *analysis) control() verdict {
 			return a.blameTest(failedRead(a.failing), passing, "the test expects a transient state: without any fault, it fails if it looks later")
 		}
 	}
-	if w := a.racesOutsideCluster(); w != nil {
+	if w := racesOutsideCluster(a); w != nil {
 		return a.blameTest(w, passing, "the controller reacts to the test's write before the test has done its next step outside the cluster, such as setting up a fake")
 	}
 	for _, pause := range []time.Duration{pause, min(pause, short), 0} { // a long pause may exceed a timeout of the test
@@ -169,7 +169,7 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 	if a.getsFurther(resynced) {
 		return verdict{class: ControllerBug, evidence: append(stays, "the test passes if every key is enqueued again, so nothing makes the controller look again: neither a watch nor a returned error")}
 	}
-	stays = append(stays, a.describeResync(resynced))
+	stays = append(stays, describeResync(a, resynced))
 	other, hasty := otherWrite(stuck, passing), overtakingWrite(stuck, passing)
 	switch {
 	case slowsOnlyTest && other != nil:
@@ -207,7 +207,7 @@ func (a *analysis) controlLasting(patient Schedule, passing *suite.TestRun, shor
 }
 
 // describeResync says what a run of resynced shows in which the test has not got further.
-func (a *analysis) describeResync(resynced *suite.TestRun) string {
+func describeResync(a *analysis, resynced *suite.TestRun) string {
 	const unknown = "no control run shows whether another reconcile would repair it"
 	missing := a.result.Missing.Among(capability.Resync)
 	switch {

@@ -82,13 +82,14 @@ func (s *PlainSummary) countTests(all session.GoTestRecord) string {
 func reasonsOf(record *verdict.Record) (reasons []string) {
 	const limit = 3
 	decisive := record.Result()
-	for _, e := range record.Objections() {
+	objections := record.Objections()
+	for _, e := range objections {
 		if e.Result == decisive && e.Reason != "" && !slices.Contains(reasons, e.Reason) {
 			reasons = append(reasons, e.Reason)
 		}
 	}
-	if reasons == nil && decisive == verdict.NotStarted {
-		return []string{"no verdict: " + record.Objections()[0].Explain()}
+	if reasons == nil && decisive == verdict.NotStarted && len(objections) > 0 {
+		return []string{"no verdict: " + objections[0].Explain()}
 	}
 	return reasons[:min(len(reasons), limit)]
 }

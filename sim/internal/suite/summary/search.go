@@ -16,12 +16,12 @@ import (
 // maxNotes is how many notes of one kind are printed without --verbose. Those on saved findings are all printed.
 const maxNotes = 3
 
-// A SearchSummary is the outcome of a search or a replay, with its text.
-type SearchSummary struct{ *findings.SearchOutcome }
+// A SearchText is the outcome of a search or a replay, with its text.
+type SearchText struct{ *findings.SearchOutcome }
 
 // OfSearch adds the headline, the notes and the next steps to the summary of an outcome.
-func OfSearch(outcome *findings.SearchOutcome) *SearchSummary {
-	out := &SearchSummary{outcome}
+func OfSearch(outcome *findings.SearchOutcome) *SearchText {
+	out := &SearchText{outcome}
 	out.Summary.Nothing = out.nothing()
 	out.Summary.Sections = out.sections()
 	out.Summary.Next = out.next()
@@ -29,7 +29,7 @@ func OfSearch(outcome *findings.SearchOutcome) *SearchSummary {
 }
 
 // Text renders the findings and the summary for a terminal.
-func (out *SearchSummary) Text() string {
+func (out *SearchText) Text() string {
 	var b strings.Builder
 	s, layout := out.Summary, out.Judging.Layout
 	var sections []render.Section
@@ -58,7 +58,7 @@ func (out *SearchSummary) Text() string {
 }
 
 // sections describes all that is not a finding, and ends with the headline.
-func (out *SearchSummary) sections() (all []render.Section) {
+func (out *SearchText) sections() (all []render.Section) {
 	for _, kind := range findings.NoteKinds {
 		texts := out.notes(kind)
 		if more := len(texts) - maxNotes; more > 1 && kind != findings.NoteSaved && kind != findings.NoteUntested && !out.Judging.Layout.Verbose {
@@ -80,7 +80,7 @@ func (out *SearchSummary) sections() (all []render.Section) {
 }
 
 // notes returns the texts of one kind. Those that decide the exit code come first.
-func (out *SearchSummary) notes(kind string) []string {
+func (out *SearchText) notes(kind string) []string {
 	texts := map[bool][]string{}
 	for _, r := range out.Reports {
 		for _, n := range r.Suite.Notes {
@@ -119,7 +119,7 @@ func extent(r *finding.Report) string {
 }
 
 // hasNothingToVary reports whether the search has skipped all its tests for that reason.
-func (out *SearchSummary) hasNothingToVary() bool {
+func (out *SearchText) hasNothingToVary() bool {
 	unvaried := 0
 	for _, r := range out.Reports {
 		if r.Suite.Tests+r.Suite.Trials+r.Suite.StallTrials > 0 {
@@ -130,12 +130,12 @@ func (out *SearchSummary) hasNothingToVary() bool {
 	return unvaried > 0
 }
 
-func (out *SearchSummary) hasSearched() bool {
+func (out *SearchText) hasSearched() bool {
 	return slices.ContainsFunc(out.Reports, func(r *finding.Report) bool { return r.Suite.Command != "" })
 }
 
 // nothing is the headline if there is no finding.
-func (out *SearchSummary) nothing() string {
+func (out *SearchText) nothing() string {
 	switch {
 	case out.Verdict.Result() == verdict.Failed && out.notes(findings.NoteBroken) != nil:
 		return "no race was found, but a test fails without any fault"
@@ -149,7 +149,7 @@ func (out *SearchSummary) nothing() string {
 	return "no replayed finding fails"
 }
 
-func (out *SearchSummary) headline() string {
+func (out *SearchText) headline() string {
 	text := out.nothing()
 	fresh, known, doubtful := out.Summary.Counts()
 	switch {
@@ -192,7 +192,7 @@ func hasUntriedSchedules(r *finding.Report) bool {
 }
 
 // next says what the user can do about the first finding, or to find one.
-func (out *SearchSummary) next() []string {
+func (out *SearchText) next() []string {
 	all := out.Summary.Findings
 	if len(all) == 0 && out.nothing() == render.NothingFound && slices.ContainsFunc(out.Reports, hasUntriedSchedules) {
 		return []string{"some requests and events have not had each fault yet: raise --for or --budget, or select fewer tests"}

@@ -42,7 +42,7 @@ func (s *PlainSummary) describeKubernetes() []string {
 	return all.describe()
 }
 
-func (out *SearchSummary) describeKubernetes() []string {
+func (out *SearchText) describeKubernetes() []string {
 	all := packagesByVersion{}
 	for _, r := range out.Reports {
 		all.add(r.Path, r.Suite.Kubernetes)
