@@ -19,24 +19,25 @@ const firstScreen = aboutVMReplay + `
 
 Usage: vmreplay COMMAND [flags], in your operator's repository
 
-  test       run your Go tests and envtest suites unchanged; with --for, search them for races
-  run        run scenarios, which are YAML tests of the whole operator; with --for, search them
-  reproduce  make a failure happen again, from any CI log or a report with the operator's log
+  test       run your Go tests and envtest suites unchanged, with the flags of go test and Ginkgo
+  run        run scenarios, which are YAML tests of the whole operator, in vmreplay/scenarios
+  reproduce  repeat a failure, from a CI log or from an issue that quotes the operator's log
   diff       show what your change does differently, and whether a test guards it
   try        look for bugs in an operator, without any test or configuration
   show       print the steps of a failed test or a finding, or the objects at one step
   new        write a scenario to start from, such as the regression test for a bug
 
 Examples:
-  vmreplay test ./...                  run the tests; the summary ends with the ID of the trace
-  vmreplay test ./... --for 1m         find the races that make tests flaky; each gets an ID
+  vmreplay test ./... -run TestX -v    run tests; the summary has an ID for show
+  vmreplay test ./... --for 1m         search for a minute, with late events and failed requests
+  vmreplay run --for 1m                search the scenarios in the same way; each finding has an ID
   vmreplay reproduce job.log           repeat the failure in a log of plain go test or Ginkgo
-  vmreplay show ID                     see the steps of that trace or race
+  vmreplay show ID                     see the steps of the failed test or the finding
   vmreplay show ID --object 'Pod web'  see an object at the failure, and who changed it
-  vmreplay test --replay ID --save     keep a race as a regression test
+  vmreplay test --replay ID --save     keep a finding of test, for every later run to replay
   vmreplay new scenario NAME           start a regression test for a bug, to edit and run
-  vmreplay diff main --prove NAME      check that it fails on main, and passes with your fix
-  vmreplay diff                        review your branch against the default branch
+  vmreplay diff main --prove NAME      check that this scenario fails on main, and passes here
+  vmreplay diff                        review your branch, and see which new tests fail on main
   vmreplay try --for 2m                look for bugs in an operator that has no tests
 
 Exit codes:
