@@ -152,3 +152,17 @@ const ginkgoFocusExitCode = 197
 
 // FailsForFocus reports whether Ginkgo has failed the run because of FIt, FDescribe or another focus in the source.
 func (r *SuiteResult) FailsForFocus() bool { return r.ExitCode == ginkgoFocusExitCode }
+
+// NeverStarted returns the planned tests that have neither begun nor been skipped.
+func (r *SuiteResult) NeverStarted() (tests []wire.Test) {
+	isReached := map[wire.Test]bool{}
+	for _, test := range slices.Concat(r.Begun, r.Skips) {
+		isReached[test] = true
+	}
+	for _, test := range r.Planned {
+		if !isReached[test] {
+			tests = append(tests, test)
+		}
+	}
+	return tests
+}

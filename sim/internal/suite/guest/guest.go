@@ -132,7 +132,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		entries.start = timerTime()
 		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}
 		h.shortcuts = newShortcuts(s.Search, entries)
-		if s.Search == nil {
+		if s.Search == nil || s.Search.ReportsPlan {
 			h.planner = installPlanner(func(part wire.PlanPart) { entries.write(wire.JournalEntry{Plan: &part}) })
 		}
 		installDetector(h, s.Detector)

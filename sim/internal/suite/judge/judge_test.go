@@ -129,6 +129,11 @@ func TestTheVerdictOfTheCommandAsAWhole(t *testing.T) {
 	nothing := &session.SessionRecords{}
 	onlyBuilds := &session.SessionRecords{Commands: []session.GoTestRecord{{HasEnded: true, RunsNothing: true}}}
 	emptyFilter := &session.SessionRecords{Commands: []session.GoTestRecord{{HasEnded: true, EmptyFilter: []string{"-run=Typo"}}}}
+	stale := passingCommand("./a").Records
+	stale.Commands = append(stale.Commands, emptyFilter.Commands...)
+	inOneModule := passingCommand("./a").Records
+	inOneModule.Commands[0].Filter = []string{"-run=Typo"}
+	inOneModule.Commands = append(inOneModule.Commands, emptyFilter.Commands...)
 	killedBuild := &session.SessionRecords{Commands: []session.GoTestRecord{{HasEnded: true, Broken: true}}}
 	passed := passingCommand("./a").Records
 	unobserved := passingCommand("./a").Records
@@ -138,16 +143,18 @@ func TestTheVerdictOfTheCommandAsAWhole(t *testing.T) {
 		code    int
 		reason  string
 	}{
-		"no go test":                 {FinishedCommand{Records: nothing, Strict: true}, 3, "found no such call"},
-		"an early step fails":        {FinishedCommand{Records: nothing, ExitCode: 2}, 3, "before it ran go test"},
-		"a later step fails":         {FinishedCommand{Records: passed, ExitCode: 2}, 1, "the command ended with exit code 2"},
-		"only a build":               {FinishedCommand{Records: onlyBuilds}, 0, ""},
-		"only a build, strictly":     {FinishedCommand{Records: onlyBuilds, Strict: true}, 1, "--strict"},
-		"a pass, strictly":           {FinishedCommand{Records: passed, Strict: true}, 0, ""},
-		"an unrecorded binary":       {FinishedCommand{Records: unobserved, Strict: true}, 3, "reports none"},
-		"a filter selects nothing":   {FinishedCommand{Records: emptyFilter}, 2, "-run=Typo"},
-		"an interrupt":               {FinishedCommand{Records: passed, Interrupted: true}, 3, "interrupted"},
-		"an interrupt kills a build": {FinishedCommand{Records: killedBuild, Interrupted: true}, 3, "interrupted"},
+		"no go test":                  {FinishedCommand{Records: nothing, Strict: true}, 3, "found no such call"},
+		"an early step fails":         {FinishedCommand{Records: nothing, ExitCode: 2}, 3, "before it ran go test"},
+		"a later step fails":          {FinishedCommand{Records: passed, ExitCode: 2}, 1, "the command ended with exit code 2"},
+		"only a build":                {FinishedCommand{Records: onlyBuilds}, 0, ""},
+		"only a build, strictly":      {FinishedCommand{Records: onlyBuilds, Strict: true}, 1, "--strict"},
+		"a pass, strictly":            {FinishedCommand{Records: passed, Strict: true}, 0, ""},
+		"an unrecorded binary":        {FinishedCommand{Records: unobserved, Strict: true}, 3, "reports none"},
+		"a filter selects nothing":    {FinishedCommand{Records: emptyFilter}, 2, "-run=Typo"},
+		"one of two filters is stale": {FinishedCommand{Records: stale}, 2, "-run=Typo"},
+		"one of two modules has it":   {FinishedCommand{Records: inOneModule}, 0, ""},
+		"an interrupt":                {FinishedCommand{Records: passed, Interrupted: true}, 3, "interrupted"},
+		"an interrupt kills a build":  {FinishedCommand{Records: killedBuild, Interrupted: true}, 3, "interrupted"},
 	} {
 		expectVerdict(t, name, c.command, c.code, c.reason)
 	}

@@ -66,10 +66,9 @@ func (t *testResults) noteSkips(run *session.SuiteRecord) {
 // enter records one run. The passes come first, so that a pass under -count forgives no failure of the same run.
 func (t *testResults) enter(run *session.SuiteRecord, index int) {
 	items := newTestItems(t.records, run)
-	hasBegun := setOf(run.Begun)
-	for _, test := range run.Planned {
+	for _, test := range run.NeverStarted() {
 		item := items.of(test)
-		if !hasBegun[test] && !t.skipped[item] && t.record.ResultOf(item) == verdict.NotStarted {
+		if !t.skipped[item] && t.record.ResultOf(item) == verdict.NotStarted {
 			t.record.Plan(item)
 			t.open[item] = true
 		}

@@ -80,6 +80,7 @@ func (p *process) testSelection(ctx context.Context, g goargs.GoTestArgs, s pack
 	record.OnRealEnvtest = s.OnRealEnvtest
 	record.RunsNothing = g.HasAny("c") || g.RunsNoTest()
 	record.OtherSpecs = s.OtherSpecs
+	record.Filter = g.InEffect("run", "skip")
 	plain, simulated := g, g
 	others := slices.Concat(s.Ordinary, s.OnRealEnvtest, s.Broken)
 	if len(s.Suites) > 0 && len(others) > 0 { // otherwise the patterns stay, because they decide how go test prints

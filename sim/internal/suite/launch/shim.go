@@ -22,6 +22,20 @@ import (
 // GoCommand is the hidden command that calls Go.
 const GoCommand = "test-go"
 
+// shimScript stands in for the go command. It sets the session's variables again, because the user's command may clear them.
+const shimScript = `#!/bin/sh
+case $1 in test | vet | run | tool | -C*) export %s; exec %s %s "$@" ;; esac
+exec %s "$@"
+`
+
+func quoteAll(words []string) string {
+	var quoted []string
+	for _, word := range words {
+		quoted = append(quoted, report.Quote(word))
+	}
+	return strings.Join(quoted, " ")
+}
+
 // wrap runs the user's command with the script first on its PATH.
 func (p *process) wrap(ctx context.Context, command []string) (int, error) {
 	realGo, err := exec.LookPath("go")
@@ -33,7 +47,7 @@ func (p *process) wrap(ctx context.Context, command []string) (int, error) {
 		return 0, err
 	}
 	dir := p.session.Path(session.ShimFolder)
-	script := fmt.Sprintf("#!/bin/sh\ncase $1 in test | vet | run | tool | -C*) exec %s %s \"$@\" ;; esac\nexec %s \"$@\"\n", report.Quote(self), GoCommand, report.Quote(realGo))
+	script := fmt.Sprintf(shimScript, quoteAll(p.session.OwnVariables(self)), report.Quote(self), GoCommand, report.Quote(realGo))
 	// go run puts the real go command first on the PATH of its program, which may be ginkgo.
 	restore := fmt.Sprintf("#!/bin/sh\nPATH=%s:$PATH\nexec \"$@\"\n", report.Quote(dir))
 	if err := cmp.Or(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, "go"), []byte(script), 0o700), os.WriteFile(p.withShim(), []byte(restore), 0o700)); err != nil {

@@ -163,6 +163,10 @@ func (s *search) prepare(t *loop.T) bool {
 		}
 		return false
 	}
+	if missing := r.NeverStarted(); missing != nil && len(s.Broken) == 0 {
+		s.NoVerdict = fmt.Sprintf("the run without faults has ended before %q started: check that TestMain calls m.Run", missing[0].Name)
+		return false
+	}
 	if g := s.options.Goal; g != nil {
 		s.rivals = s.surveyRivals(t, r)
 		s.rounds.company = g.company(r.Order, s.Suite.Seed)
@@ -236,7 +240,8 @@ func dependsOnChance(test *suite.TestRun) bool {
 func (s *search) reference(t *loop.T) *suite.SuiteResult {
 	run := func(tests []string) *suite.SuiteResult {
 		s.rounds.tests = tests
-		return s.run(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{SearchSettings: wire.SearchSettings{Tests: tests, SurveysStalls: true}, KeepsPassed: true}))
+		settings := wire.SearchSettings{Tests: tests, SurveysStalls: true, ReportsPlan: tests == nil}
+		return s.run(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{SearchSettings: settings, KeepsPassed: true}))
 	}
 	g := s.options.Goal
 	if g == nil {

@@ -36,6 +36,9 @@ func (s *PlainSummary) headline(all session.GoTestRecord) string {
 	if all.Ordinary > 0 {
 		parts = append(parts, render.Plural(all.Ordinary, "package")+" of ordinary tests")
 	}
+	if n := s.Verdict.Count(verdict.Package).Forgiven; n > 0 {
+		parts = append(parts, render.Plural(n, "ordinary test")+" passed only in a rerun")
+	}
 	if all.Unobserved > 0 {
 		parts = append(parts, "only the command's exit code speaks for "+render.Plural(all.Unobserved, "package")+" that it has compiled")
 	}

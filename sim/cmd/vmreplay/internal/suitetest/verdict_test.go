@@ -96,3 +96,22 @@ func TestTestsAfterACrashAreCounted(t *testing.T) {
 	write(t, dir, map[string]string{"crashes/two_test.go": "package crashes\nimport \"testing\"\nfunc TestTwo(*testing.T) {}\nfunc TestThree(*testing.T) {}\n"})
 	vmreplayTest(t, dir, "--simulate", "./crashes").expect(exitFailed, `0 passed, 1 failed, 0 skipped, 2 never started`)
 }
+
+func TestNoCommandHidesBehindAPassingOne(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{"bad": "t.Fail()", "sound": ""})
+	for script, code := range map[string]int{
+		`go test ./bad; go test ./bad -count=0`:                                                             exitFailed,
+		`go test ./sound; go test ./bad -run Renamed`:                                                       exitBadInput,
+		`go test ./sound; env -i PATH="$PATH" HOME="$HOME" GOCACHE="$(go env GOCACHE)" go test ./bad | cat`: exitFailed,
+	} {
+		vmreplayTest(t, dir, "--", "sh", "-c", script).expect(code)
+	}
+}
+
+func TestASearchMissesTheTestsThatTestMainDoesNotRun(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{"idle": "t.Fail()", "sound": ""})
+	write(t, dir, map[string]string{"idle/main_test.go": "package idle\nimport \"testing\"\nfunc TestMain(*testing.M) {}\n"})
+	for range 2 {
+		vmreplayTest(t, dir, "--simulate", "--budget=1", "./idle", "./sound").expect(exitInconclusive, `before\s+"TestOne"\s+started`)
+	}
+}

@@ -115,8 +115,10 @@ func (g GoTestArgs) HasAny(names ...string) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return g.Value(name) != "" })
 }
 
-// RunsNoTest reports whether the command only lists tests, or only prints its steps.
-func (g GoTestArgs) RunsNoTest() bool { return g.HasAny("list", "n") || g.Value("run") == "^$" }
+// RunsNoTest reports whether the command only compiles or lists tests, or only prints its steps.
+func (g GoTestArgs) RunsNoTest() bool {
+	return g.HasAny("list", "n") || g.Value("run") == "^$" || g.Value("count") == "0"
+}
 
 // HasDefault reports whether GOFLAGS gives a flag a value.
 func (g GoTestArgs) HasDefault(name string) bool {

@@ -51,8 +51,8 @@ type GoTestRecord struct {
 	FailsVet bool
 	// RunsNothing reports that the command only builds or lists tests.
 	RunsNothing bool
-	// EmptyFilter holds the flags -run and -skip, if they have selected no test.
-	EmptyFilter []string
+	// Filter holds the flags -run and -skip. EmptyFilter holds them too if they have selected no test.
+	Filter, EmptyFilter []string
 }
 
 // A BinaryStart says how a test binary was started.
@@ -102,7 +102,8 @@ type OrdinaryRecord struct {
 	ExitCode int
 }
 
-// Total merges the go test commands. A filter is empty only if no command has run a test.
+// Total merges the go test commands. A filter is empty if no command has run a test with it. A loop over modules may
+// pass one filter to each, and only one of them has the test.
 func (r *SessionRecords) Total() GoTestRecord {
 	all := GoTestRecord{RunsNothing: true}
 	var left []packages.Omissions
@@ -116,28 +117,31 @@ func (r *SessionRecords) Total() GoTestRecord {
 		all.Broken = all.Broken || i.Broken
 		all.FailsVet = all.FailsVet || i.FailsVet
 		all.RunsNothing = all.RunsNothing && i.RunsNothing
-		if i.EmptyFilter != nil {
+		selectsTests := func(other GoTestRecord) bool {
+			return other.EmptyFilter == nil && slices.Equal(other.Filter, i.EmptyFilter)
+		}
+		if i.EmptyFilter != nil && !slices.ContainsFunc(r.Commands, selectsTests) {
 			all.EmptyFilter = i.EmptyFilter
 		}
-	}
-	if slices.ContainsFunc(r.Commands, func(i GoTestRecord) bool { return i.EmptyFilter == nil }) {
-		all.EmptyFilter = nil
 	}
 	all.Omissions = packages.CommonOmissions(left)
 	slices.Sort(all.OnRealEnvtest)
 	return all
 }
 
-// EmptySpecFilter returns Ginkgo's filters, if they have selected no spec of any suite.
-func (r *SessionRecords) EmptySpecFilter() (filter []string) {
+// EmptySpecFilter returns the first of Ginkgo's filters that has selected no spec in any suite that it was passed to.
+func (r *SessionRecords) EmptySpecFilter() []string {
 	for _, run := range r.Runs {
-		if run.Counts.SelectedSpecs > 0 || !run.Passed() || run.HidesSpecs() {
-			return nil
+		filter := run.SpecFilters()
+		maySelectSpecs := func(other SuiteRecord) bool {
+			mayHaveSpecs := other.Counts.SelectedSpecs > 0 || !other.Passed() || other.HidesSpecs()
+			return mayHaveSpecs && slices.Equal(other.SpecFilters(), filter)
 		}
-		filter = append(filter, run.SpecFilters()...)
+		if filter != nil && !slices.ContainsFunc(r.Runs, maySelectSpecs) {
+			return filter
+		}
 	}
-	slices.Sort(filter)
-	return slices.Compact(filter)
+	return nil
 }
 
 // SpecFilters returns the arguments that select specs, quoted for a shell.

@@ -39,7 +39,12 @@ func LeaveShim(env []string) []string {
 func (s *TestSession) Environment(user []string) ([]string, error) {
 	self, err := os.Executable()
 	env, unwritten := WithoutCluster(user, s.dir)
-	return append(env, envSession+"="+s.dir, wire.EnvHost+"="+self, execute.RunnerProtocol), errors.Join(err, unwritten)
+	return append(env, s.OwnVariables(self)...), errors.Join(err, unwritten)
+}
+
+// OwnVariables returns the variables with which a process finds the session. self is the path of vmreplay.
+func (s *TestSession) OwnVariables(self string) []string {
+	return []string{envSession + "=" + s.dir, wire.EnvHost + "=" + self, execute.RunnerProtocol}
 }
 
 // shellVariables change between two equal commands of one script.
