@@ -138,6 +138,7 @@ func (a *app) replay(r *replay.PlanRunner, s *scenario.Selection, paths []string
 	record := replay.Plan(p.Cases)
 	if len(paths) > 0 { // --variant is meant to select among the built-in scenarios
 		a.planLeftOut(record, p.LeftOut, r.Strict)
+		a.planOverlooked(record, replay.Overlooked(paths, p.Cases), r.Strict)
 	}
 	runs := r.RunUntil(ctx, p.Cases)
 	a.onSignal(finish)
@@ -158,6 +159,19 @@ func (a *app) planLeftOut(record *verdict.Record, leftOut []*sim.Story, strict b
 		return
 	}
 	text := fmt.Sprintf("%s did not run, for lack of the selected variant: %s", render.Plural(len(names), "scenario"), pipeline.Listed(names))
+	a.warnOrFail(record, text, strict)
+}
+
+// planOverlooked is like planLeftOut, for the result of replay.Overlooked.
+func (a *app) planOverlooked(record *verdict.Record, files []string, strict bool) {
+	if len(files) == 0 {
+		return
+	}
+	const reason = "a folder's scenarios end in .yaml, and links to folders are not followed"
+	a.warnOrFail(record, fmt.Sprintf("%s did not run, because %s: %s", render.Plural(len(files), "scenario"), reason, pipeline.Listed(files)), strict)
+}
+
+func (a *app) warnOrFail(record *verdict.Record, text string, strict bool) {
 	if strict {
 		record.Set(verdict.Item{Kind: verdict.Requirement, Name: "--strict"}, verdict.Failed, "--strict: "+text)
 		return

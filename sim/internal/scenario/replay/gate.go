@@ -3,6 +3,7 @@ package replay
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -62,11 +63,28 @@ func (g *Gate) judge(p *scenario.Plan, sets []string, runs []page.Run) (*GateRes
 	if err != nil {
 		return nil, err
 	}
+	if len(sets) == 0 { // the variants of a model name no patches
+		requireEachPatch(record, p.Subject.Patches, page.Results(runs))
+	}
 	recordOwnership(record, ownership)
 	for _, result := range ownership.Inert() {
 		runs = append(runs, page.Run{Result: result})
 	}
 	return &GateResult{Ownership: ownership, Runs: runs, Record: record}, nil
+}
+
+// requireEachPatch requires that some run has had each patch. Under --variants none, for example, no run has any.
+func requireEachPatch(record *verdict.Record, series []tree.Patch, results []report.Result) {
+	for _, patch := range series {
+		hasPatch := func(r report.Result) bool {
+			lacksAnother := strings.HasPrefix(r.Variant, "without-") && r.Variant != "without-"+patch.Name
+			return r.Variant == tree.All || r.Variant == "only-"+patch.Name || lacksAnother
+		}
+		if !slices.ContainsFunc(results, hasPatch) {
+			item := verdict.Item{Kind: verdict.Requirement, Name: patch.Name + " is applied"}
+			record.Set(item, verdict.Unfinished, "no verdict: no run has the patch "+patch.Name+": add all to --variants")
+		}
+	}
 }
 
 // recordOwnership records the runs of a gate, and what it has found about the patches. A planned run that is missing becomes a
@@ -81,6 +99,9 @@ func recordOwnership(record *verdict.Record, o *tree.Ownership) {
 	for _, e := range record.Objections() {
 		if e.Result == verdict.NotStarted {
 			o.Findings = append(o.Findings, tree.Finding{Check: tree.CheckRun, Text: e.Name + ", patch set " + e.Setup + ": the run has no result"})
+		}
+		if e.Result == verdict.Unfinished {
+			o.Findings = append(o.Findings, tree.Finding{Check: tree.CheckRun, Text: e.Reason})
 		}
 	}
 }

@@ -3,6 +3,7 @@ package replay
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -95,5 +96,20 @@ func TestAnInertPatchFailsTheRecordOnce(t *testing.T) {
 	added := Unlisted([]page.Run{{Result: o.Inert()[0]}}, record)
 	if record.Code().Int() != 1 || len(added) > 0 {
 		t.Errorf("expected exit code 1 and no second row, found %d and %+v", record.Code().Int(), added)
+	}
+}
+
+func TestAGateNeedsARunWithEachPatch(t *testing.T) {
+	series := []tree.Patch{{Name: "a"}, {Name: "b"}}
+	for sets, missing := range map[string]int{"none": 2, "none only-a": 1, "without-a": 1, "without-a without-b": 0, "all": 0} {
+		var results []report.Result
+		for set := range strings.FieldsSeq(sets) {
+			results = append(results, report.Result{Variant: set})
+		}
+		record := verdict.NewRecord()
+		requireEachPatch(record, series, results)
+		if got := record.Objections(); len(got) != missing {
+			t.Errorf("%s: expected %d patches without a run, found %v", sets, missing, got)
+		}
 	}
 }

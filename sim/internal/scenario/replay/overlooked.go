@@ -1,0 +1,75 @@
+package replay
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"sigs.k8s.io/yaml"
+
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// Overlooked returns the scenario files within some folders that loading those folders passes over, although the user has not
+// set them aside: files behind a link to a folder, and files with an ending such as .YAML or .json. loaded holds the cases that
+// do run, because another argument may name such a file.
+func Overlooked(folders []string, loaded []scenario.PlannedRun) (files []string) {
+	isLoaded := map[string]bool{}
+	for _, c := range loaded {
+		isLoaded[userfile.RealPath(userfile.Absolute(c.Scenario.Pos.File))] = true
+	}
+	add := func(path string) {
+		if !isLoaded[userfile.RealPath(userfile.Absolute(path))] && isScenarioFile(path) {
+			files = append(files, path)
+		}
+	}
+	for _, folder := range folders {
+		forEachEntry(folder, func(path string) {
+			info, err := os.Stat(path)
+			switch {
+			case err != nil: // loading has reported it
+			case info.IsDir():
+				forEachEntry(path, add)
+			case filepath.Ext(path) != ".yaml":
+				add(path)
+			}
+		})
+	}
+	return files
+}
+
+// forEachEntry visits the files and links below a folder, except those that a name such as _old or fixtures sets aside.
+func forEachEntry(folder string, visit func(path string)) {
+	_ = fs.WalkDir(os.DirFS(folder), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || name == "." {
+			return err
+		}
+		isSetAside := entry.Name() == "fixtures" || strings.ContainsAny(entry.Name()[:1], "._")
+		switch {
+		case isSetAside && entry.IsDir():
+			return fs.SkipDir
+		case !isSetAside && !entry.IsDir():
+			visit(filepath.Join(folder, name))
+		}
+		return nil
+	}) // a file is no folder, and loading has reported a folder that cannot be read
+}
+
+func isScenarioFile(path string) bool {
+	if !slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path))) {
+		return false
+	}
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // reading a pipe would block
+		return false
+	}
+	var head struct{ APIVersion, Kind string }
+	text, err := os.ReadFile(path)
+	if err == nil {
+		err = yaml.Unmarshal(text, &head)
+	}
+	return err == nil && head.APIVersion == story.APIVersion && head.Kind == story.KindScenario
+}

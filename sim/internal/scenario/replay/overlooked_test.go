@@ -1,0 +1,30 @@
+package replay
+
+import (
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+func TestScenariosThatLoadingPassesOver(t *testing.T) {
+	const text = `{"apiVersion": "vmreplay/v1alpha1", "kind": "Scenario"}`
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"all/usual.yaml", "all/loud.YAML", "all/data.json", "all/_old/set-aside.json", "elsewhere/linked.yaml", "elsewhere/named.yaml"} {
+		testfiles.Write(t, name, text)
+	}
+	testfiles.Write(t, "all/report.json", `{"ok": true}`)
+	if err := os.Symlink("../elsewhere", "all/link"); err != nil {
+		t.Fatal(err)
+	}
+	named := &run.Story{Scenario: &story.Scenario{}}
+	named.Pos.File = "elsewhere/named.yaml"
+	got := Overlooked([]string{"all", "elsewhere/named.yaml"}, []scenario.PlannedRun{{Scenario: named}})
+	if want := []string{"all/data.json", "all/link/linked.yaml", "all/loud.YAML"}; !slices.Equal(got, want) {
+		t.Errorf("expected %q, found %q", want, got)
+	}
+}
