@@ -80,13 +80,17 @@ func allowedDifferences(required Requirements, objectsDiffer bool, others []stri
 	return "a difference in " + strings.Join(others, " or ") + " fails nothing, because --fail-on-behaviour counts only objects; --fail-on-difference counts all"
 }
 
-// recordTests records the new and edited specs and Go tests that fail on the working tree. A scenario has an item of its own,
-// because it may expect its failure.
+// recordTests records the new and edited specs and Go tests. A scenario has an item of its own, because
+// it may expect its failure.
 func (r *DiffResult) recordTests(tests []effect.ChangedTest) {
 	for _, t := range tests {
-		if t.Guard == effect.FailsHere && filepath.Ext(t.File) == ".go" {
-			item := verdict.Item{Kind: verdict.Test, Group: t.File, Name: t.Name}
+		item := verdict.Item{Kind: verdict.Test, Group: t.File, Name: t.Name}
+		switch {
+		case filepath.Ext(t.File) != ".go":
+		case t.Guard == effect.FailsHere:
 			r.Planned.Set(item, verdict.Failed, t.Name+" fails on the working tree: "+t.Detail)
+		case t.Guard == effect.TestNotRun && t.Result != verdict.Passed:
+			r.Planned.Set(item, t.Result, t.Name+" did not run: "+t.Detail)
 		}
 	}
 }

@@ -38,6 +38,9 @@ func TestTheRecordOfAComparison(t *testing.T) {
 		{"too few lines", halfRan, Requirements{MinChangedLines: 80}, verdict.Passed, 1, "found 5 of 10"},
 		{"too few lines without a verdict", halfRan, Requirements{MinChangedLines: 80}, verdict.Unfinished, 3, "found 5 of 10"},
 		{"a new spec fails", changedTest("a_test.go", effect.FailsHere), Requirements{}, verdict.Passed, 1, ""},
+		{"a new test does not build", testNotRun(verdict.Rejected), Requirements{}, verdict.Passed, 2, ""},
+		{"a new test does not start", testNotRun(verdict.Unfinished), Requirements{}, verdict.Passed, 3, ""},
+		{"a new test skips itself", testNotRun(verdict.Passed), Requirements{}, verdict.Passed, 0, ""},
 		{"a new spec guards nothing", changedTest("a_test.go", effect.PassesOnBase), Requirements{}, verdict.Passed, 0, ""},
 		{"a new scenario may expect its failure", changedTest("a.yaml", effect.FailsHere), Requirements{}, verdict.Passed, 0, ""},
 	} {
@@ -57,4 +60,8 @@ func TestTheRecordOfAComparison(t *testing.T) {
 			}
 		})
 	}
+}
+
+func testNotRun(result verdict.ItemResult) effect.ChangeReport {
+	return effect.ChangeReport{Tests: []effect.ChangedTest{{Name: "TestNew", File: "a_test.go", Guard: effect.TestNotRun, Result: result}}}
 }

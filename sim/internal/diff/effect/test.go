@@ -1,5 +1,7 @@
 package effect
 
+import "github.com/vmreplay/vmreplay/sim/internal/verdict"
+
 // A ChangedTest is a spec, a Go test or a scenario that the change adds or edits.
 type ChangedTest struct {
 	Name string `json:"name"`
@@ -11,6 +13,9 @@ type ChangedTest struct {
 	Detail string `json:"detail,omitempty"`
 	// Flaky is set if a short search has made a new spec fail on the working tree. It says how, and which command shows that.
 	Flaky string `json:"flaky,omitempty"`
+	// Result is that of a spec or Go test on the working tree. A test passes that skips itself, or that diff never runs, such as
+	// an end-to-end test.
+	Result verdict.ItemResult `json:"-"`
 }
 
 // A Guard says what a test does with the base's code. The values appear in JSON.

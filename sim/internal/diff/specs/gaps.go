@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // maxDetail is how many characters of a failure are shown.
@@ -31,22 +32,34 @@ type gapRecorder struct {
 	builder *builder
 	// skipped says why the remaining tests have not run.
 	skipped string
+	// remaining is the result of those tests. It is verdict.Passed if diff does not plan to run such tests at all.
+	remaining verdict.ItemResult
 }
 
 // skip ends the work on a binary. predicate continues "the tests of ./controller".
-func (g *gapRecorder) skip(predicate, next string, details ...string) {
-	if g.skipped = "the tests of " + g.String() + " " + predicate; g.IsSuite() || g.isChosen {
+func (g *gapRecorder) skip(remaining verdict.ItemResult, predicate, next string, details ...string) {
+	g.remaining = remaining
+	g.skipped = "the tests of " + g.String() + " " + predicate
+	if g.IsSuite() || g.isChosen {
 		g.sheet.Gaps = append(g.sheet.Gaps, effect.Gap{Text: g.skipped, Summary: "some suites " + predicate, Details: details, Next: next})
 	} else if len(details) > 0 {
 		g.skipped += ": " + details[0]
 	}
 }
 
-func (g *gapRecorder) skipExistingCluster() {
-	g.skip("use an existing cluster", "if a variable makes "+g.String()+" start envtest instead, export it; otherwise write the case with vmreplay new scenario")
+// exclude ends the work on a binary that diff does not plan to run, and that is no gap.
+func (g *gapRecorder) exclude(reason string) {
+	g.skipped = reason
+	g.remaining = verdict.Passed
 }
 
-func (g *gapRecorder) skipForTime(t *loop.T) { g.skip("were left out to save time", g.moreTime(t)) }
+func (g *gapRecorder) skipExistingCluster() {
+	g.skip(verdict.Passed, "use an existing cluster", "if a variable makes "+g.String()+" start envtest instead, export it; otherwise write the case with vmreplay new scenario")
+}
+
+func (g *gapRecorder) skipForTime(t *loop.T) {
+	g.skip(verdict.Unfinished, "were left out to save time", g.moreTime(t))
+}
 
 func (g *gapRecorder) moreTime(t *loop.T) string {
 	if t.Stopped() {
@@ -62,7 +75,7 @@ func (g *gapRecorder) makePass(side coverage.Side) string {
 func (g *gapRecorder) failBuild(t *loop.T, side coverage.Side, err error) {
 	if _, isPatchError := errors.AsType[*build.PatchError](err); isPatchError { // the user cannot repair the tests
 		details := strings.Split(g.Base.Relative(err.Error()), "\n")
-		g.skip("cannot be simulated"+onSide[side], "update vmreplay, or use a version that its patch fits (see docs/reference/capabilities.md)", details...)
+		g.skip(verdict.Unfinished, "cannot be simulated"+onSide[side], "update vmreplay, or use a version that its patch fits (see docs/reference/capabilities.md)", details...)
 		return
 	}
 	if t.Stopped() {
@@ -76,7 +89,11 @@ func (g *gapRecorder) failBuild(t *loop.T, side coverage.Side, err error) {
 	if all := g.builder.compilerMessages(side, err); len(all) > 0 {
 		detail = all[0].text
 	}
-	g.skip("do not build"+onSide[side], g.makePass(side), detail)
+	remaining := verdict.Rejected
+	if side == coverage.Base {
+		remaining = verdict.Unfinished
+	}
+	g.skip(remaining, "do not build"+onSide[side], g.makePass(side), detail)
 }
 
 // started reports whether a run has got through the suite's set-up, and otherwise records the reason. runners is as in catalog.
@@ -87,12 +104,12 @@ func (g *gapRecorder) started(t *loop.T, side coverage.Side, r *run, runners []s
 	case suite.Subjects(r.Remarks, wire.ExistingCluster) != nil:
 		g.skipExistingCluster()
 	case g.missingToCompare(r, runners) != nil:
-		g.skip("cannot be compared"+onSide[side], capability.Remedy, g.missingToCompare(r, runners).Problem())
+		g.skip(verdict.Unfinished, "cannot be compared"+onSide[side], capability.Remedy, g.missingToCompare(r, runners).Problem())
 	case !r.Passed() && len(r.Listed) == 0 && !slices.ContainsFunc(r.Tests, func(one *suite.TestRun) bool {
 		return one.Kind != wire.SuiteNode && !slices.Contains(runners, one.Name)
 	}):
 		detail := cmp.Or(g.failureOf(r.Tests), g.brief(cmp.Or(r.Detail, r.output.String())))
-		g.skip("do not start"+onSide[side], g.makePass(side)+"; if the suite needs variables or generated files, provide them to diff too", detail)
+		g.skip(verdict.Unfinished, "do not start"+onSide[side], g.makePass(side)+"; if the suite needs variables or generated files, provide them to diff too", detail)
 	}
 	if g.skipped != "" {
 		return false

@@ -15,12 +15,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 const unfinished = "the simulation ended before the test did"
 
-// guards returns what is known about the binary's new and edited tests. skipped is as in gapRecorder.
-func (c *catalog) guards(skipped string) (all []effect.ChangedTest) {
+// guards returns what is known about the binary's new and edited tests.
+func (c *catalog) guards(gaps *gapRecorder) (all []effect.ChangedTest) {
 	for _, d := range slices.SortedStableFunc(slices.Values(c.declared), func(a, b *declaration) int { return cmp.Compare(b.edit, a.edit) }) {
 		if d.edit == unedited {
 			break
@@ -30,11 +31,30 @@ func (c *catalog) guards(skipped string) (all []effect.ChangedTest) {
 			made = []*spec{{declaration: d, catalog: c, name: d.title, isDone: true}}
 		}
 		for _, s := range made {
-			guard, detail := s.guard(skipped)
-			all = append(all, effect.ChangedTest{Name: s.name, File: d.file, Line: d.first, Guard: guard, Detail: detail, Flaky: s.flaky})
+			guard, detail := s.guard(gaps.skipped)
+			all = append(all, effect.ChangedTest{
+				Name: s.name, File: d.file, Line: d.first, Guard: guard, Detail: detail, Flaky: s.flaky, Result: s.result(gaps),
+			})
 		}
 	}
 	return all
+}
+
+// result returns the value of effect.ChangedTest.Result.
+func (s *spec) result(gaps *gapRecorder) verdict.ItemResult {
+	head := s.state(coverage.Head)
+	lacksRunner := s.isSpec && len(s.catalog.runners) == 0
+	switch {
+	case head == wire.Failed:
+		return verdict.Failed
+	case head == wire.Passed:
+		return verdict.Passed
+	case gaps.skipped != "":
+		return gaps.remaining
+	case lacksRunner || !s.isDone || head == wire.Running:
+		return verdict.Unfinished
+	}
+	return verdict.Passed // the test has skipped itself
 }
 
 func (s *spec) guard(skipped string) (_ effect.Guard, detail string) {

@@ -110,7 +110,7 @@ func Compare(ctx context.Context, o Options, sheet *effect.Sheet) error {
 		err = c.searchFlakes(ctx)
 	}
 	for _, p := range packages {
-		sheet.Tests = append(sheet.Tests, p.catalog.guards(p.gaps.skipped)...)
+		sheet.Tests = append(sheet.Tests, p.catalog.guards(p.gaps)...)
 	}
 	return err
 }

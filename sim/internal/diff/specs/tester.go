@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 // A tester decides which tests of one binary run on which revision, and in which order.
@@ -80,13 +81,13 @@ func (p *tester) compare(t *loop.T) {
 func (p *tester) mayRun(t *loop.T) bool {
 	switch {
 	case len(p.Suites) > 0 && !p.isChosen:
-		p.gaps.skipped = "--suites leaves out " + p.String()
+		p.gaps.exclude("--suites leaves out " + p.String())
 	case p.IsEndToEnd() && !(p.isChosen && p.IsSuite()):
-		p.gaps.skip("are end-to-end tests", "if they need only envtest, "+p.choice())
+		p.gaps.skip(verdict.Passed, "are end-to-end tests", "if they need only envtest, "+p.choice())
 	case !p.IsSuite() && !p.isChosen && !p.module.Linked[path.Join(p.module.Path, p.Dir)] && !slices.Contains(p.changedFolders(), p.Dir):
-		p.gaps.skipped = p.String() + " is neither an envtest suite nor a package of the operator"
+		p.gaps.exclude(p.String() + " is neither an envtest suite nor a package of the operator")
 	case p.sandbox.OnRealEnvtest(filepath.Join(p.module.Dir, p.Dir)):
-		p.gaps.skip("need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
+		p.gaps.skip(verdict.Passed, "need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
 	case p.NeedsCluster():
 		p.gaps.skipExistingCluster()
 	case t.Stopped() || !p.catalog.hasEdits() && !p.affordsUnedited():
