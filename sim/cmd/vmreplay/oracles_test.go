@@ -36,7 +36,7 @@ func withOracles(t *testing.T, path string, until time.Duration) *sim.Story {
 }
 
 func TestOraclesFindTheProductsBugs(t *testing.T) {
-	missed := []string{"LogicalSwitchPort vm.default has options", "set-migrate-options, at "}
+	missed := []string{"LogicalSwitchPort vm.default gets options: before none", "set-migrate-options, at "}
 	for _, test := range []struct {
 		path         string
 		until        time.Duration
