@@ -4,7 +4,7 @@ import "strings"
 
 // Wrap makes a text printable, and breaks it into lines that fit the terminal after margin columns. All lines but the first
 // start with hanging.
-func (l Layout) Wrap(text string, margin int, hanging string) []string {
+func Wrap(l Layout, text string, margin int, hanging string) []string {
 	return wrap(text, l.columns()-margin, hanging)
 }
 

@@ -20,7 +20,7 @@ func (p Page) Fit(entries ...string) (lines []string) {
 	for _, entry := range entries {
 		depth := min(len(entry)-len(strings.TrimLeft(entry, " ")), len(continuation))
 		indentation := continuation[:depth]
-		for _, line := range (render.Layout{Width: p.Width}).Wrap(entry, p.Margin+depth, continuation[depth:]) {
+		for _, line := range render.Wrap(render.Layout{Width: p.Width}, entry, p.Margin+depth, continuation[depth:]) {
 			lines = append(lines, indentation+line)
 		}
 	}
