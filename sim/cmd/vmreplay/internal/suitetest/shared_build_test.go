@@ -88,7 +88,7 @@ func TestOrdinaryTestsKeepVetAndTheTestCache(t *testing.T) {
 	dir := mixedModule(t)
 	vmreplayTest(t, dir, "./...").expect(exitOK, `^ok .*/ordinary\t\d(.*\n)+ok .*/suite\t\d`)
 	vmreplayTest(t, dir, "./...").expect(exitOK, `/ordinary\t\(cached\)`, `/suite\t\d`)
-	vmreplayTest(t, dir, "./_misprint", "./suite").expect(exitFailed, `Logf format %d has arg`, `_misprint \[build failed\]`, `1 passed`, `but an ordinary test or`)
+	vmreplayTest(t, dir, "./_misprint", "./suite").expect(exitFailed, `Logf format %d has arg`, `_misprint \[build failed\]`, `1 passed`, `but an ordinary test failed`)
 	vmreplayTest(t, dir, "-vet=off", "./_misprint").expect(exitOK)
 	vmreplayTest(t, dir, "--simulate", "./_misprint").expect(exitFailed, `Logf format %d has arg`)
 	vmreplayTest(t, dir, "--simulate", "--", "sh", "-c", "go test ./_misprint | cat").expect(exitFailed, `because vet rejects it`)
