@@ -71,7 +71,7 @@ func TestShowPrintsTheRequestsOfOneTest(t *testing.T) {
 }
 
 func TestAReportFailsWithAnOrdinaryTest(t *testing.T) {
-	vmreplayTest(t, dependentModule(t), "--report=github").expect(exitFailed, `^::error .*a package outside the simulation did not pass`)
+	vmreplayTest(t, dependentModule(t), "--report=github").expect(exitFailed, `^::error .*an ordinary test failed`)
 }
 
 func TestADamagedFindingKeepsTheReportOfTheTests(t *testing.T) {
@@ -79,7 +79,7 @@ func TestADamagedFindingKeepsTheReportOfTheTests(t *testing.T) {
 	write(t, dir, map[string]string{"testdata/vmreplay/0123abcd.yaml": "{"})
 	vmreplayTest(t, dir, "--simulate", "--report=junit=out.xml").expect(exitBadInput, `0123abcd.yaml`)
 	junit := contentOf(t, filepath.Join(dir, "out.xml"))
-	if !strings.Contains(junit, `name="TestLeaves"`) || !strings.Contains(junit, `name="saved findings"`) {
+	if !strings.Contains(junit, `name="TestLeaves"`) || !strings.Contains(junit, "0123abcd.yaml") {
 		t.Errorf("want the tests and the failed replay, got:\n%s", junit)
 	}
 }
