@@ -15,18 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
-func (a *app) showCommand() *cobra.Command {
-	var s scenario.Selection
-	var brief, points, code, steps bool
-	var objects revisions.ObjectQuery
-	r := a.runner()
-	options := func() timeline.Options {
-		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
-	}
-	c := &cobra.Command{
-		Use:   "show PATH | ID | TRACE",
-		Short: "print the timeline of one run",
-		Long: `show replays one scenario under one variant and prints every step in virtual time:
+const showHelp = `show replays one scenario under one variant and prints every step in virtual time:
 requests and the fields that they changed, watch events and their delay, work queue
 operations and log lines. The verdict follows. An ID names a finding that try or explore
 has saved; show then ends with that finding in full.
@@ -38,7 +27,20 @@ Secrets is always hidden.
 
 For a finding of vmreplay test, by its ID or its file, show prints the steps of the failing
 test, and marks the faults and the operations that race. For the TRACE that vmreplay test has
-printed, it repeats that run, and prints the steps of the first failed test or of --test.`,
+printed, it repeats that run, and prints the steps of the first failed test or of --test.`
+
+func (a *app) showCommand() *cobra.Command {
+	var s scenario.Selection
+	var brief, points, code, steps bool
+	var objects revisions.ObjectQuery
+	r := a.runner()
+	options := func() timeline.Options {
+		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
+	}
+	c := &cobra.Command{
+		Use:   "show PATH | ID | TRACE",
+		Short: "print the timeline of one run",
+		Long:  showHelp,
 		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
   vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s
   vmreplay show 3f9a12c4 --object 'Deployment default/shop' --at 57`,
