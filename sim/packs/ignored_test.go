@@ -72,14 +72,14 @@ func loadFile(t *testing.T, path string) *sim.Story {
 	return all[0]
 }
 
-func TestHotPluggedVolumeIsReported(t *testing.T) {
-	const claim = "hotplug-move.yaml:21: VirtualMachine default/vm: the fake virt-controller does not implement spec.template.spec.volumes[0].persistentVolumeClaim."
-	s := loadFile(t, "testdata/ignored/hotplug-move.yaml")
-	wantWarnings(t, ignoredIn(t, s, waits), claim+"claimName,", claim+"hotpluggable,")
+func TestDataVolumeIsReported(t *testing.T) {
+	const volume = "data-volume.yaml:21: VirtualMachine default/vm: the fake virt-controller does not implement spec.template.spec.volumes[0].dataVolume."
+	s := loadFile(t, "testdata/ignored/data-volume.yaml")
+	wantWarnings(t, ignoredIn(t, s, waits), volume+"hotpluggable,", volume+"name,")
 
 	ofGenerated := simulator.IgnoredInputs(runProgram(t, s, waits), false)
 	wantWarnings(t, ofGenerated)
-	wantLines(t, strings.Join(ofGenerated.Notes, "\n"), "volumes.persistentVolumeClaim.hotpluggable of the kind VirtualMachine, which the scenario uses")
+	wantLines(t, strings.Join(ofGenerated.Notes, "\n"), "volumes.dataVolume.hotpluggable of the kind VirtualMachine, which the scenario uses")
 }
 
 func TestRowThatMissesTheDatabaseIsReported(t *testing.T) {
@@ -106,7 +106,8 @@ func TestIgnoredFields(t *testing.T) {
 		vm        = "{apiVersion: kubevirt.io/v1, kind: VirtualMachine, metadata: {namespace: default, name: a, annotations: {%s}}, spec: {runStrategy: Halted, template: {spec: {%s}}}}"
 		guest     = "domain: {devices: {disks: [{name: a}]}, memory: {guest: 1Gi}}, "
 		claim     = guest + "volumes: [{name: a, persistentVolumeClaim: {claimName: a, hotpluggable: %v}}]"
-		allowName = "vmreplay/allow-ignored: 'spec.other, spec.template.spec.volumes.persistentVolumeClaim.claimName'"
+		imported  = guest + "volumes: [{name: a, dataVolume: {name: a, hotpluggable: %v}}]"
+		allowName = "vmreplay/allow-ignored: 'spec.other, spec.template.spec.volumes.dataVolume.name'"
 		preferred = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {}}]}}"
 		kubevirt  = "[virt-controller, virt-handler]"
 	)
@@ -129,11 +130,13 @@ func TestIgnoredFields(t *testing.T) {
 		"a clone": {fakes: "[volumes]",
 			object: "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {namespace: default, name: a}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, dataSource: {kind: PersistentVolumeClaim, name: b}}}",
 			want:   []string{"the fake volumes does not implement spec.dataSource"}},
-		"an allowed field":    {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(claim, false))},
-		"its unallowed field": {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(claim, true)), want: []string{"hotpluggable"}},
+		"a hot-plugged claim": {fakes: kubevirt, object: fmt.Sprintf(vm, "", fmt.Sprintf(claim, true))},
+		"any other claim":     {fakes: kubevirt, object: fmt.Sprintf(vm, "", fmt.Sprintf(claim, false)), want: []string{"claimName"}},
+		"an allowed field":    {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(imported, false))},
+		"its unallowed field": {fakes: kubevirt, object: fmt.Sprintf(vm, allowName, fmt.Sprintf(imported, true)), want: []string{"hotpluggable"}},
 		"a request in the status": {fakes: kubevirt, object: fmt.Sprintf(vm, "", guest),
-			patch: "subresource: status, merge: {status: {volumeRequests: [{removeVolumeOptions: {name: a}}]}}",
-			want:  []string{"test.yaml:9: VirtualMachine default/a: the fake virt-controller does not implement status.volumeRequests"}},
+			patch: "subresource: status, merge: {status: {memoryDumpRequest: {claimName: a, phase: Associating}}}",
+			want:  []string{"test.yaml:9: VirtualMachine default/a: the fake virt-controller does not implement status.memoryDumpRequest"}},
 		"a hot-plugged network": {fakes: kubevirt, object: fmt.Sprintf(vm, "", guest),
 			patch: "merge: {spec: {template: {spec: {networks: [{name: b, multus: {networkName: b}}]}}}}",
 			want:  []string{"does not implement a change of spec.template.spec.networks"}},
@@ -260,6 +263,9 @@ func checkSubtree(t *testing.T, fake string, subtree implemented.Subtree) {
 
 func checkFields(t *testing.T, path string, of reflect.Type, f implemented.FieldSet) {
 	names := slices.Concat(f.Honoured, f.Data)
+	for name, other := range f.HonouredWith {
+		names = append(names, name, other)
+	}
 	for name := range f.DataUnless {
 		names = append(names, name)
 	}

@@ -55,7 +55,11 @@ func whyImmovable(state sim.State, namespace, name string) string {
 		case vmi.Final():
 			return fmt.Sprintf("the VMI %q has ended", name)
 		case vmi.Has(string(kubevirtv1.VirtualMachineInstanceIsMigratable), "False"):
-			return fmt.Sprintf("the VMI %q cannot migrate: its condition LiveMigratable is False", name)
+			why := fmt.Sprintf("the VMI %q cannot migrate: its condition LiveMigratable is False", name)
+			if message := standin.String(vmi.Condition(string(kubevirtv1.VirtualMachineInstanceIsMigratable)), "message"); message != "" {
+				why += " (" + message + ")"
+			}
+			return why
 		}
 		return ""
 	}

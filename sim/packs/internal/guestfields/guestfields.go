@@ -4,14 +4,21 @@ package guestfields
 
 import "github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 
-// Volumes holds the volumes that depend on no storage of the cluster. The fields of the two kinds that do are examined one
-// by one, so that a scenario which allows the claim's name does not also allow hot-plugging.
+// Volumes holds the volumes that depend on no storage of the cluster, and hot-plugged claims. The fields of a DataVolume are
+// examined one by one, so that a scenario which allows the DataVolume's name does not also allow hot-plugging.
 var Volumes = implemented.FieldSet{
 	Data: []string{
 		"cloudInitConfigDrive", "cloudInitNoCloud", "configMap", "containerDisk", "downwardAPI", "downwardMetrics", "emptyDisk", "name",
 		"secret", "serviceAccount", "sysprep",
 	},
-	Nested: map[string]implemented.FieldSet{"dataVolume": {}, "persistentVolumeClaim": {Data: []string{"readOnly"}}},
+	Nested: map[string]implemented.FieldSet{
+		"dataVolume": {},
+		"persistentVolumeClaim": {
+			Honoured:     []string{"hotpluggable"},
+			HonouredWith: map[string]string{"claimName": "hotpluggable"},
+			Data:         []string{"readOnly"},
+		},
+	},
 }
 
 // Devices holds the devices that QEMU emulates.

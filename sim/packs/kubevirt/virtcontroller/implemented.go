@@ -25,9 +25,20 @@ var machineStatusFields = implemented.FieldSet{
 	Honoured: []string{
 		"conditions", "created", "desiredGeneration", "observedGeneration", "printableStatus", "ready", "runStrategy", "startFailure",
 	},
-	Data:   []string{"volumeSnapshotStatuses"},
-	Nested: map[string]implemented.FieldSet{"stateChangeRequests": {Honoured: []string{"action", "uid"}}},
+	Data: []string{"volumeSnapshotStatuses"},
+	Nested: map[string]implemented.FieldSet{
+		"stateChangeRequests": {Honoured: []string{"action", "uid"}},
+		"volumeRequests":      volumeRequestFields,
+	},
 }
+
+var volumeRequestFields = implemented.FieldSet{Nested: map[string]implemented.FieldSet{
+	"addVolumeOptions": {
+		Honoured: []string{"disk", "name"},
+		Nested:   map[string]implemented.FieldSet{"volumeSource": {Honoured: []string{"persistentVolumeClaim"}}},
+	},
+	"removeVolumeOptions": {Honoured: []string{"name"}},
+}}
 
 var instanceFields = implemented.FieldSet{
 	Honoured:   []string{"evictionStrategy", "networks", "nodeSelector", "schedulerName", "terminationGracePeriodSeconds", "tolerations"},

@@ -11,9 +11,12 @@ import (
 // handOff hands the migration to virt-handler. It writes the VMI's migrationState for the first
 // time and sets the label that the target node's virt-handler watches for
 // (kubevirt.md#migration-state).
-func (p *reconciliation) handOff() {
+func (p *reconciliation) handOff() error {
 	if p.isHandedOff() {
-		return
+		return nil
+	}
+	if p.lacksAttachment() {
+		return errNoAttachment
 	}
 	state := map[string]any{
 		"migrationUid": p.m.UID,
@@ -30,6 +33,9 @@ func (p *reconciliation) handOff() {
 	if source := p.CurrentPod(p.vmi); source != nil {
 		state["sourcePod"] = source.Ref.Name
 	}
+	if pod := p.attachment(); pod != nil {
+		state["targetAttachmentPodUID"] = pod.UID
+	}
 	labels := map[string]any{}
 	maps.Copy(labels, standin.Map(p.vmi.Content(), "metadata", "labels"))
 	labels[facts.LabelTargetNodeName] = p.target.NodeName
@@ -41,6 +47,7 @@ func (p *reconciliation) handOff() {
 			delete(p.handedOff, uid)
 		}
 	})
+	return nil
 }
 
 // patchState changes fields of the VMI's migrationState.

@@ -23,6 +23,8 @@ func (p *reconciliation) updateStatus() {
 	case p.failed():
 		next = facts.PhaseFailed
 	case aborted: // case 8 of kubevirt.md#failed-migrations: only the abort condition is set, and the phase stays
+	case p.attachmentEnded(): // case 9
+		next = facts.PhaseFailed
 	default:
 		next = p.progress()
 	}
@@ -92,9 +94,9 @@ func (p *reconciliation) progress() string {
 		}
 		return facts.PhasePending
 	case facts.PhasePending:
-		return when(p.target != nil, facts.PhaseScheduling, p.m.Phase)
+		return when(p.target != nil && p.targetHasVolumes(), facts.PhaseScheduling, p.m.Phase)
 	case facts.PhaseScheduling:
-		return when(p.target.Ready, facts.PhaseScheduled, p.m.Phase)
+		return when(p.target.Ready && p.targetHasVolumes(), facts.PhaseScheduled, p.m.Phase)
 	case facts.PhaseScheduled:
 		return when(s != nil && s.TargetNode != "", facts.PhasePreparingTarget, p.m.Phase)
 	case facts.PhasePreparingTarget:

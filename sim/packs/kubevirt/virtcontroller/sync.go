@@ -28,7 +28,7 @@ func (p *reconciliation) sync() error {
 	case facts.PhaseScheduling:
 		p.syncScheduling(cancelled)
 	case facts.PhaseScheduled:
-		p.syncScheduled(cancelled)
+		return p.syncScheduled(cancelled)
 	case facts.PhasePreparingTarget, facts.PhaseTargetReady, facts.PhaseFailed:
 		p.failLostTarget(s)
 	case facts.PhaseRunning:
@@ -52,6 +52,8 @@ func (p *reconciliation) syncPending(cancelled bool) {
 		p.syncTargetPod()
 	case !p.target.Ready:
 		p.checkPendingPod()
+	case p.lacksAttachment():
+		p.createAttachment()
 	}
 }
 
@@ -64,16 +66,17 @@ func (p *reconciliation) syncScheduling(cancelled bool) {
 	}
 }
 
-func (p *reconciliation) syncScheduled(cancelled bool) {
+func (p *reconciliation) syncScheduled(cancelled bool) error {
 	switch {
 	case cancelled:
 		p.cancelTarget()
 	case p.target == nil:
 	case p.target.Ready:
-		p.handOff()
+		return p.handOff()
 	default:
 		p.checkPendingPod()
 	}
+	return nil
 }
 
 // cancelTarget deletes the target pod of a migration that was deleted before it was handed to

@@ -43,7 +43,7 @@ func (p *reconciliation) syncTargetPod() {
 	if p.vmi.Phase != facts.PhaseRunning {
 		return
 	}
-	p.createTarget(source)
+	p.createPod(p.targetPod(source).Create(p.StandIn))
 }
 
 // livePods counts the VMI's pods that have not terminated.
@@ -141,9 +141,8 @@ func failedAt(m *facts.Migration) time.Time {
 	return m.Created
 }
 
-// createTarget creates the target pod from the VMI's current spec.
-func (p *reconciliation) createTarget(source *facts.Pod) {
-	w := p.targetPod(source).Create(p.StandIn)
+// createPod adds a write that creates a pod of the migration, and expects the pod's event.
+func (p *reconciliation) createPod(w standin.Write) {
 	key := p.key
 	p.creations.ExpectCreations(key, 1, p.Gate.Elapsed())
 	w.Then = func(err error) {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -15,6 +16,8 @@ type domain struct {
 	uid      string // UID of the VMI
 	running  bool
 	stopping bool
+	// hadVolumes is set once the VMI has had a hot-plugged volume, because the removal of the last one can make it migratable.
+	hadVolumes bool
 	timer
 }
 
@@ -61,8 +64,12 @@ func (v *Handler) start(vmi *facts.VMI) standin.Plan {
 	switch {
 	case vmi.NodeName == "" || vmi.Label(facts.LabelNodeName) != vmi.NodeName:
 	case d.running:
-		return standin.Plan{Writes: []standin.Write{v.write(vmi, v.becomeRunning)}}
+		return standin.Plan{Writes: []standin.Write{v.write(vmi, func(content map[string]any) {
+			v.becomeRunning(content)
+			v.syncMigratable(content, vmi)
+		})}}
 	case d.cancel != nil:
+	case !allVolumes(vmi, hotplug.IsMounted): // the guest may boot from a hot-plugged volume
 	default:
 		v.define(vmi, d)
 	}
@@ -96,7 +103,7 @@ func (v *Handler) becomeRunning(content map[string]any) {
 	now := v.Gate.Wall()
 	facts.EnterPhase(content, facts.PhaseRunning, now)
 	standin.Set(content, "none", "status", "selinuxContext") // a migration waits until this is set
-	standin.SetCondition(content, now, "LiveMigratable", "True", "", "")
+	standin.SetCondition(content, now, conditionMigratable, "True", "", "")
 	standin.SetCondition(content, now, "StorageLiveMigratable", "True", "", "")
 }
 

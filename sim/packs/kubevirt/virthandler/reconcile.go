@@ -22,8 +22,13 @@ func (v *Handler) reconcile(key string) standin.Plan {
 		return v.domainLost(vmi, v.finalPhases[key])
 	case vmi.Deleting || guestActs(vmi):
 		v.end(vmi)
-	case vmi.Phase == facts.PhaseScheduled:
-		return v.start(vmi)
+	default:
+		if plan := v.syncVolumes(vmi); plan.Due() {
+			return plan
+		}
+		if vmi.Phase == facts.PhaseScheduled {
+			return v.start(vmi)
+		}
 	}
 	switch {
 	case vmi.State == nil || vmi.Phase != facts.PhaseRunning:

@@ -2,7 +2,7 @@
 // of the cluster. There is one informer per kind, shared by all its controllers,
 // and each can be stale independently of the others (kubevirt.md#informers).
 //
-// It depends on packages standin and facts.
+// It depends on packages standin, facts and hotplug.
 package cache
 
 import (
@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -77,6 +78,7 @@ func (c *Cache) Open(h Handlers) (err error) {
 	c.Migrations.Index(byInstance, InstanceKey)
 	c.Pods.Index(byOwner, func(p *facts.Pod) string { return facts.InstanceUID(&p.Pod) })
 	c.Pods.Index(byMigration, func(p *facts.Pod) string { return p.Label(facts.LabelMigrationUID) })
+	hotplug.IndexPods(c.Pods)
 	c.Revisions.Index(byOwner, func(r *facts.Revision) string { return r.OwnerUID })
 	return nil
 }
@@ -128,8 +130,11 @@ func (c *Cache) CurrentPod(vmi *facts.VMI) *facts.Pod {
 	return newest
 }
 
-// InstanceOf returns the VMI that owns a pod, or nil if it is not in the cache.
+// InstanceOf returns the VMI that owns a pod, or nil if it is not in the cache. An attachment pod belongs to its launcher's VMI.
 func (c *Cache) InstanceOf(pod *facts.Pod) *facts.VMI {
+	if owner := hotplug.LauncherOf(c.Pods, pod); owner != nil {
+		pod = owner
+	}
 	name := pod.Label(facts.LabelVMName)
 	if name == "" {
 		name = pod.Annotation(facts.AnnotationDomain)

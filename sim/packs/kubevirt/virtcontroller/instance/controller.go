@@ -22,6 +22,9 @@ type Controller struct {
 	// events expected after the controller's own writes.
 	pods, own standin.Expectations
 	lost      map[string]*lostNode
+	// claims is nil until a VMI has a hot-plugged volume. claimsErr says why the informer could not start.
+	claims    *standin.View[corev1.PersistentVolumeClaim]
+	claimsErr error
 }
 
 // New creates the controller. The cache's owner must pass events to the methods whose names end in
@@ -38,6 +41,7 @@ func New(c *cache.Cache) *Controller {
 // write.
 func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
 	delete(c.own, ev.Key)
+	c.watchClaims(ev.New)
 	c.queue.Add(ev.Key)
 }
 

@@ -6,8 +6,8 @@
 // created moves the VMI to Scheduling. A reconcile does nothing while the event for one of the
 // controller's own writes is outstanding.
 //
-// It does not model volumes, topology hints, backend storage, attachment pods, or CPU and memory
-// hotplug in progress.
+// Of the volumes, it models only hot-plugged claims (kubevirt.md#hot-plugged-volumes). It does not model
+// topology hints, backend storage, or CPU and memory hotplug in progress.
 //
-// It depends on packages standin, facts, cache and launcher.
+// It depends on packages standin, facts, hotplug, cache and launcher.
 package instance

@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/launcher"
 )
@@ -29,9 +30,10 @@ func (p *reconciliation) sync() standin.Plan {
 	case p.vmi.Deleting:
 		return p.deletePods(p.deletable())
 	case p.vmi.Final():
-		return p.finish(nil)
+		return p.deleteAttachments(hotplug.PodsOf(p.Pods, p.pod), p.finish)
 	}
-	return p.deleteFailed(p.surplus())
+	// As in KubeVirt, an orphan that cannot be deleted does not fail the reconcile.
+	return p.deleteAttachments(p.orphanedAttachments(), func(*syncError) standin.Plan { return p.deleteFailed(p.surplus()) })
 }
 
 // deletable returns the pods that a VMI being deleted still has to delete. It skips pods that are
@@ -77,7 +79,7 @@ func (p *reconciliation) surplus() []*facts.Pod {
 
 func (p *reconciliation) deleteFailed(pods []*facts.Pod) standin.Plan {
 	if len(pods) == 0 {
-		return p.createPod()
+		return p.syncLauncher()
 	}
 	var now int64
 	w := p.Delete(pods[0].Ref, "", &now)
@@ -88,6 +90,13 @@ func (p *reconciliation) deleteFailed(pods []*facts.Pod) standin.Plan {
 		}
 		return p.deleteFailed(pods[1:])
 	})
+}
+
+func (p *reconciliation) syncLauncher() standin.Plan {
+	if p.pod != nil && p.pod.Ready {
+		return p.syncAttachments()
+	}
+	return p.createPod()
 }
 
 var errMigrating = errors.New("active migration exists")

@@ -70,6 +70,7 @@ func (p *reconciliation) scheduling(content map[string]any) {
 	switch {
 	case p.pod.Ready && !p.vmi.Deleting:
 		p.enter(content, facts.PhaseScheduled)
+		p.syncVolumeStatus(content)
 		standin.Set(content, p.pod.NodeName, "status", "nodeName")
 		standin.Set(content, "Unix", "status", "migrationTransport")
 		standin.Set(content, p.pod.NodeName, "metadata", "labels", facts.LabelNodeName)
@@ -110,6 +111,7 @@ func (p *reconciliation) handedOff(content map[string]any) {
 		standin.Set(content, facts.PhaseFailed, "status", "phase")
 		return
 	}
+	p.syncVolumeStatus(content)
 	if p.Fork() && p.vmi.Phase == facts.PhaseRunning {
 		p.syncPlacement(content)
 	}
@@ -119,7 +121,7 @@ func (p *reconciliation) handedOff(content map[string]any) {
 // it replaces.
 func (p *reconciliation) changes(content map[string]any) []standin.Op {
 	var ops []standin.Op
-	for _, field := range []string{"conditions", "activePods", "phase"} {
+	for _, field := range []string{"conditions", "activePods", "phase", "volumeStatus"} {
 		was, is := standin.Field(p.vmi.Content(), "status", field), standin.Field(content, "status", field)
 		if !standin.Equal(was, is) {
 			ops = append(ops, standin.Replace("/status/"+field, was, is)...)

@@ -82,13 +82,14 @@ type syncError struct {
 
 // Reasons for the Failure condition (kubevirt.md#conditions).
 const (
-	failedCreate      = "FailedCreate"
-	failedDelete      = "FailedDelete"
-	failedUpdate      = "FailedUpdateError"
-	affinityError     = "AffinityChangeError"
-	tolerationsError  = "TolerationsChangeError"
-	cpuHotplugError   = "HotPlugCPUError"
-	memoryHotplugFail = "HotPlugMemoryError"
+	failedCreate       = "FailedCreate"
+	failedDelete       = "FailedDelete"
+	failedUpdate       = "FailedUpdateError"
+	affinityError      = "AffinityChangeError"
+	tolerationsError   = "TolerationsChangeError"
+	cpuHotplugError    = "HotPlugCPUError"
+	memoryHotplugFail  = "HotPlugMemoryError"
+	volumeHotplugError = "HotPlugVolumeError"
 )
 
 func (c *Controller) reconcile(key string) standin.Plan {
@@ -202,8 +203,10 @@ func (p *reconciliation) afterRunStrategy() standin.Plan {
 	if !p.satisfied() {
 		return p.updateStatus(nil)
 	}
-	if p.Stage || required || standin.Condition(p.content, conditionRestartRequired) != nil {
-		return p.restartUnscheduled()
-	}
-	return p.liveUpdate(liveUpdates)
+	return p.handleVolumeRequests(func() standin.Plan {
+		if p.Stage || required || standin.Condition(p.content, conditionRestartRequired) != nil {
+			return p.restartUnscheduled()
+		}
+		return p.liveUpdate(liveUpdates)
+	})
 }

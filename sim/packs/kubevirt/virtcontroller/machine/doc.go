@@ -6,8 +6,8 @@
 // them in KubeVirt's order, because races depend on that order: each write is scheduled separately,
 // and each step sees the result of the previous one.
 //
-// It does not model DataVolumes, instance types, hot-plugged volumes and interfaces, memory dumps,
+// It does not model DataVolumes, instance types, hot-plugged interfaces, memory dumps,
 // the firmware UUID, or adopting the generation of VMIs that predate the controller.
 //
-// It depends on packages standin, facts, cache and launcher.
+// It depends on packages standin, facts, hotplug, cache and launcher.
 package machine

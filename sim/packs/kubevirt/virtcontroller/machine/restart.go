@@ -20,7 +20,8 @@ func (p *reconciliation) compareWithStart() (required bool) {
 	}
 	before, now := standin.Map(p.specAtStart, "template", "spec"), standin.Map(p.content, "spec", "template", "spec")
 	if !p.Stage {
-		before = withLiveUpdates(before, now)
+		now = withoutHotplugged(now)
+		before = withLiveUpdates(withoutHotplugged(before), now)
 	}
 	if standin.Equal(withoutEmpty(before), withoutEmpty(now)) {
 		if p.Head {

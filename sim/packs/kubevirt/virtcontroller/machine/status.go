@@ -16,6 +16,7 @@ func (p *reconciliation) updateStatus(failure *syncError) standin.Plan {
 	if next := p.next(); next != nil && trims(*next, p.vmi) {
 		p.trim()
 	}
+	p.trimVolumeRequests()
 	p.syncStartFailure()
 	p.syncConditions(failure)
 	p.set(p.printableStatus(), "printableStatus")
@@ -161,7 +162,7 @@ type row struct {
 }
 
 // rows lists the statuses in order; the first that applies wins. It omits DataVolumeError,
-// Provisioning and WaitingForVolumeBinding, because volumes are not modelled.
+// Provisioning and WaitingForVolumeBinding, because only hot-plugged volumes are modelled.
 var rows = []row{
 	{"Terminating", func(v *view) bool { return v.deleting }},
 	{"Stopping", func(v *view) bool { return v.vmi != nil && !v.vmi.Final() && (v.vmi.Deleting || v.stopping) }},

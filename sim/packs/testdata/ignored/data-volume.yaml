@@ -1,7 +1,7 @@
 apiVersion: vmreplay/v1alpha1
 kind: Scenario
-metadata: {name: hotplug-move}
-description: A VM with a hot-plugged disk is migrated. The migration must succeed.
+metadata: {name: data-volume}
+description: A VM with a hot-plugged DataVolume is migrated. The migration must succeed.
 given:
   fixtures: [ovn/two-nodes]
   fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
@@ -18,7 +18,7 @@ timeline:
         template:
           spec:
             domain: {devices: {disks: [{name: extra, disk: {bus: scsi}}]}, resources: {requests: {memory: 1Gi}}}
-            volumes: [{name: extra, persistentVolumeClaim: {claimName: extra, hotpluggable: true}}]
+            volumes: [{name: extra, dataVolume: {name: extra, hotpluggable: true}}]
   - {name: first, at: 40s, apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {namespace: default, name: first}, spec: {vmiName: vm}}}
   - {name: second, at: 90s, apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {namespace: default, name: second}, spec: {vmiName: vm}}}
 until: 3m
