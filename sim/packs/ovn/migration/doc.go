@@ -20,7 +20,8 @@
 //
 //   - A pod event enqueues the migration that the pod was created for and resets its back-off.
 //   - In every phase from Scheduling on, the handler compares the ports' options with the desired
-//     ones and writes the difference.
+//     ones and writes the difference. For a VM with a hot-plugged volume it starts in Pending,
+//     because that phase then lasts until the target pod has its network.
 //   - Options are removed only from ports that no unfinished migration needs. The pod queue's
 //     handler then enqueues the VM's unfinished migrations. The migration handler does not, because
 //     two migrations could enqueue each other forever.
@@ -29,10 +30,10 @@
 //   - Until the VMI names the target, the handler chooses among several target pods by preferring
 //     one with a node, then the oldest.
 //
-// Variant wake has three limits. It does not watch VMIs, so it does not notice immediately when the
-// VM's own node becomes known. It also does not set up migrations in phase Pending, so a migration
-// with hot-plugged volumes still hangs: its attachment pod waits for the target pod, which waits
-// for its network. And it cannot recall a write: if the reset after a failed migration is slow, and
+// Variant wake has two limits. It does not watch VMIs, so it does not notice immediately when the
+// VM's own node becomes known, and it misses a first volume that is hot-plugged between the binding
+// of the target pod and the phase Scheduling.
+// And it cannot recall a write: if the reset after a failed migration is slow, and
 // the next migration to the same node has begun meanwhile, the port lacks its options until the
 // handler has run again.
 //

@@ -38,6 +38,9 @@ func (c *Controller) settleMigration(ctx context.Context, key string) error {
 	if m.IsFinal() {
 		return c.settleEnded(ctx, m, vmi)
 	}
+	if m.Status.Phase == kubevirtv1.MigrationPending && hasHotpluggedVolume(vmi) {
+		return c.settlePending(ctx, m, vmi)
+	}
 	if !m.TargetIsCreated() {
 		c.drop(m, reason("phase of migration %s is %q: ports are set up from Scheduling on", key, m.Status.Phase))
 		return nil
