@@ -16,8 +16,8 @@ const (
 	sandboxRetry = 10 * time.Second
 )
 
-// addNetwork starts CNI ADD.
-func (w *worker) addNetwork() {
+// addPorts continues CNI ADD for a pod that has its addresses.
+func (w *worker) addPorts() {
 	w.setState(network)
 	w.added = w.k.Gate.Elapsed()
 	w.plug()
@@ -35,31 +35,49 @@ type talkativeNetwork interface {
 
 func (w *worker) networkFailed() {
 	if n, logs := w.k.o.Network.(talkativeNetwork); logs && len(w.ports) > 0 {
-		for _, text := range n.TimeoutLog(w.pod.Ref.Key(), w.ports[0], addTimeout) {
-			w.k.Gate.Note(engine.Note{Process: ProcessName, Source: lockstep.SourceLog, Op: "error", Text: text})
-		}
+		w.logErrors(n.TimeoutLog(w.pod.Ref.Key(), w.ports[0], addTimeout))
 	}
+	w.retrySandbox()
+}
+
+func (w *worker) logErrors(lines []string) {
+	for _, text := range lines {
+		w.k.Gate.Note(engine.Note{Process: ProcessName, Source: lockstep.SourceLog, Op: "error", Text: text})
+	}
+}
+
+func (w *worker) retrySandbox() {
 	w.setState(retrying)
 	w.unplug()
 	w.timer("sandbox retry after "+sandboxRetry.String(), sandboxRetry, w.addNetwork)
 }
 
-// networkChanged schedules the first poll that will see the installed ports. Polls that would see
-// no change are skipped.
+// networkChanged schedules the first poll that will see the installed ports.
 func (w *worker) networkChanged() {
-	if w.state != network || w.poll != nil || !w.installed() {
+	if w.state != network || !w.installed() {
 		return
 	}
-	now := w.k.Gate.Elapsed()
-	next := w.added + (now-w.added+pollInterval-1)/pollInterval*pollInterval
-	if next >= w.added+addTimeout {
-		return
-	}
-	w.poll = w.k.Timer(w.pod.Ref, "CNI ADD poll", next-now, func() {
-		w.poll = nil
+	w.schedulePoll("CNI ADD poll", pollInterval, addTimeout, func() {
 		if w.installed() {
 			w.start()
 		}
+	})
+}
+
+// schedulePoll schedules the next poll of the current wait, unless the wait times out first. Polls that would see no
+// change are skipped, so that they do not fill the trace.
+func (w *worker) schedulePoll(detail string, interval, timeout time.Duration, poll func()) {
+	waited := w.k.Gate.Elapsed() - w.added
+	if w.poll != nil || waited >= timeout {
+		return
+	}
+	next := (waited + interval - 1) / interval * interval
+	if next >= timeout {
+		return
+	}
+	w.poll = w.k.Timer(w.pod.Ref, detail, next-waited, func() {
+		w.poll = nil
+		poll()
 	})
 }
 

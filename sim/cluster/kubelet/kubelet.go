@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/ipam"
 )
 
 // ProcessName is the name, in traces and fault schedules, of the single process that represents all
@@ -54,15 +55,19 @@ type Options struct {
 var StandIn = Of(nil)
 
 // Of returns the kubelet definition for a scenario with the given Behaviours. CNI ADD waits for the
-// Network that another fake component has registered with Site.Offer, if any.
+// Network and the ipam.AddressSource that other fake components have registered with Site.Offer, if any.
 func Of(pods []Behaviour) standin.Definition {
 	return standin.Define(standin.Definition{Name: "kubelet", Process: ProcessName, Stage: standin.Node},
 		Options{StartLatency: latency.PodStart, StopLatency: latency.PodStop, JobLatency: time.Second, Pods: pods},
 		func(s *standin.Site, o Options) (standin.Process, error) {
 			o.Network = standin.Offered[Network](s)
 			k, err := New(s.Host, o)
+			if err != nil {
+				return nil, err
+			}
+			k.addressSource = standin.Offered[ipam.AddressSource](s)
 			s.Offer(k)
-			return k, err
+			return k, nil
 		},
 	)
 }
@@ -79,6 +84,8 @@ type Kubelet struct {
 	connections map[string]connection // each node's connection to the API server, by node name
 	// addresses counts the pod IPs assigned so far.
 	addresses uint16
+	// addressSource is nil if the kubelet chooses all pod IPs itself.
+	addressSource ipam.AddressSource
 }
 
 // New starts the kubelets.

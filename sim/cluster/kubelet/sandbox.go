@@ -10,20 +10,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// PodNetwork is the prefix of all pod IPs.
+// PodNetwork is the prefix of the pod IPs that the kubelet chooses.
 const PodNetwork = "10.244."
 
-// A sandbox holds a pod's addresses. An unassigned address is "".
-type sandbox struct{ podIP, hostIP string }
+// A sandbox holds a pod's addresses. An unassigned address is empty.
+type sandbox struct {
+	podIPs []string
+	hostIP string
+}
 
-// sandbox returns the pod's addresses. The pod IP is assigned at the first status report after the
-// volumes are mounted.
+// sandbox returns the pod's addresses. Unless an AddressSource provides them, the pod IP is assigned at the first
+// status report after the volumes are mounted.
 func (w *worker) sandbox() sandbox {
-	if w.ip == "" && w.state != mounting {
+	if len(w.ips) == 0 && w.state != mounting {
 		w.k.addresses++
-		w.ip = fmt.Sprintf("%s%d.%d", PodNetwork, w.k.addresses>>8, w.k.addresses&0xff)
+		w.ips = []string{fmt.Sprintf("%s%d.%d", PodNetwork, w.k.addresses>>8, w.k.addresses&0xff)}
 	}
-	return sandbox{w.ip, w.k.hostIPs[w.pod.NodeName]}
+	return sandbox{w.ips, w.k.hostIPs[w.pod.NodeName]}
 }
 
 // nodeChanged records a node's address and connection, which a real kubelet knows without an API
@@ -45,13 +48,20 @@ func (s sandbox) set(content map[string]any, now time.Time) {
 	if standin.String(content, "status", "startTime") == "" {
 		standin.Set(content, standin.Timestamp(now), "status", "startTime")
 	}
-	setAddress(content, "podIP", "podIPs", s.podIP)
-	setAddress(content, "hostIP", "hostIPs", s.hostIP)
+	setAddresses(content, "podIP", "podIPs", s.podIPs)
+	if s.hostIP != "" {
+		setAddresses(content, "hostIP", "hostIPs", []string{s.hostIP})
+	}
 }
 
-func setAddress(content map[string]any, first, all, ip string) {
-	if ip != "" {
-		standin.Set(content, ip, "status", first)
-		standin.Set(content, []any{map[string]any{"ip": ip}}, "status", all)
+func setAddresses(content map[string]any, first, all string, ips []string) {
+	if len(ips) == 0 {
+		return
 	}
+	var items []any
+	for _, ip := range ips {
+		items = append(items, map[string]any{"ip": ip})
+	}
+	standin.Set(content, ips[0], "status", first)
+	standin.Set(content, items, "status", all)
 }

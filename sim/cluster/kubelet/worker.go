@@ -6,18 +6,20 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/ipam"
 )
 
 // A state is the lifecycle state of a pod on its node.
 type state int
 
 const (
-	fresh    state = iota
-	mounting       // a volume's Secret or ConfigMap is missing
-	network        // CNI ADD waits for the ports
-	retrying       // CNI ADD failed; the sandbox will be retried
-	active         // the containers start, run and restart
-	stopping       // all containers got SIGTERM
+	fresh      state = iota
+	mounting         // a volume's Secret or ConfigMap is missing
+	addressing       // CNI ADD waits for the addresses
+	network          // CNI ADD waits for the ports
+	retrying         // CNI ADD failed; the sandbox will be retried
+	active           // the containers start, run and restart
+	stopping         // all containers got SIGTERM
 	ended
 )
 
@@ -27,11 +29,13 @@ type worker struct {
 	pod    *standin.Pod
 	state  state
 	ports  []string
-	added  time.Duration // when the current CNI ADD started
+	added  time.Duration // when the current wait of CNI ADD started
 	poll   func()        // cancels the next poll of CNI ADD; nil if there is none
 	timers []func()      // functions that cancel the timers of the current state
-	ip     string
-	groups []*group // the containers in start order
+	ips    []string      // the pod's addresses, with the primary one first
+	groups []*group      // the containers in start order
+	// addressWait says how the pod waits in the state addressing.
+	addressWait *ipam.AddressWait
 	// detailed is set if the pod's containers may behave differently from each other. Their waiting
 	// states are then reported too.
 	detailed  bool
@@ -67,7 +71,10 @@ func (w *worker) update(pod *standin.Pod) {
 		w.stop()
 	case w.state == fresh:
 		w.mount(0)
+	case w.state == addressing:
+		w.syncAddressWait()
 	case w.state == active:
+		w.syncAddresses()
 		w.syncImages()
 		w.syncResources()
 		w.syncHeld()
@@ -109,7 +116,10 @@ func (w *worker) timer(detail string, delay time.Duration, run func()) {
 // adopt takes over a pod that is already running.
 func (w *worker) adopt() {
 	w.setState(active)
-	w.ip = standin.String(w.pod.Content(), "status", "podIP")
+	w.ips = nil
+	if ip := standin.String(w.pod.Content(), "status", "podIP"); ip != "" {
+		w.ips = []string{ip}
+	}
 	w.reported, _ = standin.Int(w.pod.Content(), "status", "observedGeneration")
 	w.buildGroups()
 	for _, g := range w.groups {

@@ -25,6 +25,7 @@ func TestTablesAndAgentsOfAPack(t *testing.T) {
 	r.write("joins.yaml", nodeJoins+"schedule: [{point: 'operator: call ovsdb vm.default transact #1', delay: 3s}]\n")
 	expect(t, []string{"run", "joins.yaml", "--repeat", "2"}, exitOK)
 	expect(t, []string{"show", "joins.yaml"}, exitOK, "found the chassis of late")
+	expect(t, []string{"run", "pod-without-address", "--repeat", "2"}, exitOK)
 
 	r.write("joins.yaml", nodeJoins+"  - {name: typo, never: 'sbencpas().size() > 9'}\n")
 	expect(t, []string{"run", "joins.yaml"}, exitBadInput, "sbencaps")

@@ -13,6 +13,7 @@
 //
 //   - envtest provides fake kube-apiserver and etcd binaries for controller-runtime's envtest.
 //   - implemented holds the statements of what each fake and database implements.
+//   - ipam lets the fake of a CNI plug-in give pods their addresses.
 //   - kubenode builds Node objects as a kubelet reports them.
 //   - neighbours fakes the controllers of other programs.
 //   - queuemetrics switches off the metrics of client-go's work queues.

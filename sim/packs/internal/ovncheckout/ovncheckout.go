@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncni"
 )
 
 var (
@@ -53,9 +54,12 @@ func models() []operator.Model {
 	additions, _ := fs.Sub(files, "additions") // the name is valid
 	return []operator.Model{{
 		Files: scenarios.FS, Dir: "ovn", Additions: additions, StartUp: startUp,
-		Searched:     []string{"live-migration", "cancel-in-running", "target-pod-evicted"},
-		Omitted:      []string{"stolen-lease"},                       // it fails with every variant, to show what the check leaderOnly detects
-		Replacements: []string{`"kube-ovn-controller-2"`, `"pod-2"`}, // the identity of the second replica
+		Searched: []string{"live-migration", "cancel-in-running", "target-pod-evicted"},
+		Omitted:  []string{"stolen-lease"}, // it fails with every variant, to show what the check leaderOnly detects
+		Replacements: []string{
+			`"kube-ovn-controller-2"`, `"pod-2"`, // the identity of the second replica
+			"kubelet, ovn", "kubelet, " + ovncni.Name + ", ovn", // unlike the model, the real controller allocates addresses
+		},
 	}, {
 		Files: files, Dir: "scenarios", Additions: additions, StartUp: startUp,
 	}}

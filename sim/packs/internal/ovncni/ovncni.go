@@ -1,4 +1,5 @@
-// Package ovncni is a fake of what Kube-OVN's CNI servers write to the API server.
+// Package ovncni is a fake of Kube-OVN's CNI servers. A pod starts only when the controller has annotated the pod with
+// its addresses.
 //
 // The controller may allocate an address before the pod has a node. The CNI server of the node completes the IP object
 // when it sets up the pod. Without that write, a restarted controller would seem to find work that it had missed.
@@ -6,6 +7,7 @@ package ovncni
 
 import (
 	"cmp"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/ipam"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -27,7 +30,10 @@ const (
 )
 
 // StandIn defines the fake for use in scenarios.
-var StandIn = standin.Define(standin.Definition{Name: Name, Process: Name, Stage: standin.Network}, struct{}{}, start)
+var StandIn = standin.Define(standin.Definition{
+	Name: Name, Process: Name, Stage: standin.Network,
+	Logs: slices.Concat(noAddressLog("default/pod", defaultProvider), noRouteLog("default/pod", defaultProvider)),
+}, struct{}{}, start)
 
 var _ = implemented.ByFake(Name)
 
@@ -58,7 +64,7 @@ func start(site *standin.Site, _ struct{}) (_ standin.Process, err error) {
 		s.setUp(cmp.Or(ev.New, ev.Old).workload)
 	})
 	if err != nil {
-		return s, nil //nolint:nilerr // a cluster without the kind IP leaves nothing to write
+		return s, nil //nolint:nilerr // without the kind IP, no controller allocates addresses
 	}
 	s.pods, err = standin.Watch(s.StandIn, standin.KindPod, apiserver.WatchOptions{}, standin.ReadPod, func(ev standin.Event[standin.Pod]) {
 		s.setUp(workloadOf(cmp.Or(ev.New, ev.Old)))
@@ -68,6 +74,7 @@ func start(site *standin.Site, _ struct{}) (_ standin.Process, err error) {
 	}
 	s.addresses.Index(byWorkload, func(a *address) string { return a.workload })
 	s.pods.Index(byWorkload, workloadOf)
+	site.Offer(ipam.AddressSource(annotatedAddresses{s.API}))
 	return s, nil
 }
 

@@ -4,7 +4,7 @@ metadata: {name: all-nics-migrate}
 description: A VM with two ports is migrated. Both must be allowed on both nodes, and end on the target (9d4330ef9).
 given:
   fixtures: [ovn/two-nodes]
-  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+  fakes: [scheduler, kubelet, kube-ovn-cni, ovn, virt-controller, virt-handler]
   objects:
     - apiVersion: k8s.cni.cncf.io/v1
       kind: NetworkAttachmentDefinition

@@ -4,7 +4,7 @@ metadata: {name: subnet-provider-changed}
 description: A Subnet is handed to a provider that is not OVN. Nothing of it may remain that a restart would remove.
 given:
   fixtures: [ovn/vm-on-node-a]
-  fakes: [scheduler, kubelet, ovn]
+  fakes: [scheduler, kubelet, kube-ovn-cni, ovn]
 controllers:
   - {name: operator, type: tree}
 timeline:
