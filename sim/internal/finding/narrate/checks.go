@@ -218,34 +218,3 @@ func (f *FailingRun) mostFrequent(is func(*engine.Step) bool) (most *engine.Step
 	}
 	return most
 }
-
-// changedFields returns the paths of the fields that an update changes, without those that the server keeps.
-func changedFields(c engine.Change) (paths []string) {
-	if c.Before == nil || c.After == nil {
-		return nil
-	}
-	var walk func(path string, before, after any)
-	walk = func(path string, before, after any) {
-		old, wasMap := before.(map[string]any)
-		now, isMap := after.(map[string]any)
-		oldItems, _ := before.([]any)
-		items, _ := after.([]any)
-		switch {
-		case path == ".metadata.resourceVersion" || path == ".metadata.generation" || path == ".metadata.managedFields":
-		case (wasMap || before == nil) && (isMap || after == nil):
-			keys := slices.AppendSeq(slices.Collect(maps.Keys(old)), maps.Keys(now))
-			slices.Sort(keys)
-			for _, key := range slices.Compact(keys) {
-				walk(path+"."+key, old[key], now[key])
-			}
-		case len(items) > 0 && len(items) == len(oldItems):
-			for i := range items {
-				walk(fmt.Sprintf("%s[%d]", path, i), oldItems[i], items[i])
-			}
-		case fmt.Sprint(before) != fmt.Sprint(after):
-			paths = append(paths, path[1:])
-		}
-	}
-	walk("", c.Before.Content(), c.After.Content())
-	return paths
-}

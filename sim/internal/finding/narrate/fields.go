@@ -1,6 +1,74 @@
 package narrate
 
-import "github.com/vmreplay/vmreplay/sim/engine"
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+)
 
 // ChangedFields names the first few fields that an update has changed. It returns "" for a create or a delete.
-func ChangedFields(c engine.Change) string { return enumerate(changedFields(c)) }
+// An update may change dozens of fields, so those come first whose old or new value occurs in the message of a failure.
+func ChangedFields(c engine.Change, message string) string {
+	var mentioned, others []string
+	text := spacedWords(message)
+	isMentioned := func(value any) bool {
+		words := spacedWords(fmt.Sprint(value))
+		return value != nil && strings.TrimSpace(words) != "" && strings.Contains(text, words)
+	}
+	visitChangedFields(c, func(path string, before, after any) {
+		if isMentioned(before) || isMentioned(after) {
+			mentioned = append(mentioned, path)
+		} else {
+			others = append(others, path)
+		}
+	})
+	return enumerate(slices.Concat(mentioned, others))
+}
+
+// spacedWords returns the words of a text with a space around each, so that "1" is not found in "10".
+func spacedWords(text string) string {
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' }
+	return " " + strings.Join(strings.FieldsFunc(text, isSeparator), " ") + " "
+}
+
+// changedFields returns the paths of the fields that an update changes.
+func changedFields(c engine.Change) (paths []string) {
+	visitChangedFields(c, func(path string, _, _ any) { paths = append(paths, path) })
+	return paths
+}
+
+// visitChangedFields visits the fields that an update changes, without those that the server keeps.
+func visitChangedFields(c engine.Change, visit func(path string, before, after any)) {
+	if c.Before == nil || c.After == nil {
+		return
+	}
+	var walk func(path string, before, after any)
+	walk = func(path string, before, after any) {
+		old, wasMap := before.(map[string]any)
+		now, isMap := after.(map[string]any)
+		wasMapOrAbsent := wasMap || before == nil
+		isMapOrAbsent := isMap || after == nil
+		oldItems, _ := before.([]any)
+		items, _ := after.([]any)
+		switch {
+		case path == ".metadata.resourceVersion" || path == ".metadata.generation" || path == ".metadata.managedFields":
+		case wasMapOrAbsent && isMapOrAbsent:
+			keys := slices.AppendSeq(slices.Collect(maps.Keys(old)), maps.Keys(now))
+			slices.Sort(keys)
+			for _, key := range slices.Compact(keys) {
+				walk(path+"."+key, old[key], now[key])
+			}
+		case len(items) > 0 && len(items) == len(oldItems):
+			for i := range items {
+				walk(fmt.Sprintf("%s[%d]", path, i), oldItems[i], items[i])
+			}
+		case fmt.Sprint(before) != fmt.Sprint(after):
+			visit(path[1:], before, after)
+		}
+	}
+	walk("", c.Before.Content(), c.After.Content())
+}

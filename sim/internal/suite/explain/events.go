@@ -45,7 +45,7 @@ func (q *inquiry) unheededByAll(queues *engine.Trace) *UnheededWrite {
 		return nil
 	}
 	last := writes[len(writes)-1]
-	isEnqueued := slices.ContainsFunc(queues.Notes, func(n engine.Note) bool { return isWakeUp(n) && q.test.Start+n.At >= last.step.At })
+	isEnqueued := slices.ContainsFunc(queues.Notes, func(n engine.Note) bool { return isWakeUp(n) && n.At >= last.step.At })
 	// Code that polls reacts without a queue.
 	isAnswered := slices.ContainsFunc(q.operations, func(o *suite.Operation) bool { return !o.ByTest() && o.IsWrite() && o.At > last.step.At })
 	if isEnqueued || isAnswered {

@@ -51,7 +51,8 @@ func (all *Recording) Failure(test *suite.TestRun) *FailureReport {
 	if len(byTest) == 0 && ownRefusal == nil {
 		return nil
 	}
-	q := &inquiry{record: r, report: &FailureReport{Place: test.Failure.Place, At: test.End - test.Start}}
+	report := &FailureReport{Place: test.Failure.Place, Message: test.Failure.Message, Start: test.Start, At: test.End}
+	q := &inquiry{record: r, report: report}
 	if len(byTest) > 0 && !isDirect(byTest[len(byTest)-1]) {
 		q.describeSubject(byTest[len(byTest)-1])
 	}

@@ -63,14 +63,14 @@ func TestExplanationsOfKeys(t *testing.T) {
 			s.queue(lockstep.QueueGet, "")
 			s.request(wire.ActorController, "update", 200, scriptedRevision{"status": "up"})
 			s.queue(lockstep.QueueDone, "")
-		}, []string{"did not requeue it", "last written by the controller at 1s: update of Web shop/one (changes status), in save (web.go:7)"}},
+		}, []string{"did not requeue it", "last written by the controller at 11s: update of Web shop/one (changes status), in save (web.go:7)"}},
 		"retried": {func(s *scriptedTest) {
 			s.queue(lockstep.QueueGet, "")
 			s.request(wire.ActorController, "update", 403, nil)
 			s.Errors = []suite.ReconcileError{{Worker: scriptedWorker, Text: "cannot save: not allowed", At: s.now}}
 			s.queue(lockstep.QueueRateLimited, "30s")
 			s.queue(lockstep.QueueDone, "")
-		}, []string{"is due at 31s", "back-off of 30s; the test fails before that", "(403 Forbidden), in save (web.go:7): not allowed", "the error of 1 reconcile: cannot save: [the 403 above]"}},
+		}, []string{"is due at 41s", "back-off of 30s; the test fails before that", "(403 Forbidden), in save (web.go:7): not allowed", "the error of 1 reconcile: cannot save: [the 403 above]"}},
 		"stuck": {func(s *scriptedTest) {
 			for _, content := range []scriptedRevision{{"status": "down"}, nil, nil, nil, nil, nil} {
 				s.queue(lockstep.QueueGet, "")
@@ -88,8 +88,8 @@ func TestExplanationsOfKeys(t *testing.T) {
 		}, []string{"cached get of Web shop/one (after its deletion)"}},
 		"no assertion": {func(s *scriptedTest) {
 			s.Failure = &wire.FailedAssertion{Message: "timeout"}
-		}, []string{"the test ends without a failed assertion, as with a SpecTimeout, 10s after its start"}},
-		"running": {func(s *scriptedTest) { s.queue(lockstep.QueueGet, "") }, []string{"has been reconciling since 0s"}},
+		}, []string{"the test runs from 10s to 20s and ends without a failed assertion"}},
+		"running": {func(s *scriptedTest) { s.queue(lockstep.QueueGet, "") }, []string{"has been reconciling since 10s"}},
 		"never enqueued": {func(s *scriptedTest) {
 			s.now = time.Second
 			s.queue(lockstep.QueueGet, "")
@@ -102,7 +102,7 @@ func TestExplanationsOfKeys(t *testing.T) {
 			s.request(wire.ActorController, "watch", 200, nil)
 			s.request(wire.ActorTest, "delete", 200, scriptedRevision{"metadata": map[string]any{"deletionTimestamp": "now", "finalizers": []any{"keep"}}})
 		}, []string{"no key was enqueued after the test's delete", "has reached no controller", "waits for the finalizers keep"}},
-		"refused outside a queue": {func(s *scriptedTest) { s.request(wire.ActorController, "patch", 403, nil) }, []string{"refused to the controller at 1s: patch of Web"}},
+		"refused outside a queue": {func(s *scriptedTest) { s.request(wire.ActorController, "patch", 403, nil) }, []string{"refused to the controller at 11s: patch of Web"}},
 	} {
 		s := &scriptedTest{TestRun: suite.TestRun{Start: 10 * time.Second, End: 20 * time.Second, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
 		s.now = s.Start
@@ -138,5 +138,19 @@ func TestLibrariesDoNotMakeATestsLastRead(t *testing.T) {
 	s.Operations[1].Object = engine.Ref{} // discovery
 	if report := Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun); report != nil {
 		t.Errorf("expected no explanation, found %q", report.Lines())
+	}
+}
+
+func TestTheEvidenceBeginsWithWhatTheAssertionMentions(t *testing.T) {
+	failure := &wire.FailedAssertion{Message: "Expected\n    <string>: eu-west\nto equal\n    <string>: eu-east"}
+	s := &scriptedTest{TestRun: suite.TestRun{End: time.Minute, Trace: &engine.Trace{}, Failure: failure}}
+	s.request(wire.ActorController, "update", 200, scriptedRevision{"a": "1", "b": "west", "c": "", "d": "4", "zone": "eu-west"})
+	s.request(wire.ActorTest, "get", 200, nil)
+	report := Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun)
+	text := strings.Join(report.BriefEvidence(), "\n")
+	for _, want := range []string{"its message: Expected <string>: eu-west to equal <string>: eu-east", "(changes zone, a, b and 2 more)"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("expected %q, found\n%s", want, text)
+		}
 	}
 }

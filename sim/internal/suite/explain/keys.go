@@ -41,13 +41,13 @@ func (q *inquiry) describeKeys() {
 		}
 		since := q.test.Start
 		for _, attempt := range lastOf(s.Attempts, 1) {
-			since += attempt.Start
+			since = attempt.Start
 		}
 		ofLast := filter(s.operations, func(o *suite.Operation) bool { return o.Raised >= since })
 		s.outcome.Accesses = q.showLast(ofLast, maxAccesses)
 		s.outcome.Unchanging = q.unchangingAttempts(s)
 		if s.State() != check.KeyInWork && s.State() != check.KeyQueued {
-			s.outcome.Unheeded = q.unheededBy(s, max(since, q.test.Start+lastWakeUp(s.Key, queues)))
+			s.outcome.Unheeded = q.unheededBy(s, max(since, lastWakeUp(s.Key, queues)))
 		}
 		q.keys = append(q.keys, s)
 		q.report.Keys = append(q.report.Keys, s.outcome)
@@ -62,19 +62,18 @@ func (r *record) unchangingAttempts(s *suspect) int {
 	var lastChange time.Duration
 	for _, o := range s.operations {
 		if len(o.Changes) > 0 {
-			lastChange = o.At - r.test.Start
+			lastChange = o.At
 		}
 	}
 	return len(filter(s.Attempts, func(a check.Attempt) bool { return a.Start >= lastChange }))
 }
 
-// queuesDuringTest returns a trace with the queue operations of the test, whose times count from its start. Earlier ones may
+// queuesDuringTest returns a trace with the queue operations of the test. Earlier ones may
 // belong to a manager that has stopped, and those at the instant of the failure to the test's clean-up.
 func (r *record) queuesDuringTest() *engine.Trace {
 	during := &engine.Trace{}
 	for _, n := range r.trace.Notes {
 		if n.Process == wire.ActorController && n.Source != wire.SourceCache && r.test.Start <= n.At && n.At < r.test.End {
-			n.At -= r.test.Start
 			during.Notes = append(during.Notes, n)
 		}
 	}
@@ -195,7 +194,7 @@ func (r *record) lastError(k *check.Key, queues *engine.Trace) (text string, rep
 	if hasSucceeded {
 		return "", 0
 	}
-	end := r.test.Start + last.End
+	end := last.End
 	worker := workerOf(k)
 	counts := map[string]int{}
 	for _, e := range r.errors {

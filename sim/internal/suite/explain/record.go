@@ -83,14 +83,14 @@ func (r *record) access(o *suite.Operation) APIAccess {
 		a.Actor = wire.ActorController
 	}
 	if o.At == 0 || o.At > r.test.End {
-		a.At = o.Raised - r.test.Start
+		a.At = o.Raised
 		return a
 	}
-	a.At = o.At - r.test.Start
+	a.At = o.At
 	a.Status = o.Status
 	a.FollowsDeletion = a.Verb == suite.VerbRead && o.Object.Name != "" && r.isDeletedAt(o.Object, o.At)
 	if len(o.Changes) > 0 {
-		a.setChange(o.Changes[0])
+		r.setChange(&a, o.Changes[0])
 	}
 	a.setExchange(r.stepOf(o))
 	return a
@@ -102,7 +102,7 @@ func (r *record) accessOfStep(step *engine.Step) APIAccess {
 		return r.access(o)
 	}
 	p := step.Point
-	a := APIAccess{Verb: p.Verb, Subresource: p.Detail, At: step.At - r.test.Start, Actor: p.Process, Status: step.Status()}
+	a := APIAccess{Verb: p.Verb, Subresource: p.Detail, At: step.At, Actor: p.Process, Status: step.Status()}
 	a.setExchange(step)
 	return a
 }
@@ -145,14 +145,14 @@ func (r *record) isDeletedAt(object engine.Ref, at time.Duration) bool {
 // accessOfWrite describes a write.
 func (r *record) accessOfWrite(w write) APIAccess {
 	a := r.accessOfStep(w.step)
-	a.setChange(w.Change)
+	r.setChange(&a, w.Change)
 	return a
 }
 
-func (a *APIAccess) setChange(c engine.Change) {
+func (r *record) setChange(a *APIAccess, c engine.Change) {
 	a.Object = c.Ref
 	a.Change = c.Type
-	a.Fields = narrate.ChangedFields(c)
+	a.Fields = narrate.ChangedFields(c, r.test.Failure.Message)
 }
 
 // covers reports whether an object is the one that a request names, or may be among those that it lists.

@@ -129,7 +129,7 @@ func (q *inquiry) tieOf(o *suite.Operation, testsKeys map[string]bool) tie {
 	failing := q.failingKey()
 	if failing != nil {
 		last, _ := lastFinished(failing.Key)
-		if o.At > q.test.Start+last.End {
+		if o.At > last.End {
 			return noTie
 		}
 		if reason := reasonOf(step); reason != "" && strings.Contains(failing.outcome.Error, reason) {
@@ -161,7 +161,7 @@ func (q *inquiry) tieOf(o *suite.Operation, testsKeys map[string]bool) tie {
 // isInLastReconcile reports whether an operation belongs to a key's last finished reconcile, or to the one that is running.
 func (r *record) isInLastReconcile(o *suite.Operation, s *suspect) bool {
 	last, _ := lastFinished(s.Key)
-	return o.Worker == workerOf(s.Key) && o.Raised >= r.test.Start+last.Start
+	return o.Worker == workerOf(s.Key) && o.Raised >= last.Start
 }
 
 // testsKeys returns the keys of the objects that the test has asked for, and their namespaces if the suite has created those.

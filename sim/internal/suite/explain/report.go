@@ -10,12 +10,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// A FailureReport explains the first failure of a test. Its times count from the start of that test, and its files are
-// relative to the module.
+// A FailureReport explains the first failure of a test. Its times count from the start of the suite, as those of
+// vmreplay show and its flag --at do. Its files are relative to the module.
 type FailureReport struct {
-	// Place is the failed assertion, and At its time.
-	Place wire.StackLine
-	At    time.Duration
+	// Place is the failed assertion, and Message is what that assertion has printed.
+	Place   wire.StackLine
+	Message string
+	// Start is the time at which the test begins, and At the time at which it fails.
+	Start, At time.Duration
 	// Last is the test's own last read or write. It is nil if there is none, or if the test has called a reconciler since.
 	Last *APIAccess
 	// IsAbsent reports that nothing has ever created the object of Last.
@@ -63,8 +65,7 @@ type APIAccess struct {
 	Object engine.Ref
 	// Path takes the place of Object if the request is for no resource that the API server has, as a health probe is.
 	Path string
-	// At is negative for an access before the test.
-	At time.Duration
+	At   time.Duration
 	// Actor is wire.ActorTest, wire.ActorController or a fake. A reconciler that the test calls counts as a controller.
 	Actor string
 	// Queue names the controller whose reconcile makes the access. It may be empty.

@@ -63,7 +63,7 @@ func (r *FailureReport) Lines() []string {
 	if headline := r.Headline(); headline != "" {
 		p.add(headline)
 	}
-	p.add("the test " + r.Ending() + ", from which the times below count")
+	p.add("the test " + r.Ending())
 	if r.Place.File == "" { // the recording learns of such a failure only when the test has ended
 		p.add("the steps below may be those of its clean-up")
 	}
@@ -73,15 +73,16 @@ func (r *FailureReport) Lines() []string {
 
 // Ending says where and when the test fails, as the rest of a sentence that begins with the test.
 func (r *FailureReport) Ending() string {
-	at := check.FormatTime(r.At)
+	span := fmt.Sprintf("runs from %s to %s", check.FormatTime(r.Start), check.FormatTime(r.At))
 	if r.Place.File == "" {
-		return fmt.Sprintf("ends without a failed assertion, as with a SpecTimeout, %s after its start", at)
+		return span + " and ends without a failed assertion, as with a SpecTimeout"
 	}
-	return fmt.Sprintf("fails at %s, %s after its start", r.Place, at)
+	return fmt.Sprintf("%s and fails at %s", span, r.Place)
 }
 
 // BriefEvidence returns what Lines has after the ending, without call chains, earlier accesses and the middle of long
 // messages. If a controller returns an error, it leaves out the other keys and the writers of the test's object too.
+// Otherwise it adds the message of the assertion, which the output of go test may have printed many screens earlier.
 func (r *FailureReport) BriefEvidence() []string {
 	p := printer{FailureReport: r, isBrief: true}
 	p.evidence()
@@ -110,6 +111,9 @@ func (p *printer) evidence() {
 		p.lastAccess()
 		return
 	}
+	if p.isBrief && p.Message != "" { // the timeline that accompanies the whole report has the message
+		p.add("its message: " + p.message(p.Message))
+	}
 	p.lastAccess()
 	p.subject()
 	p.directCall()
@@ -117,7 +121,7 @@ func (p *printer) evidence() {
 		p.key(k)
 	}
 	if p.Unheeded != nil {
-		p.add("no key was enqueued after " + p.Unheeded.describe("every controller"))
+		p.add("no key was enqueued after " + p.unheeded(*p.Unheeded, "every controller"))
 	}
 	for _, a := range p.Refused {
 		p.refusal(a)
@@ -129,7 +133,7 @@ func (p *printer) refusal(a APIAccess) {
 	if a.Queue != "" {
 		sender = fmt.Sprintf("controller %q", a.Queue)
 	}
-	p.access(fmt.Sprintf("refused to %s %s: ", sender, a.when()), a)
+	p.access(fmt.Sprintf("refused to %s %s: ", sender, p.when(a)), a)
 }
 
 // isRefusal reports whether an access is that of FailureReport.Refusal, which has a line of its own.
@@ -154,7 +158,7 @@ func (p *printer) lastAccess() {
 
 func (p *printer) subject() {
 	for _, w := range p.Writes {
-		p.access(fmt.Sprintf("  last written by the %s %s: ", w.Actor, w.when()), w)
+		p.access(fmt.Sprintf("  last written by the %s %s: ", w.Actor, p.when(w)), w)
 	}
 	hasRun := len(p.Keys) > 0 || len(p.DirectCall) > 0
 	if p.IsUnused && hasRun {
@@ -211,7 +215,7 @@ func (p *printer) key(k KeyOutcome) {
 		p.add(fmt.Sprintf("  the error of %s: %s", render.Plural(k.Repeats, "reconcile"), p.errorText(k)))
 	}
 	for _, u := range k.Unheeded {
-		p.add("  not enqueued after " + u.describe(controller))
+		p.add("  not enqueued after " + p.unheeded(u, controller))
 	}
 }
 

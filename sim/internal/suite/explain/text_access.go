@@ -54,8 +54,8 @@ func (a APIAccess) hasMessage() bool {
 	return a.Reason != "" && !onlyRepeatsName
 }
 
-func (a APIAccess) when() string {
-	if a.At < 0 {
+func (p *printer) when(a APIAccess) string {
+	if a.At < p.Start {
 		return "before this test"
 	}
 	return "at " + check.FormatTime(a.At)
@@ -98,13 +98,13 @@ func (a APIAccess) result() string {
 	return ""
 }
 
-// describe says what was written, and why a receiver has not reacted.
-func (u UnheededWrite) describe(receiver string) string {
+// unheeded says what was written, and why a receiver has not reacted.
+func (p *printer) unheeded(u UnheededWrite, receiver string) string {
 	reason := "no controller watches that kind"
 	if u.IsDelivered {
 		reason = "the event arrived, and the watches, predicates or handlers of " + receiver + " left it out"
 	} else if u.IsWatched {
 		reason = "the event has reached no controller"
 	}
-	return fmt.Sprintf("the %s's %s %s%s: %s", u.Actor, u.action(), u.when(), u.result(), reason)
+	return fmt.Sprintf("the %s's %s %s%s: %s", u.Actor, u.action(), p.when(u.APIAccess), u.result(), reason)
 }
