@@ -30,8 +30,11 @@ func Annotations(w io.Writer, rs []Result) error {
 		}
 		text := truncate(Printable(strings.Join(lines, "\n")), maxAnnotation-len(replay)) + replay
 		title := r.title() + ": " + outcome(r)
-		fmt.Fprintf(&b, "::%s file=%s,line=%d,col=%d,title=%s::%s\n",
-			level, githubProperty(oneLine(file)), line, column, githubProperty(title), githubText(text))
+		place := ""
+		if file != "" { // the command as a whole has no file
+			place = fmt.Sprintf("file=%s,line=%d,col=%d,", githubProperty(oneLine(file)), line, column)
+		}
+		fmt.Fprintf(&b, "::%s %stitle=%s::%s\n", level, place, githubProperty(title), githubText(text))
 	}
 	for _, one := range warningsOfExpected(rs) {
 		fmt.Fprintf(&b, "::warning file=%s,line=%d,col=%d::%s\n", githubProperty(oneLine(one.File)), one.Line, one.Column, githubText(truncate(Printable(one.Message), maxAnnotation)))
