@@ -27,6 +27,8 @@ type SuiteResult struct {
 	Hangs []wire.HungTest `json:",omitempty"`
 	// Planned holds the top-level Go tests and the specs that the binary of a plain run was going to run, as far as it could tell.
 	Planned []wire.Test `json:",omitempty"`
+	// Deselected holds the Go tests that the command line selects, and that a filter of TestMain's own leaves out.
+	Deselected []wire.Test `json:",omitempty"`
 	// Successes holds the tests that have passed. Containers holds those among them that Counts leaves out: tests with
 	// subtests or specs, and the nodes of Ginkgo's set-up.
 	Successes  []wire.Test

@@ -44,7 +44,10 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 	}
 	module, tests := c.Module, indexOf(r)
 	plan := testPlan{args: c.Args}
-	defer func() { r.Planned = plan.tests() }() // also if a later entry is cut off
+	defer func() { // also if a later entry is cut off
+		r.Planned = plan.tests()
+		r.Deselected = plan.deselected()
+	}()
 	for decoder := json.NewDecoder(io.LimitReader(j, end-start)); decoder.More(); {
 		var e wire.JournalEntry
 		if err := decoder.Decode(&e); err != nil {

@@ -11,36 +11,52 @@ import (
 
 // A testPlan collects what a binary says that it is going to run.
 type testPlan struct {
-	// args decide which of goTests run. They are those of the command line until the binary reports its flags.
-	args    suite.Args
-	goTests []string
-	specs   []wire.Test
+	// args are those of the command line. parsed holds the flags that the binary has reported, which TestMain may have changed.
+	args, parsed suite.Args
+	goTests      []string
+	specs        []wire.Test
 }
 
 func (p *testPlan) add(part *wire.PlanPart) {
 	p.goTests = append(p.goTests, part.GoTests...)
 	p.specs = append(p.specs, part.Specs...)
-	p.args = slices.Concat(p.args, part.Flags) // the last occurrence of a flag counts
+	p.parsed = append(p.parsed, part.Flags...)
 }
 
-// tests returns suite.SuiteResult.Planned.
-func (p *testPlan) tests() (planned []wire.Test) {
-	count, err := strconv.ParseUint(p.args.Value("test.count"), 0, 0)
+// tests returns suite.SuiteResult.Planned. A TestMain whose own flags select no test has the effect of one that never calls
+// m.Run, so the tests that the user has asked for then stay in the plan, and are missed.
+func (p *testPlan) tests() []wire.Test {
+	selected := p.selectedBy(slices.Concat(p.args, p.parsed)) // the last occurrence of a flag counts
+	if len(selected) == 0 {
+		selected = p.selectedBy(p.args)
+	}
+	return append(selected, p.specs...)
+}
+
+// deselected returns suite.SuiteResult.Deselected.
+func (p *testPlan) deselected() []wire.Test {
+	planned := p.tests()
+	return slices.DeleteFunc(p.selectedBy(p.args), func(test wire.Test) bool { return slices.Contains(planned, test) })
+}
+
+// selectedBy returns the Go tests that a binary runs with some arguments.
+func (p *testPlan) selectedBy(args suite.Args) (selected []wire.Test) {
+	count, err := strconv.ParseUint(args.Value("test.count"), 0, 0)
 	runsNone := err == nil && count == 0
-	if runsNone || p.args.Value("test.list") != "" {
+	if runsNone || args.Value("test.list") != "" {
 		return nil
 	}
-	run := parseFilter(p.args.Value("test.run"))
-	skip := parseFilter(p.args.Value("test.skip"))
+	run := parseFilter(args.Value("test.run"))
+	skip := parseFilter(args.Value("test.skip"))
 	for _, name := range p.goTests {
 		isSelected := run == nil || run.firstMatch(name) != nil
 		skipping := skip.firstMatch(name)
 		isSkipped := skipping != nil && !skipping.namesSubtests
 		if isSelected && !isSkipped {
-			planned = append(planned, wire.Test{Kind: wire.GoTest, Name: name})
+			selected = append(selected, wire.Test{Kind: wire.GoTest, Name: name})
 		}
 	}
-	return append(planned, p.specs...)
+	return selected
 }
 
 // A testFilter is a value of -test.run or -test.skip, as far as it concerns top-level tests. It is nil for an empty value.

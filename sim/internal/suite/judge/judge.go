@@ -78,6 +78,9 @@ func (j *judgement) enterCommands() {
 		case command.Broken:
 			item.Name = "build"
 			j.reject(item, "some tests did not run, because a package does not build or go test rejects an argument: see above")
+		case command.DefaultsRunNoTest:
+			j.record.Set(item, verdict.NotStarted, "no verdict: expected go test to run tests, found that GOFLAGS asks for none: "+
+				"remove -n, -c, -list, -count=0 or -run=^$ from it, or pass that flag on the command line")
 		case command.ExitCode != 0 && !j.explainsFailureOf(command):
 			j.record.Set(item, verdict.Failed, fmt.Sprintf("go test has ended with exit code %d, although no test has failed: see above", command.ExitCode))
 		default:

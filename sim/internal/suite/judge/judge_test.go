@@ -73,6 +73,7 @@ var mishaps = []mishap{
 	{"a record is damaged", 3, "damaged or missing: cut", func(r *session.SessionRecords, _ int) { r.Damage = errors.New("cut") }},
 	{"go test is killed", 3, "a go test of the command", func(r *session.SessionRecords, i int) { r.Commands[i].HasEnded = false }},
 	{"go test fails by itself", 1, "exit code 1, although no test", func(r *session.SessionRecords, i int) { r.Commands[i].ExitCode = 1 }},
+	{"GOFLAGS asks for no test", 3, "GOFLAGS", func(r *session.SessionRecords, i int) { r.Commands[i].DefaultsRunNoTest = true }},
 	{"a package does not build", 2, "does not build", func(r *session.SessionRecords, i int) { r.Commands[i].Broken = true }},
 	{"vet rejects a suite", 1, "vet rejects it", func(r *session.SessionRecords, i int) { r.Commands[i].FailsVet = true }},
 	{"a binary rejects its flags", 2, "rejects its flags", func(r *session.SessionRecords, i int) { r.Runs[i].SuiteResult = suite.SuiteResult{ExitCode: 2} }},

@@ -37,6 +37,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 		g = g.With("race", "true")
 	}
 	record.Settings = g.Settings()
+	record.DefaultsRunNoTest = g.DefaultsRunNoTest()
 	all, err := p.lister().ListWithDeps(ctx, slices.Concat(g.Only(goargs.LoadFlags...), g.Only("race")), g.Packages)
 	if err != nil {
 		return 0, err

@@ -19,10 +19,15 @@ func (s *PlainSummary) headline(all session.GoTestRecord) string {
 		parts = append(parts, "specs could not be counted")
 	}
 	unfinished := 0
+	deselected := 0
 	for _, r := range s.Records.Runs {
+		deselected += len(r.Deselected)
 		if r.Ending != suite.Finished {
 			unfinished++
 		}
+	}
+	if deselected > 0 {
+		parts = append(parts, "a filter that TestMain sets left out "+render.Plural(deselected, "test"))
 	}
 	if unfinished > 0 {
 		parts = append(parts, render.Plural(unfinished, "run")+" ended early")

@@ -115,3 +115,46 @@ func TestASearchMissesTheTestsThatTestMainDoesNotRun(t *testing.T) {
 		vmreplayTest(t, dir, "--simulate", "--budget=1", "./idle", "./sound").expect(exitInconclusive, `before\s+"TestOne"\s+started`)
 	}
 }
+
+func TestOnlyTheCommandLineMayAskForNoTest(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{"bad": "t.Fail()"})
+	for _, flag := range []string{"-n", "-count=0"} {
+		vmreplayTest(t, dir, "./bad").with("GOFLAGS="+flag).expect(exitInconclusive, `GOFLAGS asks for none`)
+		vmreplayTest(t, dir, "./bad", flag).expect(exitOK)
+	}
+}
+
+func TestAFilterOfTestMainIsNeverSilent(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{"filtered": "t.Fail()"})
+	write(t, dir, map[string]string{"filtered/main_test.go": `package filtered
+import ("flag"; "os"; "testing")
+func TestTwo(*testing.T) {}
+func TestMain(m *testing.M) {
+	flag.Parse()
+	flag.Set("test.run", os.Getenv("ONLY"))
+	m.Run()
+}`})
+	vmreplayTest(t, dir, "--simulate", "./filtered").with("ONLY=Two").expect(exitOK, `a filter that TestMain sets left out 1 test`)
+	vmreplayTest(t, dir, "--simulate", "./filtered").with("ONLY=Renamed").expect(exitInconclusive, `2 never started`)
+}
+
+// The test passes unless its goroutine stalls. It then computes for ever, so that the round has no result.
+func TestASearchWithAStuckRoundHasNoVerdict(t *testing.T) {
+	dir := ordinaryModule(t)
+	write(t, dir, map[string]string{"spins/spins_test.go": `package spins
+import ("sync"; "sync/atomic"; "testing"; "time")
+func TestSpinsIfLate(*testing.T) {
+	var lock sync.Mutex
+	var isReady atomic.Bool
+	go func() {
+		lock.Lock()
+		defer lock.Unlock()
+		isReady.Store(true)
+	}()
+	time.Sleep(time.Millisecond)
+	for !isReady.Load() {
+	}
+}`})
+	vmreplayTest(t, dir, "--simulate", "./spins").expect(exitOK)
+	vmreplayTest(t, dir, "--simulate", "--stuck=1s", "--budget=4", "./spins").expect(exitInconclusive, `no verdict`)
+}

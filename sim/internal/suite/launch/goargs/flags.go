@@ -120,6 +120,14 @@ func (g GoTestArgs) RunsNoTest() bool {
 	return g.HasAny("list", "n") || g.Value("run") == "^$" || g.Value("count") == "0"
 }
 
+// DefaultsRunNoTest reports whether the command line asks for tests, and GOFLAGS keeps all of them from running.
+func (g GoTestArgs) DefaultsRunNoTest() bool {
+	typed := GoTestArgs{flags: g.flags}
+	asksForTests := !typed.RunsNoTest() && !typed.HasAny("c", "bench", "fuzz")
+	runsNone := g.RunsNoTest() || g.HasAny("c")
+	return asksForTests && runsNone
+}
+
 // HasDefault reports whether GOFLAGS gives a flag a value.
 func (g GoTestArgs) HasDefault(name string) bool {
 	return GoTestArgs{defaults: g.defaults}.HasAny(name)

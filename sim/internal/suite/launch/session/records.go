@@ -22,7 +22,7 @@ type SessionRecords struct {
 	Damage error
 }
 
-// An GoTestRecord is the record of one go test command.
+// A GoTestRecord is the record of one go test command.
 type GoTestRecord struct {
 	// ID is that of the record's file, and Variables is the result of HashVariables.
 	ID, Variables string
@@ -51,6 +51,8 @@ type GoTestRecord struct {
 	FailsVet bool
 	// RunsNothing reports that the command only builds or lists tests.
 	RunsNothing bool
+	// DefaultsRunNoTest reports that the reason for RunsNothing is in GOFLAGS, and not on the command line.
+	DefaultsRunNoTest bool
 	// Filter holds the flags -run and -skip. EmptyFilter holds them too if they have selected no test.
 	Filter, EmptyFilter []string
 }
