@@ -148,9 +148,7 @@ func TestTheEvidenceBeginsWithWhatTheAssertionMentions(t *testing.T) {
 	s.request(wire.ActorTest, "get", 200, nil)
 	report := Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun)
 	text := strings.Join(report.BriefEvidence(), "\n")
-	for _, want := range []string{"its message: Expected <string>: eu-west to equal <string>: eu-east", "(changes zone, a, b and 2 more)"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("expected %q, found\n%s", want, text)
-		}
+	if want := "(changes zone, a, b and 2 more)"; !strings.Contains(text, want) {
+		t.Errorf("expected %q, found\n%s", want, text)
 	}
 }

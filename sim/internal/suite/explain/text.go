@@ -82,12 +82,14 @@ func (r *FailureReport) Ending() string {
 
 // BriefEvidence returns what Lines has after the ending, without call chains, earlier accesses and the middle of long
 // messages. If a controller returns an error, it leaves out the other keys and the writers of the test's object too.
-// Otherwise it adds the message of the assertion, which the output of go test may have printed many screens earlier.
 func (r *FailureReport) BriefEvidence() []string {
 	p := printer{FailureReport: r, isBrief: true}
 	p.evidence()
 	return p.lines
 }
+
+// BriefMessage returns the message of the assertion on one line, without the middle of a long one.
+func (r *FailureReport) BriefMessage() string { return render.WithoutMiddle(r.Message, briefMessage) }
 
 // A printer collects the lines of a report.
 type printer struct {
@@ -110,9 +112,6 @@ func (p *printer) evidence() {
 		p.key(failing)
 		p.lastAccess()
 		return
-	}
-	if p.isBrief && p.Message != "" { // the timeline that accompanies the whole report has the message
-		p.add("its message: " + p.message(p.Message))
 	}
 	p.lastAccess()
 	p.subject()

@@ -46,6 +46,9 @@ func (o *Overview) Explanations(page Page) []string {
 	for _, i := range bySize[1:] {
 		offer(i, o.groups[i].withEvidence())
 	}
+	for _, i := range bySize { // the output of go test has the messages too, although perhaps many screens earlier
+		offer(i, o.groups[i].withMessageAndEvidence())
+	}
 	return append(slices.Concat(texts...), page.Fit(o.leftOut(texts)...)...)
 }
 
@@ -92,7 +95,16 @@ func (g group) head() []string {
 	return []string{g.cause()}
 }
 
-func (g group) withEvidence() []string {
+func (g group) withMessageAndEvidence() []string {
+	report := g[0].Repetition.Report
+	if report == nil || report.Message == "" {
+		return g.withEvidence()
+	}
+	return g.withEvidence("  its message: " + report.BriefMessage())
+}
+
+// withEvidence returns the head and the evidence. The entries of afterEnding follow the line that says where the test fails.
+func (g group) withEvidence(afterEnding ...string) []string {
 	entries := g.head()
 	report := g[0].Repetition.Report
 	if report == nil {
@@ -101,6 +113,7 @@ func (g group) withEvidence() []string {
 	if len(g) > 1 {
 		entries = append(entries, "  "+g[0].ending())
 	}
+	entries = append(entries, afterEnding...)
 	for _, line := range report.BriefEvidence() {
 		entries = append(entries, "  "+line)
 	}

@@ -130,3 +130,9 @@ func TestACommandIsNeverBroken(t *testing.T) {
 		}
 	}
 }
+
+func TestTheMessageOfTheAssertionIsRepeatedOnce(t *testing.T) {
+	report := withError("down")
+	report.Message = "Expected\n    <int>: 2\nto equal\n    <int>: 3"
+	expectOnce(t, New(failures("Test", 3, report)).Explanations(Page{}), "its message: Expected <int>: 2 to equal <int>: 3")
+}
