@@ -31,7 +31,9 @@ timeline:
       spec: {vmiName: vm}
 until: 90s
 expect:
+  # Faults can stop the migration inside KubeVirt, so a search checks only the port.
   - name: volume-is-ready
+    skipInSearch: true
     eventually: vmi("default/vm").status.volumeStatus.exists(v, v.name == "extra" && v.phase == "Ready")
     within: 14s
     of: plug
@@ -40,10 +42,12 @@ expect:
     within: 1s
     ofWhen: pods().exists(p, p.spec.?nodeName.orValue("") == "node-b")
   - name: succeeds
+    skipInSearch: true
     eventually: vmim("default/migration").status.phase == "Succeeded" && vmi("default/vm").status.nodeName == "node-b"
     within: 60s
     of: migrate
   - name: stays-pending
+    skipInSearch: true
     variants: [none, scheduling-retry, target-pod-retry, both]
     eventually: vmim("default/migration").status.phase == "Pending"
     lasting: true
