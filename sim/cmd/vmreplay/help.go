@@ -11,7 +11,8 @@ import (
 )
 
 const aboutVMReplay = `vmreplay tests Kubernetes controllers. It runs their real code against a simulated cluster in
-virtual time, so tests do not wait, races can be forced, and every run can be repeated exactly.`
+virtual time, so tests do not wait, races can be forced, and every run can be repeated exactly.
+Its pods run no programs, so vmreplay does not replace end-to-end tests.`
 
 // firstScreen is what vmreplay --help prints. It describes the commands of mainGroup for a reader who knows none of
 // vmreplay's terms, whereas the Short of a command may use them.
@@ -21,15 +22,15 @@ Usage: vmreplay COMMAND [flags], in your operator's repository
 
   test       run your Go tests and envtest suites unchanged, with the flags of go test and Ginkgo
   run        run scenarios, which are YAML tests of the whole operator, in vmreplay/scenarios
-  reproduce  repeat a failure, from a CI log or from an issue that quotes the operator's log
-  diff       show what your change does differently, and whether a test guards it
+  reproduce  repeat a failure, from a CI log or from a saved issue that quotes the operator's log
+  diff       show what a change does differently, whether a test guards it, and how it upgrades
   try        look for bugs in an operator, without any test or configuration
   show       print the steps of a failed test or a finding, or the objects at one step
   new        write a scenario to start from, such as the regression test for a bug
 
 Examples:
   vmreplay test ./... -run TestX -v    run tests; the summary has an ID for show
-  vmreplay test ./... --for 1m         search for a minute, with late events and failed requests
+  vmreplay test ./... --for 1m         search for a real minute, with late events and failed writes
   vmreplay run --for 1m                search the scenarios in the same way; each finding has an ID
   vmreplay reproduce job.log           repeat the failure in a log of plain go test or Ginkgo
   vmreplay show ID                     see the steps of the failed test or the finding
