@@ -23,19 +23,19 @@ Usage: vmreplay COMMAND [flags], in your operator's repository
   test       run your Go tests and envtest suites unchanged, with the flags of go test and Ginkgo
   run        run scenarios, which are YAML tests of the whole operator, in vmreplay/scenarios
   reproduce  repeat a failure, from a CI log or from a saved issue that quotes the operator's log
-  diff       show what a change does differently, whether a test guards it, and how it upgrades
+  diff       show what a change does, whether a test guards it, and whether upgrading to it is safe
   try        look for bugs in an operator, without any test or configuration
   show       print the steps of a failed test or a finding, or the objects at one step
   new        write a scenario to start from, such as the regression test for a bug
 
 Examples:
   vmreplay test ./... -run TestX -v    run tests; the summary has an ID for show
-  vmreplay test ./... --for 1m         search for a real minute, with late events and failed writes
-  vmreplay run --for 1m                search the scenarios in the same way; each finding has an ID
+  vmreplay test ./... --for 1m         search a real minute for races: each is a finding with an ID
+  vmreplay run --for 1m                search scenarios likewise, with late events and failed writes
   vmreplay reproduce job.log           repeat the failure in a log of plain go test or Ginkgo
   vmreplay show ID                     see the steps of the failed test or the finding
   vmreplay show ID --object 'Pod web'  see an object at the failure, and who changed it
-  vmreplay test --replay ID --save     keep a finding of test, for every later run to replay
+  vmreplay test --replay ID --save     keep a finding in testdata, where it fails until it is fixed
   vmreplay new scenario NAME           start a regression test for a bug, to edit and run
   vmreplay diff main --prove NAME      check that this scenario fails on main, and passes here
   vmreplay diff                        review your branch, and see which new tests fail on main
