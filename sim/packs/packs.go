@@ -29,7 +29,7 @@ func All() []sim.Pack {
 func init() { operator.RegisterProfile(profiles) }
 
 var profiles = sync.OnceValue(func() []*operator.Profile {
-	return []*operator.Profile{deckhousecheckout.Profile(), ovncheckout.Profile()}
+	return append(deckhousecheckout.Profiles(), ovncheckout.Profile())
 })
 
 // Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.

@@ -15,7 +15,7 @@ import (
 
 // A user of try has not read the pack's scenarios, so the name and the expression of a check explain nothing.
 func TestSearchedChecksOfCheckoutsHavePlainWords(t *testing.T) {
-	for _, sc := range slices.Concat(ovncheckout.Profile().Searched(), deckhousecheckout.Profile().Searched()) {
+	for _, sc := range slices.Concat(ovncheckout.Profile().Searched(), deckhousecheckout.Profiles()[0].Searched()) {
 		checkPlainWords(t, sc)
 	}
 }

@@ -19,7 +19,7 @@ var known = func() []*Profile { return nil }
 // RegisterProfile is for the list of packs, which calls it once, at the start of the program.
 func RegisterProfile(all func() []*Profile) { known = all }
 
-// ProfileOf returns what a pack knows about the module in dir, or nil.
+// ProfileOf returns what a pack knows about the module in dir, or nil. If several profiles fit, the first one applies.
 func ProfileOf(dir string) *Profile {
 	for _, p := range known() {
 		if p.Fits(dir) {
@@ -42,6 +42,9 @@ type Profile struct {
 	// Program is the folder of the main package, and Args are arguments in addition to those of the installation.
 	Program string
 	Args    []string
+	// Variables replace the values of environment variables that the installation leaves to the product's platform, such
+	// as a key that a hook generates. A checkout whose installation lacks a variable does not get it.
+	Variables map[string]string
 	// Alone reports that the other programs of the installation do not run.
 	Alone bool
 	// Command is the program's name in os.Args[0], for a checkout whose installation does not tell.

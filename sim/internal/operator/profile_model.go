@@ -26,6 +26,8 @@ type Model struct {
 	// Additions has parts of scenarios, with lists such as given.objects and expect. The items in NAME.yaml.txt are
 	// added to the scenario NAME, and those in all.yaml.txt to every scenario. It may be nil.
 	Additions fs.FS
+	// Common is one more part that is added to every scenario, for what differs between checkouts. It may be empty.
+	Common string
 	// Replacements are pairs of texts, as for strings.NewReplacer. The first of each fits only the model.
 	Replacements []string
 	// Searched names the scenarios that try, diff and reproduce run and search. See ProfileScenario.Unsearched.
@@ -97,6 +99,9 @@ func (m *Model) scenario(name string) (ProfileScenario, error) {
 
 func (m *Model) additionsTo(name string) [][]byte {
 	all := [][]byte{[]byte("given: {crds: [../crds]}")}
+	if m.Common != "" {
+		all = append(all, []byte(m.Common))
+	}
 	if m.Additions == nil {
 		return all
 	}

@@ -153,6 +153,9 @@ func (p *pair) packFile(c *WorkingChange, name string) (string, error) {
 	if head := p.head.operator; head != nil && head.Subject.Operator.Profile != nil {
 		for _, sc := range head.Subject.Operator.Profile.Scenarios() {
 			if names = append(names, sc.Name); sc.Name == name {
+				if err := checkPackFitsBase(sc, p.base.operator.Subject.Operator.Profile); err != nil {
+					return "", err
+				}
 				path, err := head.Pack.Write(sc)
 				p.packNames[path] = name
 				return path, err

@@ -19,7 +19,7 @@ func (opts *Options) adoptProfile(dir string) *operator.Profile {
 	return p
 }
 
-// applyProfile completes the operator's command line, and settles what a start script has left unknown.
+// applyProfile completes the operator's command line and environment, and settles what a start script has left unknown.
 func applyProfile(o *Operator, l *launch) {
 	p := o.Profile
 	if p == nil {
@@ -35,6 +35,11 @@ func applyProfile(o *Operator, l *launch) {
 		}
 	}
 	l.unknown = slices.DeleteFunc(l.unknown, func(arg string) bool { return setsFlag(p.Args, flagName(arg)) })
+	for name, value := range p.Variables {
+		if _, declared := l.pod.Env[name]; declared {
+			l.pod.Env[name] = value
+		}
+	}
 	if p.Alone {
 		o.Companions = nil
 	}

@@ -5,6 +5,7 @@ package deckhousecheckout
 import (
 	"embed"
 	"io/fs"
+	"strings"
 	"sync"
 	"time"
 
@@ -28,22 +29,32 @@ const module = "images/virtualization-artifact/"
 // distinct holds the Distinct checks of each scenario. The controller detects the two changes in different places.
 var distinct = map[string][]string{"node-selector-edited-after": {"starts"}, "class-node-selector-edited-after": {"starts"}}
 
-// Profile returns what the pack knows about a checkout of Deckhouse Virtualization.
-func Profile() *operator.Profile {
+// Profiles returns what the pack knows about the checkouts of Deckhouse Virtualization. The last profile fits all of them.
+func Profiles() []*operator.Profile {
+	return []*operator.Profile{profile(ownStorage), profile(cdiStorage)}
+}
+
+func profile(s storage) *operator.Profile {
+	marks := []string{module + "cmd/virtualization-controller/main.go", module + "pkg/controller/vm/vm_controller.go"}
 	return &operator.Profile{
-		Product: "Deckhouse Virtualization",
-		Marks:   []string{module + "cmd/virtualization-controller/main.go", module + "pkg/controller/vm/vm_controller.go"},
-		Program: module + "cmd/virtualization-controller",
-		Args:    []string{"--leader-election=false"},
-		Alone:   true, // the others import and store images
-		Fakes:   "KubeVirt", StandIns: []string{"virt-controller", "virt-handler"},
-		Cluster: cluster, Samples: samples, Scenarios: sync.OnceValue(realScenarios),
+		Product:   "Deckhouse Virtualization",
+		Marks:     append(marks, s.marks...),
+		Program:   module + "cmd/virtualization-controller",
+		Args:      []string{"--leader-election=false"},
+		Variables: map[string]string{"DVCR_TOKEN_PRIVATE_KEY": tokenKey()},
+		Alone:     true, // the others import and store images
+		Fakes:     "KubeVirt",
+		StandIns:  []string{"virt-controller", "virt-handler"},
+		Cluster:   strings.Join([]string{s.crds, cluster, s.storageProfile}, "---\n"),
+		Samples:   samples,
+		Scenarios: sync.OnceValue(func() []operator.ProfileScenario { return realScenarios(s) }),
 	}
 }
 
 // realScenarios converts the scenarios of the models for the real controller.
-func realScenarios() (converted []operator.ProfileScenario) {
+func realScenarios(s storage) (converted []operator.ProfileScenario) {
 	for _, m := range models() {
+		m.Common = "given: {objects: [" + s.storageProfile + "]}"
 		all, err := m.Scenarios()
 		if err != nil {
 			panic("deckhousecheckout: " + err.Error()) // the files are embedded
@@ -62,9 +73,14 @@ func models() []operator.Model {
 	additions, _ := fs.Sub(files, "additions") // the name is valid
 	return []operator.Model{{
 		Files: scenarios.FS, Dir: "deckhouse", Additions: additions, StartUp: startUp,
-		// A limit on the model's writes does not count those of the controllers for disks, classes and addresses.
-		Replacements: []string{"verb: write, atMost", "verb: write, kind: " + deckhouse.VirtualMachine + ", atMost"},
-		Searched:     []string{"node-selector-edited-after", "class-node-selector-edited-after"},
+		Replacements: []string{
+			// A limit on the model's writes does not count those of the controllers for disks, classes and addresses.
+			"verb: write, atMost", "verb: write, kind: " + deckhouse.VirtualMachine + ", atMost",
+			// These cores must fit no node. A controller that hot-plugs CPUs sets no CPU request, so the fake of KubeVirt
+			// requests a tenth of the cores.
+			"cores: 64", "cores: 248",
+		},
+		Searched: []string{"node-selector-edited-after", "class-node-selector-edited-after"},
 	}, {
 		Files: files, Dir: "scenarios", Additions: additions, StartUp: startUp,
 		Searched: []string{"run-policy-changed", "vm-migrated"},

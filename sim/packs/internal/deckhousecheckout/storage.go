@@ -1,0 +1,38 @@
+package deckhousecheckout
+
+import _ "embed" // for the CRDs
+
+var (
+	//go:embed cdi.yaml.txt
+	cdiCRDs string
+	//go:embed snapshotclasses.yaml.txt
+	snapshotClassCRD string
+)
+
+// A storage describes what a checkout's controller needs from the cluster to provision a disk.
+type storage struct {
+	// marks are the files by which such a checkout is recognised.
+	marks []string
+	// crds is a manifest with the kinds that the controller watches, and that the checkout does not define.
+	crds string
+	// storageProfile is the StorageProfile of the StorageClass "shared", in YAML's flow style.
+	storageProfile string
+}
+
+// sharedVolumes lets two nodes use a disk at once, without which a VM cannot migrate.
+const sharedVolumes = "{claimPropertySets: [{accessModes: [ReadWriteMany], volumeMode: Block}]}"
+
+// cdiStorage is for a controller that reads the StorageProfiles of CDI, KubeVirt's Containerized Data Importer.
+var cdiStorage = storage{
+	crds:           cdiCRDs,
+	storageProfile: "{apiVersion: cdi.kubevirt.io/v1beta1, kind: StorageProfile, metadata: {name: shared}, status: " + sharedVolumes + "}",
+}
+
+// ownStorage is for a controller that has its own kind StorageProfile, and needs no CDI. The controller derives the status
+// from the spec. The status is given too, because the disk may be reconciled before the StorageProfile.
+var ownStorage = storage{
+	marks: []string{module + "pkg/apis/storage/v1alpha1/register.go"},
+	crds:  snapshotClassCRD,
+	storageProfile: "{apiVersion: storage.virtualization.deckhouse.io/v1alpha1, kind: StorageProfile, metadata: {name: shared}, " +
+		"spec: " + sharedVolumes + ", status: " + sharedVolumes + "}",
+}
