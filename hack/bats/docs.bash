@@ -96,6 +96,23 @@ run_block() {
   esac
 }
 
+# run_stage CONTEXT ROOT runs the only stage of CONTEXT/Dockerfile without Docker, with ROOT as the root of the image. Build
+# arguments come from the environment, and the caches of the test stand in for cache mounts.
+run_stage() {
+  local instruction rest
+  # shellcheck disable=SC2162 # a backslash continues the line, as in a Dockerfile
+  while read instruction rest; do
+    case $instruction in
+    FROM) ;;
+    ARG) [[ -n ${!rest} ]] ;;
+    WORKDIR) mkdir -p "$2$rest" && cd "$2$rest" ;;
+    COPY) cp -RP "$1/${rest% *}" "${rest#* }" ;;
+    RUN) sh -c "$(sed -E 's/^(--mount=type=cache,[^ ]+ +)+//' <<<"$rest")" </dev/null ;;
+    *) false ;;
+    esac || fail "in the instruction $instruction $rest" || return
+  done <"$1/Dockerfile"
+}
+
 # add_flags START FLAG... gives further flags to every later command of a page that begins with START. A test uses it to
 # make a search smaller than a reader's. The command must still print what the page shows.
 add_flags() {

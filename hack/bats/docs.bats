@@ -167,7 +167,32 @@ setup() {
 @test "docs/guides/scenarios.md: running and searching" { run_part docs/guides/scenarios.md 'Running and viewing a scenario' ''; }
 
 # bats test_tags=night,guides
-@test "docs/guides/patches.md: a pack" { run_part docs/guides/patches.md '' 'Running a source tree with a binding'; }
+@test "docs/guides/patches.md: a pack" { run_part docs/guides/patches.md '' 'Running a source tree with a binding' FROM; }
+
+@test "docs/guides/patches.md: the Dockerfile" {
+  run_part docs/guides/patches.md '' 'Which scenario each patch owns'
+  export REPOSITORY=file://$PWD TAG=v1.1.0
+  cd ..
+  mkdir -p context/{patches,scenarios}
+  ln -s "$checkout" context/vmreplay
+  cp patches/02-* context/patches
+  cat >context/scenarios/mine.yaml <<'END'
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: mine}
+controllers: [{name: operator, type: tree}]
+until: 10s
+expect: [{name: created, eventually: 'port("vm.default").externalIDs.pod == "default/vm"', within: 2s}]
+END
+  page_block docs/guides/patches.md FROM >context/Dockerfile
+  run run_stage "$PWD/context" "$PWD/image"
+  assert_success
+  assert_line --regexp '^mine +green +green$'
+  assert_line --regexp '^target-pod-not-created +red +green$'
+  assert_line --regexp '^[0-9]+ scenarios are red with every patch set'
+  assert_line --regexp '^reused [0-9]+ of [0-9]+ runs'
+  grep -q 'has no target pod' image/gate/source/pkg/controller/kubevirt.go
+}
 
 @test "docs/guides/patches.md: a binding, without the gate" { run_part docs/guides/patches.md 'Running a source tree with a binding' '' '$ vmreplay gate'; }
 

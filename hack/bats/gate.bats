@@ -16,11 +16,24 @@ red_sets() { cells | awk -v s="$1" '$1 == s && $3 == "red" { print $2 }' | xargs
   gate "${small_flags[@]}" --scenarios "$work/scenarios/source.yaml"
   assert_exit 1
   assert_line --regexp '^target +nothing: inert$'
-  assert_line --regexp '^inert-patch: .*0002-target.diff changes no verdict'
+  assert_line --regexp '^inert-patch: .*0002-target.diff changes no verdict: its changed lines ran in source, .*vmreplay new scenario target'
   gate "${small_flags[@]}" --scenarios "$work/scenarios/source.yaml" --allow-inert target --format json
   assert_exit 0
   assert_equal "$(red_sets source)" 'none only-target'
   assert_equal "$(json 'd.patches.map(p => p.patch + ": " + p.owns.join(" "))')" $'source: source\ntarget: '
+}
+
+@test "a patch that no scenario reaches costs no run, and the results are those of --no-reuse" {
+  sed -i 's/Target())/"node-b")/' "$work/binding_test.go"
+  rm "$work/scenarios/target.yaml"
+  small_gate --format json
+  assert_exit 1
+  assert_output --partial 'no scenario ran its changed lines in ctl/ctl.go'
+  assert_regex "$stderr" 'reused 2 of 4 runs'
+  local first=$output
+  small_gate --format json --no-reuse
+  assert_equal "$output" "$first"
+  refute_regex "$stderr" reused
 }
 
 @test "a control scenario that turns red fails the gate" {

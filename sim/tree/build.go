@@ -103,7 +103,8 @@ func (s *Subject) build(set Set) (binary string, made bool, err error) {
 	}
 	changes, err := s.changesOf(set)
 	if err == nil {
-		binary, made, err = s.binaries.Binary(changes, variant)
+		s.wired[set.Name] = s.wire(set, changes)
+		binary, made, err = s.binaries.Binary(changes, s.wired[set.Name].wires, variant)
 	}
 	if unpatchable, isPatchError := errors.AsType[*build.PatchError](err); isPatchError {
 		if err := s.fallBackToStockGo(unpatchable); err != nil {
@@ -119,7 +120,13 @@ func (s *Subject) build(set Set) (binary string, made bool, err error) {
 
 // changesOf returns the files that the patches of a set change.
 func (s *Subject) changesOf(set Set) (build.ChangedFiles, error) {
+	if known := s.changes[set.id()]; known != nil {
+		return known, nil
+	}
 	patched, err := apply(s.tree.Dir, set.patches(s.Patches))
+	if err != nil {
+		return nil, err
+	}
 	changes := build.ChangedFiles{}
 	for _, file := range patched {
 		changes[file.path] = file.content
@@ -127,7 +134,8 @@ func (s *Subject) changesOf(set Set) (build.ChangedFiles, error) {
 			changes[file.path] = nil
 		}
 	}
-	return changes, err
+	s.changes[set.id()] = changes
+	return changes, nil
 }
 
 // explainPackBinding adds to compiler messages about a binding that a pack has supplied, which the user has never seen.

@@ -26,11 +26,7 @@ func (s *Subject) remoteOf(c story.Controller, set string) *lockstep.Remote {
 	}
 	key := fmt.Sprint(set, " ", variables)
 	if s.remotes[key] == nil {
-		s.remotes[key] = &lockstep.Remote{Isolate: plain.Isolate, Once: plain.Once, Seeded: plain.Seeded, Output: plain.Output, Command: func() *exec.Cmd {
-			cmd := plain.Command()
-			cmd.Env = append(cmd.Environ(), variables...)
-			return cmd
-		}}
+		s.remotes[key] = adjusted(plain, func(cmd *exec.Cmd) { cmd.Env = append(cmd.Environ(), variables...) })
 	}
 	return s.remotes[key]
 }

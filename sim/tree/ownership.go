@@ -69,7 +69,7 @@ func (s *Subject) Judge(results []report.Result, controls, inert []string) (*Own
 		allowed := slices.Contains(inert, p.Name)
 		switch {
 		case owner.Inert() && !allowed:
-			o.addInert(p, "%s changes no verdict: every scenario has the same result with and without it. Add a scenario that it fixes, or allow it with --allow-inert %s", p.Path, p.Name)
+			o.addInert(p, "%s changes no verdict: %s", p.Path, s.explainInert(i))
 		case !owner.Inert() && owner.Judged && allowed:
 			o.addInert(p, "%s is listed under --allow-inert, but changes the verdict of %s", p.Path, strings.Join(slices.Concat(owner.Owns, owner.Helps, owner.Breaks), ", "))
 		}

@@ -40,6 +40,9 @@ func (o *Ownership) Table(w io.Writer, options report.TableOptions) error {
 	if err := report.Matrix(&matrix, o.Results, options); err != nil {
 		return err
 	}
+	if note := o.alwaysRedNote(); note != "" {
+		fmt.Fprintln(&b, note)
+	}
 	if len(o.Patches) > 0 {
 		fmt.Fprintln(&b)
 		t := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
@@ -144,6 +147,9 @@ func (o *Ownership) Markdown(w io.Writer) error {
 	var b bytes.Buffer
 	if err := report.MarkdownMatrix(&b, o.Results); err != nil {
 		return err
+	}
+	if note := o.alwaysRedNote(); note != "" {
+		fmt.Fprintf(&b, "\n%s\n", report.MarkdownText(note))
 	}
 	if len(o.Patches) > 0 {
 		fmt.Fprint(&b, "\n| Patch | Owns |\n|---|---|\n")

@@ -110,3 +110,13 @@ func (s Set) patches(series []Patch) []Patch {
 	}
 	return all
 }
+
+// exceeds reports whether the set has all patches of another, and more.
+func (s Set) exceeds(other Set) bool {
+	for i, has := range other.has {
+		if has && !s.has[i] {
+			return false
+		}
+	}
+	return !s.same(other)
+}

@@ -59,7 +59,9 @@ type Subject struct {
 	binaries    *build.OperatorBuild // nil if a bundle has the binary
 	cache       *cache.BuildCache
 	environment environment
-	remotes     map[string]*lockstep.Remote // the child processes of each patch set
+	remotes     map[string]*lockstep.Remote   // the child processes of each patch set
+	wired       map[string]*wiredSet          // by the name of each patch set that was built
+	changes     map[string]build.ChangedFiles // the results of changesOf, by Set.id
 	others      []*companion
 	sourcesOnce sync.Once
 	sources     []string // directories to search for CRDs; see searchDirs
@@ -81,6 +83,8 @@ func Open(c Config) (*Subject, error) {
 		return nil, err
 	}
 	s := &Subject{tree: &tree, binding: bound, debug: c.Debug, isolate: c.Isolate, remotes: map[string]*lockstep.Remote{}}
+	s.wired = map[string]*wiredSet{}
+	s.changes = map[string]build.ChangedFiles{}
 	if s.Patches, err = LoadPatches(c.Patches); err != nil {
 		return nil, err
 	}

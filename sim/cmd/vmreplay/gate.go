@@ -20,7 +20,8 @@ with all patches, with none, with each alone and with each left out, and prints 
 patch fixes which scenario. It fails if a patch changes no verdict, if a control
 scenario fails, or if a verdict is not the expected one.
 
-The tree is only read. The first build takes minutes; later ones are cached.
+The tree is only read. The first build takes minutes; later ones are cached. Patch sets
+share the run of a scenario that reaches no code in which they differ.
 
 A scenario without verdicts must pass with all patches. If it fails without patches, it
 may also fail with only some of them.
@@ -28,7 +29,8 @@ may also fail with only some of them.
 A scenario's verdicts name patch sets: all, none, only-X and without-X, where X is a
 patch's file name without its number and extension. In a checkout that a pack knows,
 gate needs only --patches: it runs the pack's scenarios, and one of those may fail if it
-fails without patches too. Your own scenarios get no such excuse. See docs/guides/patches.md.
+fails without patches too. Your own scenarios get no such excuse. --scenarios replaces
+the pack's scenarios, unless you add --pack. See docs/guides/patches.md.
 
 Exit codes: 0 the gate passes, 1 it fails, 2 bad input (also a patch that does not apply
 or a tree that does not compile), 3 a run hung or was nondeterministic.`
@@ -42,7 +44,8 @@ func (a *app) gateCommand() *cobra.Command {
 		Use:   "gate --tree DIR --binding FILE --scenarios PATH",
 		Short: "run scenarios on a patched source tree and print which patch fixes which",
 		Long:  gateHelp,
-		Example: `  vmreplay gate --tree ~/portmover --package ./migration --binding binding_test.go \
+		Example: `  vmreplay gate --patches '../patches/*.diff' --pack --scenarios ../scenarios
+  vmreplay gate --tree ~/portmover --package ./migration --binding binding_test.go \
     --patches 'patches/*.diff' --scenarios scenarios --allow-inert name-the-phase
   vmreplay gate --trees trees.yaml --real all --tree ours --scenarios scenarios/together`,
 		Args: func(c *cobra.Command, args []string) error {
@@ -67,6 +70,8 @@ func (a *app) gateCommand() *cobra.Command {
 	a.treeFlags(c, &s)
 	a.sourceFlags(c.Flags(), &s.CodeSource)
 	c.Flags().StringArrayVar(&g.Scenarios, "scenarios", nil, "a scenario file or a folder of scenarios; may be repeated")
+	c.Flags().BoolVar(&s.WithPack, "pack", false, "run all scenarios of the checkout's pack in addition to your own")
+	c.Flags().BoolVar(&g.NoReuse, "no-reuse", false, "run each scenario with every patch set, even if it reaches no changed line")
 	c.Flags().StringSliceVar(&g.Sets, "variants", tree.Kinds(), "the patch sets to run")
 	c.Flags().StringSliceVar(&g.AllowInert, "allow-inert", nil, "patches that need not change any verdict, such as refactorings")
 	c.Flags().StringVar(&format, "format", "table", "table, json, junit or markdown")
@@ -107,6 +112,9 @@ func (a *app) gate(r *replay.PlanRunner, g *replay.Gate, format, output string) 
 	result, err := r.Gate(g)
 	if err != nil {
 		return err
+	}
+	if result.Reused > 0 && !a.quiet {
+		fmt.Fprintf(a.err, "reused %d of %d runs from another patch set, because they reach no code in which the sets differ\n", result.Reused, len(result.Ownership.Results))
 	}
 	return a.conclude(&r.Reports, result.Runs, result.Record, func() error {
 		return a.emit(output, func(w io.Writer) error { return write(w, result.Ownership) })

@@ -12,5 +12,6 @@
 //   - cache stores binaries and the files of overlays.
 //   - binding reads a binding, and provides the packages that are compiled with it.
 //   - instrument makes the user's files record which of their code runs.
+//   - tripwire finds out whether a run has reached the code in which two sets of the user's patches differ.
 //   - buildtest has the fixtures that the tests of builds share.
 package build

@@ -9,6 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
+	"github.com/vmreplay/vmreplay/sim/internal/build/tripwire"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
@@ -26,6 +27,7 @@ type OperatorBuild struct {
 	ownPackage func() (*gocmd.ListedPackage, error)
 	sources    func() ([]gocmd.ModuleSource, error)
 	inputs     func() (inputs, error)
+	comparer   func() (*tripwire.Comparer, error)
 }
 
 // ChangedFiles holds the files that the user's patches change, by their paths relative to the checkout. A deleted file is nil.
@@ -43,12 +45,15 @@ func (b *Builder) Operator(bound *binding.BindingFile, handlers []binding.Handle
 	o.ownPackage = sync.OnceValues(b.Go.OwnPackage)
 	o.sources = sync.OnceValues(b.Go.Sources)
 	o.inputs = sync.OnceValues(func() (inputs, error) { return o.listInputs() })
+	o.comparer = sync.OnceValues(o.newComparer)
 	return o, nil
 }
 
-// Binary returns the binary with some files changed, and whether it had to be built. variant describes the changes to the user.
-func (o *OperatorBuild) Binary(changes ChangedFiles, variant string) (binary string, made bool, err error) {
+// Binary returns the binary with some files changed and with some wires, and whether it had to be built. variant describes
+// the changes to the user.
+func (o *OperatorBuild) Binary(changes ChangedFiles, wires tripwire.Wiring, variant string) (binary string, made bool, err error) {
 	key, unlisted := o.Key(changes)
+	key = o.keyWithWires(key, wires)
 	if unlisted != nil {
 		key = "unlisted"
 	}
@@ -59,13 +64,13 @@ func (o *OperatorBuild) Binary(changes ChangedFiles, variant string) (binary str
 	}
 	return o.Builder.cachedBinary(key, dir, variant, func(out string) error {
 		// Without a key nothing is cached. The build's own error is preferred, because it names the binding and the patches.
-		err := o.create(changes, out)
+		err := o.create(changes, wires, out)
 		return cmp.Or(err, unlisted)
 	})
 }
 
-func (o *OperatorBuild) create(changes ChangedFiles, out string) error {
-	instrumented, err := o.newTarget(changes, true)
+func (o *OperatorBuild) create(changes ChangedFiles, wires tripwire.Wiring, out string) error {
+	instrumented, err := o.newTarget(changes, wires, true)
 	if err != nil {
 		return err
 	}
@@ -83,7 +88,7 @@ func (o *OperatorBuild) create(changes ChangedFiles, out string) error {
 
 // plainError returns the error of a build without instrumentation, whose messages have the columns of the source.
 func (o *OperatorBuild) plainError(changes ChangedFiles) error {
-	plain, err := o.newTarget(changes, false)
+	plain, err := o.newTarget(changes, nil, false)
 	if err != nil {
 		return err
 	}
@@ -115,6 +120,9 @@ func (o *OperatorBuild) OrdinaryBinary(changes ChangedFiles) (string, error) {
 // lacks the files of the checkout.
 func (o *OperatorBuild) Key(changes ChangedFiles) (string, error) {
 	in, err := o.inputsWith(changes)
+	if err == nil {
+		changes = o.withoutUnread(changes, in)
+	}
 	parts := []string{o.bindingDigest(), in.digest, filesDigest(changes)}
 	if o.forDebugger { // the binary holds these paths
 		parts = append(parts, o.Builder.Go.Dir, o.binding.Path)

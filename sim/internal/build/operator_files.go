@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/build/instrument"
+	"github.com/vmreplay/vmreplay/sim/internal/build/tripwire"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
@@ -36,7 +37,7 @@ func (o *OperatorBuild) changedOverlay(changes ChangedFiles) *overlay {
 }
 
 // newTarget returns the checkout with the user's changes and fakes, the binding and the injected packages.
-func (o *OperatorBuild) newTarget(changes ChangedFiles, isInstrumented bool) (*operatorTarget, error) {
+func (o *OperatorBuild) newTarget(changes ChangedFiles, wires tripwire.Wiring, isInstrumented bool) (*operatorTarget, error) {
 	own, err := o.ownPackage()
 	if err != nil {
 		return nil, err
@@ -53,7 +54,7 @@ func (o *OperatorBuild) newTarget(changes ChangedFiles, isInstrumented bool) (*o
 		return nil, err
 	}
 	if isInstrumented {
-		if err := t.instrument(sources); err != nil {
+		if err := t.instrument(sources, wires); err != nil {
 			return nil, err
 		}
 	}
@@ -127,7 +128,11 @@ func (o *OperatorBuild) addInjected(t *operatorTarget) error {
 }
 
 // instrument replaces the module's files, which the user's patches may have changed, with instrumented copies.
-func (t *operatorTarget) instrument(sources []gocmd.ModuleSource) error {
+func (t *operatorTarget) instrument(sources []gocmd.ModuleSource, wires tripwire.Wiring) error {
+	if len(wires) > 0 {
+		const name = tripwire.PackageName + "/trip.go"
+		t.files.put(filepath.Join(t.own.Module.Dir, name), []byte(tripwire.PackageSource), name)
+	}
 	for _, file := range sources {
 		text, err := t.files.read(file.Path)
 		if errors.Is(err, fs.ErrNotExist) { // a patch has deleted it
@@ -137,7 +142,8 @@ func (t *operatorTarget) instrument(sources []gocmd.ModuleSource) error {
 			return err
 		}
 		name := t.nameInModule(file.Path)
-		traced := instrument.Traced(text, name, binding.LockstepIn(t.own.Module.Path))
+		trips := instrument.Insertions{Statements: wires.Statements(file.Path), Import: t.own.Module.Path + "/" + tripwire.PackageName}
+		traced := instrument.TracedWith(text, name, binding.LockstepIn(t.own.Module.Path), trips)
 		t.files.put(file.Path, traced, cmp.Or(t.files.nameOf(file.Path), name))
 	}
 	return nil

@@ -147,12 +147,9 @@ func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]stri
 			continue
 		}
 		for _, set := range expected {
-			cases = append(cases, PlannedRun{
-				Scenario: adapted, Variant: set.Name, Flags: t.Flags(),
-				Runner:     t.Stoppable(subject.Runner(set.Name, adapted.Controllers...)),
-				Isolated:   t.Stoppable(subject.Alone(set.Name, adapted.Controllers...)),
-				Definition: subject.Definition, Declared: subject.Declared,
-			})
+			c := PlannedRun{Scenario: adapted, Variant: set.Name, Flags: t.Flags(), Definition: subject.Definition, Declared: subject.Declared}
+			t.SetRunners(&c, subject)
+			cases = append(cases, c)
 		}
 	}
 	if err := errors.Join(errs...); err != nil {
@@ -165,6 +162,12 @@ func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]stri
 		return nil, fmt.Errorf("none of the scenarios is of a controller of type %q, or of a variant that --as names", run.TypeTree)
 	}
 	return cases, nil
+}
+
+// SetRunners makes a case, whose variant is a patch set, run in the processes of a subject.
+func (t *Trees) SetRunners(c *PlannedRun, subject *tree.Subject) {
+	c.Runner = t.Stoppable(subject.Runner(c.Variant, c.Scenario.Controllers...))
+	c.Isolated = t.Stoppable(subject.Alone(c.Variant, c.Scenario.Controllers...))
 }
 
 // adapt makes the source tree run the scenario's controllers. It also returns the patch sets for

@@ -23,6 +23,8 @@ type Selection struct {
 	DefaultVariant bool
 	// EverySet runs every patch set of a source tree, not only Variant.
 	EverySet bool
+	// WithPack adds all scenarios of the checkout's pack to the selected ones.
+	WithPack bool
 }
 
 // ControllerTypes returns the types of the built-in controllers.

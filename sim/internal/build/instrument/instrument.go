@@ -20,6 +20,19 @@ import (
 // recorded locations, and from is lockstep's import path. Line numbers do not change. Generated files
 // and files that do not parse are returned unchanged.
 func Traced(text []byte, path, from string) []byte {
+	return TracedWith(text, path, from, Insertions{})
+}
+
+// Insertions are further statements for a file.
+type Insertions struct {
+	// Statements holds code without line breaks, by its offset in the file.
+	Statements map[int]string
+	// Import is the path of the package that the statements use.
+	Import string
+}
+
+// TracedWith is Traced, and also inserts some statements.
+func TracedWith(text []byte, path, from string, more Insertions) []byte {
 	t := &instrumenter{files: token.NewFileSet(), path: path, added: map[token.Pos]string{}}
 	file, err := parser.ParseFile(t.files, path, text, parser.SkipObjectResolution|parser.ParseComments)
 	if err != nil || ast.IsGenerated(file) {
@@ -35,6 +48,12 @@ func Traced(text []byte, path, from string) []byte {
 		return text
 	}
 	t.added[file.Name.End()] = "; import vmreplay_traced " + strconv.Quote(from)
+	if len(more.Statements) > 0 {
+		t.added[file.Name.End()] += "; import " + strconv.Quote(more.Import)
+	}
+	for offset, statement := range more.Statements {
+		t.added[file.FileStart+token.Pos(offset)] += statement
+	}
 	var out []byte
 	written := 0
 	for _, at := range slices.Sorted(maps.Keys(t.added)) {

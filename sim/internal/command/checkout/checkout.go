@@ -60,6 +60,11 @@ func open(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args 
 	if err != nil {
 		return nil, err
 	}
+	if s.WithPack {
+		if err := checkWithPack(s, args); err != nil {
+			return nil, err
+		}
+	}
 	c, err := openPack(ctx, o, s, args)
 	if err != nil {
 		return nil, err
@@ -91,7 +96,11 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 			return nil, nearest.Unknown("unknown scenario", arg, names)
 		}
 	}
-	usesPack := len(args) == 0 || slices.ContainsFunc(args, ofPack)
+	wantsAll := len(args) == 0 || s.WithPack
+	if wantsAll {
+		args = slices.DeleteFunc(slices.Clone(args), ofPack)
+	}
+	usesPack := wantsAll || slices.ContainsFunc(args, ofPack)
 	if !usesPack && !slices.ContainsFunc(args, needsTree) {
 		return c, checkModels(ctx, o, s, args)
 	}
@@ -101,7 +110,7 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 		return nil, err
 	}
 	o.Dir, o.Keep = dir, folder
-	if err := export(ctx, o, known, args, withVerdicts); err != nil {
+	if err := export(ctx, o, known, args, wantsAll, withVerdicts); err != nil {
 		c.Close()
 		return nil, err
 	}
@@ -118,8 +127,8 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 		}
 		c.Paths = append(c.Paths, arg)
 	}
-	if len(args) == 0 {
-		c.Paths = []string{workspace.ScenariosIn(folder)}
+	if wantsAll {
+		c.Paths = slices.Insert(c.Paths, 0, workspace.ScenariosIn(folder))
 		if len(s.CRDs) == 0 && len(scenario.ScenariosOf(&project.File{}, dir)) > 0 {
 			s.CRDs = []string{filepath.Join(folder, history.CRDFile)}
 		}
@@ -184,14 +193,13 @@ func prefixOf(dir string) string {
 }
 
 // export discovers the program, and saves the pack's scenarios with their CRDs and trees in the folder o.Keep.
-// If there are args, it leaves out the scenarios that they do not name, because saving all takes longer than a run.
-func export(ctx context.Context, o *pipeline.Options, known *operator.Profile, args []string, withVerdicts bool) error {
+// Unless wantsAll is set, it leaves out the scenarios that args do not name, because saving all takes longer than a run.
+func export(ctx context.Context, o *pipeline.Options, known *operator.Profile, args []string, wantsAll, withVerdicts bool) error {
 	p, err := pipeline.Open(ctx, o, pipeline.Role{})
 	if err != nil {
 		return err
 	}
 	defer p.Close()
-	wantsAll := len(args) == 0
 	for i, sc := range known.Scenarios() {
 		// The first scenario brings the CRDs and trees, which the user's own files need too.
 		if i > 0 && !wantsAll && !slices.ContainsFunc(args, func(arg string) bool { return mayName(arg, sc.Name) }) {

@@ -24,6 +24,8 @@ type Gate struct {
 	// Unrated is the folder of the scenarios that have no expected verdicts, or "". In those, a patch set may fail the checks
 	// that the tree fails without patches.
 	Unrated string
+	// NoReuse runs a scenario with every patch set, even if it reaches no code in which the sets differ.
+	NoReuse bool
 }
 
 // A GateResult says which patch fixes which scenario.
@@ -31,6 +33,8 @@ type GateResult struct {
 	Ownership *tree.Ownership
 	Runs      []page.Run
 	Record    *verdict.Record
+	// Reused is how many of Runs have been taken from another patch set.
+	Reused int
 }
 
 // Gate runs the scenarios under each patch set.
@@ -40,7 +44,16 @@ func (r *PlanRunner) Gate(g *Gate) (*GateResult, error) {
 		return nil, err
 	}
 	defer p.Close()
-	return g.judge(p, sets, r.Run(p.Cases))
+	if len(sets) > 0 { // a variant also changes the models that run beside the tree
+		return g.judge(p, sets, r.Run(p.Cases))
+	}
+	runs, reused := r.runPatchSets(g, p)
+	result, err := g.judge(p, nil, runs)
+	if err != nil {
+		return nil, err
+	}
+	result.Reused = reused
+	return result, nil
 }
 
 // judge compares the runs of a plan with what the gate expects. sets is as PlanGate returns it.

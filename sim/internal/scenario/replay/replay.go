@@ -3,6 +3,7 @@ package replay
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -43,25 +44,45 @@ func (r *PlanRunner) Run(cases []scenario.PlannedRun) []page.Run {
 }
 
 // RunUntil is like Run, but leaves out the cases that have not ended when ctx does.
-func (r *PlanRunner) RunUntil(ctx context.Context, cases []scenario.PlannedRun) (finished []page.Run) {
+func (r *PlanRunner) RunUntil(ctx context.Context, cases []scenario.PlannedRun) []page.Run {
+	return r.runGroups(slices.Collect(slices.Chunk(cases, 1)), func(group []scenario.PlannedRun, deliver func(int, *nearby.ScenarioReplay)) {
+		if c := &group[0]; ctx.Err() == nil {
+			deliver(0, r.evaluate(ctx, c, r.Reports.Options(c.Options(r.Seed))))
+		}
+	})
+}
+
+// A groupPlayer runs some cases, and delivers each result with the index of its case. A case that has not ended has the result nil.
+type groupPlayer func(group []scenario.PlannedRun, deliver func(int, *nearby.ScenarioReplay))
+
+// runGroups plays groups of cases in parallel, and returns their results in the order of the cases.
+func (r *PlanRunner) runGroups(groups [][]scenario.PlannedRun, play groupPlayer) (finished []page.Run) {
+	total := 0
+	var starts []int
+	for _, group := range groups {
+		starts = append(starts, total)
+		total += len(group)
+	}
 	step, done := func() {}, func() {}
 	if r.Progress != nil {
-		step, done = r.Progress(len(cases))
+		step, done = r.Progress(total)
 	}
 	defer done()
-	runs, reviews := make([]*page.Run, len(cases)), make([]vacuity.Review, len(cases))
+	runs := make([]*page.Run, total)
+	reviews := make([]vacuity.Review, total)
 	var next atomic.Int64
 	var workers sync.WaitGroup
-	for range min(max(r.Jobs, 1), len(cases)) {
+	for range min(max(r.Jobs, 1), len(groups)) {
 		workers.Go(func() {
-			for i := next.Add(1) - 1; i < int64(len(cases)) && ctx.Err() == nil; i = next.Add(1) - 1 {
-				c := &cases[i]
-				if result := r.evaluate(ctx, c, r.Reports.Options(c.Options(r.Seed))); result != nil {
-					runs[i] = new(r.report(c, *result))
-					reviews[i] = Review(*result)
-					reviews[i].AddInputs(r.Inputs, result.Run)
-				}
-				step()
+			for g := next.Add(1) - 1; g < int64(len(groups)); g = next.Add(1) - 1 {
+				play(groups[g], func(inGroup int, result *nearby.ScenarioReplay) {
+					if i := starts[g] + inGroup; result != nil {
+						runs[i] = new(r.report(&groups[g][inGroup], *result))
+						reviews[i] = Review(*result)
+						reviews[i].AddInputs(r.Inputs, result.Run)
+					}
+					step()
+				})
 			}
 		})
 	}

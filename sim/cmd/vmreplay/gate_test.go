@@ -1,0 +1,35 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+const impossibleScenario = `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: own-red}
+controllers: [{name: operator, type: tree}]
+until: 10s
+expect: [{name: impossible, eventually: 'port("vm.default").externalIDs.pod == "nobody"', within: 2s}]
+`
+
+func TestGateExcusesOnlyTheScenariosOfThePack(t *testing.T) {
+	r := newSwitchesRepository(t)
+	r.applyPatch("01-retry-unknown-node.diff")
+	r.write("own-red.yaml", impossibleScenario)
+	gate := []string{"gate", "--tree", r.dir, "--patches", filepath.Join(switchesPatches, "02-*.diff"), "--scenarios", "target-pod-not-created"}
+	expect(t, gate, exitOK)
+	out := expect(t, append(gate, "--scenarios", r.path("own-red.yaml")), exitFailed)
+	if !strings.Contains(out, "verdict: own-red, patch set only-retry-missing-pod: expected green") || strings.Contains(out, "the gate accepts") {
+		t.Errorf("want the user's scenario to fail the gate, got\n%s", out)
+	}
+}
+
+func TestGateWithPackRejectsBadInput(t *testing.T) {
+	r := newSwitchesRepository(t)
+	r.write("same-node.yaml", strings.Replace(impossibleScenario, "own-red", "same-node", 1))
+	expect(t, []string{"gate", "--pack", "--tree", r.dir, "--scenarios", r.path("same-node.yaml")}, exitBadInput, "rename your scenario")
+	expect(t, []string{"gate", "--pack", "--tree", t.TempDir()}, exitBadInput, "--pack: expected a checkout")
+	expect(t, []string{"gate", "--pack", "--tree", r.dir}, exitBadInput, "--patches: expected the patches")
+}
