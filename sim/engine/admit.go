@@ -86,7 +86,9 @@ func (e *Engine) forget(id uint64) {
 		return
 	}
 	delete(e.waiting, id)
-	e.drop(w.item)
+	if w.item != nil { // a call that awaits an outage has no decision yet
+		e.drop(w.item)
+	}
 	if w.feed != nil {
 		e.close(w.feed)
 	}
@@ -94,7 +96,15 @@ func (e *Engine) forget(id uint64) {
 
 // StartProcess starts a process in the synctest bubble.
 func (e *Engine) StartProcess(name string) {
-	e.out = append(e.out, lockstep.Action{Kind: lockstep.Start, Process: name})
+	e.out = append(e.out, e.startAction(name))
+}
+
+func (e *Engine) startAction(process string) lockstep.Action {
+	a := lockstep.Action{Kind: lockstep.Start, Process: process}
+	if e.cfg.StartArgs != nil {
+		a.Args = e.cfg.StartArgs(process)
+	}
+	return a
 }
 
 // StopProcess kills a process, and drops its pending requests and watches.

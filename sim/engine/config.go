@@ -28,6 +28,14 @@ type Config struct {
 	Callee func(*Request) string
 	// RestartCallee makes the containers of that pod exit, and reports whether it did. It may be nil.
 	RestartCallee func(*Request) bool
+	// SystemsAt returns the names of the external systems that may answer such a request. It may be nil.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	SystemsAt func(*Request) []string
+	// StartArgs returns the arguments with which a process would start now. It may be nil.
+	//
+	// Deprecated: Only vmreplay itself is meant to use this name.
+	StartArgs func(process string) []string
 	// Local reports whether the client answers a call from its own cache. Such a call takes no
 	// virtual time. It may be nil.
 	Local func(system, op string) bool

@@ -26,9 +26,10 @@ type Engine struct {
 	clocks   map[string]skew          // the processes whose clock is skewed
 	replicas staleReplicas
 
-	throttled map[string]time.Duration // until when requests get 429, by Point.Name
-	outage    outage
-	latest    uint64 // the highest resourceVersion of any object written so far
+	throttled     map[string]time.Duration // until when requests get 429, by Point.Name
+	outage        outage
+	systemOutages systemOutages
+	latest        uint64 // the highest resourceVersion of any object written so far
 
 	out     []lockstep.Action
 	waiting map[uint64]*waiter // pending requests and calls, by request ID

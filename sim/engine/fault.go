@@ -91,6 +91,9 @@ func (e *Engine) carryOut(it *item) Outcome {
 			return r.expire()
 		}
 	}
+	if caller := e.callerInOutage(it); caller != nil {
+		return caller.refuseInOutage()
+	}
 	f := e.faultAt(it.point)
 	if f == nil || f.Effect == nil || f.begun {
 		return it.work.run()

@@ -24,7 +24,7 @@ func (e *Engine) Foresee(idle func(process string) bool) (lockstep.Action, bool)
 		case it.foreseen:
 		case idle(it.point.Process):
 			it.foreseen = true
-			return it.foresee(), true
+			return e.foresee(it), true
 		case it.point.Verb == VerbStart: // child processes must join the run in the order of their start decisions
 			return lockstep.Action{}, false
 		}
@@ -48,7 +48,7 @@ func (e *Engine) isForeseeable(it *item) bool {
 }
 
 // foresee computes, ahead of time, the action that the decision will send to its process.
-func (it *item) foresee() lockstep.Action {
+func (e *Engine) foresee(it *item) lockstep.Action {
 	switch w := it.work.(type) {
 	case *feed:
 		frame := w.queue[0].event.Frame()
@@ -58,5 +58,5 @@ func (it *item) foresee() lockstep.Action {
 		w.foreseen = w.engine.cfg.Server.Serve(w.req)
 		return w.action(w.foreseen)
 	}
-	return lockstep.Action{Kind: lockstep.Start, Process: it.point.Process}
+	return e.startAction(it.point.Process)
 }

@@ -11,7 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// VerbDisconnect is the verb of the step in which an outage closes one watch.
+// VerbDisconnect is the verb of the step in which an outage closes one watch, or the connections of one process to an
+// external system.
 const VerbDisconnect = "disconnect"
 
 // An outage is the state of the API server's latest downtime.

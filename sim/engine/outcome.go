@@ -15,6 +15,7 @@ const (
 	OutcomeKilled      = "killed"
 	OutcomeWatchBroken = "watch broken"
 	OutcomeAPIDown     = "API server down"
+	outcomeSystemDown  = "system down"
 )
 
 // An OutcomeClass is the category of a step's outcome.
@@ -62,7 +63,7 @@ func (s *Step) Class() OutcomeClass {
 	switch s.Outcome {
 	case OutcomeOK, OutcomeDelivered:
 		return ClassOK
-	case OutcomeReset, OutcomeAPIDown:
+	case OutcomeReset, OutcomeAPIDown, outcomeSystemDown:
 		return ClassReset
 	case lockstep.Refused:
 		return ClassRefused

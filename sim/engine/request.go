@@ -173,6 +173,10 @@ type call struct {
 }
 
 func (e *Engine) admitCall(a *lockstep.Arrival) {
+	if a.Op == OpAwaitOutage {
+		e.awaitOutage(a)
+		return
+	}
 	p := Point{Process: a.Process, Verb: VerbCall, Kind: a.System, Detail: a.Op}
 	if len(a.Args) > 0 {
 		p.Object = a.Args[0]

@@ -85,7 +85,7 @@ func (c *coordinator) route(a *Action) (*peer, error) {
 			if role.Lease != "" {
 				a.Args = append(slices.Clip(a.Args), leaseArg+role.Lease)
 			}
-			err = c.assignPeer(a.Process, role)
+			err = c.assignPeer(a.Process, role, modeAmong(a.Args))
 		}
 		return c.peerOf[a.Process], err
 	}
@@ -96,7 +96,7 @@ func (c *coordinator) route(a *Action) (*peer, error) {
 
 // assignPeer gives a process the peer that hosts the programs of a role's Remote, or the one in this process
 // if it has none. It starts the peer on first use. With Remote.Once, every process gets a new peer.
-func (c *coordinator) assignPeer(process string, role Role) error {
+func (c *coordinator) assignPeer(process string, role Role, mode string) error {
 	r := role.Remote
 	if s := c.existingPeer(r); s != nil {
 		c.peerOf[process] = s
@@ -107,7 +107,7 @@ func (c *coordinator) assignPeer(process string, role Role) error {
 		s.link = c.startLocalBubble()
 	} else {
 		var err error
-		if s.child, err = c.take(r, launchOf(role, &c.options)); err != nil {
+		if s.child, err = c.take(r, launchOf(role, mode, &c.options)); err != nil {
 			return fmt.Errorf("the controller's process did not start: %w", err)
 		}
 		s.link, s.priorLeaks = s.child.wire, s.child.leaks

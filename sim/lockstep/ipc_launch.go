@@ -6,13 +6,15 @@ import "strconv"
 // programs read them once. A child serves only runs with its own launch.
 type launch struct {
 	streamedLists bool
-	replica       int // Role.Replica, if the child runs a main function
+	replica       int    // Role.Replica, if the child runs a main function
+	mode          string // a Mode.Variable that replaces the one of Remote.Command, or ""
 }
 
-func launchOf(role Role, o *Options) launch {
+func launchOf(role Role, mode string, o *Options) launch {
 	as := launch{streamedLists: o.StreamedLists && role.Remote.Seeded}
 	if role.Remote.Once {
 		as.replica = role.Replica
+		as.mode = mode
 	}
 	return as
 }

@@ -82,6 +82,9 @@ func (r *Remote) start(as launch) (*child, error) {
 	r.mu.Lock()
 	cmd := r.Command()
 	cmd.Env = append(cmd.Environ(), r.env[as]...)
+	if as.mode != "" {
+		cmd.Env = append(cmd.Env, as.mode)
+	}
 	r.mu.Unlock()
 	c, err := startChild(cmd, r.Once, as, r.Output)
 	if err != nil {

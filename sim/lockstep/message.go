@@ -103,7 +103,7 @@ type Action struct {
 	Error   string   // Refused, or any other error text
 	Process string   // the process that a Start or Stop applies to
 	Program string   // for Start: the program to run; defaults to the process name
-	Args    []string // for Start: the program's arguments
+	Args    []string // for Start: the program's arguments; a Mode.Variable among them sets the mode of a main function
 }
 
 // A Turn is what the engine returns each time that all goroutines are blocked: the actions to carry

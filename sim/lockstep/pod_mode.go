@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 )
 
 // envMode holds the Mode of a child's main function, as JSON.
@@ -20,6 +21,16 @@ type Mode struct {
 func (m *Mode) Variable() string {
 	text, _ := json.Marshal(m) // cannot fail: m holds only strings
 	return envMode + "=" + string(text)
+}
+
+// modeAmong returns the Mode.Variable among the arguments of a Start action, or "".
+func modeAmong(args []string) string {
+	for _, arg := range args {
+		if strings.HasPrefix(arg, envMode+"=") {
+			return arg
+		}
+	}
+	return ""
 }
 
 // inMode returns the pod with the mode that text encodes, or p if text is empty.

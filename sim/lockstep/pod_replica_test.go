@@ -46,7 +46,7 @@ func TestLaunchEnv(t *testing.T) {
 		"replica of a main":   {Role{Remote: &Remote{Seeded: true, Once: true}, Replica: 2}, true, []string{envReplica + "=2"}},
 		"replicas in a child": {Role{Remote: &Remote{Seeded: true}, Replica: 2}, true, nil},
 	} {
-		if diff := cmp.Diff(test.want, launchOf(test.role, &Options{StreamedLists: test.streamed}).env()); diff != "" {
+		if diff := cmp.Diff(test.want, launchOf(test.role, "", &Options{StreamedLists: test.streamed}).env()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}

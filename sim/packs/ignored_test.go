@@ -85,7 +85,7 @@ func TestDataVolumeIsReported(t *testing.T) {
 func TestRowThatMissesTheDatabaseIsReported(t *testing.T) {
 	const row = "leftover-rows.yaml:8: AddressSet wall.default.ingress.allow.IPv4.0: "
 	s := loadFile(t, "testdata/ignored/leftover-rows.yaml")
-	wantWarnings(t, ignoredIn(t, s, connects), row+"the OVN database does not implement rows of the kind AddressSet")
+	wantWarnings(t, ignoredIn(t, s, connects))
 	wantWarnings(t, ignoredIn(t, s, waits), row+"the fake OVN database does not implement externalIDs")
 }
 

@@ -26,10 +26,10 @@ const walls = `{"name": "OVN_Northbound", "tables": {
 		"metadata": {"type": {"key": {"type": "integer"}}},
 		"rate_limits": {"type": {"key": "string", "value": "integer", "min": 0, "max": "unlimited"}}}}}}`
 
-// objectsAfter returns the fields of all objects, by kind and name, after transactions on the schema walls.
-func objectsAfter(t *testing.T, transactions ...[]string) map[string]any {
+// serverWithTables returns an API server with the kinds of a database schema.
+func serverWithTables(t *testing.T, schema string) (*apiserver.Server, []apiserver.Resource) {
 	t.Helper()
-	crds, err := ovsdbstore.Definitions([]byte(walls))
+	crds, err := ovsdbstore.Definitions([]byte(schema))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,13 @@ func objectsAfter(t *testing.T, transactions ...[]string) map[string]any {
 		}
 		kinds = append(kinds, defined...)
 	}
-	api := apiserver.New(apiserver.Options{Clock: clustertest.New(t, nil).Engine, Cluster: true, Resources: append(apiserver.Builtin(), kinds...)})
+	return apiserver.New(apiserver.Options{Clock: clustertest.New(t, nil).Engine, Cluster: true, Resources: append(apiserver.Builtin(), kinds...)}), kinds
+}
+
+// objectsAfter returns the fields of all objects, by kind and name, after transactions on the schema walls.
+func objectsAfter(t *testing.T, transactions ...[]string) map[string]any {
+	t.Helper()
+	api, kinds := serverWithTables(t, walls)
 	store := ovsdbstore.New(api)
 	for _, rows := range transactions {
 		if _, err := store.Call("transact", []string{"", "", "[" + strings.Join(rows, ",") + "]"}); err != nil {

@@ -5,7 +5,7 @@
 // A Search starts with the run without faults. Next come batches of faults of
 // one type, such as delaying every event of one watch or failing every first write, which show
 // quickly whether any of them matters. It then goes from small schedules to large ones: each single
-// fault, writes that keep failing, pairs of faults, PCT schedules and random schedules. The
+// fault, writes that keep failing, outages of external systems, pairs of faults, PCT schedules and random schedules. The
 // coverage of the single faults selects the first pairs: see Lead.
 //
 // Some single faults would only repeat what another does: the delay of an event that nothing reads in the

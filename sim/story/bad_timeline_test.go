@@ -8,7 +8,7 @@ func TestBadTimeline(t *testing.T) {
 			name: "empty event",
 			text: `timeline: [{}]`,
 			want: `
-story.yaml:1:12: the event does not specify what happens: expected apply, bind, cordon, crash, delete, drain, evict, failPod, joinNode, loseNode, mark, patch, recoverNode, restart or uncordon
+story.yaml:1:12: the event does not specify what happens: expected apply, bind, cordon, crash, delete, drain, evict, failPod, joinNode, loseNode, mark, patch, recoverNode, restart, systemOutage or uncordon
 story.yaml:1:12: the event does not specify when it happens: expected at, when or once`,
 		},
 		{
@@ -21,7 +21,7 @@ timeline:
   restart: ctl`,
 			want: `
 story.yaml:3:3: "when" cannot be combined with "at": use only one of at, when or once to specify when it happens
-story.yaml:5:3: "restart" cannot be combined with "crash": use only one of apply, bind, cordon, crash, delete, drain, evict, failPod, joinNode, loseNode, mark, patch, recoverNode, restart or uncordon to specify what happens`,
+story.yaml:5:3: "restart" cannot be combined with "crash": use only one of apply, bind, cordon, crash, delete, drain, evict, failPod, joinNode, loseNode, mark, patch, recoverNode, restart, systemOutage or uncordon to specify what happens`,
 		},
 		{
 			name: "event beyond the end",

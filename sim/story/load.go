@@ -126,6 +126,7 @@ func (d *document) scenario(s *Scenario) syntax.Mapping {
 		if _, ok := f.At("controllers"); !ok {
 			d.Variants = []string{Alone}
 		}
+		d.Later(func() { d.checkRestarts(s) })
 		d.Later(func() { d.checkControl(s, control) })
 	})}}
 }

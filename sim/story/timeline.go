@@ -1,6 +1,7 @@
 package story
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -79,6 +80,29 @@ func (d *document) eventName(name syntax.Name) {
 		d.Errorf(name.Pos, "an event name must start with a letter, or it would be read as a duration: found %q", name.Text)
 	}
 	d.Declare(&d.Events, name)
+}
+
+// checkRestarts reports each restart that gives arguments or variables to a model or a fake.
+func (d *document) checkRestarts(s *Scenario) {
+	var fromTrees []string
+	for _, c := range s.Controllers {
+		if c.Type == TypeTree {
+			fromTrees = append(fromTrees, c.Name)
+		}
+	}
+	valid := "the scenario has none"
+	if len(fromTrees) > 0 {
+		valid = syntax.Either(fromTrees)
+	}
+	for _, e := range s.Timeline {
+		restart, is := e.Do.(*event.Restart)
+		if !is || !restart.Reconfigures() || slices.Contains(fromTrees, restart.Process) {
+			continue
+		}
+		if d.Controllers.Has(restart.Process) || d.StandIns.Has(restart.Process) { // an unknown process has its own error
+			d.Errorf(e.Pos, "args and env: expected a controller from a source tree (%s), found %s, which is built in and takes neither", valid, restart.Process)
+		}
+	}
 }
 
 // checkOnceCycles reports each cycle of events that wait for each other, once per cycle.

@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
 // remoteOf returns the child processes that run a controller with a patch set. A controller with
@@ -31,10 +32,19 @@ func (s *Subject) remoteOf(c story.Controller, set string) *lockstep.Remote {
 	return s.remotes[key]
 }
 
-// checkMode fails if a controller has arguments or variables that its program cannot receive.
-func (s *Subject) checkMode(c story.Controller) error {
-	if c.Mode != nil && !s.binding.RunsMain {
-		return fmt.Errorf("%s: args and env: expected a tree that runs a main function, found the binding %s: configure the controller there", c.Pos, s.binding.Path)
+// checkMode fails if a controller gets arguments or variables that its program cannot receive.
+func (s *Subject) checkMode(c story.Controller, timeline []story.Event) error {
+	const refusal = "%s: args and env: expected a tree that runs a main function, found the binding %s: configure the controller there"
+	if s.binding.RunsMain {
+		return nil
+	}
+	if c.Mode != nil {
+		return fmt.Errorf(refusal, c.Pos, s.binding.Path)
+	}
+	for _, e := range timeline {
+		if restart, is := e.Do.(*event.Restart); is && restart.Process == c.Name && restart.Reconfigures() {
+			return fmt.Errorf(refusal, e.Pos, s.binding.Path)
+		}
 	}
 	return nil
 }

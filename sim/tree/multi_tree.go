@@ -172,7 +172,7 @@ func (s *Subject) Serves(sc *story.Scenario) error {
 			continue
 		}
 		from, _ := s.treeOf(c, "")
-		errs = append(errs, from.serves(c), from.checkMode(c))
+		errs = append(errs, from.serves(c), from.checkMode(c, sc.Timeline))
 	}
 	return errors.Join(errs...)
 }

@@ -151,7 +151,13 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 	case *event.Crash:
 		h.interrupt(keep, e.Process)
 	case *event.Restart:
-		h.interrupt(keep, e.Process)
+		if e.Reconfigures() { // the reference run has to end with the same configuration
+			h.kept = append(h.kept, keep)
+		} else {
+			h.interrupt(keep, e.Process)
+		}
+	case *event.SystemOutage:
+		h.differs = true
 	case *event.Uncordon, *event.RecoverNode:
 		h.restoreNode(keep, ref, step)
 	default:

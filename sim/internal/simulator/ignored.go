@@ -18,11 +18,15 @@ func IgnoredInputs(r *run.Result, isAuthored bool) vacuity.Ignored {
 // statements returns what the components of a run implement. The systems that the controllers have called come first,
 // because a warning names the first component that ignores an input.
 func (s *compiled) statements(called []string) (all []*implemented.SupportStatement) {
+	served := map[string]bool{} // the groups of the called systems, whose rows are no concern of another system
 	for _, name := range called {
-		all = append(all, implemented.OfSystem(name))
+		if statement := implemented.OfSystem(name); statement != nil {
+			all = append(all, statement)
+			served[statement.Group] = statement.Group != ""
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.sim.systems)) {
-		if statement := implemented.OfSystem(name); statement != nil && !statement.IfCalled && !slices.Contains(called, name) {
+		if statement := implemented.OfSystem(name); statement != nil && !statement.IfCalled && !slices.Contains(called, name) && !served[statement.Group] {
 			all = append(all, statement)
 		}
 	}

@@ -50,7 +50,7 @@ func (s *pollSkipper) Arrived(arrivals []lockstep.Arrival) {
 	for i := range arrivals {
 		switch a := &arrivals[i]; a.Kind {
 		case lockstep.Request, lockstep.Call:
-			if l := s.loopOf(a.Process); l != nil {
+			if l := s.loopOf(a.Process); l != nil && a.Op != engine.OpAwaitOutage { // that call has no timeout
 				s.pending[a.ID] = l
 			}
 		case lockstep.Cancel:

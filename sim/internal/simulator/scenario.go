@@ -49,6 +49,12 @@ func (m *simulator) Compile(s *story.Scenario) (*run.Story, error) {
 	if err := dryRunObjects(s, m.resources); err != nil {
 		return nil, err
 	}
+	if err := m.checkOutages(s); err != nil {
+		return nil, err
+	}
+	if err := m.checkGivenRows(s); err != nil {
+		return nil, err
+	}
 	story := &compiled{sim: m, spec: spec, whens: map[int]*expr.Program{}, fakes: m.fakes, activeFakes: s.Given.StandIns}
 	story.Story = run.NewStory(s, m.public, story)
 	story.addReal()

@@ -24,7 +24,8 @@ type applications struct {
 	world       *SimulatedCluster
 	all         []*application
 	journal     lockstep.HandlerJournal
-	connections map[string]*instance // the connections that Go handlers serve
+	connections map[string]*instance     // the connections that Go handlers serve
+	lastUsed    map[string]time.Duration // when each of those connections was last served
 }
 
 // An application is one entry of given.applications during a run.
@@ -47,7 +48,7 @@ type instance struct {
 }
 
 func newApplications(w *SimulatedCluster) *applications {
-	a := &applications{world: w, connections: map[string]*instance{}}
+	a := &applications{world: w, connections: map[string]*instance{}, lastUsed: map[string]time.Duration{}}
 	for i := range w.Story.Given.Applications {
 		a.all = append(a.all, &application{Application: &w.Story.Given.Applications[i], instances: map[string]*instance{}})
 	}
@@ -208,6 +209,7 @@ func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine
 		return nil, nil
 	case answer.Stream:
 		a.connections[call.Connection] = in
+		a.lastUsed[call.Connection] = a.world.Engine.Elapsed()
 		answer.Header = map[string]string{lockstep.StreamID: call.Connection}
 		if answer.Closed {
 			answer.Header[lockstep.StreamClosed] = "true"
@@ -230,4 +232,9 @@ func (a *applications) advice() (all []run.Advice) {
 func selectsPods(g *story.Given) bool {
 	return slices.ContainsFunc(g.Applications, func(a story.Application) bool { return a.Match != "" }) ||
 		slices.ContainsFunc(g.Systems, func(s story.System) bool { return s.Match != "" })
+}
+
+// isDisconnected reports whether a request is on a connection that an outage of the application has closed.
+func (a *applications) isDisconnected(application string, r *engine.Request) bool {
+	return r.Method == lockstep.MethodTCP && a.world.Engine.WasDownSince(application, a.lastUsed[queryOf(r).Get(lockstep.StreamID)])
 }

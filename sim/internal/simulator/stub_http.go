@@ -84,7 +84,7 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 // the request's address.
 func (s *systemStubs) stubbed(r *engine.Request, to *destination) (answer *engine.Response, known bool) {
 	at := r.Asked()
-	if app, in := s.world.applications.find(r, to); in != nil {
+	if app, in := s.world.applications.find(r, to); in != nil && !s.world.applications.isDisconnected(app.Name, r) {
 		answer, known = s.world.applications.serve(in, callOf(r), at), true
 	} else if app != nil {
 		return &engine.Response{Refused: true}, true

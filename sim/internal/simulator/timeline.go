@@ -167,7 +167,7 @@ func (s *timeline) problems() (timeline []problem, informers []string) {
 	if len(s.rejected) > 0 { // the rest of the scenario is about an object that does not exist in that form
 		return nil, nil
 	}
-	timeline = slices.Clone(s.failures)
+	timeline = slices.Concat(s.failures, s.world.unnoticedOutages())
 	for _, text := range slices.Concat(s.world.unusedPodRules(), s.world.laterKindProblems()) {
 		timeline = append(timeline, problem{s.world.Story.Pos, text})
 	}

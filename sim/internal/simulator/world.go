@@ -41,6 +41,8 @@ type SimulatedCluster struct {
 	post         lockstep.Post // calls a process's HTTP server; nil outside a lockstep run
 	missingStubs []run.Advice  // commands and logs that no stub answered
 	stubUse      run.StubUse
+	called       calledSystems
+	modes        map[string]lockstep.Mode // the modes that restarts have set, by process
 	ending       ending
 	skipper      *pollSkipper // nil unless polls are skipped
 }
@@ -72,7 +74,7 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 		Seed: o.Seed, Start: start, End: w.ending.at, Server: w.API,
 		Call: w.call, Systems: w.serveExternal, Local: w.local, Observe: w.observe,
 		Schedule: o.schedule(story, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
-		Callee: w.callee, RestartCallee: w.restartCallee,
+		Callee: w.callee, RestartCallee: w.restartCallee, SystemsAt: w.systemsAt, StartArgs: w.startArgs,
 		PureReads: w.pureReads, Exchanges: o.Exchanges, Latency: o.latency(story), Limits: o.Limits,
 	})
 	clock.engine = w.Engine
@@ -94,6 +96,7 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 	}
 	w.monitor = story.spec.Monitor(variant, w)
 	w.timeline = newTimeline(w)
+	w.called = newCalledSystems(story.Timeline)
 	for _, c := range story.Controllers {
 		w.startAfter(c.Name, 0)
 	}
@@ -104,6 +107,7 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 
 // Quiesced implements lockstep.Engine.
 func (w *SimulatedCluster) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+	w.noteCalls(arrivals)
 	turn := w.Engine.Quiesced(now, w.excusePanics(now, arrivals))
 	if w.functions.failure != "" {
 		return lockstep.Turn{Done: true}

@@ -57,7 +57,7 @@ func TestActions(t *testing.T) {
 		{&Uncordon{"n"}, "uncordon Node n", "patch Node n map[spec:map[unschedulable:<nil>]]"},
 		{&Evict{Name: "d/a"}, "evict Pod d/a", "evict d/a"},
 		{&Crash{"web"}, "crash web", "crash web"},
-		{&Restart{"web"}, "restart web", "restart web"},
+		{&Restart{Process: "web"}, "restart web", "restart web"},
 		{&Mark{true}, "mark here", ""},
 	} {
 		t.Run(c.point, func(t *testing.T) {

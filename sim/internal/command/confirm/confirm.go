@@ -48,6 +48,9 @@ type untriableError struct{ error }
 // finding.
 func Finding(ctx context.Context, o *Options, p *scenario.Plan) (*Confirmation, error) {
 	c := &p.Cases[0]
+	if why := whyUnsupported(c.Scenario.Scenario); why != "" {
+		return untried(why), nil
+	}
 	simulated := simulator.Run(o.T, c.Scenario, c.Variant, c.Options(1))
 	if simulated.Status != run.Judged {
 		return untried("the simulated run is " + string(simulated.Status) + ": " + simulated.Detail), nil

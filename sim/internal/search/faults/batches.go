@@ -14,7 +14,7 @@ import (
 
 // batches returns schedules with many faults of one type, so that one run shows what each of them
 // would cause alone. It alternates between lagging watches and failing writes, and ends with
-// conflicts. The few schedules that lose a Lease or restart on stale state come first.
+// conflicts and outages of external systems. The few schedules that lose a Lease or restart on stale state come first.
 func (g generator) batches(in windows) (all []fault.Schedule) {
 	all = slices.Concat(g.lostLeases(in), g.rewinds(in))
 	late, failed := g.lateCaches(in), g.failedWrites(in)
@@ -26,7 +26,8 @@ func (g generator) batches(in windows) (all []fault.Schedule) {
 			all = append(all, failed[i])
 		}
 	}
-	return append(all, g.lastWrites(in, fault.ConcurrentWrite(true), "update")...)
+	outages, _ := g.systemOutages(in)
+	return slices.Concat(all, g.lastWrites(in, fault.ConcurrentWrite(true), "update"), outages)
 }
 
 // candidateSteps yields the steps of the processes under test in the windows, from the given index

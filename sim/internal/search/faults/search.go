@@ -289,7 +289,7 @@ func distinct(all []fault.Schedule) []fault.Schedule {
 }
 
 // deeper runs the search phases that follow the most promising single faults. Each gets up to half
-// of the remaining budget: pairs of faults, starting with writes that keep failing and pairs whose
+// of the remaining budget: pairs of faults, starting with writes that keep failing, outages, and pairs whose
 // first fault reached new coverage; the other single faults; and PCT, up to the expected number of
 // schedules for its depth. Random schedules use the rest.
 func (s *Search) deeper(singles, left int, next func(phase) error) error {
@@ -300,6 +300,8 @@ func (s *Search) deeper(singles, left int, next func(phase) error) error {
 		if s.o.Shared > 0 { // what a failure in the prefix leaves behind may show only after it
 			lasting = append(s.player.generator().failedWrites(windows{{Until: s.o.Shared}}), lasting...)
 		}
+		_, outages := s.player.generator().systemOutages(windows(s.o.Windows).from(s.o.Shared))
+		lasting = append(lasting, outages...)
 		lasting = lasting[:min(len(lasting), left/8)]
 		all := pairsOf(s.singles, s.player.reference.outcome.Order)
 		drawn = s.followed.first(left / 4)
@@ -313,7 +315,7 @@ func (s *Search) deeper(singles, left int, next func(phase) error) error {
 	pct := s.pct.within(left / 2)
 	anything := slices.Concat(slices.Collect(slices.Chunk(s.all, 1)), s.extra)
 	for _, p := range []phase{
-		{name: "writes that keep failing", count: &counts.Together, n: len(lasting), make: func(i int) fault.Schedule { return lasting[i] }},
+		{name: "lasting failures", count: &counts.Together, n: len(lasting), make: func(i int) fault.Schedule { return lasting[i] }},
 		{name: "pairs", count: &counts.Pairs, n: len(drawn), make: func(i int) fault.Schedule { return s.capDelays(drawn[i]) }},
 		{name: "other single faults", count: &counts.Singles, n: others, make: func(i int) fault.Schedule { return fault.Schedule{s.choices.faults[singles+i]} }},
 		{name: "PCT", count: &counts.PCT, n: pct, make: func(i int) fault.Schedule { return s.pct.schedule(seed, uint64(i)) }},

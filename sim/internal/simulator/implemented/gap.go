@@ -37,7 +37,7 @@ func (s *SupportStatement) Gaps(w *ObjectWrite) []FieldGap {
 	isRow := s.Group != "" && s.Group == w.Group
 	hasSubtree := slices.ContainsFunc(s.Subtrees, func(p Subtree) bool { return p.Kind == w.Kind })
 	switch {
-	case isRow && !hasSubtree:
+	case isRow && !hasSubtree && !s.AllRows:
 		return []FieldGap{{Field: w.Kind, What: "rows of the kind " + w.Kind + " from a scenario (it takes only " + s.kinds() + ")"}}
 	case isRow && s.ReadsOnce && !w.IsInitial:
 		return []FieldGap{{Field: w.Kind, What: "events that change the kind " + w.Kind + " (it takes only the rows under given)"}}

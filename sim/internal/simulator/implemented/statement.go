@@ -13,6 +13,17 @@ type SupportStatement struct {
 	ReadsOnce bool
 	// IfCalled restricts the statement to the runs in which a controller calls the database.
 	IfCalled bool
+	// AllRows is set for a database that takes every kind and field of its Group, and so needs no Subtree.
+	AllRows bool
+	// CheckRows returns why the database cannot start with some of a scenario's initial objects. It gets the CRDs and the
+	// objects of the Group. It may be nil.
+	CheckRows func(crds, objects []map[string]any) []RowProblem
+}
+
+// A RowProblem is a mistake in one of the objects that CheckRows has got.
+type RowProblem struct {
+	Object         int // the index of the object
+	Field, Message string
 }
 
 // A Subtree is a mapping in the objects of one kind on which a component acts. Whatever lies outside of all subtrees, such as a

@@ -9,6 +9,8 @@ import (
 // chassisAnnotation names the chassis of a node. Kube-OVN deletes a chassis that no node names.
 const chassisAnnotation = "ovn.kubernetes.io/chassis"
 
+const chassisTable = "Chassis"
+
 // registerChassis does for each node without a chassis what the node's agents do. It returns the new rows.
 //
 // The Store cannot call the server, so a node that joins is registered with the next transaction. One always follows,
@@ -18,11 +20,11 @@ func (s *Store) registerChassis() (added []Row, _ error) {
 		name := node.Ref().Name
 		earlier, known := s.chassis[name]
 		if !known {
-			earlier.address = fmt.Sprintf("198.19.%d.%d", len(s.chassis)/250, 1+len(s.chassis)%250)
+			earlier.address = s.nextTunnelAddress()
 		}
 		if _, exists := s.rows[earlier.uuid]; !exists {
 			encap := s.newRow(southboundName, "Encap", map[string]any{"chassis_name": name, "type": "geneve", "ip": earlier.address})
-			row := s.newRow(southboundName, "Chassis", map[string]any{"name": name, "hostname": name, "encaps": []string{"uuid", encap.UUID}})
+			row := s.newRow(southboundName, chassisTable, map[string]any{"name": name, "hostname": name, "encaps": []string{"uuid", encap.UUID}})
 			s.chassis[name], added = chassis{row.UUID, earlier.address}, append(added, encap, row)
 		}
 		if known && standin.String(node.Content(), "metadata", "annotations", chassisAnnotation) != "" {
@@ -35,6 +37,10 @@ func (s *Store) registerChassis() (added []Row, _ error) {
 		}
 	}
 	return added, s.commit(added)
+}
+
+func (s *Store) nextTunnelAddress() string {
+	return fmt.Sprintf("198.19.%d.%d", len(s.chassis)/250, 1+len(s.chassis)%250)
 }
 
 // A chassis is the latest registration of a node.

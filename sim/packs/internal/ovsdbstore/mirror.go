@@ -1,6 +1,7 @@
 package ovsdbstore
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"reflect"
@@ -21,6 +22,8 @@ type mirror struct {
 	tables  map[string]*table // by kind; nil for a table without a CRD
 	records map[reference]*record
 	written map[engine.Ref]map[string]any // the fields of each object, as last written
+	// given holds the scenario's names of its rows. A row without a name of its own keeps that one.
+	given map[reference]string
 }
 
 // barePorts takes the place of a missing CRD of ports, because the fake ovn-controllers always need the ports.
@@ -32,10 +35,7 @@ func (m *mirror) table(kind string) *table {
 		return t
 	}
 	if crd, err := m.api.Get(engine.Ref{Kind: crdKind, Name: crdName(kind)}); err == nil {
-		t = &table{
-			kind: kind, rows: standin.String(crd.Content(), "metadata", "annotations", rowsAnnotation),
-			fields: standin.Map(standin.Items(crd.Content(), "spec", "versions")[0], "schema", "openAPIV3Schema", "properties"),
-		}
+		t = tableOf(crd.Content())
 	} else if kind == northbound.Kind {
 		t = barePorts
 	}
@@ -44,16 +44,21 @@ func (m *mirror) table(kind string) *table {
 }
 
 // apply takes the rows that a transaction has changed. It changes nothing if a row is malformed.
-func (m *mirror) apply(changed []Row) (err error) {
+func (m *mirror) apply(changed []Row) error {
 	records := map[reference]*record{}
 	maps.Copy(records, m.records)
 	for _, row := range changed {
 		id, t := reference(row.UUID), m.table(kindOf(row.Database, row.Table))
 		if row.Deleted || t == nil {
 			delete(records, id)
-		} else if records[id], err = t.decode(row); err != nil {
+			continue
+		}
+		r, err := t.decode(row)
+		if err != nil {
 			return err
 		}
+		r.name = cmp.Or(r.name, m.given[id])
+		records[id] = r
 	}
 	m.records = records
 	return m.sync()

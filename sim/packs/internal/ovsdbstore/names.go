@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
@@ -23,14 +22,20 @@ const maxKey = 100
 
 var punctuation = regexp.MustCompile(`[^\w.:-]+`)
 
+// singleName is the name of the only row of a table such as NB_Global.
+const singleName = "global"
+
+// objectName returns the name of the object of a row that has a name of its own.
+func objectName(rowName string) string { return strings.ReplaceAll(rowName, "/", "_") }
+
 // identify sets the name or the key. An optional name, such as that of an ACL, is only a label that rows may share.
 func (r *record) identify(row Row) {
-	isMandatory := func(field string) bool { return standin.Field(r.fields, field, "default") != nil }
+	isMandatory := func(field string) bool { return r.defaultOf(field) != nil }
 	if r.rows == rowsSingle {
-		r.name = "global"
+		r.name = singleName
 	} else if isMandatory("name") || r.kind == northbound.Kind {
 		_ = json.Unmarshal(row.Columns["name"], &r.name) // a row without a name gets a key
-		r.name = strings.ReplaceAll(r.name, "/", "_")
+		r.name = objectName(r.name)
 	}
 	if r.name != "" {
 		return

@@ -17,7 +17,20 @@ type table struct {
 	kind   string
 	rows   string         // the value of rowsAnnotation
 	fields map[string]any // the OpenAPI schema of each field
+	layout string         // the value of layoutAnnotation
 }
+
+func tableOf(crd map[string]any) *table {
+	return &table{
+		kind:   standin.String(crd, "spec", "names", "kind"),
+		rows:   standin.String(crd, "metadata", "annotations", rowsAnnotation),
+		fields: standin.Map(standin.Items(crd, "spec", "versions")[0], "schema", "openAPIV3Schema", "properties"),
+		layout: standin.String(crd, "metadata", "annotations", layoutAnnotation),
+	}
+}
+
+// defaultOf returns the value of an empty column, or nil for an optional one.
+func (t *table) defaultOf(field string) any { return standin.Field(t.fields, field, "default") }
 
 // A reference is the UUID of another row.
 type reference string
@@ -35,7 +48,7 @@ type record struct {
 func (t *table) decode(row Row) (*record, error) {
 	r := &record{table: t, values: map[string]any{}}
 	for field := range t.fields {
-		if value := standin.Field(t.fields, field, "default"); value != nil {
+		if value := t.defaultOf(field); value != nil {
 			r.values[field] = value
 		}
 	}

@@ -46,12 +46,13 @@ func Definitions(text []byte) ([]map[string]any, error) {
 	}
 	var all []map[string]any
 	for _, name := range slices.Sorted(maps.Keys(database.Tables)) {
-		all = append(all, database.Tables[name].definition(kindOf(database.Name, name)))
+		all = append(all, database.Tables[name].definition(database.Name, name))
 	}
 	return all, nil
 }
 
-func (t tableSchema) definition(kind string) map[string]any {
+func (t tableSchema) definition(database, table string) map[string]any {
+	kind := kindOf(database, table)
 	properties := map[string]any{}
 	for name, column := range t.Columns {
 		properties[fieldOf(name)] = columnSchema(column.Type)
@@ -69,7 +70,7 @@ func (t tableSchema) definition(kind string) map[string]any {
 	}
 	return map[string]any{
 		"apiVersion": "apiextensions.k8s.io/v1", "kind": crdKind,
-		"metadata": map[string]any{"name": crdName(kind), "annotations": map[string]any{rowsAnnotation: rows}},
+		"metadata": map[string]any{"name": crdName(kind), "annotations": map[string]any{rowsAnnotation: rows, layoutAnnotation: t.layout(database, table).String()}},
 		"spec": map[string]any{"group": groupVersion.Group, "scope": "Cluster", "names": names, "versions": []any{map[string]any{
 			"name": groupVersion.Version, "served": true, "storage": true,
 			"schema": map[string]any{"openAPIV3Schema": map[string]any{"type": "object", "properties": properties}},

@@ -37,20 +37,20 @@ type Row struct {
 }
 
 // A Store is the disk of the OVSDB server that runs beside the real controller, for one run. It copies the rows to the
-// API server. Nothing is copied back.
+// API server. Only the objects with which a scenario starts are copied back.
 type Store struct {
 	api     standin.API
 	mirror  mirror
 	rows    map[string]Row     // by UUID
 	replies map[string][]Row   // by the ID of the transaction
 	chassis map[string]chassis // by node
-	issued  int                // the number of UUIDs that newRow has used
+	issued  int                // the number of UUIDs that newUUID has returned
 }
 
 // New returns an empty store.
 func New(api standin.API) *Store {
 	return &Store{
-		api: api, mirror: mirror{api: api, tables: map[string]*table{}},
+		api: api, mirror: mirror{api: api, tables: map[string]*table{}, given: map[reference]string{}},
 		rows: map[string]Row{}, replies: map[string][]Row{}, chassis: map[string]chassis{},
 	}
 }

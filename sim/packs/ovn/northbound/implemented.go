@@ -13,7 +13,8 @@ var _ = implemented.BySystem(System, implemented.SupportStatement{
 	Subtrees:  []implemented.Subtree{portRows, portGroups.rows(), addressSets.rows()},
 })
 
-var _ = implemented.ByFake(StandIn.Name, portRows)
+// Which columns of a port count depends on the database, so the fake states none.
+var _ = implemented.ByFake(StandIn.Name)
 
 func (t setTable) rows() implemented.Subtree {
 	return implemented.Subtree{Kind: t.kind, Fields: implemented.FieldSet{Honoured: []string{t.column}, Data: rowName}}

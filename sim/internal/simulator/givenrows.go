@@ -1,0 +1,45 @@
+package simulator
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// checkGivenRows reports the initial objects with which the database of a pack cannot start.
+func (m *simulator) checkGivenRows(s *story.Scenario) error {
+	var problems story.Errors
+	for _, name := range slices.Sorted(maps.Keys(m.systems)) {
+		if database := implemented.OfSystem(name); database != nil && database.CheckRows != nil {
+			problems = append(problems, m.checkRowsOf(database, s.Given.Objects)...)
+		}
+	}
+	return problems.OrNil()
+}
+
+func (m *simulator) checkRowsOf(database *implemented.SupportStatement, given []story.Object) (problems story.Errors) {
+	var rows []*story.Object
+	var crds, contents []map[string]any
+	for i := range given {
+		if o := &given[i]; strings.HasPrefix(jsonobj.String(o.Content, "apiVersion"), database.Group+"/") {
+			rows = append(rows, o)
+			contents = append(contents, o.Content)
+		}
+	}
+	if len(rows) == 0 {
+		return nil
+	}
+	for i := range m.resources {
+		if r := &m.resources[i]; r.Group == database.Group && r.Definition != nil {
+			crds = append(crds, r.Definition())
+		}
+	}
+	for _, p := range database.CheckRows(crds, contents) {
+		problems = append(problems, &story.Error{Pos: rows[p.Object].At(p.Field), Message: database.Component + " refuses this row: " + p.Message})
+	}
+	return problems
+}
