@@ -12,7 +12,7 @@ func (w *worker) assignedAddresses() ([]string, *ipam.AddressWait) {
 	if w.k.addressSource == nil || standin.Bool(w.pod.Content(), "spec", "hostNetwork") {
 		return nil, nil
 	}
-	return w.k.addressSource.AddressesOf(w.pod)
+	return w.k.addressSource.AddressesOf(w.pod.Revision)
 }
 
 // addNetwork starts CNI ADD, which waits first for the pod's addresses and then for its ports.

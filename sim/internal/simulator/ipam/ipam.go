@@ -5,7 +5,7 @@ package ipam
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // An AddressSource is the part of CNI ADD that finds a pod's addresses.
@@ -14,7 +14,7 @@ type AddressSource interface {
 	// returns neither, the kubelet chooses an address.
 	//
 	// The kubelet asks when CNI ADD starts and when the pod changes, and never for a pod with hostNetwork.
-	AddressesOf(pod *standin.Pod) ([]string, *AddressWait)
+	AddressesOf(pod engine.Revision) ([]string, *AddressWait)
 }
 
 // An AddressWait says how CNI ADD waits for a pod that lacks an address.

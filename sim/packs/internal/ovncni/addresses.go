@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/ipam"
 )
 
@@ -23,7 +24,8 @@ type annotatedAddresses struct{ api standin.API }
 
 // AddressesOf implements ipam.AddressSource. A pod waits for all of its interfaces, but reports only the addresses of
 // the primary one.
-func (a annotatedAddresses) AddressesOf(pod *standin.Pod) ([]string, *ipam.AddressWait) {
+func (a annotatedAddresses) AddressesOf(revision engine.Revision) ([]string, *ipam.AddressWait) {
+	pod := standin.ReadPod(revision)
 	nics, err := nicsOf(a.api, pod)
 	if err != nil {
 		return nil, &ipam.AddressWait{Log: []string{fmt.Sprintf("pod %s: %v", pod.Key(), err)}}
