@@ -79,6 +79,8 @@ func models() []operator.Model {
 			// These cores must fit no node. A controller that hot-plugs CPUs sets no CPU request, so the fake of KubeVirt
 			// requests a tenth of the cores.
 			"cores: 64", "cores: 248",
+			// The model's only pods are launchers. A controller that hot-plugs a VM's disks causes attachment pods too.
+			"pods()", `pods().filter(p, p.metadata.name.startsWith("virt-launcher-"))`,
 		},
 		Searched: []string{"node-selector-edited-after", "class-node-selector-edited-after"},
 	}, {

@@ -12,7 +12,7 @@ timeline:
     patch: {kind: VirtualMachineInstance, name: default/vm, merge: {status: {evacuationNodeName: node-a}}}
   - name: failed
     when: vmims().exists(m, m.status.phase == "Running") && vmi("default/vm").status.nodeName == "node-a"
-    failPod: {selector: kubevirt.io/migrationJobUID}
+    failPod: {selector: "kubevirt.io=virt-launcher,kubevirt.io/migrationJobUID"}
 until: 420s
 expect:
   - name: leaves-the-node

@@ -15,7 +15,7 @@ timeline:
       metadata: {name: move, namespace: default}
       spec: {type: Evict, virtualMachineName: vm}
   - when: dvm("default/vm").status.conditions.exists(c, c.type == "Migrating" && c.status == "True")
-    failPod: {selector: kubevirt.io/migrationJobUID}
+    failPod: {selector: "kubevirt.io=virt-launcher,kubevirt.io/migrationJobUID"}
 until: 40s
 expect:
   - name: operation-fails
