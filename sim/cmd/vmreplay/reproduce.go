@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
@@ -87,7 +89,7 @@ func (a *app) reproduceCommand() *cobra.Command {
 	a.sourceFlags(f, &o.Search.Selection.CodeSource)
 	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
 	f.StringVar(&o.Keep, "keep", "", "save the finding and the generated scenarios in this folder")
-	f.StringArrayVar(&o.scenarios, "scenario", nil, "a scenario file or folder to start from, instead of the samples; may be repeated")
+	f.StringArrayVar(&o.scenarios, "scenario", nil, "a scenario to start from, instead of the samples: a file, a folder or a name, as for run; may be repeated")
 	f.StringVar(&o.Search.Selection.Variant, "variant", "", "with --scenario: "+oneVariantUsage)
 	f.StringVar(&o.Symptom, "symptom", "", "a CEL `condition` that is true at the end of a run that shows the bug")
 	f.BoolVar(&o.FromDump, "from-dump", false, "start from the report's live objects, instead of searching for a run that ends with them")
@@ -177,6 +179,14 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 			return err
 		}
 	}
+	if len(o.scenarios) > 0 {
+		chosen, err := a.startsOf(c, o)
+		if err != nil {
+			return err
+		}
+		defer chosen.Close()
+		o.scenarios = chosen.Paths
+	}
 	a.hideRuns(o.Options)
 	o.OnSection = func(s render.Section) { a.screen.Print(report.Fit(report.Printable(s.String()), a.layout().Width)) }
 	done := o.meterFromFirstRun()
@@ -202,6 +212,22 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 		}
 	}
 	return a.concludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, write)
+}
+
+// startsOf finds and prepares the scenarios of --scenario as run does. The caller must close the result.
+func (a *app) startsOf(c *cobra.Command, o *reproduceOptions) (*checkout.Checkout, error) {
+	if _, err := saved.Scenarios.ResolveAll(o.scenarios); err != nil { // the search would replace the files of a cached finding
+		return nil, err
+	}
+	chosen, err := a.scenariosOf(c, &o.Search.Selection, o.scenarios, runScenarios)
+	if err != nil {
+		return nil, err
+	}
+	if chosen.Paths, err = a.scenarioFiles(&o.Search.Selection, chosen.Paths); err != nil {
+		chosen.Close()
+		return nil, err
+	}
+	return chosen, nil
 }
 
 // chooseScenarios decides between written scenarios and the samples. A project whose trees all have bindings has

@@ -100,3 +100,49 @@ func TestReproduceRefusesBadInput(t *testing.T) {
 		})
 	}
 }
+
+// The operator makes parts only for the Widgets that it finds when it starts. Every run ends alike, so only a restart shows that.
+func TestReproduceTriesARestartAndTakesTheScenariosOfRun(t *testing.T) {
+	r := newPlainRepository(t, "")
+	r.replace("cmd/widgets.go", "	if event == \"DELETED\" {\n		delete(o.made", "	if event == \"ADDED\" {\n		unlisted.Store(w.key(), true)\n	}\n	if event == \"DELETED\" {\n		delete(o.made")
+	r.replace("cmd/widgets.go", "	for i := range size {", "	if _, is := unlisted.Load(w.key()); is {\n		log.Printf(\"postponing the parts of %s\", w.key())\n		return nil\n	}\n	for i := range size {")
+	r.replace("cmd/widgets.go", "const finalizer", "var unlisted sync.Map\n\nconst finalizer")
+	r.write("operator.log", "2026/01/01 10:00:00 postponing the parts of shop/gear\n")
+	r.write("vmreplay/scenarios/mine.yaml", `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: mine}
+given: {operator: Widget}
+timeline: [{at: 30s, apply: {sample: Widget}}]
+until: 1m
+expect: [{name: one, never: widgets().size() > 1}]
+`)
+	t.Chdir(r.dir)
+	reproduce := func(flags ...string) (id string) {
+		t.Helper()
+		out := expect(t, append([]string{"reproduce", "operator.log", "--format=json"}, flags...), exitFailed, "restart-changes-nothing")
+		var got struct {
+			Reports []struct{ Findings []struct{ ID string } }
+		}
+		if err := json.Unmarshal([]byte(out), &got); err != nil {
+			t.Fatal(err)
+		}
+		id = got.Reports[0].Findings[0].ID
+		expect(t, []string{"run", id}, exitFailed, "restart-changes-nothing")
+		return id
+	}
+	id := reproduce("--budget=1")
+	expect(t, []string{"reproduce", "operator.log", "--scenario", id}, exitBadInput, "expected scenarios, found the finding")
+	reproduce("--budget=2", "--scenario=mine")
+}
+
+// Only the tree that replaces the fake scheduler creates the second ConfigMap.
+func TestReproduceRunsAndReadsTheTreeThatReplacesAFake(t *testing.T) {
+	inTrees(t, map[string]string{
+		"vmreplay.yaml": castOfTwo, "models.yaml": ofModels, "installed.yaml": licence, "issue.md": "It is copied.\n",
+		"copier/agent/main.go": "package main\n\nfunc main() { log.Printf(\"the agent lost its socket %s\", path) }\n",
+		"agent.log":            "E0101 10:00:01.000000 1 main.go:3] the agent lost its socket /run/a\n",
+	})
+	const flags = " --scenario models.yaml --variant none --real all --budget 2"
+	answers(t, `reproduce issue.md --symptom configmap("default/second")!=null`+flags, exitFailed, "reproduced, and an oracle fails")
+	answers(t, "reproduce agent.log"+flags, exitBadInput, "agent/main.go:3")
+}

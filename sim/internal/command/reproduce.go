@@ -21,6 +21,11 @@ func Reproduce(ctx context.Context, o *pipeline.Options, request *directed.LogQu
 	if err != nil {
 		return nil, err
 	}
+	return reproduceIn(ctx, p, request)
+}
+
+// reproduceIn is Reproduce for an open pipeline, which it closes.
+func reproduceIn(ctx context.Context, p *pipeline.Pipeline, request *directed.LogQuery) (*ReproduceResult, error) {
 	guide, err := pipeline.NewGuide(p, request)
 	if err != nil {
 		p.Close()

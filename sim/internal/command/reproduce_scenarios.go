@@ -4,22 +4,17 @@ import (
 	"context"
 	"errors"
 	"os"
-	"path/filepath"
-	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -30,11 +25,15 @@ func ReproduceFromScenarios(ctx context.Context, session *explore.Session, paths
 		return nil, err
 	}
 	defer done()
-	source, err := sourceOf(session, &starts[0])
+	source, err := sourceOf(&session.Selection, &starts[0], r.Report)
 	if err != nil {
 		return nil, err
 	}
-	source.FakeLogs = fakeLogs(starts)
+	var fakes []string
+	for _, start := range starts {
+		fakes = append(fakes, start.Scenario.Given.StandIns...)
+	}
+	source.FakeLogs = pipeline.FakeLogs(fakes)
 	goal, err := directed.NewGoal(r, source)
 	if err != nil {
 		return nil, err
@@ -68,35 +67,6 @@ func ReproduceFromScenarios(ctx context.Context, session *explore.Session, paths
 		return nil, err
 	}
 	return concludeReproduction(ctx, w.LogSearch, w.result, limited.Err() != nil), nil
-}
-
-// sourceOf returns the source of the tree that runs a scenario, if one tree does.
-func sourceOf(session *explore.Session, start *explore.Seed) (directed.CodeUnderTest, error) {
-	if start.Tree == nil || len(session.Selection.Trees.Real) > 0 {
-		return directed.CodeUnderTest{}, nil
-	}
-	config, err := session.Selection.Trees.Config()
-	if err != nil {
-		return directed.CodeUnderTest{}, err
-	}
-	module, err := filepath.Abs(start.Tree.Module)
-	if err != nil {
-		return directed.CodeUnderTest{}, err
-	}
-	files, err := scenario.ReadSources(module, config.Tree)
-	return directed.CodeUnderTest{Dir: module, Module: module, Program: coverage.Load(files)}, err
-}
-
-// fakeLogs returns examples of the lines that the fakes of some scenarios log.
-func fakeLogs(starts []explore.Seed) (lines []string) {
-	for _, pack := range packs.All() {
-		for _, fake := range pack.StandIns {
-			if slices.ContainsFunc(starts, func(s explore.Seed) bool { return slices.Contains(s.Scenario.Given.StandIns, fake.Name) }) {
-				lines = append(lines, fake.Logs...)
-			}
-		}
-	}
-	return lines
 }
 
 // written is the search of written scenarios.

@@ -68,6 +68,11 @@ func (ps *PackScenarios) Write(sc operator.ProfileScenario) (path string, err er
 	return path, ps.Folders.ExportFile(sc.Name, path)
 }
 
+func (ps *PackScenarios) newScenario(of operator.ProfileScenario, path string) *PackScenario {
+	shown := filepath.Join(workspace.ScenariosIn(ps.Folders.Keep), of.Name+".yaml")
+	return &PackScenario{ProfileScenario: of, Path: path, about: ps.FaultFreeReport(of.Name, shown)}
+}
+
 // RunOne writes a scenario, runs it without faults, and reports a failure. The result is nil if it has not run.
 func (ps *PackScenarios) RunOne(t *loop.T, of operator.ProfileScenario) (*PackScenario, *run.Result, error) {
 	if t.Stopped() || ps.Folders.ReplacedByUser(of.Name) {
@@ -81,8 +86,7 @@ func (ps *PackScenarios) RunOne(t *loop.T, of operator.ProfileScenario) (*PackSc
 	if err != nil {
 		return nil, nil, err
 	}
-	shown := filepath.Join(workspace.ScenariosIn(ps.Folders.Keep), of.Name+".yaml")
-	sc := &PackScenario{ProfileScenario: of, Path: path, about: ps.FaultFreeReport(of.Name, shown)}
+	sc := ps.newScenario(of, path)
 	r := t.One(loop.Case{World: l, Seed: ps.Runner.Seed, Confirm: true, Stacks: true}).Result
 	if r.Status == run.Aborted {
 		return nil, nil, nil

@@ -251,6 +251,9 @@ func (one *faultSearch) report(running *faults.Search, f *finding.Finding) error
 	if sc != nil && sc.Generated {
 		f.Story = append(TriggerOf(sc), f.Story...)
 	}
+	if sc == nil && one.guided != nil && len(f.Schedule) == 0 { // the scenario itself is the trigger
+		f.Story = []string{one.start.Scenario.Description}
+	}
 	one.reported = true
 	v := loop.Violation{About: one.about, Check: f.Cause.Check, Finding: f, Draft: searchedDraft{running, one.start}, Judge: s.FaultFree.judgeOf(sc)}
 	if s.FaultFree.reference(sc) != nil && f.Diagnosis != nil && !s.Triage.Findings.NeedsNoControl(f) && !stop.Hurried(s.Scope.Context()) {

@@ -47,7 +47,7 @@ func (d *Derivation) Load(name string, text []byte) (*explore.Seed, error) {
 	if err := history.WriteFile(d.Dir, file, text); err != nil {
 		return nil, err
 	}
-	loaded, err := d.session.Selection.Load([]string{filepath.Join(d.Dir, file)})
+	loaded, err := scenario.LoadAsPlanned(&d.session.Selection, filepath.Join(d.Dir, file))
 	if err != nil {
 		return nil, unloadableError{err}
 	}

@@ -1,11 +1,15 @@
 package pipeline
 
 import (
+	"slices"
+
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // A Guide narrows a pipeline to the failure that a bug report describes.
@@ -23,7 +27,9 @@ type Guide struct {
 // mistake in the request is reported at once.
 func NewGuide(p *Pipeline, request *directed.LogQuery) (*Guide, error) {
 	operator := p.Subject.Operator
-	goal, err := directed.NewGoal(request, directed.CodeUnderTest{Dir: operator.Dir, Module: userfile.Absolute(p.Subject.Module()), Program: p.Subject.Code()})
+	code := directed.CodeUnderTest{Dir: operator.Dir, Module: userfile.Absolute(p.Subject.Module()), Program: p.Subject.Code()}
+	code.FakeLogs = FakeLogs(p.fakesOfPack())
+	goal, err := directed.NewGoal(request, code)
 	if err != nil {
 		return nil, err
 	}
@@ -39,6 +45,34 @@ func NewGuide(p *Pipeline, request *directed.LogQuery) (*Guide, error) {
 	g := &Guide{Search: directed.NewLogSearch(goal), owners: goal.Owners()}
 	g.sortSamples(operator.Samples) // the first sample chooses the installation
 	return g, nil
+}
+
+// fakesOfPack returns the fakes that the searched scenarios of the operator's pack list.
+func (p *Pipeline) fakesOfPack() (names []string) {
+	for _, sc := range p.Subject.PackScenarios() {
+		doc, err := yamledit.Parse(sc.Text)
+		if err != nil { // loading reports it
+			continue
+		}
+		if fakes := yamledit.Field(yamledit.Field(doc.Root, "given"), "fakes"); fakes != nil {
+			for _, fake := range fakes.Content {
+				names = append(names, fake.Value)
+			}
+		}
+	}
+	return names
+}
+
+// FakeLogs returns examples of the lines that the named fakes log.
+func FakeLogs(names []string) (lines []string) {
+	for _, pack := range packs.All() {
+		for _, fake := range pack.StandIns {
+			if slices.Contains(names, fake.Name) {
+				lines = append(lines, fake.Logs...)
+			}
+		}
+	}
+	return lines
 }
 
 // Target returns what a pipeline needs to follow the report.

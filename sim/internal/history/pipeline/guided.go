@@ -20,13 +20,15 @@ type GuidedStrategy struct {
 	created campaign.Created
 	// ofPack holds the pack's scenarios that have not been used yet.
 	ofPack []operator.ProfileScenario
+	// packHadTurn reports that the last history was a scenario of the pack.
+	packHadTurn bool
 	// started reports that the generated histories have been spawned.
 	started bool
 }
 
 // NewGuidedStrategy returns the strategy for a pipeline that follows guide.
 func NewGuidedStrategy(p *Pipeline, guide *Guide) *GuidedStrategy {
-	return &GuidedStrategy{Pipeline: p, guide: guide, ofPack: p.Subject.PackScenarios()}
+	return &GuidedStrategy{Pipeline: p, guide: guide, ofPack: p.packScenariosFor(guide.Search.Goal)}
 }
 
 // Prepare is the task that creates the samples which come nearest to the report.
@@ -47,7 +49,7 @@ func (gd *GuidedStrategy) Search(t *loop.T) {
 	if g.Done() || t.Stopped() {
 		return
 	}
-	canRun := gd.ownersCanRun()
+	canRun := len(gd.ofPack) > 0 || gd.ownersCanRun() // a pack's scenarios reach controllers that no sample does
 	if len(gd.created.Passing)+len(gd.created.Duplicating)+len(gd.ofPack) == 0 {
 		t.Check(errors.New("no scenario could run, for the reasons above: expected an operator that reads its kinds, and a valid manifest of one in the report or the repository"))
 		return
@@ -59,6 +61,9 @@ func (gd *GuidedStrategy) Search(t *loop.T) {
 	}
 	if !canRun {
 		return
+	}
+	if len(gd.ofPack) > 0 {
+		g.Scouts = g.Runs() + min(len(gd.ofPack), len(gd.Subject.PackScenarios())+packScouts)
 	}
 	gd.Histories.Campaign.Wants = gd.guide.Wants
 	campaign.FollowHistories(t, gd.follow)
@@ -75,15 +80,26 @@ func (gd *GuidedStrategy) follow(t *loop.T, sc *history.Scenario, r *run.Result)
 	}
 }
 
-// runMore runs the next scenario of the pack, or else the next named one, or else waits for the next generated history.
-// It returns false if none is left.
+// runMore runs the next history, and returns false if none is left. After the scouts, the pack and the samples take turns,
+// because a pack may have more scenarios than the user has time for.
 func (gd *GuidedStrategy) runMore(t *loop.T) bool {
-	g, hs := gd.guide.Search, gd.Histories
-	if len(gd.ofPack) > 0 {
-		sc := gd.ofPack[0]
-		gd.ofPack = gd.ofPack[1:]
-		return t.Check(gd.runPackScenario(t, sc))
+	if len(gd.ofPack) == 0 {
+		return gd.runMoreOfSamples(t)
 	}
+	if g := gd.guide.Search; gd.packHadTurn && g.Runs() >= g.Scouts {
+		gd.packHadTurn = false
+		gd.runMoreOfSamples(t)
+		return true
+	}
+	sc := gd.ofPack[0]
+	gd.ofPack = gd.ofPack[1:]
+	gd.packHadTurn = true
+	return t.Check(gd.runPackScenario(t, sc))
+}
+
+// runMoreOfSamples runs the next named scenario, or else waits for the next generated history. It returns false if none is left.
+func (gd *GuidedStrategy) runMoreOfSamples(t *loop.T) bool {
+	g, hs := gd.guide.Search, gd.Histories
 	for len(gd.created.Others) > 0 {
 		sc := gd.created.Others[0]
 		gd.created.Others = gd.created.Others[1:]

@@ -30,11 +30,14 @@ func (gd *GuidedStrategy) startOf(sc *history.Scenario, learned bool) *directed.
 		}
 	}
 	start.Limits = faults.Options{Windows: campaign.WindowsOf(sc), Longest: campaign.MaxDelay}
+	if sc.Period == 0 { // the objects of a cron schedule change with or without a restart
+		start.WithRestart = &restartedScenario{original: sc, guidedScenario: guidedScenario{strategy: gd}}
+	}
 	return start
 }
 
 // A guidedScenario is a generated scenario that the guided search may inject faults into. It implements
-// reproduce.Searchable.
+// directed.Searchable.
 type guidedScenario struct {
 	strategy *GuidedStrategy
 	scenario *history.Scenario
@@ -53,11 +56,15 @@ func (s guidedScenario) Open(t *loop.T) (*faults.Player, error) {
 			return nil, err
 		}
 	}
-	path, err := gd.Scratch.WriteScenario(sc)
+	return s.player(t)
+}
+
+func (s guidedScenario) player(t *loop.T) (*faults.Player, error) {
+	path, err := s.strategy.Scratch.WriteScenario(s.scenario)
 	if err != nil {
 		return nil, err
 	}
-	return gd.Searcher.Player(t, path)
+	return s.strategy.Searcher.Player(t, path)
 }
 
 func (s guidedScenario) Confirm(t *loop.T, g *faults.GuidedFailure) (bool, error) {
@@ -75,7 +82,19 @@ func (s guidedScenario) Keep(schedule fault.Schedule) string {
 	return s.strategy.keep(path, schedule)
 }
 
-// keep implements reproduce.Searchable's Keep for a scenario in the temporary folder.
+// A restartedScenario is a generated scenario with the restart probe in place of its checks.
+type restartedScenario struct {
+	guidedScenario
+	original *history.Scenario
+}
+
+// Open makes the copy, because a generated history gets its name only when it is searched.
+func (s *restartedScenario) Open(t *loop.T) (*faults.Player, error) {
+	s.scenario = s.strategy.Learner.WithRestart(s.original)
+	return s.player(t)
+}
+
+// keep implements directed.Searchable's Keep for a scenario in the temporary folder.
 func (gd *GuidedStrategy) keep(path string, schedule fault.Schedule) string {
 	entry := gd.guide.Search.Goal.NearestRecord()
 	gd.Folders.Cache(entry, func(cached *workspace.Folders) error {

@@ -60,12 +60,17 @@ func parseLine(text string) (l LogLine, stamp string) {
 
 // setFields distributes the fields over the line and returns the value of the one that holds the time.
 func (l *LogLine) setFields(fields []LogField) (stamp string) {
+	hasPosition := callerOf(valueOf(fields, "pos")) != "" // such a logger, built on go-kit, calls its error "reason"
 	for _, f := range fields {
 		switch key := f.Key; {
 		case (key == "msg" || key == "message") && l.Message == "":
 			l.Message = strings.TrimSpace(f.Value)
 		case (key == "err" || key == "error") && l.Error == "":
 			l.Error = f.Value
+		case key == "reason" && hasPosition && l.Error == "":
+			l.Error = f.Value
+		case key == "pos" && hasPosition:
+			l.Caller = callerOf(f.Value)
 		case (key == "level" || key == "severity" || key == "lvl") && l.Level == "":
 			l.Level = levelOf(f.Value)
 		case key == "ts" || key == "time" || key == "timestamp" || key == "@timestamp":

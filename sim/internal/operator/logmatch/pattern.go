@@ -64,6 +64,9 @@ func (p *Pattern) Matches(runLine string) bool {
 	}
 	l, _ := bugreport.ParseLine(runLine)
 	words := runWords(l.Body)
+	if l.Error != "" && l.Caller != "" { // the error may be in a field that only the parser knows as one, such as "reason"
+		words = runWords(l.Body + ": " + l.Error)
+	}
 	// An error that the operator logs at level info is a different line from the same error returned.
 	if returned := isReconcilerError(words); p.reconcilerError && !returned || returned && p.Line.Level == bugreport.LevelInfo && !p.reconcilerError {
 		return false

@@ -90,6 +90,15 @@ func NewGoal(r *LogQuery, source CodeUnderTest) (*Goal, error) {
 	return g, g.check()
 }
 
+// LogsAnyLine reports whether the source below dir has the text of some line of a report.
+func LogsAnyLine(dir string, r *bugreport.BugReport) (bool, error) {
+	index, err := logmatch.NewIndex(dir)
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(r.Lines, func(l bugreport.LogLine) bool { return len(index.Match(l).Sites) > 0 }), nil
+}
+
 func (g *Goal) useOf(l *line) Use {
 	switch {
 	case slices.ContainsFunc(g.source.FakeLogs, l.Matches):

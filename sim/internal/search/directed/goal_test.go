@@ -158,3 +158,13 @@ func TestFaultsThatFitAnError(t *testing.T) {
 		last = got
 	}
 }
+
+func TestTheReasonBesideAPositionIsTheErrorOfALine(t *testing.T) {
+	g := mustGoal(t, `{"component":"gears","level":"info","msg":"finished with the gear a","pos":"main.go:8","reason":"pods \"a\" already exists"}`)
+	for reason, want := range map[string]bool{`pods "x" already exists`: true, "etcdserver: leader changed": false} {
+		r := logging(fmt.Sprintf(`finished with the gear x component="gears" pos="main.go:8" reason=%q uid="1"`, reason))
+		if got := g.Measure(r).Complete(); got != want {
+			t.Errorf("%s: complete is %v", reason, got)
+		}
+	}
+}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -71,7 +70,7 @@ func (l *line) siteFit(step *engine.Step) (points int) {
 		at := callstack.Parse(caller)
 		for _, site := range l.Sites {
 			switch {
-			case filepath.Base(at.File) != filepath.Base(site.File) || !strings.Contains(at.Declaration(), site.Function):
+			case !isInFunctionOf(at, site):
 			case at.Line <= site.Line && site.Line-at.Line <= callReach:
 				return pointsForFunction + pointsForCall
 			default:

@@ -17,6 +17,8 @@ import (
 type Nearness struct {
 	// sightings has one entry for each followed line.
 	sightings []sighting
+	// lastSighting is the latest time at which the run may have logged one of them.
+	lastSighting time.Duration
 	// passed counts the followed lines that the run passed, and inOrder the most that it passed in the reported order.
 	passed, inOrder int
 	// nearness is between 0 and 1, and grows as the code comes nearer to the first followed line that is missing.
@@ -78,6 +80,7 @@ func (g *Goal) Measure(r *run.Result) *Nearness {
 			matches[key] = g.matching(logged)
 		}
 		for _, i := range slices.Backward(matches[key]) {
+			p.lastSighting = logged.at
 			printsVerbose = printsVerbose || g.followed[i].isVerbose()
 			if p.sightings[i].text == "" {
 				p.sightings[i] = logged
@@ -89,6 +92,7 @@ func (g *Goal) Measure(r *run.Result) *Nearness {
 	for i, w := range g.followed {
 		if p.sightings[i].text == "" && !printsVerbose && w.ranSilently(r.Blocks) {
 			p.sightings[i].text, p.inOrder = notPrinted, p.inOrder+1
+			p.lastSighting = r.Trace.End
 		}
 		if p.sightings[i].text != "" {
 			p.passed++

@@ -73,10 +73,14 @@ func (g *Goal) hints(n *node) []*line {
 // estimateOf guesses the points of a node's best candidate from the steps of its run.
 func (g *Goal) estimateOf(n *node, r *run.Result, from time.Duration) (points float64) {
 	hints := g.hints(n)
+	ofStartUp := startUpEvents(hints, r)
 	for i := range r.Trace.Steps {
 		if step := &r.Trace.Steps[i]; step.At >= from && step.Point.Process != engine.User {
 			for _, l := range hints {
 				points = max(points, l.bestFit(step))
+				if ofStartUp[step.Point] {
+					points = max(points, l.bestFit(step)+pointsForStartUp)
+				}
 			}
 		}
 	}
@@ -102,6 +106,7 @@ func (g *Goal) rate(n *node, r *run.Result, schedules []fault.Schedule) {
 		steps[step.Point.String()], last[step.Point.Name()] = step, step.Point.N
 	}
 	hints := g.hints(n)
+	ofStartUp := startUpEvents(hints, r)
 	for rank, faults := range schedules {
 		c := UntriedMove[fault.Schedule]{Move: faults, Points: -1}
 		for _, f := range faults {
@@ -114,6 +119,9 @@ func (g *Goal) rate(n *node, r *run.Result, schedules []fault.Schedule) {
 				points = max(points, l.fit(f, step))
 			}
 			points += g.endFit(n, f, step)
+			if ofStartUp[step.Point] && isPlainDelay(faults, step) {
+				points += pointsForStartUp
+			}
 			if last[step.Point.Name()] == step.Point.N {
 				points += pointsForLast
 			}

@@ -1,6 +1,7 @@
 package directed
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -68,6 +69,9 @@ func (s *LogSearch) Conclude(ctx context.Context, summary *render.Summary, expir
 	o := Reproduction{Verdict: Reproduced, Interrupted: ctx.Err() != nil || expired, Runs: s.Runs()}
 	shown := s.found
 	if s.found == nil {
+		for _, untried := range s.seeming { // the search has ended before their restart
+			s.note(untried.attempt)
+		}
 		o.Verdict, o.Nearest = NotReached, s.describeNearest(ctx)
 		if shown = s.nearest.progress; shown != nil && shown.Complete() && len(s.Goal.followed)+len(s.Goal.ends) > 0 {
 			o.Verdict = Recovers
@@ -94,6 +98,7 @@ func (s *LogSearch) describeNearest(ctx context.Context) *Nearest {
 	if a.progress == nil {
 		return nil
 	}
+	a.start = cmp.Or(a.judgedIn, a.start)
 	trigger := append([]string{}, a.start.Trigger...)
 	if len(a.schedule) > 0 {
 		faults.Detach(a.start.player)
@@ -105,7 +110,9 @@ func (s *LogSearch) describeNearest(ctx context.Context) *Nearest {
 			return r.Status == run.Judged && s.Goal.Measure(r).value() >= a.progress.value() && (a.failed || cause == "")
 		})
 		r, _ := a.start.player.Probe(a.schedule, false)
-		a.progress, trigger = s.Goal.Measure(r), append(trigger, narrate.Faults(r.Trace, a.schedule)...)
+		a.progress = s.Goal.Measure(r)
+		a.survivesRestart = survivesRestart(r)
+		trigger = append(trigger, narrate.Faults(r.Trace, a.schedule)...)
 	}
 	n := &Nearest{ID: a.start.Keep(a.schedule), Trigger: trigger, Blocker: s.blocker()}
 	for i, differences := range a.progress.differences {

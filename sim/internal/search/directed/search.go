@@ -22,8 +22,17 @@ type Injectable struct {
 	// Limits holds the Windows and the Longest of the faults.
 	Limits faults.Options
 	Searchable
+	// WithRestart is the same scenario with the check that a restart changes nothing. It is nil if the scenario has
+	// that check, or cannot have it.
+	WithRestart Searchable
+	// IsFallback reports that the scenario was not written for searches, so a fault may break a check without any bug. It gets
+	// faults only if it comes nearer than the other starts do without faults.
+	IsFallback bool
 
 	player *faults.Player
+	// restarted is the opened WithRestart, and restarts counts its schedules.
+	restarted *Injectable
+	restarts  int
 }
 
 // A Searchable is a written or a generated scenario, as far as the search needs to know it.
@@ -39,6 +48,8 @@ type Searchable interface {
 // A LogSearch runs schedules, the most promising first, until one shows the reported bug.
 type LogSearch struct {
 	Goal *Goal
+	// Scouts is how many histories run before the first schedule.
+	Scouts int
 
 	// historiesLeft reports that the histories of Run are not exhausted.
 	historiesLeft bool
@@ -59,6 +70,10 @@ type LogSearch struct {
 
 	histories, schedules int
 	nearest              attempt
+	// seeming holds the runs that wait for their restart.
+	seeming []seemingRecovery
+	// suspects name the scenarios that fail with the report's lines, although a passing run has those too.
+	suspects []string
 	// passedAndFailed is the most followed lines that a failing run has passed.
 	passedAndFailed int
 	// symptomEvaluated reports that some run had all that the symptom reads, and symptomGap says what another lacked.
@@ -77,6 +92,10 @@ type attempt struct {
 	schedule fault.Schedule
 	progress *Nearness
 	failed   bool
+	// survivesRestart reports that a restart at the end of the run changes nothing. judgedIn is the copy of start in
+	// which that was tried, or nil.
+	survivesRestart bool
+	judgedIn        *Injectable
 }
 
 // beats reports whether a is nearer to the goal than b, or as near and simpler.
@@ -134,8 +153,11 @@ func (s *LogSearch) Observe(start *Injectable, r *run.Result) (nearer bool) {
 	p := s.Goal.Measure(r)
 	s.noteSymptom(r)
 	nearer = s.nearest.progress != nil && p.passed > s.nearest.progress.passed && p.passed < len(s.Goal.followed)
-	s.note(attempt{start: start, progress: p, failed: r.Red()})
-	s.ordinary = s.ordinary || p.Complete() && !r.Red() && len(start.Trigger) == 0 && s.Goal.Symptom == ""
+	s.offer(attempt{start: start, progress: p, failed: r.Red(), survivesRestart: survivesRestart(r)}, p, true)
+	isAsNear := func(n *node) bool { return !n.start.IsFallback && n.root.value() >= p.value() }
+	if start.IsFallback && slices.ContainsFunc(s.nodes, isAsNear) {
+		return nearer
+	}
 	n := &node{start: start, progress: p, root: p}
 	n.Runs = runsToOpen
 	var from faults.Window
@@ -148,6 +170,18 @@ func (s *LogSearch) Observe(start *Injectable, r *run.Result) (nearer bool) {
 	}
 	return nearer
 }
+
+// Skip counts the run of a history that says nothing about the report.
+func (s *LogSearch) Skip() {
+	s.histories++
+	s.announce("histories")
+}
+
+// LinesAreOrdinary reports whether a run without faults shows all that the report does, and passes.
+func (s *LogSearch) LinesAreOrdinary() bool { return s.ordinary }
+
+// NoteSuspect names a scenario in the result, which fails as it is written and logs the report's ordinary lines.
+func (s *LogSearch) NoteSuspect(name string) { s.suspects = append(s.suspects, name) }
 
 // BlockingFields returns the fields, such as spec.tls, that keep the nearest run from its first missing followed line.
 func (s *LogSearch) BlockingFields() []string { return coverage.BlockingFields(s.blocker()) }
@@ -178,6 +212,8 @@ func (s *LogSearch) note(a attempt) {
 	}
 	if a.failed {
 		s.passedAndFailed = max(s.passedAndFailed, a.progress.passed)
+	} else if a.progress.Complete() && len(a.schedule) == 0 && s.Goal.Symptom == "" {
+		s.ordinary = true
 	}
 	s.reachedFrom[a.start] = max(s.reachedFrom[a.start], a.progress.value())
 	s.reachedFromAny = max(s.reachedFromAny, a.progress.value())
@@ -204,6 +240,8 @@ func (s *LogSearch) Run(t *loop.T, moreHistories func(*loop.T) bool) error {
 	for !t.Stopped() && !s.Done() && s.Runs() < s.Goal.Budget {
 		var err error
 		switch n := s.next(); {
+		case len(s.seeming) > 0:
+			err = s.tryRestarts(t)
 		case s.historiesLeft && (n == nil || s.historiesAreDue()):
 			s.historiesLeft = moreHistories(t)
 		case n == nil:
@@ -217,12 +255,15 @@ func (s *LogSearch) Run(t *loop.T, moreHistories func(*loop.T) bool) error {
 			return err
 		}
 	}
-	return nil
+	return s.tryRestarts(t)
 }
 
 // historiesAreDue divides the runs: two thirds go to schedules if the report has an error of a request, or
 // if some run has executed the code of all its lines, or of the first that is missing. Otherwise they go to histories.
 func (s *LogSearch) historiesAreDue() bool {
+	if s.histories < s.Scouts {
+		return true
+	}
 	failedRequest := func(l *line) bool { return l.APIError() != "" && l.APIError() != logmatch.Forbidden }
 	if p := s.nearest.progress; slices.ContainsFunc(s.Goal.followed, failedRequest) || p != nil && (p.passed == len(s.Goal.followed) || p.nearness == 1) {
 		return s.schedules >= headStart+2*s.histories
@@ -268,7 +309,8 @@ func (s *LogSearch) extend(t *loop.T, n *node) (err error) {
 	}
 	p := s.Goal.Measure(r)
 	s.noteSymptom(r)
-	s.note(attempt{n.start, schedule, p, cause != ""})
+	a := attempt{start: n.start, schedule: schedule, progress: p, failed: cause != "", survivesRestart: survivesRestart(r)}
+	s.offer(a, n.root, !n.progress.Complete())
 	if p.value() > n.progress.value() {
 		s.experience.Gains[c.Feature] = s.experience.Gains[c.Feature] || p.passed > n.progress.passed || p.similarity > n.progress.similarity
 		if key := fmt.Sprintf("%p %s", n.start, p.signature()); s.known[key] < maxAlike && n.Depth < maxDepth && cause == "" {
@@ -280,25 +322,50 @@ func (s *LogSearch) extend(t *loop.T, n *node) (err error) {
 	} else {
 		s.experience.Misses[c.Feature]++
 	}
-	if cause != "" && s.Goal.Wants(r) && !s.confirmed[cause] && s.unrelated[cause] < maxUnrelated {
+	if s.isUnexamined(cause) && s.Goal.Wants(r) {
 		t.Analyse(func() { err = s.examine(t, n, schedule, cause) })
 	}
 	return err
 }
 
+// rememberFailures returns a function like Player.Probe that runs each failing schedule only once.
+func rememberFailures(p *faults.Player) func(fault.Schedule) (*run.Result, string) {
+	type failure struct {
+		run   *run.Result
+		cause string
+	}
+	known := map[string]failure{}
+	return func(schedule fault.Schedule) (*run.Result, string) {
+		id := faults.Identify(schedule)
+		if f, is := known[id]; is {
+			return f.run, f.cause
+		}
+		r, cause := p.Probe(schedule, false)
+		if cause != "" {
+			known[id] = failure{r, cause}
+		}
+		return r, cause
+	}
+}
+
+// isUnexamined reports whether a run fails for a cause that may still turn out to be the reported bug.
+func (s *LogSearch) isUnexamined(cause string) bool {
+	return cause != "" && !s.confirmed[cause] && s.unrelated[cause] < maxUnrelated
+}
+
 // examine makes a finding of a failing schedule that shows the report, unless the smallest schedule for its
 // failure comes no nearer than the run without faults: one fault then logs the lines, and another fails.
 func (s *LogSearch) examine(t *loop.T, n *node, schedule fault.Schedule, cause string) error {
-	player := n.start.player
+	probe := rememberFailures(n.start.player)
 	shrink := func(keeps func(r *run.Result, cause string) bool) (fault.Schedule, *run.Result) {
 		smallest := faults.Shrink(schedule, func(smaller fault.Schedule) bool {
 			if t.Stopped() {
 				return false
 			}
-			r, its := player.Probe(smaller, false)
+			r, its := probe(smaller)
 			return its != "" && keeps(r, its)
 		})
-		r, _ := player.Probe(smallest, false)
+		r, _ := probe(smallest)
 		return smallest, r
 	}
 	smallest, r := shrink(func(_ *run.Result, its string) bool { return its == cause })

@@ -129,14 +129,21 @@ func (s *LogSearch) headline(o *Reproduction, p *Nearness) string {
 		return "these lines appear, but only beside a failure that does not need them"
 	case len(s.Goal.ends) > 0:
 		return "the reported lines and objects appear, but no oracle fails"
+	case s.Goal.Symptom != "":
+		return "these lines appear, but no run with them ends with the symptom"
+	case !s.nearest.survivesRestart:
+		return "these lines appear, and no check fails; whether a restart would change anything is unknown"
 	}
-	return "these lines appear, but the run recovers"
+	return "these lines appear, but the run recovers: a restart changes nothing"
 }
 
 // notes returns what limits the outcome.
 func (s *LogSearch) notes(o *Reproduction) (all []string) {
 	if o.Verdict == Reproduced && s.ordinary {
 		all = append(all, "a run that passes shows the same lines, so they do not single out this failure; --symptom says what to look for")
+	}
+	if len(s.suspects) > 0 {
+		all = append(all, "these scenarios fail and log the lines, which a passing run logs too; vmreplay run NAME shows how: "+strings.Join(s.suspects, ", "))
 	}
 	for _, i := range s.incidental {
 		all = append(all, "the failure also occurs without the line at "+s.Goal.followed[i].Line.Origin.String())
