@@ -146,3 +146,12 @@ func TestReproduceRunsAndReadsTheTreeThatReplacesAFake(t *testing.T) {
 	answers(t, `reproduce issue.md --symptom configmap("default/second")!=null`+flags, exitFailed, "reproduced, and an oracle fails")
 	answers(t, "reproduce agent.log"+flags, exitBadInput, "agent/main.go:3")
 }
+
+// After a search with a time limit, the nearest run cannot be repeated.
+func TestReproduceKeepsTheNearestRunUnderATimeLimit(t *testing.T) {
+	r := newPlainRepository(t, "")
+	r.write("issue.md", readFile(t, "../../../fixtures/examples/reports/forgets.md"))
+	r.replace("issue.md", "size: 2", "size: 1")
+	t.Chdir(r.dir)
+	answers(t, "reproduce issue.md --budget 6 --for 1h", exitOK, "the run recovers: a restart changes nothing", "1 of 1 appear")
+}

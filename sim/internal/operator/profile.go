@@ -76,7 +76,7 @@ type ProfileScenario struct {
 	// Distinct names the checks whose failure without faults is a finding of its own, even if another scenario fails a
 	// check of the same name.
 	Distinct []string
-	// Unsearched reports that only run, gate and the like use the scenario, and try, diff and reproduce do not.
+	// Unsearched reports that try leaves the scenario out. diff and reproduce run it only if it may reach their lines.
 	Unsearched bool
 	// WithVerdicts is Text with the controller type and the verdicts of the pack's model, for --as. It is nil unless
 	// the scenario comes from a Model.

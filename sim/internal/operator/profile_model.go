@@ -30,7 +30,7 @@ type Model struct {
 	Common string
 	// Replacements are pairs of texts, as for strings.NewReplacer. The first of each fits only the model.
 	Replacements []string
-	// Searched names the scenarios that try, diff and reproduce run and search. See ProfileScenario.Unsearched.
+	// Searched names the scenarios that try and diff search, and reproduce first. See ProfileScenario.Unsearched.
 	Searched []string
 	// Omitted names the scenarios that cannot run the real program.
 	Omitted []string

@@ -2,6 +2,7 @@ package pipeline
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
@@ -71,7 +72,7 @@ func (gd *GuidedStrategy) runPackScenario(t *loop.T, of operator.ProfileScenario
 func (gd *GuidedStrategy) startOfPack(sc *campaign.PackScenario, r *run.Result) *directed.Injectable {
 	asWritten := func() (*campaign.PackScenario, error) { return sc, nil }
 	start := &directed.Injectable{
-		Action: sc.Name, Trigger: []string{r.Story.Description}, Searchable: guidedPackScenario{gd, asWritten, !r.Red()},
+		Action: sc.Name, Trigger: []string{strings.Join(strings.Fields(r.Story.Description), " ")}, Searchable: guidedPackScenario{gd, asWritten, !r.Red()},
 		Limits: faults.Options{Windows: sc.Windows(), Longest: campaign.MaxDelay}, IsFallback: sc.Unsearched,
 	}
 	if !slices.ContainsFunc(r.Story.Expect, func(c check.Check) bool { return c.Name == oracle.RestartChangesNothing }) {

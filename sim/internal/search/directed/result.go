@@ -109,10 +109,12 @@ func (s *LogSearch) describeNearest(ctx context.Context) *Nearest {
 			r, cause := a.start.player.Probe(t, false)
 			return r.Status == run.Judged && s.Goal.Measure(r).value() >= a.progress.value() && (a.failed || cause == "")
 		})
-		r, _ := a.start.player.Probe(a.schedule, false)
-		a.progress = s.Goal.Measure(r)
-		a.survivesRestart = survivesRestart(r)
-		trigger = append(trigger, narrate.Faults(r.Trace, a.schedule)...)
+		if r, _ := a.start.player.Probe(a.schedule, false); r.Status == run.Judged { // a time limit or a signal aborts the run
+			a.progress = s.Goal.Measure(r)
+			a.survivesRestart = survivesRestart(r)
+			a.trace = r.Trace
+		}
+		trigger = append(trigger, narrate.Faults(a.trace, a.schedule)...)
 	}
 	n := &Nearest{ID: a.start.Keep(a.schedule), Trigger: trigger, Blocker: s.blocker()}
 	for i, differences := range a.progress.differences {

@@ -92,6 +92,8 @@ type attempt struct {
 	schedule fault.Schedule
 	progress *Nearness
 	failed   bool
+	// trace is nil for a run without faults.
+	trace *engine.Trace
 	// survivesRestart reports that a restart at the end of the run changes nothing. judgedIn is the copy of start in
 	// which that was tried, or nil.
 	survivesRestart bool
@@ -309,7 +311,7 @@ func (s *LogSearch) extend(t *loop.T, n *node) (err error) {
 	}
 	p := s.Goal.Measure(r)
 	s.noteSymptom(r)
-	a := attempt{start: n.start, schedule: schedule, progress: p, failed: cause != "", survivesRestart: survivesRestart(r)}
+	a := attempt{start: n.start, schedule: schedule, trace: r.Trace, progress: p, failed: cause != "", survivesRestart: survivesRestart(r)}
 	s.offer(a, n.root, !n.progress.Complete())
 	if p.value() > n.progress.value() {
 		s.experience.Gains[c.Feature] = s.experience.Gains[c.Feature] || p.passed > n.progress.passed || p.similarity > n.progress.similarity
