@@ -47,7 +47,7 @@ func (c *catalog) hasEdits() bool {
 func (c *catalog) list(t *loop.T, gaps *gapRecorder) bool {
 	c.findRunner(t)
 	for _, d := range c.declared {
-		if !d.isSpec && !d.runsSpecs {
+		if !d.isSpec && !d.runsSpecs && d.syntaxError == nil {
 			c.specs = append(c.specs, &spec{declaration: d, catalog: c, name: d.title})
 		}
 	}

@@ -28,6 +28,8 @@ type declaration struct {
 	// own holds its tokens. digest also covers its set-up, and what both use of the package's test files.
 	own    []string
 	digest [sha256.Size]byte
+	// syntaxError is set if the declaration stands for a whole file. That file may still build, with a newer Go than vmreplay's.
+	syntaxError error
 
 	edit edit
 	// nearness is high if the test is likely to reach the change.
@@ -114,8 +116,12 @@ func declarationsIn(texts map[string][]byte) (all []*declaration) {
 	r := &reader{positions: token.NewFileSet(), texts: texts, globals: scope{}, holdsSpec: map[ast.Node]bool{}, scanned: map[ast.Node][]string{}}
 	var found [][]ast.Node // each test, after the nodes around it
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
+		if texts[name] == nil { // this revision lacks the file
+			continue
+		}
 		file, err := parser.ParseFile(r.positions, name, string(texts[name]), parser.SkipObjectResolution)
-		if err != nil { // the file is missing, or the build reports the error
+		if err != nil {
+			all = append(all, unreadableFile(name, texts[name], err))
 			continue
 		}
 		for _, d := range file.Decls {
@@ -138,6 +144,11 @@ func declarationsIn(texts map[string][]byte) (all []*declaration) {
 		all = append(all, r.declare(nodes[len(nodes)-1], nodes[:len(nodes)-1]))
 	}
 	return all
+}
+
+// unreadableFile returns one declaration for all tests of a file that does not parse, so that an edit of the file needs a result.
+func unreadableFile(name string, text []byte, err error) *declaration {
+	return &declaration{title: name, file: name, first: 1, own: []string{string(text)}, digest: sha256.Sum256(text), syntaxError: err}
 }
 
 func isGoTest(n ast.Node) bool {

@@ -51,7 +51,7 @@ func (s *spec) result(gaps *gapRecorder) verdict.ItemResult {
 		return verdict.Passed
 	case gaps.skipped != "":
 		return gaps.remaining
-	case lacksRunner || !s.isDone || head == wire.Running:
+	case s.syntaxError != nil || lacksRunner || !s.isDone || head == wire.Running:
 		return verdict.Unfinished
 	}
 	return verdict.Passed // the test has skipped itself
@@ -70,6 +70,8 @@ func (s *spec) guard(skipped string) (_ effect.Guard, detail string) {
 		return effect.NotBuiltOnBase, c.builder.rejections[max(0, slices.IndexFunc(c.builder.rejections, func(m message) bool { return m.file == s.file }))].text
 	case skipped != "":
 		return effect.TestNotRun, skipped
+	case s.syntaxError != nil:
+		return effect.TestNotRun, fmt.Sprintf("vmreplay cannot parse the file (%v): build vmreplay with the Go that builds your module", s.syntaxError)
 	case s.isSpec && len(c.runners) == 0:
 		return effect.TestNotRun, "diff found no Go test in " + c.String() + " that calls Ginkgo's RunSpecs"
 	case !s.isDone:

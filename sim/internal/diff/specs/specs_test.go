@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
 func must[T any](value T, err error) T {
@@ -37,13 +38,18 @@ func commit(t *testing.T, dir string) {
 	}
 }
 
-// answers compares a working tree with its last commit, and returns the sheet as text.
-func answers(t *testing.T, dir string, o Options) (text string, _ error) {
+// compareWithHead compares a working tree with its last commit.
+func compareWithHead(t *testing.T, dir string, o Options) (*effect.Sheet, error) {
 	repository := must(revision.Open(t.Context(), dir))
 	o.T, o.Root, o.Seed, o.Base = t, repository.Root, 1, must(repository.Copy(t.Context(), must(repository.Resolve(t.Context(), "HEAD"))))
 	defer o.Base.Remove()
 	sheet := effect.NewSheet(must(coverage.ReadChange(t.Context(), o.Base, o.Root)))
-	err := Compare(t.Context(), o, sheet)
+	return sheet, Compare(t.Context(), o, sheet)
+}
+
+// answers returns the result of compareWithHead as text.
+func answers(t *testing.T, dir string, o Options) (text string, _ error) {
+	sheet, err := compareWithHead(t, dir, o)
 	for _, e := range sheet.Examples {
 		text += fmt.Sprintf("example %s; %s\n%s\n", e.Case.Input().Text, e.Case.Input().Faults, strings.Join(e.Delta.Lines(), "\n"))
 	}
@@ -197,6 +203,29 @@ func TestBaseRunsWithItsDataAndTheNewTestData(t *testing.T) {
 		}
 		if got != want {
 			t.Errorf("side %d has %s, want %s", side, got, want)
+		}
+	}
+}
+
+func TestANewTestThatDoesNotRunHasNotPassed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles with the patched runtime")
+	}
+	const unclosed = "package main\nimport \"testing\"\nfunc TestNew(t *testing.T) { t.Fail()"
+	for file, c := range map[string]struct {
+		text string
+		want verdict.ItemResult
+	}{
+		"new_test.go":       {unclosed, verdict.Rejected},
+		"smoke/new_test.go": {unclosed + "}", verdict.Unfinished},
+	} {
+		dir := t.TempDir()
+		write(dir, map[string]string{"go.mod": "module operator.example\n\ngo 1.25\n", "main.go": "package main\nfunc main() {}\n"})
+		commit(t, dir)
+		write(dir, map[string]string{file: c.text})
+		tests := must(compareWithHead(t, dir, Options{})).Tests
+		if len(tests) != 1 || tests[0].Result != c.want {
+			t.Errorf("%s: expected one test with the result %v, found %+v", file, c.want, tests)
 		}
 	}
 }

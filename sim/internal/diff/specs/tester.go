@@ -85,7 +85,8 @@ func (p *tester) mayRun(t *loop.T) bool {
 	case p.IsEndToEnd() && !(p.isChosen && p.IsSuite()):
 		p.gaps.skip(verdict.Passed, "are end-to-end tests", "if they need only envtest, "+p.choice())
 	case !p.IsSuite() && !p.isChosen && !p.module.Linked[path.Join(p.module.Path, p.Dir)] && !slices.Contains(p.changedFolders(), p.Dir):
-		p.gaps.exclude(p.String() + " is neither an envtest suite nor a package of the operator")
+		advice := "if they need no cluster, " + p.choice() + ", and otherwise name the other packages with that flag"
+		p.gaps.skip(verdict.Unfinished, "are neither an envtest suite nor in a package of the operator", advice, advice)
 	case p.sandbox.OnRealEnvtest(filepath.Join(p.module.Dir, p.Dir)):
 		p.gaps.skip(verdict.Passed, "need real envtest", "remove the package from realEnvtest in vmreplay.yaml")
 	case p.NeedsCluster():
