@@ -104,3 +104,19 @@ func TestMergeHasNoVerdictAfterAnInterruptedShard(t *testing.T) {
 	expect(t, []string{"merge", "whole.json"}, exitOK)
 	expect(t, []string{"merge", "stopped.json"}, exitInconclusive, "shard 1/1 was interrupted", "no verdict")
 }
+
+func TestASearchNamesTheScenariosThatItLeavesOut(t *testing.T) {
+	enterIdleTree(t, idleScenario)
+	write(t, ".", map[string]string{"noted.yaml": "{apiVersion: vmreplay/v1alpha1, kind: Scenario, metadata: {name: noted}, until: 1s}"})
+	expect(t, strings.Fields("run --variant both --budget 1 noted.yaml "+idleFile), exitOK, "1 scenario did not run")
+}
+
+func TestMergeRefusesShardsOfAnEditedScenario(t *testing.T) {
+	enterIdleTree(t, idleScenario)
+	const search = "explore --variant both --budget 2 --jobs 1 --format json " + idleFile + " --shard "
+	first := expect(t, strings.Fields(search+"1/2"), exitOK)
+	write(t, ".", map[string]string{idleFile: idleScenario + "\n# edited\n"})
+	second := expect(t, strings.Fields(search+"2/2"), exitOK)
+	write(t, ".", map[string]string{"1.json": first, "2.json": second})
+	expect(t, []string{"merge", "1.json", "2.json"}, exitBadInput, "searched different code or scenarios")
+}

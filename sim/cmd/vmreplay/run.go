@@ -10,11 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -137,8 +135,9 @@ func (a *app) replay(r *replay.PlanRunner, s *scenario.Selection, paths []string
 	r.WholeProject, r.Inputs = checkout.CoversProject(p.Cases), s.Inputs
 	record := replay.Plan(p.Cases)
 	if len(paths) > 0 { // --variant is meant to select among the built-in scenarios
-		a.planLeftOut(record, p.LeftOut, r.Strict)
-		a.planOverlooked(record, replay.Overlooked(paths, p.Cases), r.Strict)
+		for _, text := range replay.Omissions(paths, p) {
+			a.warnOrFail(record, text, r.Strict)
+		}
 	}
 	runs := r.RunUntil(ctx, p.Cases)
 	a.onSignal(finish)
@@ -147,28 +146,6 @@ func (a *app) replay(r *replay.PlanRunner, s *scenario.Selection, paths []string
 		defer fmt.Fprintf(a.err, "interrupted after %d of %d runs\n", len(runs), len(p.Cases))
 	}
 	return a.conclude(&r.Reports, runs, record, func() error { return write(a.out, page.Results(replay.Agree(runs, record))) })
-}
-
-// planLeftOut says which of the user's scenarios do not run. With strict, they fail the command.
-func (a *app) planLeftOut(record *verdict.Record, leftOut []*sim.Story, strict bool) {
-	var names []string
-	for _, sc := range leftOut {
-		names = append(names, sc.Metadata.Name)
-	}
-	if len(names) == 0 {
-		return
-	}
-	text := fmt.Sprintf("%s did not run, for lack of the selected variant: %s", render.Plural(len(names), "scenario"), pipeline.Listed(names))
-	a.warnOrFail(record, text, strict)
-}
-
-// planOverlooked is like planLeftOut, for the result of replay.Overlooked.
-func (a *app) planOverlooked(record *verdict.Record, files []string, strict bool) {
-	if len(files) == 0 {
-		return
-	}
-	const reason = "a folder's scenarios end in .yaml, and links to folders are not followed"
-	a.warnOrFail(record, fmt.Sprintf("%s did not run, because %s: %s", render.Plural(len(files), "scenario"), reason, pipeline.Listed(files)), strict)
 }
 
 func (a *app) warnOrFail(record *verdict.Record, text string, strict bool) {

@@ -99,7 +99,7 @@ func (c *OperatorPair) result(takeovers int, fixed []*finding.Finding) *DiffResu
 	sections = render.WithRole(render.Outcome, sections)
 	sections = append(sections, render.Section{Label: string(render.Upgrades), Text: render.Plural(takeovers, "takeover") + " from " + c.base.Copy.Revision.String()})
 	if len(c.tracker.cut) > 0 {
-		sections = append(sections, render.Section{Label: "limits", Text: "the default limits ended " + pipeline.Listed(c.tracker.cut) + "; --for 5m searches longer"})
+		sections = append(sections, render.Section{Label: "limits", Text: "the default limits ended " + render.Listed(c.tracker.cut) + "; --for 5m searches longer"})
 	}
 	r.Summary.Sections = slices.Concat(sections, coverageSections(sum), r.withdrawnSections(), p.Guesses.Sections())
 	r.Summary.Nothing, r.Summary.Next = strings.Replace(r.Summary.Nothing, "nothing was found", "nothing new was found", 1), nil

@@ -42,6 +42,8 @@ type Report struct {
 	// Shards lists the shards that this report covers, numbered from 1 to Of.
 	Shards []int `json:"shards"`
 	Of     int   `json:"of"`
+	// Source is a hash of the code and the scenario that one shard has searched. Other reports have none.
+	Source string `json:"source,omitempty"`
 	// Interrupted is true if the search ended before it used its budget.
 	Interrupted bool `json:"interrupted"`
 	// Unfinished is set only in the report of an earlier release. It names the checks whose failures did not become

@@ -32,6 +32,7 @@ func Merge(reports []*Report) ([]*Report, error) {
 		}
 		slices.SortFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(a.First, b.First) })
 		GroupByID(r)
+		r.Source = ""
 	}
 	return out, nil
 }
@@ -41,6 +42,11 @@ func (r *Report) join(o *Report) error {
 	if r.Seed != o.Seed || r.Budget != o.Budget || r.Depth != o.Depth || r.Bound != o.Bound || r.Of != o.Of {
 		return fmt.Errorf("the reports come from different searches: expected seed %d, budget %d, depth %d, bound %s and %d shards, found %d, %d, %d, %s and %d",
 			r.Seed, r.Budget, r.Depth, r.Bound, r.Of, o.Seed, o.Budget, o.Depth, o.Bound, o.Of)
+	}
+	r.Source = cmp.Or(r.Source, o.Source) // the shard of an earlier release has none
+	if o.Source != "" && r.Source != o.Source {
+		return fmt.Errorf("shards %s and %s searched different code or scenarios: expected the source %q, found %q: run all shards on one commit",
+			joinInts(r.Shards), joinInts(o.Shards), r.Source, o.Source)
 	}
 	if err := r.joinPlan(o); err != nil {
 		return err

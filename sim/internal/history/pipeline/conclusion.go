@@ -1,9 +1,7 @@
 package pipeline
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -136,7 +134,7 @@ func (s *Conclusion) keptEntries() []render.Section {
 	if len(ids) == 0 || !s.narrowed() {
 		return nil
 	}
-	text := Listed(ids) + " in the baseline, though not found: only a search without --kind, --scenario and --histories calls an entry gone"
+	text := render.Listed(ids) + " in the baseline, though not found: only a search without --kind, --scenario and --histories calls an entry gone"
 	return []render.Section{render.NewSection(render.Kept, text)}
 }
 
@@ -149,13 +147,4 @@ func (s *Conclusion) exported() []render.Section {
 	section := render.NewSection(render.Wrote, "the scenarios to "+dir+"; to run them:", s.Folders.ReplayCommand(dir))
 	section.Brief, section.Role = "the scenarios to "+dir, render.Background
 	return []render.Section{section}
-}
-
-// Listed joins the first few items, and counts the others.
-func Listed(items []string) string {
-	const maxListed = 5
-	if more := len(items) - maxListed; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(items[:maxListed], ", "), more)
-	}
-	return strings.Join(items, ", ")
 }

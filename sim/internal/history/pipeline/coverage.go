@@ -116,7 +116,7 @@ func (s *Conclusion) verdictWithoutFindings() string {
 func (s *Conclusion) gaps(hasFindings bool) (all []render.Section) {
 	report := s.Covered()
 	if kinds := untestedKinds(report, s.ActiveKinds); len(kinds) > 0 {
-		all = append(all, render.Section{Label: "untested", Text: "not exercised: " + Listed(kinds)})
+		all = append(all, render.Section{Label: "untested", Text: "not exercised: " + render.Listed(kinds)})
 	}
 	inHeadline := !hasFindings && s.exercised()
 	if step := failingStep(s.health.Samples, report.Blockers); step != "" && !inHeadline && len(s.unhealthySections()) == 0 {

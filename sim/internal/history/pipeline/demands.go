@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -33,7 +34,7 @@ func requireKinds(result *explore.SessionResult, named, notExercised []string) {
 	if len(untested) > 0 {
 		outcome = verdict.Unfinished
 	}
-	result.Require("--kind", outcome, "--kind: expected each kind to be exercised, found that no run exercised "+Listed(untested)+"; --min-coverage sets a threshold instead")
+	result.Require("--kind", outcome, "--kind: expected each kind to be exercised, found that no run exercised "+render.Listed(untested)+"; --min-coverage sets a threshold instead")
 }
 
 func requireUpgrade(result *explore.SessionResult, from string, takeovers int) {

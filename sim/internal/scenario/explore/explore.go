@@ -135,17 +135,20 @@ func (r *SessionResult) AddMissing(missing capability.MissingSet) {
 // Run searches the scenarios in paths until ctx ends. The project may have other scenarios, so
 // Run never calls a baseline entry without a scenario gone, and asks for entries that name one.
 func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*SessionResult, error) {
-	starts, done, err := s.Starts(paths)
+	starts, plan, err := s.planStarts(paths)
 	if err != nil {
 		return nil, err
 	}
-	defer done()
+	defer plan.Close()
 	for i := range starts {
 		if err := simulator.CheckExpressions(starts[i].Scenario); err != nil { // the search would find nothing
 			return nil, err
 		}
 	}
 	result, searched := SessionResult{BaselineScope: finding.PerScenario}, 0
+	for _, text := range replay.Omissions(paths, plan) {
+		result.Sections = append(result.Sections, render.Section{Label: render.LabelNotRun, Text: text})
+	}
 	for i := range starts {
 		result.Planned.Plan(starts[i].item())
 	}
@@ -214,6 +217,12 @@ func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResul
 	r, err := faults.Drive(ctx, q)
 	if err != nil {
 		return err
+	}
+	if r.Of > 1 {
+		r.Source, err = start.digest()
+		if err != nil {
+			return err
+		}
 	}
 	result.Reports, result.Unsaved = append(result.Reports, r), errors.Join(result.Unsaved, unsaved)
 	result.Runs = append(result.Runs, s.Runs(start, r)...)

@@ -1,12 +1,17 @@
 package explore
 
 import (
+	"crypto/sha256"
 	"errors"
+	"fmt"
+	"io/fs"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -20,10 +25,28 @@ type Seed struct {
 	Tree     *faults.Tree // nil for built-in controllers
 }
 
+// digest returns the value of finding.Report.Source.
+func (s *Seed) digest() (string, error) {
+	text, err := fs.ReadFile(s.Source.FS, s.Source.Name)
+	if s.Tree != nil {
+		text = append(text, source.Digest(userfile.Absolute(s.Tree.Module))...)
+	}
+	return fmt.Sprintf("%.8x", sha256.Sum256(text)), err
+}
+
 var errOutAs = errors.New("--out and --save: a scenario of a built-in controller has no verdicts for sets of patches: leave out --as or that flag, or search with --real (see: vmreplay compare --help)")
 
 // Starts loads the scenarios in paths and builds their source trees. The caller must call done.
 func (s *Session) Starts(paths []string) (starts []Seed, done func(), err error) {
+	starts, p, err := s.planStarts(paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	return starts, p.Close, nil
+}
+
+// planStarts is like Starts, and returns the plan, which the caller must close.
+func (s *Session) planStarts(paths []string) (starts []Seed, _ *scenario.Plan, _ error) {
 	if s.Out != "" && len(s.Selection.Trees.As) > 0 {
 		return nil, nil, errOutAs
 	}
@@ -56,7 +79,7 @@ func (s *Session) Starts(paths []string) (starts []Seed, done func(), err error)
 		start.Source = sources[slices.IndexFunc(sources, func(s story.Source) bool { return s.Path() == c.Scenario.Pos.File })]
 		starts = append(starts, start)
 	}
-	return starts, p.Close, nil
+	return starts, p, nil
 }
 
 // subjectTree builds patch sets on demand. Sets other than the searched one are needed only for

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -34,6 +35,18 @@ func (l *SuiteCollector) searchItem() verdict.Item {
 
 // PlanSearch states that the suite is going to be searched.
 func (l *SuiteCollector) PlanSearch() { l.planned.Plan(l.searchItem()) }
+
+// RecordSources records which code each suite of a shard has, so that merge can compare the shards.
+func RecordSources(all []*SuiteCollector) {
+	digests := map[string]string{}
+	for _, l := range all {
+		dir := l.Built.Module.Dir
+		if digests[dir] == "" {
+			digests[dir] = source.Digest(dir)
+		}
+		l.report.Source = digests[dir]
+	}
+}
 
 // NoteGap enters a reason why the command may have left out a suite.
 func (l *SuiteCollector) NoteGap(reason string) {

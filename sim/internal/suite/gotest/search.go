@@ -42,6 +42,9 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchT
 	for i := range built.Suites {
 		all[i].PlanSearch()
 	}
+	if l.Shards > 1 {
+		findings.RecordSources(all[:len(built.Suites)])
+	}
 	if built.Gap != "" {
 		all[0].NoteGap(built.Gap)
 	}
@@ -87,7 +90,11 @@ func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*race
 }
 
 func selectsTests(r *races.SuiteReport) bool {
-	return r.NoVerdict != "" || findings.HasTrials(r) || r.Rounds+len(r.Races)+len(r.Broken)+len(r.Retried)+len(r.Unvaried) > 0
+	if r.NoVerdict != "" || len(r.Races)+len(r.Broken)+len(r.Retried) > 0 {
+		return true
+	}
+	hasPassingTests := findings.HasTrials(r) || r.Rounds+len(r.Unvaried) > 0
+	return hasPassingTests && !r.OnlyParents
 }
 
 // searchCommand returns the command that repeats a search with a budget.

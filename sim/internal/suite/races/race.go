@@ -144,6 +144,8 @@ type SuiteReport struct {
 	// Unvaried names the passing tests in which the search has nothing to vary: no request, no second goroutine and no
 	// random choice.
 	Unvaried []string
+	// OnlyParents reports that no test without subtests has run, as when -run has a typing error after its slash.
+	OnlyParents bool
 	// Advice describes hot loops, retries without back-off, recovered panics and missing capabilities.
 	Advice []Caution
 	// Specs names all Ginkgo specs of the suite, whatever the filters select.

@@ -220,6 +220,7 @@ func (s *search) chooseSubjects(r *suite.SuiteResult) {
 			s.StallTrials += len(one.stalls.untried)
 		}
 	}
+	s.OnlyParents = r.Counts.SelectedTests+r.Counts.SelectedSpecs == 0
 	s.rounds.hasSpecs = len(r.Order) > 0
 	switch {
 	case hasGoal:

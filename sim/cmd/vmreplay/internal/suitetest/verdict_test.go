@@ -158,3 +158,22 @@ func TestSpinsIfLate(*testing.T) {
 	vmreplayTest(t, dir, "--simulate", "./spins").expect(exitOK)
 	vmreplayTest(t, dir, "--simulate", "--stuck=1s", "--budget=4", "./spins").expect(exitInconclusive, `no verdict`)
 }
+
+func TestASearchRejectsAFilterThatSelectsNoSubtest(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{"table": `t.Run("row", func(*testing.T) {})`})
+	vmreplayTest(t, dir, "--budget=1", "./table", "-run=One/row").expect(exitOK)
+	vmreplayTest(t, dir, "--budget=1", "./table", "-run=One/typo").expect(exitBadInput, `expected a test to search`)
+}
+
+func TestMergeRefusesShardsOfDifferentCode(t *testing.T) {
+	reports := t.TempDir()
+	search := func(shard, body, file string) {
+		out, _ := vmreplayTest(t, moduleWithTests(t, map[string]string{"sound": body}), "--budget=2", "--shard="+shard, "--format=json", "./sound").expect(exitOK)
+		write(t, reports, map[string]string{file: out})
+	}
+	search("1/2", "", "first.json")
+	search("2/2", "", "second.json")
+	search("2/2", "t.Log()", "edited.json")
+	vmreplay(t, reports, "merge", "first.json", "second.json").expect(exitOK)
+	vmreplay(t, reports, "merge", "first.json", "edited.json").expect(exitBadInput, `searched different code`)
+}

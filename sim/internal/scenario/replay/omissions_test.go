@@ -23,7 +23,7 @@ func TestScenariosThatLoadingPassesOver(t *testing.T) {
 	}
 	named := &run.Story{Scenario: &story.Scenario{}}
 	named.Pos.File = "elsewhere/named.yaml"
-	got := Overlooked([]string{"all", "elsewhere/named.yaml"}, []scenario.PlannedRun{{Scenario: named}})
+	got := overlooked([]string{"all", "elsewhere/named.yaml"}, []scenario.PlannedRun{{Scenario: named}})
 	if want := []string{"all/data.json", "all/link/linked.yaml", "all/loud.YAML"}; !slices.Equal(got, want) {
 		t.Errorf("expected %q, found %q", want, got)
 	}

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -9,15 +10,32 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// Overlooked returns the scenario files within some folders that loading those folders passes over, although the user has not
+// Omissions returns a sentence for each reason why a plan lacks scenarios that some paths hold.
+func Omissions(paths []string, p *scenario.Plan) (sentences []string) {
+	add := func(names []string, reason string) {
+		if len(names) > 0 {
+			sentences = append(sentences, fmt.Sprintf("%s did not run, %s: %s", render.Plural(len(names), "scenario"), reason, render.Listed(names)))
+		}
+	}
+	var withoutVariant []string
+	for _, sc := range p.LeftOut {
+		withoutVariant = append(withoutVariant, sc.Metadata.Name)
+	}
+	add(withoutVariant, "for lack of the selected variant")
+	add(overlooked(paths, p.Cases), "because a folder's scenarios end in .yaml, and links to folders are not followed")
+	return sentences
+}
+
+// overlooked returns the scenario files within some folders that loading those folders passes over, although the user has not
 // set them aside: files behind a link to a folder, and files with an ending such as .YAML or .json. loaded holds the cases that
 // do run, because another argument may name such a file.
-func Overlooked(folders []string, loaded []scenario.PlannedRun) (files []string) {
+func overlooked(folders []string, loaded []scenario.PlannedRun) (files []string) {
 	isLoaded := map[string]bool{}
 	for _, c := range loaded {
 		isLoaded[userfile.RealPath(userfile.Absolute(c.Scenario.Pos.File))] = true
