@@ -120,3 +120,14 @@ func TestMergeRefusesShardsOfAnEditedScenario(t *testing.T) {
 	write(t, ".", map[string]string{"1.json": first, "2.json": second})
 	expect(t, []string{"merge", "1.json", "2.json"}, exitBadInput, "searched different code or scenarios")
 }
+
+func TestAGateThatEndsEarlyReplacesItsReport(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for format, red := range map[string]string{"junit": "<failure", "json": `"ok": false`, "markdown": "**run**", "table": "--scenarios"} {
+		write(t, ".", map[string]string{"report": "green"})
+		expect(t, []string{"gate", "--format", format, "--out", "report"}, exitBadInput)
+		if text := readFile(t, "report"); !strings.Contains(text, red) {
+			t.Errorf("%s: expected %q, found\n%s", format, red, text)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -55,16 +56,16 @@ func (a *app) gateCommand() *cobra.Command {
 			return cobra.NoArgs(c, args)
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			chosen, err := a.scenariosOf(c, &s, g.Scenarios, runWithFindings)
+			write, err := a.gateWriter(format, output)
 			if err != nil {
 				return err
 			}
-			defer chosen.Close()
-			if chosen.Unrated != "" && s.Trees.Patches == "" { // every failure would count as one of the unpatched tree
-				return errors.New("--patches: expected the patches to check, found none; vmreplay run runs the pack's scenarios on the checkout as it is")
+			err = a.gate(c, &s, r, &g, write)
+			endsEarly := err != nil && a.published == nil
+			if endsEarly && output != "" { // the green report of an earlier job must not stay
+				_ = write(replay.RejectedGate(wholeCommand, err)) // the command fails in any case
 			}
-			g.CodeSource, g.Scenarios, g.Unrated = s.CodeSource, chosen.Paths, chosen.Unrated
-			return a.gate(r, &g, format, output)
+			return err
 		},
 	}
 	a.treeFlags(c, &s)
@@ -85,26 +86,44 @@ func (a *app) gateCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) gate(r *replay.PlanRunner, g *replay.Gate, format, output string) error {
-	write, err := writer(format, formats[*tree.Ownership]{
-		"table":    a.ownership,
-		"json":     func(w io.Writer, o *tree.Ownership) error { return o.JSON(w) },
-		"junit":    func(w io.Writer, o *tree.Ownership) error { return o.JUnit(w) },
-		"markdown": func(w io.Writer, o *tree.Ownership) error { return o.Markdown(w) },
+// gateWriter checks --format and --out, and returns the function that writes the result.
+func (a *app) gateWriter(format, output string) (func(*replay.GateResult) error, error) {
+	write, err := writer(format, formats[*replay.GateResult]{
+		"table":    func(w io.Writer, r *replay.GateResult) error { return a.ownership(w, r.Ownership) },
+		"json":     func(w io.Writer, r *replay.GateResult) error { return r.Ownership.JSON(w) },
+		"junit":    func(w io.Writer, r *replay.GateResult) error { return r.JUnit(w) },
+		"markdown": func(w io.Writer, r *replay.GateResult) error { return r.Ownership.Markdown(w) },
 	})
+	if err != nil {
+		return nil, err
+	}
+	if output != "" {
+		if err := wholefile.Check(output); err != nil {
+			return nil, fmt.Errorf("--out: %w", err)
+		}
+	}
+	return func(r *replay.GateResult) error {
+		return a.emit(output, func(w io.Writer) error { return write(w, r) })
+	}, nil
+}
+
+func (a *app) gate(c *cobra.Command, s *scenario.Selection, r *replay.PlanRunner, g *replay.Gate, write func(*replay.GateResult) error) error {
+	chosen, err := a.scenariosOf(c, s, g.Scenarios, runWithFindings)
 	if err != nil {
 		return err
 	}
+	defer chosen.Close()
+	if chosen.Unrated != "" && s.Trees.Patches == "" { // every failure would count as one of the unpatched tree
+		return errors.New("--patches: expected the patches to check, found none; vmreplay run runs the pack's scenarios on the checkout as it is")
+	}
+	g.CodeSource = s.CodeSource
+	g.Scenarios = chosen.Paths
+	g.Unrated = chosen.Unrated
 	if err := positive("--jobs", r.Jobs); err != nil {
 		return err
 	}
 	if len(g.Scenarios) == 0 {
 		return errors.New("--scenarios: expected the scenarios of the tree, found none: the built-in ones are for the built-in controllers")
-	}
-	if output != "" {
-		if err := wholefile.Check(output); err != nil {
-			return fmt.Errorf("--out: %w", err)
-		}
 	}
 	if err := a.prepareReports(&r.Reports); err != nil {
 		return err
@@ -113,12 +132,13 @@ func (a *app) gate(r *replay.PlanRunner, g *replay.Gate, format, output string) 
 	if err != nil {
 		return err
 	}
+	for _, text := range result.Omissions {
+		fmt.Fprintln(a.err, "warning:", render.OnOneLine(text))
+	}
 	if result.Reused > 0 && !a.quiet {
 		fmt.Fprintf(a.err, "reused %d of %d runs from another patch set, because they reach no code in which the sets differ\n", result.Reused, len(result.Ownership.Results))
 	}
-	return a.conclude(&r.Reports, result.Runs, result.Record, func() error {
-		return a.emit(output, func(w io.Writer) error { return write(w, result.Ownership) })
-	})
+	return a.conclude(&r.Reports, result.Runs, result.Record, func() error { return write(result) })
 }
 
 // ownership writes the matrix and what each patch fixes. With --verbose it also explains the

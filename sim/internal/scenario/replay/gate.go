@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"io"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,6 +36,23 @@ type GateResult struct {
 	Record    *verdict.Record
 	// Reused is how many of Runs have been taken from another patch set.
 	Reused int
+	// Omissions say which scenarios of the user's folders have not run.
+	Omissions []string
+}
+
+// RejectedGate returns the result of a gate that an error has ended before its runs.
+func RejectedGate(command verdict.Item, err error) *GateResult {
+	record := verdict.NewRecord()
+	record.Set(command, verdict.Rejected, err.Error())
+	ownership := &tree.Ownership{Findings: []tree.Finding{{Check: tree.CheckRun, Text: err.Error()}}}
+	return &GateResult{Ownership: ownership, Record: record}
+}
+
+// JUnit writes a test case for each run and each patch, and one for each other reason why the gate has not passed.
+func (r *GateResult) JUnit(w io.Writer) error {
+	ownership := *r.Ownership
+	ownership.Results = slices.Concat(ownership.Results, page.Results(Unlisted(r.Runs, r.Record)))
+	return ownership.JUnit(w)
 }
 
 // Gate runs the scenarios under each patch set.
@@ -83,7 +101,7 @@ func (g *Gate) judge(p *scenario.Plan, sets []string, runs []page.Run) (*GateRes
 	for _, result := range ownership.Inert() {
 		runs = append(runs, page.Run{Result: result})
 	}
-	return &GateResult{Ownership: ownership, Runs: runs, Record: record}, nil
+	return &GateResult{Ownership: ownership, Runs: runs, Record: record, Omissions: Omissions(g.Scenarios, p)}, nil
 }
 
 // requireEachPatch requires that some run has had each patch. Under --variants none, for example, no run has any.
