@@ -2,6 +2,7 @@ package apiserver
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -9,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // Each served version of a CRD is a resource of its own, and all of them share one store. As in
@@ -93,6 +96,9 @@ type customVersions struct {
 func (v customVersions) ConvertToVersion(in runtime.Object, target runtime.GroupVersioner) (runtime.Object, error) {
 	gvk, _ := target.KindForGroupVersionKinds([]schema.GroupVersionKind{v.res.GVK()})
 	to := v.server.servedAs(gvk).res
+	if to == nil && v.isRemoved(gvk.Version) {
+		return nil, fmt.Errorf("request to convert CR to an invalid group/version: %s", gvk.GroupVersion())
+	}
 	if to == nil {
 		return in, nil
 	}
@@ -101,6 +107,21 @@ func (v customVersions) ConvertToVersion(in runtime.Object, target runtime.Group
 		return nil, err
 	}
 	return unstructuredCopy(content), nil
+}
+
+// isRemoved reports whether the kind's CRD lacks a version. The managedFields of old objects may still name that version,
+// and a real server then rejects every apply to those objects.
+func (v customVersions) isRemoved(version string) bool {
+	definition := v.server.lookUp(crdKind.Kind, v.res.gr.String())
+	if definition == nil || version == "" {
+		return false
+	}
+	for _, declared := range jsonobj.Items(definition.content, "spec", "versions") {
+		if jsonobj.String(declared, "name") == version {
+			return false
+		}
+	}
+	return true
 }
 
 // ObjectToTyped implements managedfields.TypeConverter.

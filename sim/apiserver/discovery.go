@@ -57,7 +57,23 @@ func discoveryDocuments(c *catalog) map[string][]byte {
 			docs["apis/"+g.Name] = kind.Marshal(g)
 		}
 	}
+	docs[indexKey] = indexOf(docs)
 	return docs
+}
+
+// indexKey is the key of the list of paths at "/". Controllers that manage other clusters request it as a health probe.
+const indexKey = "/"
+
+// indexOf encodes the list of paths of a server with some discovery documents.
+func indexOf(docs map[string][]byte) []byte {
+	index := metav1.RootPaths{Paths: []string{"/apis/", "/healthz", "/livez", "/readyz", "/openapi/v2", "/openapi/v3", "/openapi/v3/"}}
+	for path := range docs {
+		if !strings.HasPrefix(path, aggregatedType) {
+			index.Paths = append(index.Paths, "/"+path)
+		}
+	}
+	slices.Sort(index.Paths)
+	return kind.Marshal(index)
 }
 
 // legacyResourceList converts a resource list to the form of non-aggregated discovery, which omits

@@ -119,6 +119,8 @@ func (s *Server) serveOther(to *route, r *engine.Request) (*engine.Response, err
 	s.recordUnserved(to)
 	gv := to.resource().GroupVersion()
 	switch probe, _, isSingleCheck := strings.Cut(path, "/"); {
+	case path == "":
+		return jsonResponse(http.StatusOK, s.catalog.discovery()[indexKey]), nil
 	case (probe == "healthz" || probe == "readyz" || probe == "livez") && (!isSingleCheck || s.bare != nil):
 		return &engine.Response{Status: http.StatusOK, Header: textHeader, Body: []byte("ok")}, nil
 	case strings.HasPrefix(path, openAPIPath):
