@@ -108,6 +108,9 @@ func TestTheFirstLineGivesTheCause(t *testing.T) {
 			s.fail("no connection")
 		}, blamesController},
 		"a probe without an error or a tie": {func(s *scriptedCase) { s.probe("", "/", http.StatusNotFound) }, ""},
+		"a probe without an error": {func(s *scriptedCase) {
+			s.probe("cache shop/one", "/", http.StatusNotFound)
+		}, "the API server does not serve GET / (404), which may or may not be the cause"},
 		"another controller's discovery": {func(s *scriptedCase) {
 			s.probe("cache shop/one", "/apis/optional.example/v1", http.StatusNotFound)
 			s.fail("no connection")

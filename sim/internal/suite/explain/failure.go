@@ -80,11 +80,8 @@ func (q *inquiry) describeSubject(last *suite.Operation) {
 		return
 	}
 	latest := writes[len(writes)-1]
-	if latest.byTest() && latest.Type != engine.Added {
-		byOthers := filter(q.lifeOf(latest.Ref), func(w write) bool { return !w.byTest() })
-		for _, w := range lastOf(byOthers, 1) {
-			q.report.Writes = append(q.report.Writes, q.accessOfWrite(w))
-		}
+	for _, w := range lastOf(q.hiddenBy(latest), 1) {
+		q.report.Writes = append(q.report.Writes, q.accessOfWrite(w))
 	}
 	q.report.Writes = append(q.report.Writes, q.accessOfWrite(latest))
 	if latest.After == nil || last.IsWrite() {
@@ -92,6 +89,20 @@ func (q *inquiry) describeSubject(last *suite.Operation) {
 	}
 	q.report.IsUnused = q.subject.Name != "" && !q.isUsed(latest.Ref)
 	q.report.Finalizers = state.AwaitedFinalizers(latest.After)
+}
+
+// hiddenBy returns the earlier writes of an object that may matter more than its latest write. A test that checks a spec,
+// for example, learns nothing from the update of the status that follows each change of that spec.
+func (r *record) hiddenBy(latest write) []write {
+	byOthers := filter(r.lifeOf(latest.Ref), func(w write) bool { return !w.byTest() })
+	isOfStatus := func(w write) bool { return w.step.Point.Detail == "status" }
+	switch {
+	case latest.byTest():
+		return byOthers
+	case isOfStatus(latest):
+		return slices.DeleteFunc(byOthers, isOfStatus)
+	}
+	return nil
 }
 
 // isUsed reports whether other code than a test has written an object, or may have read it during the failed test.

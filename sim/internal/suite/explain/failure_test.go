@@ -152,3 +152,34 @@ func TestTheEvidenceBeginsWithWhatTheAssertionMentions(t *testing.T) {
 		t.Errorf("expected %q, found\n%s", want, text)
 	}
 }
+
+func TestAWriteOfTheStatusDoesNotHideThatOfTheSpec(t *testing.T) {
+	failure := &wire.FailedAssertion{Place: wire.StackLine{File: "web_test.go"}}
+	s := &scriptedTest{TestRun: suite.TestRun{End: time.Minute, Trace: &engine.Trace{}, Failure: failure}}
+	s.request(wire.ActorController, "update", 200, scriptedRevision{"spec": "wrong"})
+	s.Operations[0].Stack = append([]wire.StackLine{{File: "util/patch.go", Line: 2, Function: "Patch"}}, s.Operations[0].Stack...)
+	s.request(wire.ActorController, "update", 200, scriptedRevision{"status": "up"})
+	s.Trace.Steps[1].Point.Detail = "status"
+	s.request(wire.ActorTest, "get", 200, nil)
+	report := Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun)
+	text := strings.Join(report.BriefEvidence(), "\n")
+	if want := "(changes spec), in Patch (util/patch.go:2), called in save (web.go:7)"; !strings.Contains(text, want) {
+		t.Errorf("expected %q, found\n%s", want, text)
+	}
+}
+
+func TestAListIsNotExplainedByTheKeyOfADeletedItem(t *testing.T) {
+	for change, keys := range map[string]int{engine.Modified: 1, engine.Deleted: 0} {
+		s := &scriptedTest{TestRun: suite.TestRun{End: time.Minute, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
+		s.queue(lockstep.QueueGet, "")
+		s.request(wire.ActorController, "update", 200, scriptedRevision{})
+		s.Operations[0].Changes[0].Type = change
+		s.queue(lockstep.QueueDone, "")
+		s.request(wire.ActorTest, "list", 200, nil)
+		s.Operations[1].Object.Name = ""
+		report := Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun)
+		if len(report.Keys) != keys {
+			t.Errorf("%s: expected %d keys, found %q", change, keys, report.Lines())
+		}
+	}
+}

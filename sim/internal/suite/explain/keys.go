@@ -107,6 +107,8 @@ func (q *inquiry) suspects(queues *engine.Trace) (all []*suspect) {
 		s.outcome.Error, s.outcome.Repeats = q.lastError(k, queues)
 		if s.outcome.Error != "" || k.State() == check.KeyInWork {
 			s.weight |= isInTrouble
+		} else if q.isGoneFromList(k) {
+			continue
 		}
 		all = append(all, s)
 	}
@@ -114,6 +116,20 @@ func (q *inquiry) suspects(queues *engine.Trace) (all []*suspect) {
 		return cmp.Or(cmp.Compare(b.weight, a.weight), cmp.Compare(b.Last(), a.Last()))
 	})
 	return all
+}
+
+// isGoneFromList reports whether the test has last read a list, and a key belongs to a deleted object of that kind. The controller
+// is right to ignore all later events for that key.
+func (q *inquiry) isGoneFromList(k *check.Key) bool {
+	if q.subject.Name != "" {
+		return false
+	}
+	for _, w := range slices.Backward(q.writes) {
+		if covers(q.subject, w.Ref) && w.Ref.Key() == k.Name {
+			return w.Type == engine.Deleted
+		}
+	}
+	return false
 }
 
 // lastFinished returns the last reconcile of a key that has ended, or the zero value.

@@ -32,6 +32,7 @@ func (q *inquiry) describeRefusals(own *suite.Operation) {
 		q.report.Refusal = &Refusal{APIAccess: q.access(own)}
 	case closest != nil:
 		q.report.Refusal = &Refusal{APIAccess: q.access(closest), OnlyPrecedes: strength == precedesError}
+		q.report.Refusal.MayBeUnrelated = strength == concernsTest && q.failingKey() == nil
 		q.shown = append(q.shown, closest)
 	case q.failingKey() != nil:
 		q.report.Refusal = q.earlierRefusal()

@@ -27,6 +27,7 @@ type FailureReport struct {
 	// Finalizers are those that keep the object of Last from being deleted.
 	Finalizers []string
 	// Writes holds the last change of that object. If the test has made it, the last change by other code precedes it.
+	// If it changes only the status, a controller's last change of the rest precedes it.
 	Writes []APIAccess
 	// DirectCall holds the last accesses of a reconciler that the test has called itself.
 	DirectCall []APIAccess
@@ -47,6 +48,8 @@ type Refusal struct {
 	APIAccess
 	// OnlyPrecedes reports that nothing ties the request to the failure, except that a controller's error follows it.
 	OnlyPrecedes bool
+	// MayBeUnrelated reports that the request only concerns an object or a namespace of the test, and that no error follows it.
+	MayBeUnrelated bool
 }
 
 // failingKey returns the first key whose last reconcile has returned an error, or nil.

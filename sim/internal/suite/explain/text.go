@@ -31,6 +31,8 @@ func (r *FailureReport) Headline() string {
 	switch {
 	case r.Refusal != nil && k != nil:
 		return fmt.Sprintf("%s; then controller %q fails", r.Refusal.headline(), k.Queue)
+	case r.Refusal != nil && r.Refusal.MayBeUnrelated:
+		return r.Refusal.headline() + ", which may or may not be the cause"
 	case r.Refusal != nil:
 		return r.Refusal.headline()
 	case k == nil:
@@ -156,8 +158,12 @@ func (p *printer) lastAccess() {
 }
 
 func (p *printer) subject() {
-	for _, w := range p.Writes {
-		p.access(fmt.Sprintf("  last written by the %s %s: ", w.Actor, p.when(w)), w)
+	for i, w := range p.Writes {
+		label := "last written"
+		if i+1 < len(p.Writes) && p.Writes[i+1].Actor == w.Actor {
+			label = "written"
+		}
+		p.access(fmt.Sprintf("  %s by the %s %s: ", label, w.Actor, p.when(w)), w)
 	}
 	hasRun := len(p.Keys) > 0 || len(p.DirectCall) > 0
 	if p.IsUnused && hasRun {

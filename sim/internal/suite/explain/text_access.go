@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -19,6 +20,9 @@ func (p *printer) access(label string, a APIAccess) {
 	if len(chain) > 0 {
 		line += ", " + a.describeFrame(chain[0])
 	}
+	if i := slices.IndexFunc(chain, p.isInTestedPackage); i > 0 && p.isBrief { // the innermost frame is a shared helper
+		line += ", called " + a.describeFrame(chain[i])
+	}
 	if a.hasMessage() {
 		line += ": " + p.message(a.Reason)
 	}
@@ -29,6 +33,10 @@ func (p *printer) access(label string, a APIAccess) {
 	for _, caller := range chain[1:] {
 		p.add("      called " + a.describeFrame(caller))
 	}
+}
+
+func (p *printer) isInTestedPackage(f wire.StackLine) bool {
+	return path.Dir(f.File) == path.Dir(p.Place.File)
 }
 
 // callChain returns the lines of a test, or those of the code under test without the test that calls it.

@@ -37,6 +37,9 @@ func (o *Overview) Explanations(page Page) []string {
 	texts[largest] = page.Fit(o.groups[largest].head()...)
 	room -= len(texts[largest])
 	whole := o.groups[largest].withEvidence()
+	if len(o.groups) == 1 {
+		whole = o.groups[largest].withMessageAndEvidence()
+	}
 	for n := len(o.groups[largest].head()); n <= len(whole); n++ { // a narrow terminal may have room only for a part
 		offer(largest, whole[:n])
 	}
