@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -33,7 +32,7 @@ func Omissions(paths []string, p *scenario.Plan) (sentences []string) {
 }
 
 // overlooked returns the scenario files within some folders that loading those folders passes over, although the user has not
-// set them aside: files behind a link to a folder, and files with an ending such as .YAML or .json. loaded holds the cases that
+// set them aside: files behind a link to a folder, and files with another ending than .yaml. loaded holds the cases that
 // do run, because another argument may name such a file.
 func overlooked(folders []string, loaded []scenario.PlannedRun) (files []string) {
 	isLoaded := map[string]bool{}
@@ -52,7 +51,7 @@ func overlooked(folders []string, loaded []scenario.PlannedRun) (files []string)
 			case err != nil: // loading has reported it
 			case info.IsDir():
 				forEachEntry(path, add)
-			case filepath.Ext(path) != ".yaml":
+			case filepath.Ext(path) != ".yaml" && !isBackup(path):
 				add(path)
 			}
 		})
@@ -77,11 +76,20 @@ func forEachEntry(folder string, visit func(path string)) {
 	}) // a file is no folder, and loading has reported a folder that cannot be read
 }
 
-func isScenarioFile(path string) bool {
-	if !slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path))) {
+// isBackup reports whether a file such as a.yaml.orig or a.yaml~ lies beside its original.
+func isBackup(path string) bool {
+	stem, _, hasEnding := strings.Cut(filepath.Base(path), ".yaml")
+	if !hasEnding {
 		return false
 	}
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // reading a pipe would block
+	_, err := os.Stat(filepath.Join(filepath.Dir(path), stem+".yaml"))
+	return err == nil
+}
+
+func isScenarioFile(path string) bool {
+	const maxSize = 1 << 20 // a folder may also hold journals and bundles
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() || info.Size() > maxSize { // reading a pipe would block
 		return false
 	}
 	var head struct{ APIVersion, Kind string }

@@ -14,7 +14,7 @@ import (
 func TestScenariosThatLoadingPassesOver(t *testing.T) {
 	const text = `{"apiVersion": "vmreplay/v1alpha1", "kind": "Scenario"}`
 	t.Chdir(t.TempDir())
-	for _, name := range []string{"all/usual.yaml", "all/loud.YAML", "all/data.json", "all/_old/set-aside.json", "elsewhere/linked.yaml", "elsewhere/named.yaml"} {
+	for _, name := range []string{"all/usual.yaml", "all/usual.yaml.orig", "all/saved.yaml.txt", "all/typo.yam", "all/loud.YAML", "all/data.json", "all/_old/set-aside.json", "elsewhere/linked.yaml", "elsewhere/named.yaml"} {
 		testfiles.Write(t, name, text)
 	}
 	testfiles.Write(t, "all/report.json", `{"ok": true}`)
@@ -24,7 +24,7 @@ func TestScenariosThatLoadingPassesOver(t *testing.T) {
 	named := &run.Story{Scenario: &story.Scenario{}}
 	named.Pos.File = "elsewhere/named.yaml"
 	got := overlooked([]string{"all", "elsewhere/named.yaml"}, []scenario.PlannedRun{{Scenario: named}})
-	if want := []string{"all/data.json", "all/link/linked.yaml", "all/loud.YAML"}; !slices.Equal(got, want) {
+	if want := []string{"all/data.json", "all/link/linked.yaml", "all/loud.YAML", "all/saved.yaml.txt", "all/typo.yam"}; !slices.Equal(got, want) {
 		t.Errorf("expected %q, found %q", want, got)
 	}
 }
