@@ -40,6 +40,7 @@ func Run(ctx context.Context, o Options) (record *verdict.Record, reported []pag
 	interrupted := ctx.Err() != nil
 	record = judge.Plain(judge.FinishedCommand{
 		Records: records, ExitCode: exitCode, Interrupted: interrupted, Strict: o.Strict, FlagAdvice: packages.AdviseOnFlags(o.Args, o.OwnFlags),
+		IsGoTest: len(o.Command) > 1 && o.Command[0] == "go" && o.Command[1] == "test",
 	})
 	text := summary.PlainSummary{
 		Records: summary.SortRuns(records), Verdict: record, WorkDir: s.WorkDir, Args: o.Args, RepeatFlags: o.repeatFlags(),

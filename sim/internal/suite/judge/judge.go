@@ -17,6 +17,8 @@ type FinishedCommand struct {
 	Interrupted bool
 	// Strict requires that a test passes in the simulation.
 	Strict bool
+	// IsGoTest reports that the user's command is go test itself, whose -c asks only for a build.
+	IsGoTest bool
 	// FlagAdvice says what to do if a test binary rejects its flags.
 	FlagAdvice string
 }
@@ -46,6 +48,7 @@ func Plain(c FinishedCommand) *verdict.Record {
 	}
 	j.requireSelection()
 	j.requireAgreement()
+	j.requireStarts()
 	if c.Strict && j.record.Passed() {
 		j.requireSimulatedTest()
 	}
@@ -128,6 +131,18 @@ func (j *judgement) requireAgreement() {
 		j.record.Set(item, verdict.Failed, fmt.Sprintf("no test failed, but the command ended with exit code %d: see above", j.ExitCode))
 	case j.ExitCode == 0 && j.record.Result() == verdict.Failed:
 		j.record.Set(item, verdict.Failed, "a test failed, although the command ended with exit code 0")
+	}
+}
+
+// requireStarts misses the binaries that a wrapped command has compiled and not started, as ginkgo does after its timeout.
+// A Makefile may compile its end-to-end tests for later use, so if any test has run, only --strict requires all binaries.
+func (j *judgement) requireStarts() {
+	unstarted := j.Records.UnstartedBinaries()
+	hasRunNothing := j.Records.Total().RunsNothing && len(j.Records.Runs)+len(j.Records.Ordinary) == 0
+	isRequired := j.Strict || hasRunNothing
+	if unstarted > 0 && isRequired && !j.IsGoTest {
+		j.record.Set(requirement("compiled tests start"), verdict.NotStarted, fmt.Sprintf(
+			"no verdict: expected the command to start each test binary that it compiles, found %d without a run: see above; vmreplay test -c only compiles", unstarted))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"slices"
 	"syscall"
 
@@ -52,6 +53,12 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	}
 	if g.HasAny("c") && p.isWrapped && !p.session.Scope.SkipsOthers {
 		p.observed, record.Unobserved = observerFiles(g, all, s)
+	}
+	if g.HasAny("c") && p.isWrapped && g.Value("o") != os.DevNull {
+		record.Compiled = s.SuiteFolders(all)
+		for file := range p.observed {
+			record.Compiled = append(record.Compiled, filepath.Dir(file))
+		}
 	}
 	if p.session.Scope.SkipsOthers && g.HasAny("c") {
 		for _, name := range slices.Concat(s.Ordinary, s.OnRealEnvtest, s.Untested) {

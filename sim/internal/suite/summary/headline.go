@@ -35,6 +35,9 @@ func (s *PlainSummary) headline(all session.GoTestRecord) string {
 	if n := s.Verdict.Count(verdict.Package).NotStarted; n > 0 {
 		parts = append(parts, render.Plural(n, "suite")+" never started")
 	}
+	if n := s.Records.UnstartedBinaries(); n > 0 {
+		parts = append(parts, "the command compiled "+render.Plural(n, "package")+" without starting the tests")
+	}
 	if n := all.Omissions.TaggedSuites(); n > 0 {
 		parts = append(parts, "build tags hide tests of "+render.Plural(n, "suite"))
 	}

@@ -177,3 +177,12 @@ func TestMergeRefusesShardsOfDifferentCode(t *testing.T) {
 	vmreplay(t, reports, "merge", "first.json", "second.json").expect(exitOK)
 	vmreplay(t, reports, "merge", "first.json", "edited.json").expect(exitBadInput, `searched different code`)
 }
+
+func TestABinaryThatNeverStartsIsMissed(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{"bad": "t.Fail()", "sound": ""})
+	const startsOne = "go test -c ./bad; go test -c ./sound; ./sound.test"
+	vmreplayTest(t, dir, "--", "sh", "-c", "go test -c ./bad").expect(exitInconclusive, `found 1 without a run`)
+	vmreplayTest(t, dir, "--", "go", "test", "-c", "./bad").expect(exitOK)
+	vmreplayTest(t, dir, "--simulate", "--", "sh", "-c", startsOne).expect(exitOK, `compiled 1 package without starting`)
+	vmreplayTest(t, dir, "--simulate", "--strict", "--", "sh", "-c", startsOne).expect(exitInconclusive, `found 1 without a run`)
+}

@@ -30,6 +30,8 @@ type GoTestRecord struct {
 	Settings []string
 	// Planned holds the folders of the suites that the command is going to run, without symbolic links.
 	Planned []string
+	// Compiled holds the folders of the test binaries that the user's command gets from go test -c, and whose runs leave a record.
+	Compiled []string
 	// HasEnded is false if the process was killed, or is still running. ExitCode is then 0.
 	HasEnded bool
 	ExitCode int
@@ -129,6 +131,27 @@ func (r *SessionRecords) Total() GoTestRecord {
 	all.Omissions = packages.CommonOmissions(left)
 	slices.Sort(all.OnRealEnvtest)
 	return all
+}
+
+// UnstartedBinaries counts the test binaries that the user's command has compiled and not started. It compares numbers,
+// because that command may start a binary in any folder.
+func (r *SessionRecords) UnstartedBinaries() int {
+	compiled := map[string]bool{}
+	for _, command := range r.Commands {
+		for _, dir := range command.Compiled {
+			compiled[dir] = true
+		}
+	}
+	started := map[string]bool{}
+	for _, run := range r.Runs {
+		if run.Invocation == "" {
+			started[run.Build] = true
+		}
+	}
+	for _, run := range r.Ordinary {
+		started[run.Build] = true
+	}
+	return max(0, len(compiled)-len(started))
 }
 
 // EmptySpecFilter returns the first of Ginkgo's filters that has selected no spec in any suite that it was passed to.
