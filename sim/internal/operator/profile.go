@@ -29,6 +29,14 @@ func ProfileOf(dir string) *Profile {
 	return nil
 }
 
+// ProfileAround returns the checkout that contains an absolute path, and its profile, which is nil if no pack knows one.
+func ProfileAround(path string) (dir string, _ *Profile) {
+	for dir = path; ProfileOf(dir) == nil && dir != filepath.Dir(dir); {
+		dir = filepath.Dir(dir)
+	}
+	return dir, ProfileOf(dir)
+}
+
 // A Profile is what a pack knows about the repository of its product, and discovery cannot find out. It applies to every
 // checkout that has its Marks, so it also fits a fork under another module path.
 //

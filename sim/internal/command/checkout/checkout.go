@@ -153,10 +153,7 @@ func find(s *scenario.Selection) (dir string, _ *operator.Profile) {
 
 // OfPack returns the checkout around the working directory and its profile, which is nil if no pack knows the checkout.
 func OfPack() (dir string, _ *operator.Profile) {
-	for dir = userfile.Absolute("."); operator.ProfileOf(dir) == nil && dir != filepath.Dir(dir); {
-		dir = filepath.Dir(dir)
-	}
-	return dir, operator.ProfileOf(dir)
+	return operator.ProfileAround(userfile.Absolute("."))
 }
 
 // needsTree reports whether a path has a scenario that runs a source tree. A saved finding comes with its own.

@@ -90,7 +90,7 @@ func (vd Varied) Search(ctx context.Context, start *explore.Seed, result *explor
 	if err != nil {
 		return err
 	}
-	if err := v.search(start.Scenario.Metadata.Name, probed, s.Options, AddedHistory{}); err != nil {
+	if err := v.search(start.Scenario.Metadata.Name, probed, s.OptionsFor(start), AddedHistory{}); err != nil {
 		return err
 	}
 	return new(loop.Loop).Do(v.ctx, v.searchNovel)

@@ -176,6 +176,7 @@ func (s *Session) summarize(result *SessionResult, searched []Seed) {
 	summary := finding.Summarize(result.Reports)
 	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.Unreported
 	summary.Sections = append(summary.Sections, result.Sections...)
+	summary.Sections = append(summary.Sections, sparedStartUps(searched)...)
 	if len(result.missing) > 0 {
 		summary.Sections = append(summary.Sections, render.Section{Label: render.LabelNotRun, Text: result.missing.Explain()})
 	}
@@ -206,7 +207,7 @@ type AsWritten struct{ Session *Session }
 // Search implements Strategy.
 func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResult) error {
 	s := w.Session
-	q := s.Query(start, s.Options)
+	q := s.Query(start, s.OptionsFor(start))
 	q.Lacks = result.AddMissing
 	var unsaved error
 	q.Found = func(running *faults.Search, f *finding.Finding) {

@@ -1,0 +1,68 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// OptionsFor returns the session's options for the search of a scenario. The deadlines in a pack's scenario assume a
+// program that has started, so a fault that only slows the first start down would give a false alarm.
+func (s *Session) OptionsFor(start *Seed) faults.Options {
+	o := s.Options
+	if from := start.searchFrom(); from > 0 {
+		o.Windows = []faults.Window{{From: from}}
+	}
+	return o
+}
+
+// searchFrom returns the time before which a search of the scenario injects no fault.
+func (s *Seed) searchFrom() time.Duration {
+	if s.Tree == nil {
+		return 0
+	}
+	_, known := operator.ProfileAround(userfile.Absolute(s.Tree.Module))
+	if known == nil {
+		return 0
+	}
+	return awaitedStartUp(s.Scenario.Scenario, known.Scenarios())
+}
+
+// awaitedStartUp returns how long a pack's scenario, or a project's copy of one, waits for the program to start. It
+// returns 0 for any other scenario, and for one that is about the start: its timeline begins earlier, or names no time.
+func awaitedStartUp(sc *story.Scenario, ofPack []operator.ProfileScenario) time.Duration {
+	var times []time.Duration
+	for _, e := range sc.Timeline {
+		if e.At != nil {
+			times = append(times, *e.At)
+		}
+	}
+	i := slices.IndexFunc(ofPack, func(known operator.ProfileScenario) bool { return known.Name == sc.Metadata.Name })
+	if i < 0 || len(times) == 0 || slices.Min(times) < ofPack[i].SearchFrom {
+		return 0
+	}
+	return ofPack[i].SearchFrom
+}
+
+// sparedStartUps tells the user which searches have left out the program's first start.
+func sparedStartUps(searched []Seed) []render.Section {
+	var spared []string
+	for i := range searched {
+		if from := searched[i].searchFrom(); from > 0 {
+			spared = append(spared, fmt.Sprintf("%s (%s)", searched[i].Scenario.Metadata.Name, syntax.ShortDuration(from)))
+		}
+	}
+	if len(spared) == 0 {
+		return nil
+	}
+	text := "faults during the program's first start, in " + strings.Join(spared, ", ") + ": a copy of a scenario under another name gets those too"
+	return []render.Section{{Label: render.LabelNotRun, Text: text}}
+}
