@@ -111,6 +111,9 @@ func TestIgnoredFields(t *testing.T) {
 		preferred = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {}}]}}"
 		kubevirt  = "[virt-controller, virt-handler]"
 	)
+	halted := fmt.Sprintf(vm, "", guest)
+	running := strings.Replace(halted, "Halted", "Always", 1)
+	plugClaim := "merge: {spec: {template: {spec: {" + fmt.Sprintf(claim, true) + "}}}}"
 	for name, tc := range map[string]struct {
 		fakes, object, patch string
 		want                 []string
@@ -137,6 +140,11 @@ func TestIgnoredFields(t *testing.T) {
 		"a request in the status": {fakes: kubevirt, object: fmt.Sprintf(vm, "", guest),
 			patch: "subresource: status, merge: {status: {memoryDumpRequest: {claimName: a, phase: Associating}}}",
 			want:  []string{"test.yaml:9: VirtualMachine default/a: the fake virt-controller does not implement status.memoryDumpRequest"}},
+		"a claim for the next start": {fakes: kubevirt, object: halted, patch: plugClaim},
+		"a claim in the template of a running VM": {fakes: kubevirt, object: running, patch: plugClaim,
+			want: []string{"test.yaml:9: VirtualMachine default/a: the fake virt-controller does not implement hot-plugging without status.volumeRequests"}},
+		"another volume of a running VM": {fakes: kubevirt, object: running,
+			patch: "merge: {spec: {template: {spec: {volumes: [{name: a, containerDisk: {image: a}}]}}}}"},
 		"a hot-plugged network": {fakes: kubevirt, object: fmt.Sprintf(vm, "", guest),
 			patch: "merge: {spec: {template: {spec: {networks: [{name: b, multus: {networkName: b}}]}}}}",
 			want:  []string{"does not implement a change of spec.template.spec.networks"}},

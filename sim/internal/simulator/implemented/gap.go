@@ -90,6 +90,9 @@ func (g *gaps) inSubtree(p *Subtree, w *ObjectWrite) {
 			g.add(at, "a change of "+at.path, "")
 		}
 	}
+	if p.GapsOfChange != nil && w.Before != nil {
+		*g = append(*g, p.GapsOfChange(w.Before, w.After)...)
+	}
 }
 
 // visit calls f for each mapping at a path below a value.

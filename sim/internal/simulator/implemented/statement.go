@@ -37,6 +37,8 @@ type Subtree struct {
 	Fields FieldSet
 	// AtCreation lists fields of the mapping that the component implements, but not a later change of their value.
 	AtCreation []string
+	// GapsOfChange returns what else the component does not implement of a change. It gets the whole object, and may be nil.
+	GapsOfChange func(before, after map[string]any) []FieldGap
 }
 
 // A FieldSet names what a component implements of a mapping, or of each item of a list. Honoured and Data include everything below a field.

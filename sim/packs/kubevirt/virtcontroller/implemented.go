@@ -1,9 +1,13 @@
 package virtcontroller
 
 import (
+	"maps"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented/placement"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/guestfields"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -14,11 +18,24 @@ var _ = implemented.ByFake(StandIn.Name,
 			facts.RunAlways, facts.RunHalted, facts.RunManual, facts.RunOnce, facts.RunRerunOnFailure, facts.RunWaitAsReceiver,
 		}},
 	}},
-	implemented.Subtree{Kind: facts.KindVM, At: "spec.template.spec", Fields: instanceFields, AtCreation: []string{"networks"}},
+	implemented.Subtree{Kind: facts.KindVM, At: "spec.template.spec", Fields: instanceFields, AtCreation: []string{"networks"}, GapsOfChange: declarativeHotplug},
 	implemented.Subtree{Kind: facts.KindVM, At: "status", Fields: machineStatusFields},
 	implemented.Subtree{Kind: facts.KindVMI, At: "spec", Fields: instanceFields, AtCreation: []string{"networks"}},
 	implemented.Subtree{Kind: facts.KindMigration, At: "spec", Fields: implemented.FieldSet{Honoured: []string{"addedNodeSelector", "vmiName"}}},
 )
+
+// declarativeHotplug reports an edit of the hot-plugged volumes in the template of a VM that has a VMI. The fake leaves
+// that VMI alone, but KubeVirt with the feature gate DeclarativeHotplugVolumes does not.
+func declarativeHotplug(before, after map[string]any) []implemented.FieldGap {
+	volumesOf := func(vm map[string]any) hotplug.VolumeClaims {
+		return hotplug.InSpec(standin.Map(vm, "spec", "template", "spec"))
+	}
+	if !standin.Bool(before, "status", "created") || maps.Equal(volumesOf(before), volumesOf(after)) {
+		return nil
+	}
+	const path = "spec.template.spec.volumes"
+	return []implemented.FieldGap{{Path: path, Field: path, What: "hot-plugging without status.volumeRequests, by a change of " + path}}
+}
 
 // machineStatusFields has an entry, unlike the status of other kinds, because the subresources of a VM store their requests there.
 var machineStatusFields = implemented.FieldSet{
