@@ -25,7 +25,7 @@ type applications struct {
 	all         []*application
 	journal     lockstep.HandlerJournal
 	connections map[string]*instance     // the connections that Go handlers serve
-	lastUsed    map[string]time.Duration // when each of those connections was last served
+	lastUsed    map[string]time.Duration // when each of those connections was last served, while it is open
 }
 
 // An application is one entry of given.applications during a run.
@@ -213,6 +213,7 @@ func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine
 		answer.Header = map[string]string{lockstep.StreamID: call.Connection}
 		if answer.Closed {
 			answer.Header[lockstep.StreamClosed] = "true"
+			delete(a.lastUsed, call.Connection)
 		}
 	}
 	return &engine.Response{Status: answer.Status, Header: answer.Header, Body: answer.Body}, nil
@@ -237,4 +238,24 @@ func selectsPods(g *story.Given) bool {
 // isDisconnected reports whether a request is on a connection that an outage of the application has closed.
 func (a *applications) isDisconnected(application string, r *engine.Request) bool {
 	return r.Method == lockstep.MethodTCP && a.world.Engine.WasDownSince(application, a.lastUsed[queryOf(r).Get(lockstep.StreamID)])
+}
+
+// closeDisconnected closes the handlers' ends of the connections that an outage has broken. A handler would otherwise keep
+// its session, and its goroutine would count as a leak of the controller.
+func (a *applications) closeDisconnected() {
+	var broken []string
+	for id, used := range a.lastUsed {
+		if a.world.Engine.WasDownSince(a.connections[id].app.Name, used) {
+			broken = append(broken, id)
+		}
+	}
+	slices.Sort(broken)
+	for _, id := range broken {
+		in := a.connections[id]
+		call := lockstep.HandlerCall{Application: in.app.Name, Instance: in.id, Method: lockstep.MethodTCP, Connection: id, Close: true}
+		// The call fails while no process hosts the handler, and is then repeated at the next step.
+		if _, err := a.journal.Send(a.world.post, call); !errors.Is(err, lockstep.ErrNobody) {
+			delete(a.lastUsed, id)
+		}
+	}
 }

@@ -213,6 +213,31 @@ func withHandlers(s *run.Story) {
 	}
 }
 
+// newShouter returns a handler that greets each connection, and repeats its lines in upper case.
+func newShouter(struct{}) func(net.Conn) {
+	return func(c net.Conn) {
+		fmt.Fprint(c, "hello")
+		for lines := bufio.NewScanner(c); lines.Scan(); {
+			fmt.Fprint(c, strings.ToUpper(lines.Text()))
+		}
+	}
+}
+
+func TestOutageBreaksTheConnectionsOfAGoHandler(t *testing.T) {
+	lockstep.Handle("lines", newShouter)
+	runCalls(t, "applications: [{name: lines, host: queue}]", "- {at: 20s, systemOutage: {system: lines, for: 10s}}", withHandlers, nil, []call{
+		{10, "CONNECT tcp://queue:4222/", "200 hello"},
+		{10, "CONNECT tcp://queue:4222/", "200 hello"},
+		{10, "TCP tcp://queue:4222/?X-Stream=1 ping\n", "200 PING"},
+		{25, "TCP tcp://queue:4222/?X-Stream=1 ping\n", "refused"},
+		{25, "CONNECT tcp://queue:4222/", "refused"},
+		{40, "TCP tcp://queue:4222/?X-Stream=2 ping\n", "refused"}, // this connection was idle during the outage
+		{40, "CONNECT tcp://queue:4222/", "200 hello"},
+		{40, "TCP tcp://queue:4222/?X-Stream=3 ping\n", "200 PING"},
+		{40, "TCP tcp://queue:4222/?X-Stream=3&X-Stream-Closed", "200"},
+	})
+}
+
 func TestGoHandlers(t *testing.T) {
 	lockstep.Handle("web", func(pod *corev1.Pod) http.HandlerFunc {
 		n := 0
@@ -221,14 +246,7 @@ func TestGoHandlers(t *testing.T) {
 	lockstep.Handle("commands", func(map[string]any) func(string, []string) (any, error) {
 		return func(protocol string, args []string) (any, error) { return append(args, protocol), nil }
 	})
-	lockstep.Handle("lines", func(struct{}) func(net.Conn) {
-		return func(c net.Conn) {
-			fmt.Fprint(c, "hello")
-			for lines := bufio.NewScanner(c); lines.Scan(); {
-				fmt.Fprint(c, strings.ToUpper(lines.Text()))
-			}
-		}
-	})
+	lockstep.Handle("lines", newShouter)
 	const given = "applications: [{name: web, match: app=db, port: 8080, routes: [{get: /own, answer: route}]}, {name: commands, match: app=db}, {name: lines, host: queue}]"
 	runCalls(t, given, "- {at: 20s, failPod: default/a}", withHandlers, nil, []call{
 		{10, "GET " + podA + "/x", "200 a/x1"},

@@ -108,6 +108,7 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 // Quiesced implements lockstep.Engine.
 func (w *SimulatedCluster) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	w.noteCalls(arrivals)
+	w.applications.closeDisconnected()
 	turn := w.Engine.Quiesced(now, w.excusePanics(now, arrivals))
 	if w.functions.failure != "" {
 		return lockstep.Turn{Done: true}
