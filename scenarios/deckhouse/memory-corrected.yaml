@@ -2,6 +2,7 @@ apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:
   name: memory-corrected
+  control: true
   labels: [siblings]
 description: |
   A VM requests more memory than any node has, and is corrected. The controller does not

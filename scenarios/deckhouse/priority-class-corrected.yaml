@@ -2,6 +2,7 @@ apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:
   name: priority-class-corrected
+  control: true
   labels: [siblings]
 description: |
   A VM names a PriorityClass that does not exist, so the API server rejects its pod. The

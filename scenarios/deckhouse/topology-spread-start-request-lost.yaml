@@ -6,8 +6,8 @@ metadata:
 description: |
   A VM with the default run policy has topology spread constraints that fit no node, and
   the user removes them. Deckhouse's fork of KubeVirt deletes the VMI, and drops its own
-  start request because its cache is stale. The controller then takes the VM for one
-  that the user has stopped.
+  start request because its cache is stale. Under this policy, nothing requests another
+  start.
 given:
   fixtures: [deckhouse/cluster]
   fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]

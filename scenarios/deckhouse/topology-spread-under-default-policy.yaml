@@ -2,6 +2,7 @@ apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:
   name: topology-spread-under-default-policy
+  control: true
   labels: [siblings]
 description: |
   A VM with the default run policy has topology spread constraints that fit no node, and
