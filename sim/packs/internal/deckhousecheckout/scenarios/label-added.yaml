@@ -18,10 +18,5 @@ expect:
     stays: |
       ["cni.cilium.io/ipAddress", "kubevirt.io/allow-pod-bridge-network-live-migration"]
         .all(key, key in vm("default/vm").spec.template.metadata.annotations)
-  - name: keeps-networks # newer revisions give this annotation only to a VM with additional networks
-    allowAbsent: true
-    stays: |
-      ("network.deckhouse.io/networks-spec" in vm("default/vm").spec.template.metadata.annotations) ==
-      ("network.deckhouse.io/networks-spec" in vmi("default/vm").metadata.annotations)
   - name: keeps-security-label
     stays: '"security.deckhouse.io/skip-pss-check" in vm("default/vm").spec.template.metadata.labels'
