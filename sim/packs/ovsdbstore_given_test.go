@@ -70,6 +70,9 @@ func TestBadGivenRows(t *testing.T) {
 		`expected an integer as the key, found "left"`:    {gate + "lanes: {left: deny}", denyRule},
 		`expected the metadata.name "a_b"`:                {gate + "name: a/b"},
 		`expected the metadata.name "global"`:             {"kind: NBGlobal, metadata: {name: mine}"},
+		`unknown column "opne"`:                           {gate + "opne: true"},
+		`the type boolean, found "yes"`:                   {gate + "open: 'yes'"},
+		`the type array, found "deny"`:                    {gate + "rules: deny", denyRule},
 		"run vmreplay init again":                         {"kind: AddressSet, metadata: {name: mine}"},
 	} {
 		var objects []map[string]any

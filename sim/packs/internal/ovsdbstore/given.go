@@ -53,6 +53,9 @@ func convertGiven(crds, objects []map[string]any, newUUID func() string) *conver
 	for i, object := range objects {
 		c.add(i, standin.String(object, "kind"), standin.String(object, "metadata", "name"), maps.Clone(object))
 	}
+	for _, r := range c.rows {
+		c.checkFields(r)
+	}
 	c.completePorts()
 	for _, r := range c.rows {
 		c.completeName(r)
