@@ -70,7 +70,7 @@ func (a *app) gateCommand() *cobra.Command {
 	}
 	a.treeFlags(c, &s)
 	a.sourceFlags(c.Flags(), &s.CodeSource)
-	c.Flags().StringArrayVar(&g.Scenarios, "scenarios", nil, "a scenario file or a folder of scenarios; may be repeated")
+	c.Flags().StringArrayVar(&g.Named, "scenarios", nil, "a scenario file or a folder of scenarios; may be repeated")
 	c.Flags().BoolVar(&s.WithPack, "pack", false, "run all scenarios of the checkout's pack in addition to your own")
 	c.Flags().BoolVar(&g.NoReuse, "no-reuse", false, "run each scenario with every patch set, even if it reaches no changed line")
 	c.Flags().StringSliceVar(&g.Sets, "variants", tree.Kinds(), "the patch sets to run")
@@ -108,7 +108,7 @@ func (a *app) gateWriter(format, output string) (func(*replay.GateResult) error,
 }
 
 func (a *app) gate(c *cobra.Command, s *scenario.Selection, r *replay.PlanRunner, g *replay.Gate, write func(*replay.GateResult) error) error {
-	chosen, err := a.scenariosOf(c, s, g.Scenarios, runWithFindings)
+	chosen, err := a.scenariosOf(c, s, g.Named, runWithFindings)
 	if err != nil {
 		return err
 	}

@@ -33,3 +33,11 @@ func TestGateWithPackRejectsBadInput(t *testing.T) {
 	expect(t, []string{"gate", "--pack", "--tree", t.TempDir()}, exitBadInput, "--pack: expected a checkout")
 	expect(t, []string{"gate", "--pack", "--tree", r.dir}, exitBadInput, "--patches: expected the patches")
 }
+
+func TestANamedScenarioThatIsLeftOutGivesNoVerdict(t *testing.T) {
+	r := newSwitchesRepository(t)
+	r.applyPatch("01-retry-unknown-node.diff")
+	r.write("of-model.yaml", strings.Replace(impossibleScenario, "type: tree", "type: kube-ovn", 1))
+	gate := []string{"gate", "--tree", r.dir, "--patches", filepath.Join(switchesPatches, "02-*.diff"), "--scenarios", "target-pod-not-created"}
+	expect(t, append(gate, "--scenarios", r.path("of-model.yaml")), exitInconclusive, "found that it is left out")
+}

@@ -27,6 +27,7 @@ func (s CodeSource) planTreeGate(p *Plan, paths, setKinds []string) error {
 		return err
 	}
 	p.Cases, err = s.Trees.build(p.Subject, p.Subject.Sets, scenarios)
+	p.noteLeftOut(scenarios)
 	return err
 }
 

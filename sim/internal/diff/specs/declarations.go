@@ -179,6 +179,9 @@ func (r *reader) declare(n ast.Node, around []ast.Node) *declaration {
 		d.title = n.(*ast.FuncDecl).Name.Name
 	}
 	parts, locals := r.setUp(around)
+	if !d.isSpec {
+		parts = append(parts, r.globals["init"]...)
+	}
 	hash, seen := sha256.New(), map[string]bool{}
 	for parts = append(parts, n); len(parts) > 0; parts = parts[1:] {
 		for _, word := range r.tokens(parts[0]) {

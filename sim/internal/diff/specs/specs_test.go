@@ -229,3 +229,14 @@ func TestANewTestThatDoesNotRunHasNotPassed(t *testing.T) {
 		}
 	}
 }
+
+func TestInitBelongsToTheSetUpOfAGoTest(t *testing.T) {
+	declare := func(value string) []*declaration {
+		return declarationsIn(map[string][]byte{"a_test.go": []byte("package a\nfunc init() { n = " + value + " }\nfunc TestA(t *testing.T) {}")})
+	}
+	head := declare("2")
+	markEdits(head, declare("1"))
+	if head[0].edit != setUpEdited {
+		t.Errorf("expected an edited set-up, found %v", head[0].edit)
+	}
+}

@@ -18,6 +18,8 @@ import (
 type Gate struct {
 	scenario.CodeSource
 	Scenarios []string
+	// Named holds the values of --scenarios, from which Scenarios are derived.
+	Named []string
 	// Sets are the kinds of patch set to run, such as "each-out".
 	Sets []string
 	// AllowInert names the patches that need not change any verdict.
@@ -97,6 +99,11 @@ func (g *Gate) judge(p *scenario.Plan, sets []string, runs []page.Run) (*GateRes
 	if len(sets) == 0 { // the variants of a model name no patches
 		requireEachPatch(record, p.Subject.Patches, page.Results(runs))
 	}
+	var leftOut []string
+	for _, sc := range p.LeftOut {
+		leftOut = append(leftOut, sc.Pos.File)
+	}
+	RequireNamed(record, g.Named, leftOut)
 	recordOwnership(record, ownership)
 	for _, result := range ownership.Inert() {
 		runs = append(runs, page.Run{Result: result})

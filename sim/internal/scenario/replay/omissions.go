@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -12,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -29,6 +31,18 @@ func Omissions(paths []string, p *scenario.Plan) (sentences []string) {
 	add(withoutVariant, "for lack of the selected variant")
 	add(overlooked(paths, p.Cases), "because a folder's scenarios end in .yaml, and links to folders are not followed")
 	return sentences
+}
+
+// RequireNamed gives no verdict for each scenario file that the user has named, and that has no case. A folder may also hold the
+// scenarios of other programs, so it requires nothing.
+func RequireNamed(record *verdict.Record, named, leftOut []string) {
+	for _, file := range leftOut {
+		isNamed := func(path string) bool { return userfile.Absolute(path) == userfile.Absolute(file) }
+		if slices.ContainsFunc(named, isNamed) {
+			reason := "no verdict: expected " + file + " to run the source tree, found that it is left out: give it a controller of type tree, or remove it from --scenarios"
+			record.Set(verdict.Item{Kind: verdict.Requirement, Name: file + " runs"}, verdict.Unfinished, reason)
+		}
+	}
 }
 
 // overlooked returns the scenario files within some folders that loading those folders passes over, although the user has not
