@@ -165,7 +165,8 @@ func (g *Goal) locate(l *line) {
 
 // check fails if the goal is empty.
 func (g *Goal) check() error {
-	const otherwise = "or describe the end state with --symptom or the output of kubectl get -o yaml"
+	const otherwise = "or describe the end state with --symptom or the output of kubectl get -o yaml. " +
+		"If the report lists only steps, write them down with vmreplay new scenario NAME"
 	switch {
 	case g.FromDump && len(g.Report.Dump) == 0:
 		return errors.New("--from-dump: expected the output of kubectl get -o yaml in the report, found no live object: add its file to the command")
