@@ -144,6 +144,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	run := change.Run
 	if len(o.scenarios) > 0 {
 		run = change.RunScenarios
+		change.Named = o.scenarios
 	}
 	if len(o.scenarios) == 0 {
 		if o.scenarios, err = change.ProjectScenarios(); err != nil {

@@ -41,6 +41,8 @@ type WorkingChange struct {
 	Tree *project.Tree
 	// Suites and Env are as in specs.Options.
 	Suites, Env []string
+	// Named holds the values of --scenarios.
+	Named []string
 	// SuiteBuild is how Prove builds the package of a suite's finding.
 	SuiteBuild launch.Options
 

@@ -57,7 +57,7 @@ func (c *WorkingChange) RunScenarios(ctx context.Context, paths []string) (*diff
 	if err != nil {
 		return nil, err
 	}
-	replay.RequireNamed(&written.Planned, paths, written.leftOut)
+	replay.RequireNamed(&written.Planned, c.Named, written.leftOut)
 	approach.Explain(written.sheet)
 	r := written.alone()
 	r.Summary.Sections = append(render.WithRole(render.Outcome, baseSections(c.Base.String(), c.files.Gaps())), r.Summary.Sections...)
