@@ -94,6 +94,8 @@ func resourceOf(words []word, clause, first int) string {
 	switch {
 	case words[first].text == "operation" && first+5 < len(words):
 		at = first + 5
+	case first-clause > 2 && words[first-1].quoted && startsWrappedError(words[first-2]):
+		at = first - 2
 	case first-clause < 2 || first-clause > 3 || !words[clause+1].quoted && words[clause+1].text != "is":
 		return ""
 	}
@@ -102,6 +104,16 @@ func resourceOf(words []word, clause, first int) string {
 	}
 	name, _, _ := strings.Cut(words[at].text, ".")
 	return strings.TrimRight(name, "iesy")
+}
+
+// startsWrappedError reports whether the word before a quoted name is the resource of an error that was wrapped without a colon.
+// The word then follows a comma or has an API group. Any other word may be prose, as in `the old copy of "a" already exists`.
+func startsWrappedError(w word) bool {
+	resource, _, hasGroup := strings.Cut(w.text, ".")
+	if hasGroup {
+		return isPlain(strings.ReplaceAll(resource, "-", ""))
+	}
+	return w.comma
 }
 
 // includes reports whether a run's error is the reported one. A program cannot tell whether a request that timed
