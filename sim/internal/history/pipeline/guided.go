@@ -49,6 +49,7 @@ func (gd *GuidedStrategy) Search(t *loop.T) {
 	if g.Done() || t.Stopped() {
 		return
 	}
+	g.CanSelect = gd.canSelect
 	canRun := len(gd.ofPack) > 0 || gd.ownersCanRun() // a pack's scenarios reach controllers that no sample does
 	if len(gd.created.Passing)+len(gd.created.Duplicating)+len(gd.ofPack) == 0 {
 		t.Check(errors.New("no scenario could run, for the reasons above: expected an operator that reads its kinds, and a valid manifest of one in the report or the repository"))

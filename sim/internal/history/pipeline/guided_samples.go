@@ -68,6 +68,18 @@ func (gd *GuidedStrategy) keepNearestSamples(t *loop.T) error {
 	return nil
 }
 
+// canSelect reports whether --kind would add a sample of a kind to the search. The manifests of a report replace all samples.
+func (gd *GuidedStrategy) canSelect(kind string) bool {
+	samples := gd.Subject.Operator.Samples
+	for i := range samples {
+		if samples[i].GetKind() == kind && !gd.Subject.Skipped[&samples[i]] {
+			return false
+		}
+	}
+	_, served := gd.Subject.Operator.KindCalled(kind)
+	return served && len(gd.Subject.Choice.Reported) == 0
+}
+
 // warnOfIdleOwner says at once if the controller that owns a line has not run for the sample of its own kind. why
 // describes the run of that sample.
 func (gd *GuidedStrategy) warnOfIdleOwner(kind string, runs []*run.Result, why []string) {

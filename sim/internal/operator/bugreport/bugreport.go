@@ -3,6 +3,7 @@ package bugreport
 import (
 	"fmt"
 	"io"
+	"slices"
 )
 
 // The limits of ReportFiles.Report.
@@ -39,6 +40,9 @@ type BugReport struct {
 	Problems []Problem
 	// Omitted is the number of log lines that did not fit into Lines.
 	Omitted int
+
+	// mentions is a function, so that printing a report cannot reveal the words, which are not redacted.
+	mentions func(word string) bool
 }
 
 // A LogLine is one log message or panic.
@@ -112,6 +116,7 @@ type collector struct {
 	objectBytes int
 	problems    []Problem
 	secrets     redactor
+	mentions    []string
 }
 
 func (c *collector) problem(at ReportPosition, format string, args ...any) {
@@ -144,6 +149,9 @@ func (c *collector) finish() (*BugReport, error) {
 		return nil, fmt.Errorf("the report holds more than %d MiB of secret values, too many to redact: remove the Secrets from it", maxSecretBytes>>20)
 	}
 	r := &BugReport{Omitted: c.lines.omitted}
+	if words := c.mentions; len(words) > 0 {
+		r.mentions = func(word string) bool { return slices.Contains(words, word) }
+	}
 	for _, l := range c.lines.ordered() {
 		r.Lines = append(r.Lines, c.secrets.line(l))
 	}

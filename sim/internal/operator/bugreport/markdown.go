@@ -147,6 +147,7 @@ func (m *markdown) addUnfenced(at ReportPosition, line string) {
 		line = item
 	}
 	if !m.block.add(at, line, inProse) {
+		m.block.addMentions(line)
 		m.addSpans(at, line)
 	}
 }

@@ -81,15 +81,32 @@ func (s *LogSearch) Conclude(ctx context.Context, summary *render.Summary, expir
 	summary.Scenarios, summary.Schedules = s.histories, o.Runs
 	summary.Nothing = "the report was not reproduced"
 	summary.Sections = slices.Concat(render.WithRole(render.Outcome, s.sections(&o, shown)), sections)
-	if summary.SuggestReplay(s.Goal.source.Dir != ""); o.Nearest != nil {
-		if o.Nearest.ID != "" {
-			summary.Next = append(summary.Next, fmt.Sprintf("vmreplay show %s prints every step of the nearest run", o.Nearest.ID))
-		}
-		summary.Next = append(summary.Next, s.advice(&o))
-	} else if !s.Goal.All {
-		summary.Next = append(summary.Next, "add --all to search for other bugs that log the same lines")
-	}
+	summary.SuggestReplay(s.Goal.source.Dir != "")
+	summary.Next = append(summary.Next, s.nextSteps(&o)...)
 	return o
+}
+
+// nextSteps says what to do after a search. The most useful step comes first, because the short output has only one.
+func (s *LogSearch) nextSteps(o *Reproduction) []string {
+	switch {
+	case o.Verdict == Reproduced && !s.Goal.All:
+		return []string{"add --all to search for other bugs that log the same lines"}
+	case o.Verdict == NotReached && o.Nearest == nil && o.Interrupted:
+		return []string{"give the search more time with --for"}
+	case o.Nearest == nil:
+		return nil
+	}
+	var show []string
+	if o.Nearest.ID != "" {
+		show = []string{fmt.Sprintf("vmreplay show %s prints every step of the nearest run", o.Nearest.ID)}
+	}
+	if absent := s.absentKinds(o); len(absent) > 0 {
+		return append([]string{s.adviceForAbsent(absent[0])}, show...)
+	}
+	if o.Verdict == NotReached {
+		return []string{strings.Join(append(show, "to come nearer, "+writeSteps), "; "), s.advice(o)}
+	}
+	return append(show, s.advice(o))
 }
 
 // describeNearest shrinks, saves and describes the nearest run. It returns nil if no run was conclusive.

@@ -50,6 +50,10 @@ type LogSearch struct {
 	Goal *Goal
 	// Scouts is how many histories run before the first schedule.
 	Scouts int
+	// CanSelect reports whether --kind would add a sample of a kind to the search. It is nil for written scenarios.
+	CanSelect func(kind string) bool
+
+	kinds kindCensus
 
 	// historiesLeft reports that the histories of Run are not exhausted.
 	historiesLeft bool
@@ -128,7 +132,7 @@ const (
 func NewLogSearch(g *Goal) *LogSearch {
 	return &LogSearch{
 		Goal: g, known: map[string]int{}, experience: NewExperience(), reachedFrom: map[*Injectable]float64{},
-		unrelated: map[string]int{}, confirmed: map[string]bool{},
+		unrelated: map[string]int{}, confirmed: map[string]bool{}, kinds: newKindCensus(),
 	}
 }
 
@@ -149,6 +153,7 @@ func (s *LogSearch) Accept(r *run.Result) {
 // nearer reports that it passes more followed lines than any run before it, but not all.
 func (s *LogSearch) Observe(start *Injectable, r *run.Result) (nearer bool) {
 	s.histories++
+	s.kinds.addStart(r)
 	if s.announce("histories"); r.Status != run.Judged {
 		return false
 	}
@@ -297,7 +302,9 @@ func (s *LogSearch) open(t *loop.T, n *node) (err error) {
 func (s *LogSearch) probe(start *Injectable, schedule fault.Schedule, detailed bool) (r *run.Result, cause string) {
 	s.schedules++
 	s.announce("faults")
-	return start.player.Probe(schedule, detailed)
+	r, cause = start.player.Probe(schedule, detailed)
+	s.kinds.addRun(r)
+	return r, cause
 }
 
 // extend runs a node's schedule with its best candidate. A run that comes nearer becomes a node.

@@ -3,9 +3,11 @@ package directed
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
 )
 
 // listing is the language of the code blocks that show users' text in Markdown.
@@ -84,6 +86,10 @@ func (s *LogSearch) sections(o *Reproduction, p *Nearness) []render.Section {
 	if p == nil {
 		return all
 	}
+	if absent := s.absentKinds(o); len(absent) > 0 {
+		text := "no searched scenario had an object of the kind " + strings.Join(absent, " or ") + ", which the report seems to be about"
+		all = append(all, render.Section{Label: "missing", Text: text})
+	}
 	if n := o.Nearest; n != nil {
 		trigger := cmp.Or(strings.Join(n.Trigger, "; "), "the scenario as it is, without faults")
 		all = append(all, render.Section{Label: "nearest", Text: trigger, Details: n.EndState, Listing: listingIf(n.EndState)})
@@ -142,6 +148,9 @@ func (s *LogSearch) notes(o *Reproduction) (all []string) {
 	if o.Verdict == Reproduced && s.ordinary {
 		all = append(all, "a run that passes shows the same lines, so they do not single out this failure; --symptom says what to look for")
 	}
+	if s.stoppedInCaller(o.Nearest) {
+		all = append(all, o.Nearest.Blocker.Position.String()+" is only on the shortest way from this run to the first missing line; the report may be about another caller")
+	}
 	if len(s.suspects) > 0 {
 		all = append(all, "these scenarios fail and log the lines, which a passing run logs too; vmreplay run NAME shows how: "+strings.Join(s.suspects, ", "))
 	}
@@ -160,6 +169,18 @@ func (s *LogSearch) notes(o *Reproduction) (all []string) {
 	return all
 }
 
+// stoppedInCaller reports whether the blocker of the nearest run is outside the files that have the first missing line's text.
+func (s *LogSearch) stoppedInCaller(n *Nearest) bool {
+	if n == nil || n.Blocker == nil {
+		return false
+	}
+	missing := s.Goal.followed[s.nearest.progress.firstMissing()]
+	return !slices.ContainsFunc(missing.Sites, func(site logmatch.Site) bool { return s.Goal.position(site).File == n.Blocker.Position.File })
+}
+
+// writeSteps is the advice for a search whose scenarios do not lead to the report.
+const writeSteps = "write the reporter's steps with vmreplay new scenario NAME, and pass the file with --scenario"
+
 // advice says what to try after a search without a finding.
 func (s *LogSearch) advice(o *Reproduction) string {
 	if o.Verdict == Recovers {
@@ -168,5 +189,5 @@ func (s *LogSearch) advice(o *Reproduction) string {
 	if s.historiesLeft && len(s.Goal.Report.Manifests)+len(s.Goal.Report.Dump) == 0 {
 		return "add the reporter's manifests to the command, or search longer with --budget"
 	}
-	return "start from a scenario that is nearer to the report with --scenario, or search longer with --budget"
+	return "search longer with --budget"
 }
