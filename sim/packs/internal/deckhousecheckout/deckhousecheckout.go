@@ -55,6 +55,7 @@ func profile(s storage) *operator.Profile {
 func realScenarios(s storage) (converted []operator.ProfileScenario) {
 	for _, m := range models() {
 		m.Common = "given: {objects: [" + s.storageProfile + "]}"
+		m.Replacements = append(m.Replacements, s.replacements...)
 		all, err := m.Scenarios()
 		if err != nil {
 			panic("deckhousecheckout: " + err.Error()) // the files are embedded

@@ -17,6 +17,8 @@ type storage struct {
 	crds string
 	// storageProfile is the StorageProfile of the StorageClass "shared", in YAML's flow style.
 	storageProfile string
+	// replacements adapt the scenarios to such a controller, as operator.Model.Replacements do.
+	replacements []string
 }
 
 // sharedVolumes lets two nodes use a disk at once, without which a VM cannot migrate.
@@ -33,6 +35,8 @@ var cdiStorage = storage{
 var ownStorage = storage{
 	marks: []string{module + "pkg/apis/storage/v1alpha1/register.go"},
 	crds:  snapshotClassCRD,
+	// These revisions give the VM of label-added no annotation for its networks.
+	replacements: []string{`"network.deckhouse.io/networks-spec", `, ""},
 	storageProfile: "{apiVersion: storage.virtualization.deckhouse.io/v1alpha1, kind: StorageProfile, metadata: {name: shared}, " +
 		"spec: " + sharedVolumes + ", status: " + sharedVolumes + "}",
 }

@@ -16,7 +16,7 @@ expect:
   - {name: label-arrives, eventually: 'vm("default/vm").metadata.labels.team == "blue"', within: 5s, of: labelled}
   - name: keeps-network-annotations
     stays: |
-      ["cni.cilium.io/ipAddress", "kubevirt.io/allow-pod-bridge-network-live-migration"]
+      ["cni.cilium.io/ipAddress", "network.deckhouse.io/networks-spec", "kubevirt.io/allow-pod-bridge-network-live-migration"]
         .all(key, key in vm("default/vm").spec.template.metadata.annotations)
   - name: keeps-security-label
     stays: '"security.deckhouse.io/skip-pss-check" in vm("default/vm").spec.template.metadata.labels'
