@@ -40,6 +40,9 @@ func (o *Ownership) Table(w io.Writer, options report.TableOptions) error {
 	if err := report.Matrix(&matrix, o.Results, options); err != nil {
 		return err
 	}
+	if !o.OK() { // the line before counts only runs, and all of those may be as expected
+		fmt.Fprintln(&b, "the gate does not pass, for the reasons below")
+	}
 	if note := o.alwaysRedNote(); note != "" {
 		fmt.Fprintln(&b, note)
 	}

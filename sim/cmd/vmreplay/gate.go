@@ -108,6 +108,9 @@ func (a *app) gateWriter(format, output string) (func(*replay.GateResult) error,
 }
 
 func (a *app) gate(c *cobra.Command, s *scenario.Selection, r *replay.PlanRunner, g *replay.Gate, write func(*replay.GateResult) error) error {
+	if c.Flags().Changed("patches") && s.Trees.Patches == "" { // as with a variable that the CI job does not set
+		return errors.New("--patches: expected the patches to check, found an empty value: pass a glob such as 'patches/*.diff', or leave out the flag")
+	}
 	chosen, err := a.scenariosOf(c, s, g.Named, runWithFindings)
 	if err != nil {
 		return err

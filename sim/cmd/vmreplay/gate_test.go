@@ -41,3 +41,8 @@ func TestANamedScenarioThatIsLeftOutGivesNoVerdict(t *testing.T) {
 	gate := []string{"gate", "--tree", r.dir, "--patches", filepath.Join(switchesPatches, "02-*.diff"), "--scenarios", "target-pod-not-created"}
 	expect(t, append(gate, "--scenarios", r.path("of-model.yaml")), exitInconclusive, "found that it is left out")
 }
+
+func TestGateRejectsAnEmptyValueForItsPatches(t *testing.T) {
+	t.Chdir(t.TempDir())
+	expect(t, []string{"gate", "--patches", ""}, exitBadInput, "found an empty value")
+}

@@ -17,7 +17,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const searchExitCodes = `Exit codes: 0 no new finding, 1 a new finding, 2 bad input, 3 a run hung or was
@@ -129,7 +128,7 @@ var searchFormats = []struct {
 	{"summary", " (Markdown for a pull request)", func(w io.Writer, r *explore.SessionResult, layout render.Layout) error {
 		return r.Summary.WriteMarkdownAs(w, layout)
 	}},
-	{"sarif", "", func(w io.Writer, r *explore.SessionResult, _ render.Layout) error { return search.SARIF(w, r.Reports) }},
+	{"sarif", "", func(w io.Writer, r *explore.SessionResult, _ render.Layout) error { return r.WriteSARIF(w) }},
 }
 
 // searchWriter returns the writer for the result of searches.

@@ -40,8 +40,10 @@ func Summarize(reports []*Report) *render.Summary {
 // worst new findings in full.
 func Summary(w io.Writer, reports []*Report) error { return Summarize(reports).WriteMarkdown(w) }
 
-// SARIF writes the findings as SARIF 2.1.0, which code hosts show in a pull request.
-func SARIF(w io.Writer, reports []*Report) error { return render.WriteSARIF(w, views(reports)) }
+// SARIF writes the findings as SARIF 2.1.0, which code hosts show in a pull request. problems is as in render.WriteSARIF.
+func SARIF(w io.Writer, reports []*Report, problems ...string) error {
+	return render.WriteSARIF(w, views(reports), problems...)
+}
 
 // FindingText renders one finding of the report for a terminal.
 func (r *Report) FindingText(f *Finding) string { return r.View(f).Text() }

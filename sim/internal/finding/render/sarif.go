@@ -15,8 +15,8 @@ import (
 
 // WriteSARIF writes the findings as SARIF 2.1.0 for code scanning. Each ID is one rule with one
 // result. Baseline entries that are gone are left out: GitHub ignores baselineState, and closes an
-// alert when its result is missing.
-func WriteSARIF(w io.Writer, searches []SearchSummary) error {
+// alert when its result is missing. problems are the reasons, other than findings, why the command has not passed.
+func WriteSARIF(w io.Writer, searches []SearchSummary, problems ...string) error {
 	rules, results := []any{}, []map[string]any{}
 	index, shown := map[string]int{}, map[string]*Description{}
 	for _, s := range searches {
@@ -32,12 +32,25 @@ func WriteSARIF(w io.Writer, searches []SearchSummary) error {
 			}
 		}
 	}
+	run := map[string]any{"tool": map[string]any{"driver": map[string]any{"name": "vmreplay", "rules": rules}}, "results": results}
+	if len(problems) > 0 {
+		run["invocations"] = []any{failedInvocation(problems)}
+	}
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
 	return e.Encode(map[string]any{
 		"$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0",
-		"runs": []any{map[string]any{"tool": map[string]any{"driver": map[string]any{"name": "vmreplay", "rules": rules}}, "results": results}},
+		"runs": []any{run},
 	})
+}
+
+// failedInvocation tells a reader of SARIF that a lack of results is no success.
+func failedInvocation(problems []string) any {
+	var notifications []any
+	for _, problem := range problems {
+		notifications = append(notifications, map[string]any{"level": "error", "message": sarifText(problem)})
+	}
+	return map[string]any{"executionSuccessful": false, "toolExecutionNotifications": notifications}
 }
 
 func (f *Description) rule() any {

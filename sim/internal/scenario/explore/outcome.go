@@ -2,6 +2,7 @@ package explore
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -35,6 +36,17 @@ func (r *SessionResult) Conclude(record *verdict.Record) {
 	if !hasVerdict && !strings.Contains(r.Summary.Headline(), noVerdict) { // say it only once
 		r.Summary.Remarks = append(r.Summary.Remarks, noVerdict)
 	}
+}
+
+// WriteSARIF writes the findings of a concluded result, and its other objections.
+func (r *SessionResult) WriteSARIF(w io.Writer) error {
+	var problems []string
+	for _, objection := range r.Outcome.Objections {
+		if objection.Kind != string(verdict.Finding) {
+			problems = append(problems, objection.Reason)
+		}
+	}
+	return finding.SARIF(w, r.Reports, problems...)
 }
 
 const noVerdict = "no verdict"

@@ -186,3 +186,8 @@ func TestABinaryThatNeverStartsIsMissed(t *testing.T) {
 	vmreplayTest(t, dir, "--simulate", "--", "sh", "-c", startsOne).expect(exitOK, `compiled 1 package without starting`)
 	vmreplayTest(t, dir, "--simulate", "--strict", "--", "sh", "-c", startsOne).expect(exitInconclusive, `found 1 without a run`)
 }
+
+func TestSARIFShowsAFailureThatIsNoFinding(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{"bad": "t.Fail()"})
+	vmreplayTest(t, dir, "--budget=1", "--format=sarif", "./bad").expect(exitFailed, `"executionSuccessful": false`)
+}
