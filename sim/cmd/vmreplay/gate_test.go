@@ -37,9 +37,9 @@ func TestGateWithPackRejectsBadInput(t *testing.T) {
 func TestANamedScenarioThatIsLeftOutGivesNoVerdict(t *testing.T) {
 	r := newSwitchesRepository(t)
 	r.applyPatch("01-retry-unknown-node.diff")
-	r.write("of-model.yaml", strings.Replace(impossibleScenario, "type: tree", "type: kube-ovn", 1))
+	r.write("own-red.yaml", strings.Replace(impossibleScenario, "type: tree", "type: kube-ovn", 1))
 	gate := []string{"gate", "--tree", r.dir, "--patches", filepath.Join(switchesPatches, "02-*.diff"), "--scenarios", "target-pod-not-created"}
-	expect(t, append(gate, "--scenarios", r.path("of-model.yaml")), exitInconclusive, "found that it is left out")
+	expect(t, append(gate, "--scenarios", r.path("own-red.yaml")), exitInconclusive, "found that it is left out")
 }
 
 func TestGateRejectsAnEmptyValueForItsPatches(t *testing.T) {
