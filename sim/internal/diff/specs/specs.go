@@ -112,6 +112,7 @@ func Compare(ctx context.Context, o Options, sheet *effect.Sheet) error {
 	for _, p := range packages {
 		sheet.Tests = append(sheet.Tests, p.catalog.guards(p.gaps)...)
 	}
+	sheet.Tests = append(sheet.Tests, c.testsOfOtherModules()...)
 	return err
 }
 

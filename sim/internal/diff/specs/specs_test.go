@@ -240,3 +240,12 @@ func TestInitBelongsToTheSetUpOfAGoTest(t *testing.T) {
 		t.Errorf("expected an edited set-up, found %v", head[0].edit)
 	}
 }
+
+func TestANewTestOfANestedModuleIsListed(t *testing.T) {
+	const old = "package api\nfunc TestOld(t *testing.T) {}\n"
+	dir := t.TempDir()
+	write(dir, map[string]string{"go.mod": "module example.com/m\n", "m.go": "package m\n", "api/go.mod": "module api\n", "api/a_test.go": old})
+	commit(t, dir)
+	write(dir, map[string]string{"api/a_test.go": old + "func TestNew(t *testing.T) {}\n"})
+	expect(t, must(answers(t, dir, Options{})), `\Anot-run TestNew; .*another module: run vmreplay test -C .*api.*\nmissed`)
+}
