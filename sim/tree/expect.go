@@ -48,6 +48,14 @@ func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, er
 		named[set.id()] = nil
 	}
 	out := *sc
+	out.Expect = slices.Clone(sc.Expect)
+	for i, c := range sc.Expect {
+		out.Expect[i].Variants = withAliases(c.Variants, series, sets)
+	}
+	out.Schedule = slices.Clone(sc.Schedule)
+	for i, f := range sc.Schedule {
+		out.Schedule[i].Variants = withAliases(f.Variants, series, sets)
+	}
 	out.Verdicts = story.Verdicts{Pos: sc.Verdicts.Pos}
 	for _, set := range sets {
 		checks, ok := named[set.id()]
@@ -61,6 +69,19 @@ func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, er
 		out.Verdicts.Red = append(out.Verdicts.Red, story.Red{Variant: set.Name, Checks: checks, Pos: sc.Verdicts.Pos})
 	}
 	return &out, nil
+}
+
+// withAliases adds the names under which some patch sets run. In a series of one patch, for example, all runs as only-X.
+func withAliases(names []string, series []Patch, sets []Set) []string {
+	all := slices.Clone(names)
+	for _, name := range names {
+		named, err := parseSet(series, name)
+		i := slices.IndexFunc(sets, named.same)
+		if err == nil && i >= 0 && !slices.Contains(all, sets[i].Name) {
+			all = append(all, sets[i].Name)
+		}
+	}
+	return all
 }
 
 // namedPatches returns the patches that a scenario's expected verdicts mention.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -9,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -28,6 +30,9 @@ func (a *app) scenariosOf(c *cobra.Command, s *scenario.Selection, paths []strin
 		p, err := scenario.Project(".")
 		if err != nil {
 			return nil, err
+		}
+		if root := checkout.Repository(); root != "" && s != nil {
+			s.ImpliedFolders = []string{userfile.Relative(filepath.Join(root, scenario.DefaultScenarios))}
 		}
 		if use != runScenarios {
 			paths = scenario.SavedFindings(p)

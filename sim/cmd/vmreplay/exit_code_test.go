@@ -131,3 +131,10 @@ func TestAGateThatEndsEarlyReplacesItsReport(t *testing.T) {
 		}
 	}
 }
+
+func TestRunWithoutPathsMissesAMisnamedScenario(t *testing.T) {
+	const text = "{apiVersion: vmreplay/v1alpha1, kind: Scenario, metadata: {name: noted}, until: 1s}"
+	t.Chdir(t.TempDir())
+	write(t, ".", map[string]string{"go.mod": "module operator.example\n", "vmreplay/scenarios/noted.yaml": text, "vmreplay/scenarios/other": text})
+	expect(t, []string{"run", "--strict"}, exitFailed, "1 scenario did not run")
+}

@@ -46,3 +46,16 @@ func TestGateRejectsAnEmptyValueForItsPatches(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect(t, []string{"gate", "--patches", ""}, exitBadInput, "found an empty value")
 }
+
+func TestNoRestrictionSilentlyDisablesACheck(t *testing.T) {
+	r := newSwitchesRepository(t)
+	r.applyPatch("01-retry-unknown-node.diff")
+	restrictTo := func(set string) {
+		r.write("own-red.yaml", strings.Replace(impossibleScenario, "within: 2s", "within: 2s, variants: ["+set+"]", 1))
+	}
+	restrictTo("all") // the only patch makes that set run under another name
+	gate := []string{"gate", "--tree", r.dir, "--patches", filepath.Join(switchesPatches, "02-*.diff"), "--scenarios", r.path("own-red.yaml")}
+	expect(t, gate, exitFailed, "own-red, patch set only-retry-missing-pod: expected green")
+	restrictTo("only-typo")
+	expect(t, []string{"run", "--strict", "--tree", r.dir, r.path("own-red.yaml")}, exitFailed, "1 check did not run")
+}

@@ -135,7 +135,7 @@ func (a *app) replay(r *replay.PlanRunner, s *scenario.Selection, paths []string
 	r.WholeProject, r.Inputs = checkout.CoversProject(p.Cases), s.Inputs
 	record := replay.Plan(p.Cases)
 	if len(paths) > 0 { // --variant is meant to select among the built-in scenarios
-		for _, text := range replay.Omissions(paths, p) {
+		for _, text := range replay.Omissions(&s.CodeSource, paths, p) {
 			a.warnOrFail(record, text, r.Strict)
 		}
 	}

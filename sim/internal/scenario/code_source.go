@@ -20,7 +20,10 @@ import (
 
 // A CodeSource says where the CRDs, settings and controller code of a command come from.
 type CodeSource struct {
-	CRDs []string
+	// ImpliedFolders hold the scenarios of a command without paths. That command gets their files one by one, so only
+	// these folders show which files it has passed over.
+	ImpliedFolders []string
+	CRDs           []string
 	// ProjectDir is where the search for vmreplay.yaml starts; empty means the working directory.
 	// If it is set, scenarios must list their own CRDs.
 	ProjectDir string

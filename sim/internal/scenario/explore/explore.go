@@ -146,7 +146,7 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 		}
 	}
 	result, searched := SessionResult{BaselineScope: finding.PerScenario}, 0
-	for _, text := range replay.Omissions(paths, plan) {
+	for _, text := range replay.Omissions(&s.Selection.CodeSource, paths, plan) {
 		result.Sections = append(result.Sections, render.Section{Label: render.LabelNotRun, Text: text})
 	}
 	for i := range starts {

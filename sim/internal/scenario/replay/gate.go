@@ -108,7 +108,7 @@ func (g *Gate) judge(p *scenario.Plan, sets []string, runs []page.Run) (*GateRes
 	for _, result := range ownership.Inert() {
 		runs = append(runs, page.Run{Result: result})
 	}
-	return &GateResult{Ownership: ownership, Runs: runs, Record: record, Omissions: Omissions(g.Scenarios, p)}, nil
+	return &GateResult{Ownership: ownership, Runs: runs, Record: record, Omissions: Omissions(&g.CodeSource, g.Scenarios, p)}, nil
 }
 
 // requireEachPatch requires that some run has had each patch. Under --variants none, for example, no run has any.

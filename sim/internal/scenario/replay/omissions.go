@@ -15,22 +15,45 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// Omissions returns a sentence for each reason why a plan lacks scenarios that some paths hold.
-func Omissions(paths []string, p *scenario.Plan) (sentences []string) {
-	add := func(names []string, reason string) {
+// Omissions returns a sentence for each reason why a plan lacks scenarios or checks that some paths hold.
+func Omissions(source *scenario.CodeSource, paths []string, p *scenario.Plan) (sentences []string) {
+	add := func(noun string, names []string, reason string) {
 		if len(names) > 0 {
-			sentences = append(sentences, fmt.Sprintf("%s did not run, %s: %s", render.Plural(len(names), "scenario"), reason, render.Listed(names)))
+			sentences = append(sentences, fmt.Sprintf("%s did not run, %s: %s", render.Plural(len(names), noun), reason, render.Listed(names)))
 		}
 	}
 	var withoutVariant []string
 	for _, sc := range p.LeftOut {
 		withoutVariant = append(withoutVariant, sc.Metadata.Name)
 	}
-	add(withoutVariant, "for lack of the selected variant")
-	add(overlooked(paths, p.Cases), "because a folder's scenarios end in .yaml, and links to folders are not followed")
+	add("scenario", withoutVariant, "for lack of the selected variant")
+	add("scenario", overlooked(slices.Concat(paths, source.ImpliedFolders), p.Cases), "because a folder's scenarios end in .yaml, and links to folders are not followed")
+	add("check", checksOfNoSet(p), "because the key variants names no patch set of the tree")
 	return sentences
+}
+
+// checksOfNoSet names the checks that are restricted to patch sets which the series lacks. Loading cannot reject those,
+// because a scenario may run with several series.
+func checksOfNoSet(p *scenario.Plan) (names []string) {
+	if p.Subject == nil || p.Cast != nil {
+		return nil
+	}
+	sets := []string{tree.None, tree.All}
+	for _, patch := range p.Subject.Patches {
+		sets = append(sets, "only-"+patch.Name, "without-"+patch.Name)
+	}
+	for cases := range p.ByScenario() {
+		sc := cases[0].Scenario
+		for _, c := range sc.Expect {
+			if !slices.ContainsFunc(sets, c.MadeFor) {
+				names = append(names, c.Name+" in "+sc.Metadata.Name)
+			}
+		}
+	}
+	return names
 }
 
 // RequireNamed gives no verdict for each scenario file that the user has named, and that has no case. A folder may also hold the
@@ -49,12 +72,14 @@ func RequireNamed(record *verdict.Record, named, leftOut []string) {
 // set them aside: files behind a link to a folder, and files with another ending than .yaml. loaded holds the cases that
 // do run, because another argument may name such a file.
 func overlooked(folders []string, loaded []scenario.PlannedRun) (files []string) {
-	isLoaded := map[string]bool{}
+	isKnown := map[string]bool{}
 	for _, c := range loaded {
-		isLoaded[userfile.RealPath(userfile.Absolute(c.Scenario.Pos.File))] = true
+		isKnown[userfile.RealPath(userfile.Absolute(c.Scenario.Pos.File))] = true
 	}
 	add := func(path string) {
-		if !isLoaded[userfile.RealPath(userfile.Absolute(path))] && isScenarioFile(path) {
+		resolved := userfile.RealPath(userfile.Absolute(path))
+		if !isKnown[resolved] && isScenarioFile(path) {
+			isKnown[resolved] = true
 			files = append(files, path)
 		}
 	}
