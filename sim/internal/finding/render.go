@@ -40,8 +40,11 @@ func Summarize(reports []*Report) *render.Summary {
 // worst new findings in full.
 func Summary(w io.Writer, reports []*Report) error { return Summarize(reports).WriteMarkdown(w) }
 
-// SARIF writes the findings as SARIF 2.1.0, which code hosts show in a pull request. problems is as in render.WriteSARIF.
-func SARIF(w io.Writer, reports []*Report, problems ...string) error {
+// SARIF writes the findings as SARIF 2.1.0, which code hosts show in a pull request.
+func SARIF(w io.Writer, reports []*Report) error { return SARIFWithProblems(w, reports, nil) }
+
+// SARIFWithProblems is like SARIF, and adds the other reasons why the command has not passed.
+func SARIFWithProblems(w io.Writer, reports []*Report, problems []string) error {
 	return render.WriteSARIF(w, views(reports), problems...)
 }
 
