@@ -136,6 +136,8 @@ func (v *watchState) observe(w watchable, passed time.Duration) {
 	if v.stall.programsWork(w, passed) {
 		v.waited = 0
 	}
+	// Measuring the programs reads all of /proc. That is the watchdog's own work, and must not make an idle process seem busy.
+	v.cpuUsed = w.cpuUsed()
 	if limit := w.limit(); v.waited >= limit {
 		v.waited = 0
 		w.stuck(limit, v.stall.culprit())

@@ -62,3 +62,33 @@ func TestProgramsBelow(t *testing.T) {
 		t.Errorf("this process is among the host's: %v", found)
 	}
 }
+
+// A slowlyMeasuredProcess is idle, but each measurement of its programs costs it CPU time.
+type slowlyMeasuredProcess struct {
+	cpu     time.Duration
+	isStuck bool
+}
+
+func (*slowlyMeasuredProcess) progress() uint64 { return 0 }
+
+func (p *slowlyMeasuredProcess) cpuUsed() time.Duration { return p.cpu }
+
+func (p *slowlyMeasuredProcess) programs() programUse {
+	p.cpu += 5 * time.Millisecond
+	return programUse{}
+}
+
+func (*slowlyMeasuredProcess) limit() time.Duration { return 500 * time.Millisecond }
+
+func (p *slowlyMeasuredProcess) stuck(time.Duration, string) { p.isStuck = true }
+
+func TestWatchdogIgnoresItsOwnCPUTime(t *testing.T) {
+	var process slowlyMeasuredProcess
+	var state watchState
+	for range 5 {
+		state.observe(&process, 100*time.Millisecond)
+	}
+	if !process.isStuck {
+		t.Errorf("expected an idle process to be stuck after its limit, found that only %v have counted", state.waited)
+	}
+}
