@@ -270,6 +270,7 @@ func (d *driver) changeServer(s *wire.Server) error {
 	default:
 		d.actions = append(d.actions, d.environments[i].Stop()...)
 		fmt.Fprint(d.hash, d.environments[i].Hash())
+		d.closeLog(d.environments[i])
 		d.environments = slices.Delete(d.environments, i, i+1)
 	}
 	return nil

@@ -39,6 +39,9 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 		}
 	}
 	report := ensemble.Run(func(time.Time) lockstep.Engine { return d.lockstepEngine() }, o)
+	for _, e := range d.environments {
+		d.closeLog(e)
+	}
 	r := d.earlyResult
 	if r == nil {
 		r = d.result()
@@ -54,6 +57,13 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 		return nil, err
 	}
 	return r, nil
+}
+
+// closeLog completes an environment's log of requests. A log that could not be written abandons the run.
+func (d *driver) closeLog(e *environment.SimulatedEnvironment) {
+	if err := e.CloseLog(); err != nil {
+		d.fail(err.Error())
+	}
 }
 
 // setEnding completes a result with what only lockstep and the process know.

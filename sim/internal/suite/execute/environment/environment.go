@@ -74,7 +74,11 @@ func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, no
 	defer release.Enter(context.Background())()
 	seed := in.Seed + uint64(in.Number)<<32 // two clusters must not issue the same UIDs
 	e.server = &server{webhooks: webhooks{post: in.Post, waiting: map[*engine.Request][]webhookCall{}}, remark: in.Remark}
-	config := engine.Config{Seed: seed, Start: in.Start, Server: e.server}
+	logged, err := e.loggedServer(s, kubernetes.Version)
+	if err != nil {
+		return nil, err
+	}
+	config := engine.Config{Seed: seed, Start: in.Start, Server: logged}
 	config.PureReads = func() bool { return !e.server.api.Converts() }
 	if in.Plan != nil {
 		e.tap = in.Recorder.NewTap(in.Number, e.server)
@@ -104,7 +108,7 @@ func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, no
 	}
 	fakes := Definitions(in.Fakes)
 	simulator.LimitRequests(e.engine, fakes)
-	_, err := cluster.New(standin.Host{Gate: e.engine, API: e.server.api}, fakes, in.Fakes.Names, latency.Complete(nil))
+	_, err = cluster.New(standin.Host{Gate: e.engine, API: e.server.api}, fakes, in.Fakes.Names, latency.Complete(nil))
 	return e, err
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/requestlog"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -21,6 +22,7 @@ const history = 500
 type server struct {
 	api      *apiserver.Server
 	webhooks webhooks
+	log      *requestlog.LogWriter // usually nil
 	remark   func(wire.Remark)
 	// crds holds the time at which each CRD was created, by name.
 	crds map[string]time.Duration
@@ -32,7 +34,7 @@ type server struct {
 
 func (s *server) start(args []string, gate engine.Gate, seed uint64, hasFakes bool) {
 	var ignored []string
-	s.api, ignored = envtest.NewServer(args, apiserver.Options{Clock: gate, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.webhooks.call})
+	s.api, ignored = envtest.NewServer(args, apiserver.Options{Clock: gate, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.log.TapWebhooks(s.webhooks.call)})
 	for _, flag := range ignored {
 		s.remark(wire.Remark{Kind: wire.IgnoredFlag, Subject: flag})
 	}
