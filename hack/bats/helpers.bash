@@ -17,6 +17,9 @@ for library in "$BATS_TEST_DIRNAME"/node_modules/bats-{support,assert}/src/*.bas
 done
 unset library
 
+# Tests run a suite twice, and the manual shows first runs. Any such variable keeps results out of the cache.
+export VMREPLAY_RERUN=1
+
 # The scenarios for the two Kube-OVN patches, in the order of the ownership matrix.
 patch_scenarios=(
   target-pod-not-created

@@ -6,6 +6,7 @@
 // Choosing packages and running go test:
 //
 //   - launch sorts the packages, builds them, and runs go test or the user's command.
+//   - resultcache keeps the results of suites that have passed, for go test's cache.
 //   - inventory lists the test binaries of a module, and the build tags that they need.
 //
 // Making one run:

@@ -38,6 +38,8 @@ type Invocation struct {
 	Env            []string
 	Stdout, Stderr io.Writer
 	Timing         Slowness
+	// InputLog is as in wire.BinarySettings.
+	InputLog string
 	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
 	// tests have ended, each as often as it is listed.
 	Control []wire.Test

@@ -12,16 +12,19 @@ import (
 //go:embed guest/*.go guest/inject/*.go guest/naming/*.go guest/wire/*.go
 var guestSource embed.FS
 
-// guestEntry makes the patched runtime call guest.Main. It uses names that only a suite's copy of lockstep has.
+// guestEntry makes the patched runtime call guest.Main. It uses names that only a suite's copy of lockstep has,
+// and a package that only the standard library may import.
 const guestEntry = `package guest
 
 import (
+	"internal/testlog"
 	_ "unsafe"
 	"vmreplay/lockstep"
 )
 
 //go:linkname mainHook runtime.vmreplayMain
 var mainHook = func(initialize, main func()) {
+	setTestLogger = func(l *inputLog) { testlog.SetLogger(l) }
 	Main(Lockstep{lockstep.ServeSuite, lockstep.EnterSuite, lockstep.ReportProgress, lockstep.ReportRecoveredPanics, lockstep.TakeBlocks}, initialize, main)
 }
 `

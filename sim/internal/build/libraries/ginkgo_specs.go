@@ -45,6 +45,8 @@ var vmreplayOnSpec func(nodeType, text, place, state string)
 
 var vmreplayOnSharing func()
 
+var vmreplayOnFlake func()
+
 var vmreplayOnOrder func(groups [][]int, text func(spec int) string) [][]int
 
 var vmreplayOnPlan func(textsAndPlaces [][2]string)
@@ -97,7 +99,11 @@ func (suite *Suite) vmreplayShare() {
 }
 
 func (suite *Suite) vmreplayReport(state string) {
-	if r := &suite.currentSpecReport; vmreplayOnSpec != nil {
+	r := &suite.currentSpecReport
+	if vmreplayOnFlake != nil && r.NumAttempts > 1 && r.MaxFlakeAttempts > 0 {
+		vmreplayOnFlake()
+	}
+	if vmreplayOnSpec != nil {
 		vmreplayOnSpec(r.LeafNodeType.String(), r.FullText(), r.LeafNodeLocation.String(), state)
 	}
 }

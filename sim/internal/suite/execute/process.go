@@ -28,6 +28,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.IsFirstRun(), FirstPort: firstPort(c),
 		Seed:               c.ProcessSeed(),
 		MapOrderPerInstant: c.MapOrderPerInstant,
+		InputLog:           c.InputLog,
 		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": strconv.Itoa(suite.DefaultParallel)},
 		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
 	}

@@ -31,6 +31,7 @@ type Options struct {
 func Run(ctx context.Context, o Options) (record *verdict.Record, reported []page.Run, err error) {
 	o.ReplaysSaved = true
 	o.WritesReports = len(o.Files) > 0
+	o.CachesResults = !o.Files.NeedsRecords() // a timeline needs the binary
 	s, exitCode, release, err := launch.RunTests(ctx, &o.Options)
 	if err != nil {
 		return nil, nil, err

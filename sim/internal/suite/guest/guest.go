@@ -155,6 +155,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 			}
 			out.do(stopProfile)
 		})
+		recordInputs(s.InputLog)
 		leaveSimulator()
 		go func() { // not on this goroutine, whose panics lockstep recovers
 			raceAcquire(unsafe.Pointer(&libraryInitialized))

@@ -3,8 +3,6 @@ package host
 import (
 	"cmp"
 	"context"
-	"errors"
-	"io/fs"
 	"os"
 	"testing"
 	"time"
@@ -15,7 +13,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -34,11 +31,13 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, e
 		return 0, err
 	}
 	s.NoCluster = takeSwitch(wire.EnvNoCluster)
+	cache, args := openCache(args)
 	isOnlyForReplays := takeSwitch(session.EnvOnlyForReplays)
 	if isOnlyForReplays {
 		return 0, s.Keep(session.ReplayBuilds, binary, args)
 	}
-	if s.Mode == session.BuildsOnly {
+	hasPassed := takeSwitch(session.EnvHasPassed)
+	if hasPassed || s.Mode == session.BuildsOnly {
 		return 0, s.Keep(session.Suites, binary, args)
 	}
 	record := session.SuiteRecord{Invocation: os.Getenv(session.EnvInvocation), NoCluster: s.NoCluster}
@@ -50,16 +49,17 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, e
 	if err := cmp.Or(undescribed, err); err != nil {
 		return 0, err
 	}
-	if err := runBinary(ctx, t, s, binary, streams, &record); err != nil {
+	if err := runBinary(ctx, t, s, binary, cache.inputLog(), streams, &record); err != nil {
 		return 0, err
 	}
+	cache.update(s, &record)
 	return exitCodeOfBinary(&record.SuiteResult), file.Replace(record)
 }
 
 // runBinary makes the run and explains its failures. It completes the record unless it returns an error.
-func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary string, streams console.Streams, record *session.SuiteRecord) error {
+func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary, inputLog string, streams console.Streams, record *session.SuiteRecord) error {
 	args := record.Args
-	if hasSavedFindings(args) {
+	if session.MayHaveFindings(".") && !args.OnlyLists() {
 		if err := s.Keep(session.Suites, binary, args); err != nil {
 			return err
 		}
@@ -75,9 +75,11 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 		defer cancel()
 	}
 	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
+	first := c
+	first.InputLog = inputLog
 	endSingleRun := singlerun.Begin()
 	began := time.Now()
-	r, err := execute.Run(limited, t, c)
+	r, err := execute.Run(limited, t, first)
 	took := time.Since(began)
 	endSingleRun() // the control runs can share their work
 	if err != nil {
@@ -120,10 +122,3 @@ func takeSwitch(name string) bool {
 
 // realTimeGrace keeps a short -timeout from depending on the machine's load. go test kills a binary a minute after its timeout.
 const realTimeGrace = 45 * time.Second
-
-// hasSavedFindings reports whether a binary that runs in the working directory needs to be kept for replays.
-func hasSavedFindings(args suite.Args) bool {
-	entries, err := os.ReadDir(racefile.Folder)
-	mayHaveFindings := len(entries) > 0 || errors.Is(err, fs.ErrPermission)
-	return mayHaveFindings && !args.OnlyLists()
-}

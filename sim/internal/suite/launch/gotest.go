@@ -46,6 +46,7 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	if err := packages.CheckDashes(g, p.ownFlags, func() ([]packages.GoListEntry, error) { return p.lister().ListLinked(ctx, g) }); err != nil {
 		return 0, err
 	}
+	p.listed = all
 	s := packages.Classify(all, p.session.Scope, g.Tags())
 	record.Omissions = p.lister().FindOmissions(ctx, g, all, s)
 	if !g.HasAny("c") && !g.RunsNoTest() {

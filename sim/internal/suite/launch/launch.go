@@ -35,6 +35,8 @@ type Options struct {
 	ImpliesSimulation bool
 	// ReplaysSaved and WritesReports are as in session.Session.
 	ReplaysSaved, WritesReports bool
+	// CachesResults is as in session.Session.
+	CachesResults bool
 
 	// alsoSimulated holds further folders for packages.SimulationScope.Listed.
 	alsoSimulated []string
@@ -81,6 +83,7 @@ func begin(ctx context.Context, o *Options, m session.SessionMode) (_ *process, 
 	}
 	s.Kubernetes = settings.Kubernetes
 	s.WritesReports = o.WritesReports
+	s.CachesResults = o.CachesResults
 	end, err := s.Create()
 	if err != nil {
 		return nil, nil, err

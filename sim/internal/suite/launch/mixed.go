@@ -14,7 +14,7 @@ import (
 )
 
 // This file runs a command that has both ordinary tests and suites. One go test cannot run both, because only the suites
-// link the simulation and the replacement of fsnotify, and only ordinary tests may come from Go's test cache.
+// link the simulation and the replacement of fsnotify.
 
 // testBoth runs the ordinary tests, and then the suites.
 func (p *process) testBoth(ctx context.Context, plain, simulated goargs.GoTestArgs, s packages.PackageSelection, record *session.GoTestRecord) (int, error) {

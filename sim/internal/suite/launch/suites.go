@@ -48,9 +48,6 @@ func (p *process) prepareSuites(ctx context.Context, g goargs.GoTestArgs, s pack
 	} else {
 		tests.VetFlag = g.VetFlag()
 	}
-	if !g.HasAny("count") { // go test's cache of results knows neither the seed nor the simulator
-		g = g.With("count", "1")
-	}
 	prepared := &preparedSuites{args: g, count: len(s.Suites), releaseFolder: func() {}}
 	out := os.DevNull
 	if !g.HasAny("c", "o") && !g.HasAny(goargs.ProfileFlags...) {
@@ -70,9 +67,7 @@ func (p *process) prepareSuites(ctx context.Context, g goargs.GoTestArgs, s pack
 
 func (p *process) runSuites(ctx context.Context, s *preparedSuites, record *session.GoTestRecord) (int, error) {
 	g := s.args
-	cmd := p.goCommand(s.build, "test", g.Except(goargs.LoadFlags...), g.Packages, g.Rest)
-	cmd.Env = append(cmd.Env, session.EnvInvocation+"="+record.ID)
-	code, err := p.Wait(ctx, cmd)
+	code, err := cachingTest{process: p, suites: s, record: record}.run(ctx)
 	if err != nil {
 		return 0, err
 	}

@@ -15,6 +15,9 @@ import (
 // headline counts the tests of the verdict, and names what has not run in the simulation.
 func (s *PlainSummary) headline(all session.GoTestRecord) string {
 	parts := []string{s.countTests(all)}
+	if n := s.countCached(); n > 0 {
+		parts = append(parts, render.Plural(n, "suite")+" came from the cache")
+	}
 	if slices.ContainsFunc(s.Records.Runs, func(r session.SuiteRecord) bool { return r.HidesSpecs() }) {
 		parts = append(parts, "specs could not be counted")
 	}
@@ -57,6 +60,17 @@ func (s *PlainSummary) headline(all session.GoTestRecord) string {
 		parts = append(parts, "on real envtest, as vmreplay.yaml says: "+strings.Join(slices.Compact(all.OnRealEnvtest), ", "))
 	}
 	return strings.Join(parts, "; ")
+}
+
+// countCached counts the suites of which a result has come from the cache.
+func (s *PlainSummary) countCached() int {
+	folders := map[string]bool{}
+	for _, r := range s.Records.Runs {
+		if r.IsCached {
+			folders[r.Package] = true
+		}
+	}
+	return len(folders)
 }
 
 func (s *PlainSummary) countTests(all session.GoTestRecord) string {

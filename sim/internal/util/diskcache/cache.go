@@ -22,6 +22,7 @@ const (
 	Findings   = "findings"
 	Logs       = "logs"
 	Results    = "results"
+	Suites     = "suites"
 )
 
 // Root returns the folder of the user's cache. It need not exist.
@@ -55,7 +56,8 @@ func Open() (*Cache, error) {
 	}
 	c.Dir = root
 	c.parts = append(c.parts, part{"bundles", filepath.Join(root, "bundles")}, part{"parsed CRDs", filepath.Join(root, "crds")},
-		part{"diff results", filepath.Join(root, Results)}, part{"pack scenarios", filepath.Join(root, Checkouts)})
+		part{"diff results", filepath.Join(root, Results)}, part{"pack scenarios", filepath.Join(root, Checkouts)},
+		part{"suite results", filepath.Join(root, Suites)})
 	return c, nil
 }
 

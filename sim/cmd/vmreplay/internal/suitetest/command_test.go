@@ -37,11 +37,15 @@ var binary = os.Getenv("VMREPLAY_UNDER_TEST")
 // binariesDir holds the programs that several tests use.
 var binariesDir string
 
+// envRerun keeps results out of the cache, like any variable of vmreplay's that it does not know. Many tests run a suite twice.
+const envRerun = "VMREPLAY_RERUN"
+
 func TestMain(m *testing.M) {
 	if flag.Parse(); testing.Short() {
 		fmt.Println("-short skips this package, which compiles controller-runtime with the patched runtime")
 		return
 	}
+	os.Setenv(envRerun, "1")
 	var err error
 	binariesDir, err = os.MkdirTemp("", "vmreplay-suitetest")
 	if err != nil {

@@ -37,6 +37,8 @@ type BinarySettings struct {
 	Runner string
 	// CPUProfile is the file of -test.cpuprofile.
 	CPUProfile string
+	// InputLog, if set, names a new file for the variables and files that the binary reads.
+	InputLog string
 	// Unset lists the variables that only this process is meant to have, and not the programs that it starts.
 	Unset []string
 	// MapOrderPerInstant is as in suite.Options.

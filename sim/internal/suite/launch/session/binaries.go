@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
@@ -38,6 +40,12 @@ func (s *TestSession) Keep(folder RecordFolder, binary string, args suite.Args) 
 	}
 	_, err = s.Begin(folder, kept)
 	return err
+}
+
+// MayHaveFindings reports whether the binary of the package in a folder needs to be kept for replays.
+func MayHaveFindings(dir string) bool {
+	entries, err := os.ReadDir(filepath.Join(dir, racefile.Folder))
+	return len(entries) > 0 || errors.Is(err, fs.ErrPermission)
 }
 
 // describeBinary returns the suite of a binary that has been started in the working directory.

@@ -85,6 +85,8 @@ type SuiteRecord struct {
 	suite.SuiteResult
 	// HasEnded is false if the process was killed, or is still running.
 	HasEnded bool
+	// IsCached reports that an earlier command has made the run.
+	IsCached bool
 	// Invocation is the ID of the go test command that has started the binary, or "".
 	Invocation string
 	// Traced has the settings of the run, and none of its results. It is nil unless the run has ended.

@@ -50,6 +50,8 @@ type TestSession struct {
 	NeedsDetector bool
 	// WritesReports keeps each test binary, because the reports need a repetition.
 	WritesReports bool
+	// CachesResults lets go test answer for a suite that has passed with the same inputs.
+	CachesResults bool
 
 	dir string
 }

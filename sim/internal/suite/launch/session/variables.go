@@ -19,6 +19,9 @@ const EnvInvocation = "VMREPLAY_TEST_INVOCATION"
 // EnvOnlyForReplays tells a test binary that the session keeps it, and runs none of its tests now.
 const EnvOnlyForReplays = "VMREPLAY_TEST_ONLY_FOR_REPLAYS"
 
+// EnvHasPassed tells a test binary that its result has come from the cache, and that the session keeps it as if it had run.
+const EnvHasPassed = "VMREPLAY_TEST_HAS_PASSED"
+
 // ShimFolder holds the script "go" of a session. Build flags in GOFLAGS would do without it, but would also give the patched
 // runtime, which has no secure randomness, to every program that a Makefile builds.
 const ShimFolder = "bin"

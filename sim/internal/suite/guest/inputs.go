@@ -1,0 +1,109 @@
+package guest
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// getenvHook also sees the callers of package syscall, which Go's own test log misses.
+//
+//go:linkname getenvHook syscall.vmreplayGetenv
+var getenvHook func(name string)
+
+// flakeHook is called for a spec that has passed only in a further attempt.
+//
+//go:linkname flakeHook github.com/onsi/ginkgo/v2/internal.vmreplayOnFlake
+var flakeHook func()
+
+// setTestLogger is internal/testlog.SetLogger, which only the copy of this package in the standard library may import.
+var setTestLogger func(*inputLog)
+
+// An inputLog lists the variables and files that the binary reads. Go's own test log begins with m.Run, and so lacks the
+// CRDs that a TestMain loads.
+//
+// The log must not change the run. It therefore has no map, whose seed would be a random number, and makes plain system calls.
+type inputLog struct {
+	path       string
+	descriptor int
+
+	// The lock is for callers from outside the bubble, whose reads count too.
+	lock    sync.Mutex
+	written []string // sorted
+}
+
+// recordInputs starts the log, unless path is "". If the log cannot be written whole, there is no file.
+func recordInputs(path string) {
+	if path == "" {
+		return
+	}
+	descriptor, err := syscall.Open(path, syscall.O_WRONLY|syscall.O_CREAT|syscall.O_TRUNC|syscall.O_CLOEXEC, 0o600)
+	if err != nil {
+		return
+	}
+	l := &inputLog{path: path, descriptor: descriptor}
+	l.add(wire.OwnFolder, os.TempDir())
+	setTestLogger(l)
+	getenvHook = func(name string) { l.add(wire.ReadsVariable, name) }
+	flakeHook = func() { l.add(wire.Unrepeatable, "a spec is flaky") }
+	next := startHook
+	startHook = func(path string, args []string, attr *syscall.ProcAttr, start starter) (int, error) {
+		l.add(wire.Unrepeatable, "it starts a program") // the remark lacks those of synctest.Test
+		return next(path, args, attr, start)
+	}
+}
+
+// Getenv leaves the variable to getenvHook.
+func (l *inputLog) Getenv(string) {}
+
+// Open implements internal/testlog.Interface.
+func (l *inputLog) Open(name string) { l.addFile(wire.OpensFile, name) }
+
+// Stat implements internal/testlog.Interface.
+func (l *inputLog) Stat(name string) { l.addFile(wire.StatsFile, name) }
+
+// Chdir implements internal/testlog.Interface.
+func (l *inputLog) Chdir(dir string) { l.addFile(wire.StatsFile, dir) }
+
+func (l *inputLog) addFile(kind wire.InputKind, name string) {
+	enterSimulator()
+	defer leaveSimulator()
+	if !strings.HasPrefix(name, "/") {
+		here, err := syscall.Getwd()
+		if err != nil {
+			l.add(wire.Unrepeatable, "its working directory is unknown")
+			return
+		}
+		name = here + "/" + name // without Clean, because ".." may follow a link
+	}
+	l.add(kind, name)
+}
+
+func (l *inputLog) add(kind wire.InputKind, name string) {
+	enterSimulator()
+	defer leaveSimulator()
+	if strings.Contains(name, wire.InputEnd) { // no such file or variable can exist
+		return
+	}
+	entry := string(rune(kind)) + name + wire.InputEnd
+	l.lock.Lock()
+	defer l.lock.Unlock()
+	at, isWritten := slices.BinarySearch(l.written, entry)
+	if isWritten {
+		return
+	}
+	if len(l.written) < maxRememberedInputs {
+		l.written = slices.Insert(l.written, at, entry)
+	}
+	if n, _ := syscall.Write(l.descriptor, []byte(entry)); n != len(entry) {
+		_ = syscall.Unlink(l.path) // an earlier failure may have removed the file
+	}
+}
+
+// maxRememberedInputs bounds the cost of an insertion, for a suite that makes many temporary files.
+const maxRememberedInputs = 4096

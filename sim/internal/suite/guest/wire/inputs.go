@@ -1,0 +1,18 @@
+package wire
+
+// An InputKind begins each entry of the file BinarySettings.InputLog. A name follows, and then InputEnd.
+type InputKind byte
+
+// The values of InputKind. Paths are absolute.
+const (
+	ReadsVariable InputKind = 'v'
+	OpensFile     InputKind = 'o' // or a folder
+	StatsFile     InputKind = 's'
+	// OwnFolder names the run's temporary folder, which is empty at the start.
+	OwnFolder InputKind = 't'
+	// Unrepeatable says that the log does not cover all that the result depends on. The name is the reason.
+	Unrepeatable InputKind = 'u'
+)
+
+// InputEnd is a byte that no path and no name of a variable contains.
+const InputEnd = "\x00"

@@ -1,0 +1,149 @@
+package resultcache
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+)
+
+// hiddenVariables reach a run without appearing in its log. Go's runtime reads the first ones before the log begins, and the
+// host chooses the version of Kubernetes by the others.
+var hiddenVariables = strings.Fields(`GODEBUG GOGC GOMAXPROCS GOMEMLIMIT GORACE GOTRACEBACK TZ ZONEINFO
+	KUBEBUILDER_ASSETS ENVTEST_K8S_VERSION TEST_ASSET_KUBE_APISERVER`)
+
+// replacedVariables have other values in the suite than the user has given them.
+var replacedVariables = []string{"KUBECONFIG", "PWD", "TMPDIR"}
+
+// sessionPrefix begins the variables that vmreplay sets for each command.
+const sessionPrefix = "VMREPLAY_TEST_"
+
+// systemFolders hold no files of a project, and change all the time. go test ignores them too.
+var systemFolders = []string{"/dev", "/proc", "/sys"}
+
+// RunInputs are the variables and files that a run has read.
+type RunInputs struct {
+	began     time.Time
+	variables []string
+	files     map[fileUse]bool
+}
+
+// ReadInputs reads the file wire.BinarySettings.InputLog of a run that has begun at a certain time. It leaves out the files
+// in ownFolders, which the command has made for the run. It fails if the result must not be cached.
+func ReadInputs(log string, began time.Time, ownFolders []string) (*RunInputs, error) {
+	text, err := os.ReadFile(log)
+	if err != nil {
+		return nil, err
+	}
+	in := &RunInputs{began: began, variables: slices.Clone(hiddenVariables), files: map[fileUse]bool{}}
+	ignored := withRealPaths(slices.Concat(systemFolders, ownFolders)...)
+	for entry := range strings.SplitSeq(string(text), wire.InputEnd) {
+		if entry == "" {
+			continue
+		}
+		name := entry[1:]
+		switch kind := wire.InputKind(entry[0]); kind {
+		case wire.OwnFolder:
+			ignored = append(ignored, withRealPaths(name)...)
+		case wire.ReadsVariable:
+			in.addVariable(name)
+		case wire.OpensFile, wire.StatsFile:
+			if !isInAny(name, ignored) {
+				in.files[fileUse{Path: name, IsOpened: kind == wire.OpensFile}] = true
+			}
+		default:
+			return nil, fmt.Errorf("the run may not repeat, because %s", name)
+		}
+	}
+	slices.Sort(in.variables)
+	in.variables = slices.Compact(in.variables)
+	return in, nil
+}
+
+func (in *RunInputs) addVariable(name string) {
+	isReplaced := slices.Contains(replacedVariables, name) || strings.HasPrefix(name, sessionPrefix)
+	fitsLog := name != "" && !strings.Contains(name, "\n") // go test leaves out other names too
+	if fitsLog && !isReplaced {
+		in.variables = append(in.variables, name)
+	}
+}
+
+// AddFile enters a file that vmreplay reads for the suite, or a folder with its files. The path need not exist.
+func (in *RunInputs) AddFile(path string) {
+	in.files[fileUse{Path: path, IsOpened: true}] = true
+	entries, _ := os.ReadDir(path) // the state of the path covers the error
+	for _, e := range entries {
+		in.files[fileUse{Path: filepath.Join(path, e.Name()), IsOpened: true}] = true
+	}
+}
+
+// states returns the states of the files, unless the run may have seen other ones.
+func (in *RunInputs) states() (all []fileState, _ error) {
+	var reader stateReader
+	for use := range maps.Keys(in.files) {
+		if !utf8.ValidString(use.Path) {
+			return nil, fmt.Errorf("JSON cannot hold the path %q", use.Path)
+		}
+		state, err := reader.read(use)
+		if err != nil {
+			return nil, err
+		}
+		if in.hasChanged(use) { // after the read, so that no edit falls between the two
+			return nil, fmt.Errorf("%s has changed during the run", use.Path)
+		}
+		all = append(all, fileState{fileUse: use, State: state})
+	}
+	return all, nil
+}
+
+// hasChanged reports whether the suite or the user may have changed the state of a file since the run began.
+func (in *RunInputs) hasChanged(use fileUse) bool {
+	info, err := os.Stat(use.Path)
+	switch {
+	case err != nil:
+		return in.hasParentChanged(use.Path) // the file may have been removed
+	case info.IsDir() && !use.IsOpened: // only its existence counts, and creating a folder changes the parent too
+		return in.isRecent(info) && in.hasParentChanged(use.Path)
+	}
+	return in.isRecent(info)
+}
+
+// hasParentChanged reports whether the nearest folder above a path that exists has gained or lost an entry.
+func (in *RunInputs) hasParentChanged(path string) bool {
+	parent := filepath.Dir(filepath.Clean(path))
+	info, err := os.Stat(parent)
+	if errors.Is(err, fs.ErrNotExist) {
+		return in.hasParentChanged(parent)
+	}
+	return err == nil && in.isRecent(info)
+}
+
+func (in *RunInputs) isRecent(info fs.FileInfo) bool {
+	resolution := 10 * time.Millisecond // the kernel's clock for files advances in ticks
+	if info.ModTime().Nanosecond() == 0 {
+		resolution = 2 * time.Second // the coarsest of any file system
+	}
+	return info.ModTime().Add(resolution).After(in.began)
+}
+
+// withRealPaths adds the paths that the working directory has in some folders. Those differ behind a link, as on macOS.
+func withRealPaths(folders ...string) (all []string) {
+	for _, folder := range folders {
+		all = append(all, filepath.Clean(folder), userfile.RealPath(folder))
+	}
+	return all
+}
+
+func isInAny(path string, folders []string) bool {
+	path = filepath.Clean(path) + "/"
+	return slices.ContainsFunc(folders, func(folder string) bool { return strings.HasPrefix(path, folder+"/") })
+}

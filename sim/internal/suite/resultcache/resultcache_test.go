@@ -1,0 +1,176 @@
+package resultcache
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+)
+
+// A project is a folder with the file crds/a.yaml, which is older than any run.
+type project struct {
+	*testing.T
+	dir, testLog string
+}
+
+func newProject(t *testing.T) project {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("HOME", t.TempDir())
+	p := project{T: t, dir: t.TempDir(), testLog: filepath.Join(t.TempDir(), "testlog.txt")}
+	os.Mkdir(p.path("crds"), 0o700)
+	p.write("crds/a.yaml", "one")
+	old := time.Now().Add(-time.Hour)
+	for _, name := range []string{"crds/a.yaml", "crds", "."} {
+		os.Chtimes(p.path(name), old, old)
+	}
+	return p
+}
+
+func (p project) path(name string) string { return filepath.Join(p.dir, name) }
+
+func (p project) write(name, text string) {
+	if err := os.WriteFile(p.path(name), []byte(text), 0o600); err != nil {
+		p.Fatal(err)
+	}
+}
+
+func (p project) lock(settings string) *Slot {
+	slot, err := (&Slots{Settings: settings}).Lock(p.dir)
+	if err != nil {
+		p.Fatal(err)
+	}
+	return slot
+}
+
+func (p project) isCached(settings string) bool {
+	slot := p.lock(settings)
+	defer slot.Unlock()
+	return string(slot.Result) == `"passed"`
+}
+
+// save acts as the host of a run that has begun a minute ago, and has written some entries.
+func (p project) save(entries ...string) error {
+	slot := p.lock("seed 1")
+	defer slot.Unlock()
+	name, value, _ := strings.Cut(slot.Variable, "=")
+	p.Setenv(name, value)
+	own := TakeSlot(p.dir)
+	log := p.testLog + ".inputs"
+	os.WriteFile(log, []byte(strings.Join(entries, wire.InputEnd)+wire.InputEnd), 0o600)
+	inputs, err := ReadInputs(log, time.Now().Add(-time.Minute), nil)
+	if err != nil {
+		return err
+	}
+	return own.Save("passed", inputs, p.testLog)
+}
+
+func entry(kind wire.InputKind, name string) string { return string(rune(kind)) + name }
+
+func TestWhichChangesOfAFileCount(t *testing.T) {
+	const file = "crds/a.yaml"
+	rewrite := func(p project) { p.write(file, "one") }
+	add := func(p project) { p.write("crds/b.yaml", "") }
+	for name, c := range map[string]struct {
+		kind   wire.InputKind
+		path   string
+		change func(project)
+		counts bool
+	}{
+		"content":                   {wire.OpensFile, file, func(p project) { p.write(file, "two") }, true},
+		"mode":                      {wire.OpensFile, file, func(p project) { os.Chmod(p.path(file), 0o700) }, true},
+		"removal":                   {wire.OpensFile, file, func(p project) { os.Remove(p.path(file)) }, true},
+		"time of an opened file":    {wire.OpensFile, file, rewrite, false},
+		"time after Stat":           {wire.StatsFile, file, rewrite, true},
+		"creation":                  {wire.StatsFile, "crds/b.yaml", add, true},
+		"entry of an opened folder": {wire.OpensFile, "crds", add, true},
+		"entry after Stat":          {wire.StatsFile, "crds", add, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newProject(t)
+			err := p.save(entry(c.kind, p.path(c.path)))
+			if err != nil || !p.isCached("seed 1") {
+				t.Fatalf("expected a cached result, found none: %v", err)
+			}
+			c.change(p)
+			if p.isCached("seed 1") == c.counts {
+				t.Errorf("expected the result to expire: %v, found the opposite", c.counts)
+			}
+		})
+	}
+}
+
+func TestARunThatMayNotRepeatLeavesNoLog(t *testing.T) {
+	for name, run := range map[string]func(project) string{
+		"writes a file": func(p project) string {
+			p.write("crds/a.yaml", "two")
+			return entry(wire.OpensFile, p.path("crds/a.yaml"))
+		},
+		"removes a folder": func(p project) string {
+			os.RemoveAll(p.path("crds"))
+			return entry(wire.StatsFile, p.path("crds/a.yaml"))
+		},
+		"creates a folder": func(p project) string {
+			os.Mkdir(p.path("out"), 0o700)
+			return entry(wire.StatsFile, p.path("out"))
+		},
+		"says so": func(project) string { return entry(wire.Unrepeatable, "a spec is flaky") },
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newProject(t)
+			err := p.save(run(p))
+			_, missing := os.Stat(p.testLog)
+			if err == nil || missing == nil || p.isCached("seed 1") {
+				t.Errorf("expected an error, and neither a log nor a result, found the error %v", err)
+			}
+		})
+	}
+}
+
+func TestTheLogNamesTheUsersVariables(t *testing.T) {
+	p := newProject(t)
+	p.write("own", "")
+	err := p.save(entry(wire.OwnFolder, p.dir), entry(wire.OpensFile, p.path("own")), entry(wire.OpensFile, os.DevNull),
+		entry(wire.ReadsVariable, "COLOUR"), entry(wire.ReadsVariable, "KUBECONFIG"), entry(wire.ReadsVariable, "VMREPLAY_TEST_SESSION"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	log, _ := os.ReadFile(p.testLog)
+	for name, want := range map[string]bool{"COLOUR": true, "KUBEBUILDER_ASSETS": true, "KUBECONFIG": false, "VMREPLAY_TEST_SESSION": false} {
+		if strings.Contains(string(log), "getenv "+name+"\n") != want {
+			t.Errorf("expected %s in the log: %v, found\n%s", name, want, log)
+		}
+	}
+}
+
+func TestWhatRemovesAResult(t *testing.T) {
+	trim := func(p project) {
+		cache, _ := diskcache.Open()
+		cache.Trim(0)
+	}
+	forget := func(p project) { Forget(p.dir) }
+	otherSettings := func(p project) {
+		if slot, err := (&Slots{Settings: "seed 2"}).Lock(p.dir); err == nil {
+			slot.Unlock()
+		}
+	}
+	for name, remove := range map[string]func(project){"the limit": trim, "a failure": forget, "other settings": otherSettings} {
+		t.Run(name, func(t *testing.T) {
+			p := newProject(t)
+			p.save()
+			slot := p.lock("seed 1")
+			remove(p)
+			slot.Unlock()
+			if !p.isCached("seed 1") {
+				t.Error("expected a locked slot to keep its result, found none")
+			}
+			remove(p)
+			if p.isCached("seed 1") {
+				t.Error("expected no result, found one")
+			}
+		})
+	}
+}
