@@ -41,7 +41,7 @@ func (c *cachedRun) inputLog() string {
 }
 
 // update saves a result that would repeat. After a failure, no earlier result of the package speaks for it any longer.
-func (c *cachedRun) update(s *session.TestSession, r *session.SuiteRecord) {
+func (c *cachedRun) update(s *session.TestSession, binary string, r *session.SuiteRecord) {
 	if !r.IsFlawless() {
 		resultcache.Forget(r.Dir)
 		return
@@ -50,7 +50,7 @@ func (c *cachedRun) update(s *session.TestSession, r *session.SuiteRecord) {
 		return
 	}
 	goWorkFolder := filepath.Dir(filepath.Dir(c.testLog)) // holds the files of -cover
-	inputs, err := resultcache.ReadInputs(c.inputLog(), c.began, []string{s.Path(""), goWorkFolder})
+	inputs, err := resultcache.ReadInputs(c.inputLog(), c.began, []string{s.Path(""), goWorkFolder, binary})
 	if err != nil {
 		return
 	}

@@ -52,7 +52,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, e
 	if err := runBinary(ctx, t, s, binary, cache.inputLog(), streams, &record); err != nil {
 		return 0, err
 	}
-	cache.update(s, &record)
+	cache.update(s, binary, &record)
 	return exitCodeOfBinary(&record.SuiteResult), file.Replace(record)
 }
 

@@ -37,15 +37,15 @@ type RunInputs struct {
 	files     map[fileUse]bool
 }
 
-// ReadInputs reads the file wire.BinarySettings.InputLog of a run that has begun at a certain time. It leaves out the files
-// in ownFolders, which the command has made for the run. It fails if the result must not be cached.
-func ReadInputs(log string, began time.Time, ownFolders []string) (*RunInputs, error) {
+// ReadInputs reads the file wire.BinarySettings.InputLog of a run that has begun at a certain time. It leaves out own,
+// the files and folders that the command has made for the run. It fails if the result must not be cached.
+func ReadInputs(log string, began time.Time, own []string) (*RunInputs, error) {
 	text, err := os.ReadFile(log)
 	if err != nil {
 		return nil, err
 	}
 	in := &RunInputs{began: began, variables: slices.Clone(hiddenVariables), files: map[fileUse]bool{}}
-	ignored := withRealPaths(slices.Concat(systemFolders, ownFolders)...)
+	ignored := withRealPaths(slices.Concat(systemFolders, own)...)
 	for entry := range strings.SplitSeq(string(text), wire.InputEnd) {
 		if entry == "" {
 			continue

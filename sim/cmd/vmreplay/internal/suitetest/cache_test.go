@@ -49,6 +49,7 @@ func TestMain(m *testing.M) {
 func TestOne(t *testing.T) {
 	os.WriteFile(filepath.Join(t.TempDir(), "own"), nil, 0o600)
 	os.ReadFile(os.Getenv("KUBECONFIG"))
+	os.Stat(os.Args[0])
 	if Join(read) == "red" {
 		t.Fail()
 	}
