@@ -38,6 +38,7 @@ var Patches = []*patch.Patch{
 	envtestCRDProtobuf,
 	ginkgoSpecs,
 	ginkgoFailures,
+	ginkgoOutput,
 	gomegaWaits,
 	gomegaLeaks,
 	goleakFilter,

@@ -19,6 +19,7 @@ const (
 const (
 	Specs        Capability = "specs"
 	SpecFailures Capability = "spec-failures"
+	SpecOutput   Capability = "spec-output"
 	WaitLimits   Capability = "wait-limits"
 	Resync       Capability = "resync"
 	LeakChecks   Capability = "leak-checks"
@@ -34,6 +35,7 @@ var losses = map[Capability]string{
 	Profilers:    "a CPU profile or an execution trace may stop virtual time",
 	Specs:        "vmreplay cannot name, count or select Ginkgo's specs",
 	SpecFailures: "a search cannot tell at which line a spec fails",
+	SpecOutput:   "the reports of ginkgo -p lack the output of loggers",
 	WaitLimits:   "a search does not know the time limits of Gomega's assertions",
 	Resync:       "a control run cannot enqueue a controller's keys again",
 	LeakChecks:   "a check for leaked goroutines reports those of the simulation",
@@ -48,5 +50,5 @@ func (c Capability) Loss() string { return losses[c] }
 // UsedWithoutCluster returns the capabilities that matter to a test binary without envtest. The others serve the API server,
 // or the faults of its requests.
 func UsedWithoutCluster() []Capability {
-	return []Capability{FileWatchers, Profilers, Specs, SpecFailures, LeakChecks}
+	return []Capability{FileWatchers, Profilers, Specs, SpecFailures, SpecOutput, LeakChecks}
 }

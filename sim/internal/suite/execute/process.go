@@ -43,8 +43,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 		s.Defaults["test.run"] = topLevelPattern(c.Plan.Tests)
 	}
 	if r := runnerOf(c.Args); r != nil {
-		// Ginkgo's usual way to collect output blocks in a system call once its pipe is full.
-		s.Runner, s.Defaults["ginkgo.output-interceptor-mode"] = r.address, "swap"
+		s.Runner = r.address
 	}
 	if folder := os.Getenv(envProfile); folder != "" && c.IsFirstRun() { // lockstep's own profile would be lost at os.Exit
 		s.CPUProfile = filepath.Join(folder, "suite-"+strconv.Itoa(os.Getpid())+".cpu")

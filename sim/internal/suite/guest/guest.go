@@ -148,6 +148,9 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 			refusePrograms()
 		}
 		installEnvtest(h, queues, s.Runner)
+		if s.Runner != "" {
+			installSpecOutput(settings+".output", s.Defaults)
+		}
 		checksLeaks := installLeakChecks()
 		installTests(h, func() {
 			if checksLeaks() {
