@@ -8,18 +8,18 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 )
 
 // A buildLog is the path of a file that takes the builder's messages past the user's command. The ginkgo command hides the
-// output of its go test -c, so a first build would be silent for minutes.
+// output of its go test -c, so a first build would be silent for minutes. gotestsum counts each line on the standard error
+// of its go test as an error, and then reruns no failed test.
 type buildLog string
 
 func (p *process) buildLog() buildLog { return buildLog(p.session.Path("build.log")) }
 
 // buildMessages returns where the builder of a command writes.
-func (p *process) buildMessages(g goargs.GoTestArgs) io.Writer {
-	if p.isWrapped && g.HasAny("c") {
+func (p *process) buildMessages() io.Writer {
+	if p.isWrapped {
 		return build.LineMeter{Writer: p.buildLog()}
 	}
 	return cmp.Or(p.BuildProgress, p.Stderr)

@@ -48,7 +48,7 @@ func testsToBuild(g goargs.GoTestArgs, imports map[string]bool, title string) bu
 
 // patchedBuild returns the build of Builder.SuiteCommand.
 func (p *process) patchedBuild(ctx context.Context, g goargs.GoTestArgs, tests build.SuiteTests, out string) (*goBuild, error) {
-	builder, err := build.Open(gocmd.Options{Dir: ".", Package: ".", Flags: g.Only(goargs.LoadFlags...), Progress: p.buildMessages(g), Context: ctx})
+	builder, err := build.Open(gocmd.Options{Dir: ".", Package: ".", Flags: g.Only(goargs.LoadFlags...), Progress: p.buildMessages(), Context: ctx})
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}

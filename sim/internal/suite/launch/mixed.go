@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"strconv"
 
@@ -16,12 +17,19 @@ import (
 // This file runs a command that has both ordinary tests and suites. One go test cannot run both, because only the suites
 // link the simulation and the replacement of fsnotify.
 
+// splitCoverage is needed because go test divides by the statements of those packages that its own command loads.
+const splitCoverage = "note: suites and ordinary tests run as two go test commands, so each percentage of -coverpkg counts only the packages of its " +
+	"command: for the total, pass -coverprofile and run go tool cover -func"
+
 // testBoth runs the ordinary tests, and then the suites.
 func (p *process) testBoth(ctx context.Context, plain, simulated goargs.GoTestArgs, s packages.PackageSelection, record *session.GoTestRecord) (int, error) {
 	ownProfile := p.session.Path("coverage-" + strconv.Itoa(os.Getpid()))
 	if plain.HasAny("coverprofile") {
 		simulated = simulated.With("coverprofile", ownProfile)
 		defer os.Remove(ownProfile)
+	}
+	if plain.HasAny("coverpkg") {
+		fmt.Fprintln(p.buildMessages(), splitCoverage)
 	}
 	// The suites are built first, because they need most of the shared packages. The ordinary tests run even if that fails.
 	prepared, unprepared := p.prepareSuites(ctx, simulated, s)
