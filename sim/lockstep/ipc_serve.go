@@ -59,8 +59,10 @@ func connectToParent() *wire {
 const maxFileSize = 1 << 30
 
 func serve(t *testing.T, w *wire, programs map[string]Program) error {
-	// A program that would fill the disk gets a "file too large" error instead.
-	_ = syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: maxFileSize, Max: maxFileSize})
+	// A program that would fill the disk gets a "file too large" error instead. A suite has no limit, as under go test.
+	if !servesSuite {
+		_ = syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: maxFileSize, Max: maxFileSize})
+	}
 	names := slices.Sorted(maps.Keys(programs))
 	if err := w.send(&frame{Hello: &hello{Protocol: protocol, Programs: names, Env: podEnv}}); err != nil {
 		return err

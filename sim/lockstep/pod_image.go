@@ -20,9 +20,6 @@ const (
 	useWriteEntry        // create, remove, rename or link
 )
 
-// maxLinks is the number of symbolic links that Linux follows in one path.
-const maxLinks = 40
-
 // path maps a container path to a host path. Mounted files come first, then the repository files in
 // the image, then the host's own files. Writes outside the mounts are copy-on-write: they go to a
 // private directory, from which later reads are served, so the repository and the host never
@@ -31,10 +28,20 @@ func (m *mounts) path(use int, name string) string {
 	if name == "" {
 		return ""
 	}
-	name, ok := m.followLinks(m.absolute(name), use != useReadEntry && use != useWriteEntry)
+	asked := m.absolute(name)
+	target, ok := m.followLinks(asked, use != useReadEntry && use != useWriteEntry)
 	if !ok {
-		return filepath.Join(os.DevNull, name) // nothing can be below a device, so the call fails
+		return filepath.Join(os.DevNull, target.name) // nothing can be below a device, so the call fails
 	}
+	there := m.hostPathOf(use, target.name)
+	if there == target.name && !target.hasOwnLink { // the kernel finds the same file, which keeps the name that the program knows
+		return asked
+	}
+	return there
+}
+
+// hostPathOf is path for an absolute container path without links.
+func (m *mounts) hostPathOf(use int, name string) string {
 	there := m.locate(use, name)
 	switch {
 	case use >= useOpenWrite || resolveUnder(m.hostPaths, name) != "":
@@ -122,32 +129,6 @@ func (m *mounts) ownPath(name string) (own string, isCopy bool) {
 		return name, false
 	}
 	return filepath.Join(m.copies(), name), true
-}
-
-// followLinks resolves the symbolic links that the program has made, whose targets are container
-// paths. The kernel would resolve them on the host, and a write would then change the host's file.
-// The result is false for a loop.
-func (m *mounts) followLinks(name string, last bool) (string, bool) {
-	target := make([]byte, 4096)
-	for links, end := 0, 1; end <= len(name); end++ {
-		if end < len(name) && name[end] != '/' || end == len(name) && !last {
-			continue
-		}
-		own, _ := m.ownPath(name[:end])
-		n, err := syscall.Readlink(own, target)
-		if err != nil {
-			continue
-		}
-		if links++; links > maxLinks {
-			return name, false
-		}
-		to := string(target[:n])
-		if !filepath.IsAbs(to) {
-			to = filepath.Join(filepath.Dir(name[:end]), to)
-		}
-		name, end = filepath.Join(to, name[end:]), 0
-	}
-	return name, true
 }
 
 // isHarmlessDevice reports whether a write to the file changes nothing on the host.

@@ -54,7 +54,7 @@ func (m *mounts) listing(folder string) string {
 		if name = filepath.Join(folder, name); m.entries[name] != nil {
 			makeFolders(filepath.Join(m.listings(), name))
 		} else if target, ok := m.followLinks(name, true); ok {
-			m.standIn(name, m.locate(useRead, target))
+			m.standIn(name, m.locate(useRead, target.name))
 		}
 	}
 	return listing

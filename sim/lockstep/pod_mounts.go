@@ -55,6 +55,9 @@ type mounts struct {
 	workingDir, startDir string
 	// fillsWorkingDir reports whether the Pod puts any file into workingDir.
 	fillsWorkingDir bool
+	// followsHostLinks gives a file one private copy, by whichever of the host's symbolic links the program reaches it.
+	// A pod has its mounts at fixed paths instead, such as /var/run, wherever those lead on the host.
+	followsHostLinks bool
 	// certificate is the certificate that all parties in the run share.
 	certificate tls.Certificate
 }

@@ -123,11 +123,19 @@ func (u *unixSockets) bind(name string) (socketID, error) {
 		return socketID{}, err
 	}
 	fileChanges.Add(1)
-	if u.files != nil && !u.files.isHidden(u.files.absolute(name)) {
-		// A plain run of the same suite may have its socket at this path, which would appear when the private one is removed.
-		u.files.hidden = append(u.files.hidden, u.files.absolute(name))
+	if u.files != nil {
+		u.hideOnHost(name)
 	}
 	return u.identify(name)
+}
+
+// hideOnHost hides the socket that a plain run of the same suite may have at a path. That socket would appear when the
+// private one is removed.
+func (u *unixSockets) hideOnHost(name string) {
+	entry, ok := u.files.followLinks(u.files.absolute(name), false)
+	if ok && !u.files.isHidden(entry.name) {
+		u.files.hidden = append(u.files.hidden, entry.name)
+	}
 }
 
 func (u *unixSockets) unlink(name string) {

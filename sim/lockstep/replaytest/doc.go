@@ -45,6 +45,9 @@
 // vmreplay rebuilds the test with a patched Go runtime that takes all randomness from a seed,
 // so runs are deterministic. The first build takes minutes.
 //
+// On Windows the package compiles, and Run and Spec fail the test, which can skip itself before it
+// calls them.
+//
 // vmreplay starts the test binary again for each controller process. TestMain, and any code
 // before Run, should therefore be quick. The test does not see what a controller writes to
 // variables, and go test -cover does not count the controllers' code.

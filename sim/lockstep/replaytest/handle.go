@@ -1,3 +1,5 @@
+//go:build !windows
+
 package replaytest
 
 import "github.com/vmreplay/vmreplay/sim/lockstep"

@@ -34,6 +34,11 @@ func EnterScratch() *Scratch {
 	if err != nil {
 		return nil
 	}
+	// A run compares the paths of its private files with those that the kernel reports. On macOS, /var is a link.
+	parent, err = filepath.EvalSymlinks(parent)
+	if err != nil {
+		return nil
+	}
 	sweep(parent)
 	for range 10 { // another command's sweep may take the folder before it is locked
 		dir, err := os.MkdirTemp(parent, scratchPrefix)
