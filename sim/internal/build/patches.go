@@ -129,19 +129,27 @@ func isInert(p *patch.Patch, found *gocmd.ListedPackage) bool {
 	return !p.ReplacesPackage && !isOfUser
 }
 
-// findLibraries sets b.found, unless it is set.
+// findLibraries sets b.found, unless that is set and has what the target imports.
 func (b *Builder) findLibraries(t *target) {
-	if b.found != nil {
+	isMissing := func(p *patch.Patch) bool { return t.imports[p.ImportPath()] && b.found[p.ImportPath()] == nil }
+	if b.found != nil && !slices.ContainsFunc(b.patches, isMissing) {
 		return
 	}
 	var importPaths []string
 	for _, p := range b.patches {
-		if !p.IsOfGo() && !slices.Contains(importPaths, p.ImportPath()) && b.Go.MayRequire(p.Module) {
+		if p.IsOfGo() || slices.Contains(importPaths, p.ImportPath()) {
+			continue
+		}
+		if t.imports[p.ImportPath()] || b.Go.MayRequire(p.Module) {
 			importPaths = append(importPaths, p.ImportPath())
 		}
 	}
 	if t.imports[apiPackage] {
 		importPaths = append(importPaths, apiPackage)
+	}
+	if t.imports != nil { // the go command that has listed the imports has downloaded their modules
+		b.found = b.Go.FindDownloaded(importPaths...)
+		return
 	}
 	b.found = b.Go.Find(importPaths...)
 }

@@ -2,11 +2,14 @@ package gocmd
 
 import (
 	"fmt"
+	"go/version"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
@@ -33,6 +36,13 @@ func (t *GoTool) Find(importPaths ...string) map[string]*ListedPackage {
 		cached.save(found)
 	}
 	return found
+}
+
+// FindDownloaded is like Find, and leaves out each package whose module would have to be downloaded.
+func (t *GoTool) FindDownloaded(importPaths ...string) map[string]*ListedPackage {
+	offline := *t
+	offline.staysOffline = true
+	return offline.Find(importPaths...)
 }
 
 func findUncached(t *GoTool, importPaths ...string) map[string]*ListedPackage {
@@ -63,7 +73,9 @@ func (t *GoTool) MayRequire(module string) bool {
 	if err != nil || files["go.work"] != "" || strings.Contains(string(mod), module) {
 		return true
 	}
-	// Before Go 1.17, only go.sum named every module that provides a package.
+	if namesAllProviders(mod) {
+		return false
+	}
 	sums, _ := os.ReadFile(files["go.sum"]) // a module without downloads has none
 	for line := range strings.Lines(string(sums)) {
 		if strings.HasPrefix(line, module+" ") && !strings.Contains(line, "/go.mod ") {
@@ -71,6 +83,13 @@ func (t *GoTool) MayRequire(module string) bool {
 		}
 	}
 	return false
+}
+
+// namesAllProviders reports whether a go.mod names every module that provides a package to its own. Before Go 1.17 only go.sum
+// did. That file also has the modules that only the tests of dependencies import, such as Ginkgo for controller-runtime.
+func namesAllProviders(goMod []byte) bool {
+	parsed, err := modfile.ParseLax("go.mod", goMod, nil)
+	return err == nil && parsed.Go != nil && version.Compare("go"+parsed.Go.Version, "go1.17") >= 0
 }
 
 // A ModuleSource is a Go file of the checkout's own module.

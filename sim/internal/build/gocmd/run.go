@@ -87,7 +87,7 @@ func (t *GoTool) runOffline(args ...string) goResult {
 // timeout.
 func (t *GoTool) Run(args ...string) ([]byte, error) {
 	r := t.runOffline(args...)
-	if needsDownload.Match(r.stderr) {
+	if needsDownload.Match(r.stderr) && !t.staysOffline {
 		r = t.retryOnline(args, r)
 	}
 	if r.err == nil {

@@ -50,6 +50,8 @@ type GoTool struct {
 	experiment string
 	// localToolchain makes the go command ignore the toolchain line of go.mod.
 	localToolchain bool
+	// staysOffline makes a go command fail if it needs a download.
+	staysOffline bool
 	// stallTimeout replaces defaultStallTimeout if it is not zero.
 	stallTimeout time.Duration
 	// stalled is the error of a download that timed out. Later downloads return it at once.

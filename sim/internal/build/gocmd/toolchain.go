@@ -1,8 +1,10 @@
 package gocmd
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -67,7 +69,9 @@ func (t *GoTool) AllowOverlayOfGoroot(dir string) error {
 	if _, isDownloaded := t.InModuleCache(root); !isDownloaded {
 		return nil
 	}
-	link := filepath.Join(dir, filepath.Base(root))
+	// Each module cache gets its own link, because the user may move one, or have several.
+	digest := sha256.Sum256([]byte(root))
+	link := filepath.Join(dir, fmt.Sprintf("%s-%x", filepath.Base(root), digest[:6]))
 	err := os.Symlink(root, link)
 	if err != nil && !errors.Is(err, os.ErrExist) {
 		return err
