@@ -14,6 +14,8 @@ type SuiteResult struct {
 	Ending Ending
 	// ExitCode is that of the test binary, if it has ended by itself.
 	ExitCode int
+	// EndedByFramework is wire.End.ByFramework, for the ending Finished.
+	EndedByFramework bool `json:",omitempty"`
 	// Detail explains the endings Hung and Abandoned.
 	Detail string
 	// Stacks holds the stacks of a run that has hung, beginning with the goroutines that Detail names.
@@ -23,6 +25,8 @@ type SuiteResult struct {
 	Places     []string
 	Counts     Totals
 	Failures   []FailedTest
+	// Retried holds the tests of a plain run that have failed, and have passed when TestMain has run them again.
+	Retried []wire.Test `json:",omitempty"`
 	// Hangs says who waits for whom when -test.timeout has passed.
 	Hangs []wire.HungTest `json:",omitempty"`
 	// Planned holds the top-level Go tests and the specs that the binary of a plain run was going to run, as far as it could tell.

@@ -16,6 +16,7 @@ type progress struct {
 	// awaited holds the tests of Invocation.Control that have not ended.
 	awaited []wire.Test
 	end     *wire.End
+	retries laterPasses
 }
 
 // An activeTest has begun and not ended.
@@ -52,6 +53,7 @@ func (p *progress) observe(change wire.TestProgress) {
 		}
 	}
 	p.count(a, change, began)
+	p.retries.observe(change)
 	switch change.State {
 	case wire.Passed:
 		p.Successes = append(p.Successes, a.Test)
@@ -148,6 +150,8 @@ func (p *progress) result() *suite.SuiteResult {
 		r.Hangs = p.end.Hangs
 	case len(p.active) > 0:
 		r.Ending, r.Places = suite.Exited, p.end.Places
+	default:
+		r.EndedByFramework = p.end.ByFramework
 	}
 	return &r
 }

@@ -47,6 +47,9 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 		r = d.result()
 		setEnding(r, report, cmd)
 	}
+	if c.IsFirstRun() {
+		d.progress.retries.acceptRetries(r, c.Args)
+	}
 	if c.NoCluster {
 		r.Missing = r.Missing.Among(capability.UsedWithoutCluster()...)
 	}

@@ -35,6 +35,8 @@ type network struct {
 	// closing it.
 	used     map[int]bool
 	nextPort int
+	// addresses holds the IP address that the last listener of each port has asked for, or nil.
+	addresses map[int]net.IP
 	// usedPaths holds the Unix sockets that ever had a listener.
 	usedPaths map[string]bool
 }
@@ -42,6 +44,7 @@ type network struct {
 func installNetwork(h *host, firstPort int) *network {
 	n := &network{host: h, listenInMemory: listenHook, dialInMemory: dialHook, open: map[int]bool{}, used: map[int]bool{}, nextPort: firstPort}
 	n.usedPaths = map[string]bool{}
+	n.addresses = map[int]net.IP{}
 	lookupHook = n.lookup
 	// A real socket belongs to no bubble, so a test may open one inside synctest.Test whose other end is outside.
 	listenHook = func(kind, address string) (l net.Listener, err error) {
@@ -86,8 +89,11 @@ func (n *network) listen(kind, address string) (net.Listener, error) {
 	if !isTCP(kind) {
 		return n.listenInMemory(kind, address)
 	}
-	_, port, err := splitAddress("listen", kind, address)
+	host, port, err := splitAddress("listen", kind, address)
 	if err != nil {
+		return nil, err
+	}
+	if err := n.checkAddress(kind, host, port); err != nil {
 		return nil, err
 	}
 	for ; port == 0; n.nextPort++ {
@@ -100,6 +106,7 @@ func (n *network) listen(kind, address string) (net.Listener, error) {
 		return nil, err
 	}
 	n.open[port], n.used[port] = true, true
+	n.addresses[port] = net.ParseIP(host)
 	return &listener{Listener: l, network: n, port: port}, nil
 }
 

@@ -2,6 +2,9 @@ package guest
 
 import (
 	"reflect"
+	"runtime"
+	"slices"
+	"strings"
 	"testing"
 	_ "unsafe" // for go:linkname
 
@@ -46,13 +49,24 @@ func installTests(h *host, beforeExit func()) {
 		defer leaveSimulator()
 		h.planner.reportFlags()
 		h.remarkRaces()
-		end := &wire.End{}
+		end := &wire.End{ByFramework: frameworkExits(callers())}
 		if place := ownPlace(callers()); place != "" {
 			end.Places = []string{place}
 		}
 		h.note(wire.GuestEvent{End: end})
 		beforeExit()
 	}
+}
+
+// frameworkExits reports whether the caller of os.Exit in a stack is the generated main function, or the parser of package flag
+// or pflag.
+func frameworkExits(stack []runtime.Frame) bool {
+	exit := slices.IndexFunc(stack, func(f runtime.Frame) bool { return f.Function == "os.Exit" })
+	if exit < 0 || exit+1 == len(stack) {
+		return false
+	}
+	caller := stack[exit+1].Function
+	return caller == "main.main" || strings.HasSuffix(caller, "flag.(*FlagSet).Parse")
 }
 
 // installProgress calls report for each new state of a test or spec.

@@ -49,6 +49,9 @@ func (c *cachedRun) update(s *session.TestSession, binary string, r *session.Sui
 	if c.slot == nil || r.StartedPrograms() || r.HidesSpecs() { // a hidden spec may be flaky
 		return
 	}
+	if r.EarlierPasses > 0 { // the run has not had the command's seed
+		return
+	}
 	goWorkFolder := filepath.Dir(filepath.Dir(c.testLog)) // holds the files of -cover
 	inputs, err := resultcache.ReadInputs(c.inputLog(), c.began, []string{s.Path(""), goWorkFolder, binary})
 	if err != nil {

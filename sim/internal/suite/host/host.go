@@ -45,6 +45,9 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, e
 	record.Detail = "its process has left no result, perhaps because it was killed"
 	var undescribed error
 	record.BinaryStart, undescribed = s.DescribeStart(binary, args, env)
+	attempts := s.AttemptsOf(record.BinaryStart, env)
+	record.EarlierPasses = attempts.Passes()
+	s.Seed += record.EarlierPasses
 	file, err := s.Begin(session.Runs, record)
 	if err := cmp.Or(undescribed, err); err != nil {
 		return 0, err
@@ -53,7 +56,7 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, e
 		return 0, err
 	}
 	cache.update(s, binary, &record)
-	return exitCodeOfBinary(&record.SuiteResult), file.Replace(record)
+	return exitCodeOfBinary(&record.SuiteResult), cmp.Or(file.Replace(record), attempts.Count(&record))
 }
 
 // runBinary makes the run and explains its failures. It completes the record unless it returns an error.

@@ -76,7 +76,10 @@ var mishaps = []mishap{
 	{"GOFLAGS asks for no test", 3, "GOFLAGS", func(r *session.SessionRecords, i int) { r.Commands[i].DefaultsRunNoTest = true }},
 	{"a package does not build", 2, "does not build", func(r *session.SessionRecords, i int) { r.Commands[i].Broken = true }},
 	{"vet rejects a suite", 1, "vet rejects it", func(r *session.SessionRecords, i int) { r.Commands[i].FailsVet = true }},
-	{"a binary rejects its flags", 2, "rejects its flags", func(r *session.SessionRecords, i int) { r.Runs[i].SuiteResult = suite.SuiteResult{ExitCode: 2} }},
+	{"a binary rejects its flags", 2, "rejects its flags", func(r *session.SessionRecords, i int) {
+		r.Runs[i].SuiteResult = suite.SuiteResult{ExitCode: 2, EndedByFramework: true}
+	}},
+	{"TestMain exits with 2", 1, "ends with exit code 2", func(r *session.SessionRecords, i int) { r.Runs[i].SuiteResult = suite.SuiteResult{ExitCode: 2} }},
 	{"an ordinary test fails", 1, "an ordinary test failed", func(r *session.SessionRecords, i int) { r.Commands[i].Results.Failed = true }},
 	{"a binary of ginkgo fails", 1, "an ordinary test failed", func(r *session.SessionRecords, _ int) {
 		r.Ordinary = append(r.Ordinary, session.OrdinaryRecord{HasEnded: true, ExitCode: 1})
@@ -180,6 +183,7 @@ func TestOnlyTheSameTestWithTheSameSetupForgives(t *testing.T) {
 		"a list":             {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Args = suite.Args{"-ginkgo.dry-run"} }, false},
 		"another build":      {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Build = "without -race" }, false},
 		"another seed":       {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Args = suite.Args{"-ginkgo.seed=2"} }, false},
+		"another attempt":    {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.EarlierPasses = 1 }, false},
 		"another order":      {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Args = suite.Args{"-test.shuffle=2"} }, false},
 		"no parallel tests":  {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Args = suite.Args{"-test.parallel=1"} }, false},
 		"another variable":   {func(c *session.GoTestRecord, _ *session.SuiteRecord) { c.Variables = "other" }, false},

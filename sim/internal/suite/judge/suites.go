@@ -26,8 +26,18 @@ func (j *judgement) enterSuites() {
 		run := &j.Records.Runs[i]
 		j.enterBinary(run, i)
 		if !run.Args.OnlyLists() {
+			tests.enterRetried(run)
 			tests.enter(run, i)
 		}
+	}
+}
+
+// enterRetried records the failures that TestMain has retried. The passes of the same run then count as reruns.
+func (t *testResults) enterRetried(run *session.SuiteRecord) {
+	for _, test := range run.Retried {
+		item := ItemOfTest(t.records, run, test)
+		t.open[item] = true
+		t.record.Set(item, verdict.Failed, "")
 	}
 }
 
@@ -61,7 +71,8 @@ func (j *judgement) enterBinary(run *session.SuiteRecord, index int) {
 	}
 }
 
-// rejectsFlags reports whether a binary has ended as package flag ends it.
+// rejectsFlags reports whether package flag or package testing has ended a binary for its arguments. A TestMain may choose
+// the same exit code for any other reason.
 func rejectsFlags(r *session.SuiteRecord) bool {
-	return r.Ending == suite.Finished && r.ExitCode == 2 && r.Counts == suite.Totals{}
+	return r.EndedByFramework && r.ExitCode == 2 && r.Counts == suite.Totals{}
 }

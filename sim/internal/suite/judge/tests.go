@@ -21,7 +21,7 @@ type testResults struct {
 }
 
 // ItemOfTest returns the item of a test in a run. Two runs give the same item only if they have the same binary, variables,
-// version of Kubernetes and arguments, apart from those that select tests or change the output.
+// seed, version of Kubernetes and arguments, apart from those that select tests or change the output.
 func ItemOfTest(records *session.SessionRecords, run *session.SuiteRecord, test wire.Test) verdict.Item {
 	return newTestItems(records, run).of(test)
 }
@@ -41,7 +41,7 @@ func newTestItems(records *session.SessionRecords, run *session.SuiteRecord) tes
 		arguments = append(arguments, run.SpecFilters()...)
 	}
 	items := testItems{group: run.Package, process: run.Args.Value(ginkgoProcess)}
-	items.setup = fmt.Sprintf("%q", []any{run.Dir, run.Build, variables, run.Kubernetes.Version.String(), arguments})
+	items.setup = fmt.Sprintf("%q", []any{run.Dir, run.Build, variables, run.Kubernetes.Version.String(), arguments, fmt.Sprint(run.EarlierPasses)})
 	if run.Traced != nil { // as in the report files
 		items.group = run.Traced.Package()
 	}

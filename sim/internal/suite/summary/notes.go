@@ -102,6 +102,8 @@ func doubtsAbout(r *session.SuiteRecord, workDir string) (doubts []string) {
 		{remarks, wire.Unsupported, "the simulated API server does not implement %s"},
 		{remarks, wire.StartedProgram, "started programs (%s) follow the real clock, and normally have no network, container runtime or real cluster"},
 		{remarks, wire.PortTaken, "started programs cannot reach the suite's port %s"},
+		{remarks, wire.ForeignAddress, "a simulated suite lacks the addresses of your machine, so it cannot listen on %s"},
+		{remarks, wire.SharedPort, "a simulated listener takes its port on all addresses, so the suite cannot listen on %s too"},
 	} {
 		if subjects := listed(d.among, d.kind); subjects != "" {
 			doubts = append(doubts, fmt.Sprintf(d.format, subjects))

@@ -69,7 +69,7 @@ func (s *PlainSummary) Print(w io.Writer) {
 func (s *PlainSummary) notesOnSuites() (notes []string) {
 	for i := range s.Records.Runs {
 		r := &s.Records.Runs[i]
-		for _, note := range slices.Concat(notesOn(r, s.WorkDir), capabilityNotes(r)) {
+		for _, note := range slices.Concat(notesOn(r, s.WorkDir), capabilityNotes(r), attemptNotes(r)) {
 			if line := r.Package + ": " + note; !slices.Contains(notes, line) {
 				notes = append(notes, line)
 			}

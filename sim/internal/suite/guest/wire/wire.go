@@ -176,6 +176,8 @@ const (
 	StartedProgram  RemarkKind = "program"          // the program's name
 	NoNetwork       RemarkKind = "network"          // a host or address that is outside the simulation
 	PortTaken       RemarkKind = "port"             // why started programs cannot reach one of the suite's listeners
+	ForeignAddress  RemarkKind = "foreign-address"  // an IP address on which the suite tries to listen, and which the simulation lacks
+	SharedPort      RemarkKind = "shared-port"      // an address on which the suite cannot listen, because another address has the port
 	ExistingCluster RemarkKind = "existing-cluster" // no subject
 	SharedSetUp     RemarkKind = "shared-set-up"    // no subject: the first process of ginkgo -p must run all specs
 	LeakCheck       RemarkKind = "leak-check"       // no subject: the suite has looked for leaked goroutines
@@ -197,6 +199,8 @@ type HotKey struct {
 type End struct {
 	// TimedOut is true for -test.timeout, and false for os.Exit.
 	TimedOut bool
+	// ByFramework reports that a parser of flags or the generated main function calls os.Exit, and not the user's code.
+	ByFramework bool `json:",omitempty"`
 	// Places holds the line that calls os.Exit, or the lines at which the tests wait.
 	Places []string
 	// Hangs explains those waits.

@@ -47,7 +47,7 @@ func (s *TestSession) CacheSettings() (string, error) {
 
 // IsFlawless reports whether a run has passed at the first attempt. A TestMain may ignore a failure, or call m.Run again.
 func (r *SuiteRecord) IsFlawless() bool {
-	return r.HasEnded && r.Passed() && len(r.Failures) == 0
+	return r.HasEnded && r.Passed() && len(r.Failures)+len(r.Retried) == 0
 }
 
 // ForCache returns the record of a run that has ended, without the variables, which may hold credentials.

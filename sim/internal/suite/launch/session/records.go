@@ -89,6 +89,8 @@ type SuiteRecord struct {
 	IsCached bool
 	// Invocation is the ID of the go test command that has started the binary, or "".
 	Invocation string
+	// EarlierPasses counts the equal runs that have passed in the session. It is added to the seed.
+	EarlierPasses uint64
 	// Traced has the settings of the run, and none of its results. It is nil unless the run has ended.
 	Traced *plainrun.TracedSuite
 	// NoCluster is as in suite.Options.
