@@ -18,10 +18,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
-const mergeHelp = `merge reports the findings of a sharded search. It needs every shard of the same search.
+const mergeHelp = `merge gives the verdict of a sharded test run or search. It needs every shard of the same run.
+
+For "vmreplay test --shard i/n --out DIR", pass the folders. merge checks that every test ran
+in exactly one shard, and exits as one vmreplay test would have. It needs no checkout, and
+only --report and --quiet apply.
 
 For "vmreplay try --shard i/n --out DIR", pass the folders. merge repeats the search with the
 results that the shards have recorded, shrinks the failures, and ends as one try would have.
@@ -29,8 +34,9 @@ It needs the operator's checkout or bundle, and takes the flags of try that conc
 For the shards of an earlier version of vmreplay, it makes all their runs again.
 
 For "vmreplay explore --shard i/n --format json", pass the reports. Only --format,
---fail-on and --verbose apply. The reports of "vmreplay test --shard i/n --format json" also
-take --baseline, --update-baseline and --report. See docs/guides/ci.md#sharding.
+--fail-on and --verbose apply. The reports of "vmreplay test --budget N --shard i/n --format
+json" also take --baseline, --update-baseline and --report.
+See docs/guides/ci.md#sharding.
 
 ` + searchExitCodes + coverageExitCodes
 
@@ -40,13 +46,21 @@ func (a *app) mergeCommand() *cobra.Command {
 	var gate rankOrClass
 	c := &cobra.Command{
 		Use:   "merge DIR... | REPORT...",
-		Short: "report the findings of a sharded search",
+		Short: "give the verdict of a sharded test run or search",
 		Long:  mergeHelp,
 		Example: `  vmreplay merge shards --baseline vmreplay/baseline.yaml --save
   vmreplay merge shards --operator operator.bundle
+  vmreplay merge shards --report junit=junit.xml
   vmreplay merge shard-*.json`,
 		Args: atLeastOne("the folders or JSON reports of the shards"),
 		RunE: func(c *cobra.Command, paths []string) (err error) {
+			ofTests, err := shards.Find(paths)
+			if err != nil {
+				return err
+			}
+			if len(ofTests) > 0 {
+				return a.mergeTests(c, ofTests)
+			}
 			var merged []*search.Report
 			if !slices.ContainsFunc(paths, holdsJournals) {
 				if merged, err = a.mergeFiles(paths); err != nil {
@@ -138,14 +152,14 @@ func (a *app) mergeJournals(c *cobra.Command, o *pipeline.Options, paths []strin
 	if err != nil {
 		return err
 	}
-	shards, err := shard.OpenSet(files)
+	set, err := shard.OpenSet(files)
 	if err != nil {
 		return err
 	}
-	defer shards.Close()
-	o.AdoptSettings(&shards.SearchFlags)
+	defer set.Close()
+	o.AdoptSettings(&set.SearchFlags)
 	return a.searchOperator(c, o, format, func(ctx context.Context, o *pipeline.Options) (*explore.SessionResult, error) {
-		return command.Merge(ctx, o, shards)
+		return command.Merge(ctx, o, set)
 	})
 }
 

@@ -40,6 +40,9 @@ stalls and orders that make them fail, and runs no other package. If the package
 suite, it simulates them. Every run also replays the findings that --save has kept.
 See docs/guides/test.md.
 
+With --shard and --out, it runs one part of the packages and specs, for one job of a CI
+matrix. vmreplay merge gives the verdict of all parts. See docs/guides/ci.md.
+
 Exit codes: 0 the tests passed, 1 one failed or a finding is not accepted, 2 a package does
 not build or a filter selects nothing, 3 no verdict because a suite got stuck, was
 interrupted, or needs a longer search.`,
@@ -47,6 +50,7 @@ interrupted, or needs a longer search.`,
   vmreplay test ./internal/controller -v -ginkgo.focus='scales up'
   vmreplay test --fakes cluster ./test/integration
   vmreplay test -- make test
+  vmreplay test --shard 2/4 --out shards ./...
   vmreplay test --for 1m ./internal/controller
   vmreplay test --for 1m -race ./pkg/queue
   vmreplay test --replay 3f2a9c1e --save`,

@@ -37,6 +37,9 @@ type suiteFlags struct {
 	session               explore.Session
 	shard, replay, format string
 	save, strict          bool
+	// out and undivided are for the shards of a plain run.
+	out       string
+	undivided []string
 }
 
 func (a *app) addSuiteFlags(c *cobra.Command, s *suiteFlags) {
@@ -44,7 +47,9 @@ func (a *app) addSuiteFlags(c *cobra.Command, s *suiteFlags) {
 	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build")
 	f.IntVar(&s.limits.Budget, "budget", 0, "search with this many rounds for each suite; a round runs each selected test once")
 	f.IntVar(&s.session.Jobs, "jobs", runtime.NumCPU(), "the number of parallel runs of a search or a replay")
-	f.StringVar(&s.shard, "shard", "", "run the i-th of n parts of the --budget, as `i/n`; vmreplay merge joins the outputs of --format json")
+	f.StringVar(&s.shard, "shard", "", "run the i-th of n parts of the tests, or of a --budget, as `i/n`; vmreplay merge joins the folders of --out, or a search's --format json")
+	f.StringVar(&s.out, "out", "", "the `folder` in which a shard of a plain run records its results for vmreplay merge")
+	f.StringSliceVar(&s.undivided, "undivided", nil, "keep each of these `suites` in one shard, because its tests depend on each other: ./internal/controller,./test/...")
 	f.StringVar(&s.replay, "replay", "", "replay the finding with this `ID` or file, with the suite's own output")
 	f.BoolVar(&s.save, "save", false, "write the findings to "+racefile.Folder+" in their packages, where every later run replays them")
 	f.BoolVar(&a.verbose, "verbose", false, "print whole messages, call stacks and known findings")
@@ -80,9 +85,10 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.limits.Budget <= 0, fmt.Sprintf("expected at least 1, found %d", s.limits.Budget), "budget")
 	reject(s.replay == "", "expected the ID or the file of a finding, found nothing", "replay")
 	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline")
-	reject(s.limits.Budget == 0, "shards divide a fixed search, so give them a --budget", "shard")
+	reject(s.searches() && s.limits.Budget == 0, "shards divide a fixed search, so give them a --budget", "shard")
+	reject(!s.dividesTests(f), "expected --shard without a search with this flag; put a flag of the tests after -args", "out", "undivided")
 	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "update-baseline")
-	if err == nil && f.Changed("shard") {
+	if err == nil && f.Changed("shard") && s.searches() {
 		s.limits.Shard, s.limits.Shards, err = parseShard(s.shard)
 		reject(s.limits.Budget < s.limits.Shards, fmt.Sprintf("expected a round for each of %d shards, found %d", s.limits.Shards, s.limits.Budget), "budget")
 		reject(true, "a shard has only some of the findings: pass the flag to vmreplay merge", "update-baseline")
@@ -110,6 +116,11 @@ func (a *app) testSuites(f *pflag.FlagSet, o gotest.Options, s *suiteFlags) (err
 	}
 	if o.Judging, err = a.judging(&s.session, s.format); err != nil {
 		return err
+	}
+	if s.dividesTests(f) {
+		if err := s.prepareShard(f, &o); err != nil {
+			return err
+		}
 	}
 	o.Save = s.save
 	o.Strict = s.strict

@@ -31,5 +31,6 @@
 // Judging and printing:
 //
 //   - judge gives the verdict of a plain run.
+//   - shards records each shard of a plain run, and merges those records.
 //   - summary prints the results, and console holds the streams.
 package suite

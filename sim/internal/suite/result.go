@@ -33,6 +33,8 @@ type SuiteResult struct {
 	Planned []wire.Test `json:",omitempty"`
 	// Deselected holds the Go tests that the command line selects, and that a filter of TestMain's own leaves out.
 	Deselected []wire.Test `json:",omitempty"`
+	// Share is nil unless the run had one. Planned and Deselected then lack the tests of other shards.
+	Share *ShareOfRun `json:",omitempty"`
 	// Successes holds the tests that have passed. Containers holds those among them that Counts leaves out: tests with
 	// subtests or specs, and the nodes of Ginkgo's set-up.
 	Successes  []wire.Test

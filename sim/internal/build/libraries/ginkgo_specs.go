@@ -7,7 +7,7 @@ import (
 
 var ginkgoSpecs = &patch.Patch{
 	Name:       "ginkgo-specs",
-	Purpose:    "reports which specs are going to run, which one runs and how it has ended, and lets a search choose the specs and their order",
+	Purpose:    "reports which specs are going to run, which one runs and how it has ended, and lets a search or a shard choose the specs",
 	Necessity:  patch.AddsCapability,
 	Capability: capability.Specs,
 	Audience:   patch.OnlySuites,
@@ -16,7 +16,14 @@ var ginkgoSpecs = &patch.Patch{
 		patch.Func("internal/suite.go", "Suite.runNode").Prepend(`suite.vmreplayReport("")`),
 		patch.Func("internal/suite.go", "Suite.processCurrentSpecReport").
 			Prepend(`suite.vmreplayReport(suite.currentSpecReport.State.String())`),
-		patch.Func("internal/suite.go", "Suite.runSpecs").Prepend(`suite.vmreplayPlan(specs)`),
+		patch.Func("internal/suite.go", "Suite.runSpecs").Prepend(`
+			specs = suite.vmreplayDivide(specs)
+			suite.vmreplayPlan(specs)`),
+		// The condition avoids a data race, because a running spec may push clean-up nodes from several goroutines.
+		patch.Func("internal/suite.go", "Suite.PushNode").Prepend(`
+			if !vmreplayHasNodes {
+				vmreplayHasNodes = true
+			}`),
 		// This statement calls OrderSpecs.
 		patch.Func("internal/suite.go", "Suite.runSpecs").Statement("groupedSpecIndices, serialGroupedSpecIndices :=").
 			After(`groupedSpecIndices = vmreplayArrange(specs, groupedSpecIndices)`),
@@ -33,6 +40,7 @@ var ginkgoSpecs = &patch.Patch{
 			}`),
 	},
 	Adds: map[string]string{
+		"internal/vmreplay_shards.go": ginkgoShardsSource,
 		"internal/vmreplay_suite.go": `package internal
 
 import (

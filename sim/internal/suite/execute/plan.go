@@ -15,12 +15,16 @@ type testPlan struct {
 	args, parsed suite.Args
 	goTests      []string
 	specs        []wire.Test
+	divisions    []wire.Division
 }
 
 func (p *testPlan) add(part *wire.PlanPart) {
 	p.goTests = append(p.goTests, part.GoTests...)
 	p.specs = append(p.specs, part.Specs...)
 	p.parsed = append(p.parsed, part.Flags...)
+	if part.Division != nil {
+		p.divisions = append(p.divisions, *part.Division)
+	}
 }
 
 // tests returns suite.SuiteResult.Planned. A TestMain whose own flags select no test has the effect of one that never calls

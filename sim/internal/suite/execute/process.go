@@ -29,6 +29,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 		Seed:               c.ProcessSeed(),
 		MapOrderPerInstant: c.MapOrderPerInstant,
 		InputLog:           c.InputLog,
+		Share:              c.Share,
 		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": strconv.Itoa(suite.DefaultParallel)},
 		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
 	}

@@ -2,6 +2,7 @@ package gotest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -24,13 +26,21 @@ type Options struct {
 	findings.Judging
 	// FakesFlag is the value of --fakes, for the line that says how to repeat the run.
 	FakesFlag []string
+	// ShardFile and UndividedFlag, the value of --undivided, matter only to a shard.
+	ShardFile     shards.Options
+	UndividedFlag []string
 }
 
 // Run runs the tests, prints the summary and replays the saved findings. It returns the verdict, and the runs for o.Files.
 // An error of the replay comes with both, so that the results of the tests are not lost.
 func Run(ctx context.Context, o Options) (record *verdict.Record, reported []page.Run, err error) {
 	o.ReplaysSaved = true
-	o.WritesReports = len(o.Files) > 0
+	recorder, err := o.beginShard(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	isShard := recorder != nil
+	o.WritesReports = len(o.Files) > 0 || isShard
 	o.CachesResults = !o.Files.NeedsRecords() // a timeline needs the binary
 	s, exitCode, release, err := launch.RunTests(ctx, &o.Options)
 	if err != nil {
@@ -39,13 +49,14 @@ func Run(ctx context.Context, o Options) (record *verdict.Record, reported []pag
 	defer release()
 	records := s.Records()
 	interrupted := ctx.Err() != nil
-	record = judge.Plain(judge.FinishedCommand{
+	command := judge.FinishedCommand{
 		Records: records, ExitCode: exitCode, Interrupted: interrupted, Strict: o.Strict, FlagAdvice: packages.AdviseOnFlags(o.Args, o.OwnFlags),
-		IsGoTest: len(o.Command) > 1 && o.Command[0] == "go" && o.Command[1] == "test",
-	})
+		IsGoTest: len(o.Command) > 1 && o.Command[0] == "go" && o.Command[1] == "test", IsShard: isShard,
+	}
+	record = judge.Plain(command)
 	text := summary.PlainSummary{
 		Records: summary.SortRuns(records), Verdict: record, WorkDir: s.WorkDir, Args: o.Args, RepeatFlags: o.repeatFlags(),
-		IsWrapped: o.Command != nil, Simulate: o.Simulate, Interrupted: interrupted, Width: o.Layout.Width,
+		IsWrapped: o.Command != nil, Simulate: o.Simulate, Interrupted: interrupted, Width: o.Layout.Width, Shard: o.shardName(),
 	}
 	text.Print(o.Stderr)
 	if len(records.Runs) > 0 {
@@ -55,11 +66,19 @@ func Run(ctx context.Context, o Options) (record *verdict.Record, reported []pag
 	}
 	total := records.Total()
 	runsNothing := total.RunsNothing && len(records.Runs) == 0 && len(total.Omissions.BuiltForReplays) == 0
-	if record.Result().HasRun() && !runsNothing {
-		err = replaySavedFindings(ctx, &o, s, total.Omissions, record)
+	mayHaveRun := !runsNothing || isShard // the other shards may have all tests
+	var replayed []string
+	if record.Result().HasRun() && mayHaveRun {
+		left := ownOmissions(s, total.Omissions)
+		err = replaySavedFindings(ctx, &o, s, left, record)
+		replayed = replayedFolders(s, left)
 	}
 	if o.WritesReports {
 		reported = text.TracedCommand(false).Runs(ctx, o.Runner, o.Files.NeedsRecords())
+	}
+	if isShard {
+		finished := shards.FinishedShard{Records: records, Facts: command.Facts(), Verdict: record, Replayed: replayed, Headline: text.Headline(), Runs: reported}
+		err = errors.Join(err, o.finishShard(ctx, recorder, finished, err))
 	}
 	return record, reported, err
 }
@@ -99,5 +118,5 @@ func (o *Options) repeatFlags() string {
 	if len(o.FakesFlag) > 0 {
 		flags += " --fakes " + strings.Join(o.FakesFlag, ",")
 	}
-	return flags
+	return flags + o.shardFlags()
 }

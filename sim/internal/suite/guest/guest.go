@@ -164,6 +164,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 			raceAcquire(unsafe.Pointer(&libraryInitialized))
 			initialize()
 			l.ReportPanics()
+			takeShare(h, s.Share)
 			testing.Init()
 			for name, value := range s.Defaults {
 				setDefault(name, value)

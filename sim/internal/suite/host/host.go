@@ -62,11 +62,16 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, e
 // runBinary makes the run and explains its failures. It completes the record unless it returns an error.
 func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary, inputLog string, streams console.Streams, record *session.SuiteRecord) error {
 	args := record.Args
-	if session.MayHaveFindings(".") && !args.OnlyLists() {
+	if session.MayHaveFindings(".") && !args.OnlyLists() && s.ReplaysFindingsOf(".") {
 		if err := s.Keep(session.Suites, binary, args); err != nil {
 			return err
 		}
 	}
+	share, err := s.ShareOf(binary, args)
+	if err != nil {
+		return err
+	}
+	s.Share = share // after Keep, because a saved finding may need the tests of any shard
 	traced, err := s.TraceSuite(binary, args)
 	if err != nil {
 		return err

@@ -3,7 +3,6 @@ package judge
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -19,6 +18,8 @@ type FinishedCommand struct {
 	Strict bool
 	// IsGoTest reports that the user's command is go test itself, whose -c asks only for a build.
 	IsGoTest bool
+	// IsShard leaves the requirements on the whole run to RequireOfShards.
+	IsShard bool
 	// FlagAdvice says what to do if a test binary rejects its flags.
 	FlagAdvice string
 }
@@ -46,12 +47,15 @@ func Plain(c FinishedCommand) *verdict.Record {
 		j.record.Set(requirement("go test runs"), verdict.NotStarted, j.describeNoTests())
 		return j.record
 	}
-	j.requireSelection()
-	j.requireAgreement()
-	j.requireStarts()
-	if c.Strict && j.record.Passed() {
-		j.requireSimulatedTest()
+	if c.IsShard {
+		j.requireAgreement()
+		return j.record
 	}
+	facts := c.Facts()
+	j.requireSelection(&facts)
+	j.requireAgreement()
+	j.requireStarts(&facts)
+	j.requireSimulatedTest(&facts)
 	return j.record
 }
 
@@ -110,19 +114,6 @@ func (j *judgement) describeNoTests() string {
 	return "no verdict: expected the command to run go test, found no such call: it must take go from the PATH that it is given"
 }
 
-// requireSelection rejects a filter that selects no test, which go test would let pass.
-func (j *judgement) requireSelection() {
-	total := j.Records.Total()
-	filter := total.EmptyFilter
-	if filter == nil && !total.OtherSpecs {
-		filter = j.Records.EmptySpecFilter()
-	}
-	if filter != nil && j.ExitCode == 0 {
-		const advice = "-list . names the tests, and -ginkgo.dry-run -ginkgo.v -v the specs"
-		j.reject(requirement("filter"), fmt.Sprintf("expected %s to select a test, found none: %s", strings.Join(filter, " "), advice))
-	}
-}
-
 // requireAgreement compares the exit code of the user's command with the results of its tests.
 func (j *judgement) requireAgreement() {
 	item := requirement("exit code of the command")
@@ -131,35 +122,5 @@ func (j *judgement) requireAgreement() {
 		j.record.Set(item, verdict.Failed, fmt.Sprintf("no test failed, but the command ended with exit code %d: see above", j.ExitCode))
 	case j.ExitCode == 0 && j.record.Result() == verdict.Failed:
 		j.record.Set(item, verdict.Failed, "a test failed, although the command ended with exit code 0")
-	}
-}
-
-// requireStarts misses the binaries that a wrapped command has compiled and not started, as ginkgo does after its timeout.
-// A Makefile may compile its end-to-end tests for later use, so if any test has run, only --strict requires all binaries.
-func (j *judgement) requireStarts() {
-	unstarted := j.Records.UnstartedBinaries()
-	hasRunNothing := j.Records.Total().RunsNothing && len(j.Records.Runs)+len(j.Records.Ordinary) == 0
-	isRequired := j.Strict || hasRunNothing
-	if unstarted > 0 && isRequired && !j.IsGoTest {
-		j.record.Set(requirement("compiled tests start"), verdict.NotStarted, fmt.Sprintf(
-			"no verdict: expected the command to start each test binary that it compiles, found %d without a run: see above; vmreplay test -c only compiles", unstarted))
-	}
-}
-
-// requireSimulatedTest carries out --strict.
-func (j *judgement) requireSimulatedTest() {
-	item := requirement("--strict")
-	hidesSpecs := func(r session.SuiteRecord) bool { return r.HidesSpecs() }
-	passesATest := func(r session.SuiteRecord) bool { return r.Counts.Passed > 0 && !r.Args.OnlyLists() && !r.HidesSpecs() }
-	switch {
-	case j.Records.Total().Unobserved > 0:
-		j.record.Set(item, verdict.Unfinished, "no verdict: --strict expects a result for every test binary, and one that is built with -gcflags or -overlay reports none")
-	case slices.ContainsFunc(j.Records.Runs, passesATest):
-		j.record.Set(item, verdict.Passed, "")
-	case slices.ContainsFunc(j.Records.Runs, hidesSpecs):
-		j.record.Set(item, verdict.Unfinished, "no verdict: --strict expects a test to run, and the specs could not be counted: see above")
-	default:
-		j.record.Set(item, verdict.Failed, "--strict: expected a test to run in the simulation, found none: "+
-			"check the packages, their -tags, and why tests are skipped; tests without envtest need --simulate")
 	}
 }

@@ -49,6 +49,11 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 	p.listed = all
 	s := packages.Classify(all, p.session.Scope, g.Tags())
 	record.Omissions = p.lister().FindOmissions(ctx, g, all, s)
+	part, err := p.takePart(g, all, s, &record, file)
+	if err != nil {
+		return 0, err
+	}
+	s = part.tested
 	if !g.HasAny("c") && !g.RunsNoTest() {
 		record.Planned = s.SuiteFolders(all)
 	}
@@ -67,9 +72,9 @@ func (p *process) goTest(ctx context.Context, args []string) (code int, err erro
 			fmt.Fprintf(p.Stdout, "?   \t%s\t[no test files] for the simulation\n", name)
 		}
 	}
-	code, err = p.testSelection(ctx, g, s, len(all) == 0, &record)
+	code, err = p.testPart(ctx, part, len(all) == 0, &record)
 	if err == nil && !record.Broken && p.session.ReplaysSaved {
-		record.Omissions.BuiltForReplays = p.buildForReplays(ctx, g, all, s)
+		record.Omissions.BuiltForReplays = p.buildForReplays(ctx, g, all, part.owned)
 	}
 	return code, err
 }

@@ -31,6 +31,8 @@ type Options struct {
 	Simulate bool
 	// OnlySuites leaves out the packages that are not simulated.
 	OnlySuites bool
+	// Shard is zero unless the command is one shard of a plain run.
+	Shard packages.ShardScope
 	// ImpliesSimulation is as packages.SimulationScope.Implied.
 	ImpliesSimulation bool
 	// ReplaysSaved and WritesReports are as in session.Session.
@@ -84,6 +86,7 @@ func begin(ctx context.Context, o *Options, m session.SessionMode) (_ *process, 
 	s.Kubernetes = settings.Kubernetes
 	s.WritesReports = o.WritesReports
 	s.CachesResults = o.CachesResults
+	s.Shard = o.Shard
 	end, err := s.Create()
 	if err != nil {
 		return nil, nil, err

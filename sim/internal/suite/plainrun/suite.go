@@ -62,7 +62,7 @@ func (s *TracedSuite) SetResult(r *suite.SuiteResult) {
 	}
 	runner := runnerOfSpecs(r.Begun)
 	for _, test := range r.Successes {
-		if test.Kind != wire.SuiteNode && test != runner {
+		if test.Kind != wire.SuiteNode && test != runner && r.Share.Counts(test) {
 			s.Tests = append(s.Tests, TracedTest{Test: test, State: wire.Passed})
 		}
 	}

@@ -27,6 +27,8 @@ type PlainSummary struct {
 	// Simulate is the value of --simulate.
 	Simulate    bool
 	Interrupted bool
+	// Shard is "" for a whole run, or else a name such as "shard 2/4".
+	Shard string
 	// Width is the number of columns of the terminal, or 0.
 	Width int
 }
@@ -46,15 +48,15 @@ func (s *PlainSummary) Print(w io.Writer) {
 	hasRuns := len(s.Records.Runs) > 0
 	lines := slices.Concat(s.explanations(), s.page().Fit(s.notesOnSuites()...))
 	lines = append(lines, all.Omissions.DescribeTagged(s.WorkDir)...)
-	if filter := s.Records.EmptySpecFilter(); filter != nil && all.OtherSpecs {
+	if filter := s.Records.EmptySpecFilter(); filter != nil && all.OtherSpecs && s.Shard == "" {
 		lines = append(lines, strings.Join(filter, " ")+" selects no spec of any suite")
 	}
 	lines = append(lines, s.describeKubernetes()...)
 	if s.suggestsSimulation(all) {
 		lines = append(lines, "--simulate, or the key simulate in vmreplay.yaml, runs ordinary tests in virtual time and without a network")
 	}
-	if !all.RunsNothing || hasRuns || len(s.Records.Ordinary)+all.Unobserved > 0 {
-		lines = append(lines, s.headline(all))
+	if !all.RunsNothing || hasRuns || len(s.Records.Ordinary)+all.Unobserved > 0 || s.Shard != "" {
+		lines = append(lines, s.Headline())
 	}
 	if hasRuns && !s.Interrupted {
 		lines = append(lines, s.howToRepeat())
@@ -63,6 +65,15 @@ func (s *PlainSummary) Print(w io.Writer) {
 	for _, line := range lines {
 		console.Say(w, line)
 	}
+}
+
+// Headline counts the tests. That of a shard says so, because it speaks only for a part of them.
+func (s *PlainSummary) Headline() string {
+	text := s.headline(s.Records.Total())
+	if s.Shard != "" {
+		return s.Shard + ": " + text
+	}
+	return text
 }
 
 // notesOnSuites returns each note once, although a command may run a package several times.
@@ -82,7 +93,7 @@ func (s *PlainSummary) notesOnSuites() (notes []string) {
 func (s *PlainSummary) suggestsSimulation(all session.GoTestRecord) bool {
 	mayStartBinaries := s.IsWrapped // as ginkgo does after go test -c
 	onlyBuilds := all.RunsNothing && !mayStartBinaries
-	if all.Broken || all.FailsVet || onlyBuilds {
+	if all.Broken || all.FailsVet || onlyBuilds || s.Shard != "" { // another shard may have the suites
 		return false
 	}
 	return len(s.Records.Runs) == 0 && all.Ordinary+all.LeftOut > 0 && !s.Simulate

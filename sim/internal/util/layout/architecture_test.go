@@ -42,7 +42,7 @@ var layers = []struct {
 	{"application", []string{
 		"cmd", "conformance", "packs", "scenario", "internal/search/triage",
 		"internal/scenario", "internal/scenario/explore", "internal/scenario/replay",
-		"internal/suite/gotest", "internal/suite/flake", "internal/suite/findings", "internal/suite/judge", "internal/suite/summary",
+		"internal/suite/gotest", "internal/suite/flake", "internal/suite/findings", "internal/suite/judge", "internal/suite/shards", "internal/suite/summary",
 		"internal/suite/host", "internal/suite/launch", "internal/suite/launch/packages", "internal/suite/launch/session",
 		"internal/history/setup", "internal/history/setup/ask", "internal/history/workspace", "internal/history/campaign",
 		"internal/history/pipeline", "internal/diff", "internal/command",

@@ -9,6 +9,8 @@ type PlanPart struct {
 	Flags []string `json:",omitempty"`
 	// Specs holds the specs that Ginkgo's filters have selected.
 	Specs []Test `json:",omitempty"`
+	// Division is reported by a binary that has a Share.
+	Division *Division `json:",omitempty"`
 }
 
 // SelectingFlags names the flags that decide which Go tests run.

@@ -47,6 +47,8 @@ type BinarySettings struct {
 	Seed uint64
 	// Detector matters to a binary that was built with -race.
 	Detector DetectorSettings
+	// Share is nil unless other shards run a part of the tests.
+	Share *Share `json:",omitempty"`
 	// Search is nil for a plain run.
 	Search *SearchSettings
 }

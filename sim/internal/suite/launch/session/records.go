@@ -32,6 +32,8 @@ type GoTestRecord struct {
 	Planned []string
 	// Compiled holds the folders of the test binaries that the user's command gets from go test -c, and whose runs leave a record.
 	Compiled []string
+	// Sharded is nil unless a shard has divided the command. The other fields then describe that shard's part, apart from Omissions.
+	Sharded *ShardedCommand `json:",omitempty"`
 	// HasEnded is false if the process was killed, or is still running. ExitCode is then 0.
 	HasEnded bool
 	ExitCode int
@@ -102,6 +104,11 @@ type SuiteRecord struct {
 // HidesSpecs reports whether the run's counts leave out the specs, so that they do not show whether any has run.
 func (r *SuiteRecord) HidesSpecs() bool { return r.Missing.Contains(capability.Specs) }
 
+// MaySelectSpecs is false if the run is known to have had no spec to run.
+func (r *SuiteRecord) MaySelectSpecs() bool {
+	return r.Counts.SelectedSpecs > 0 || !r.Passed() || r.HidesSpecs()
+}
+
 // An OrdinaryRecord is the record of an ordinary test binary that the user's command has started by itself, as ginkgo does.
 type OrdinaryRecord struct {
 	BinaryStart
@@ -110,8 +117,7 @@ type OrdinaryRecord struct {
 	ExitCode int
 }
 
-// Total merges the go test commands. A filter is empty if no command has run a test with it. A loop over modules may
-// pass one filter to each, and only one of them has the test.
+// Total merges the go test commands.
 func (r *SessionRecords) Total() GoTestRecord {
 	all := GoTestRecord{RunsNothing: true}
 	var left []packages.Omissions
@@ -125,12 +131,6 @@ func (r *SessionRecords) Total() GoTestRecord {
 		all.Broken = all.Broken || i.Broken
 		all.FailsVet = all.FailsVet || i.FailsVet
 		all.RunsNothing = all.RunsNothing && i.RunsNothing
-		selectsTests := func(other GoTestRecord) bool {
-			return other.EmptyFilter == nil && slices.Equal(other.Filter, i.EmptyFilter)
-		}
-		if i.EmptyFilter != nil && !slices.ContainsFunc(r.Commands, selectsTests) {
-			all.EmptyFilter = i.EmptyFilter
-		}
 	}
 	all.Omissions = packages.CommonOmissions(left)
 	slices.Sort(all.OnRealEnvtest)
@@ -163,8 +163,7 @@ func (r *SessionRecords) EmptySpecFilter() []string {
 	for _, run := range r.Runs {
 		filter := run.SpecFilters()
 		maySelectSpecs := func(other SuiteRecord) bool {
-			mayHaveSpecs := other.Counts.SelectedSpecs > 0 || !other.Passed() || other.HidesSpecs()
-			return mayHaveSpecs && slices.Equal(other.SpecFilters(), filter)
+			return other.MaySelectSpecs() && slices.Equal(other.SpecFilters(), filter)
 		}
 		if filter != nil && !slices.ContainsFunc(r.Runs, maySelectSpecs) {
 			return filter

@@ -40,6 +40,7 @@ type TestSession struct {
 	// UserTempDir is for files that outlive the command, which removes its own temporary folder.
 	UserTempDir string
 	Scope       packages.SimulationScope
+	Shard       packages.ShardScope
 	// WorkDir is where the user has started the command.
 	WorkDir    string
 	Mode       SessionMode

@@ -1,0 +1,38 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
+)
+
+// mergeTests gives the verdict of a plain vmreplay test from the files of its shards.
+func (a *app) mergeTests(c *cobra.Command, files []string) error {
+	var unusable error
+	c.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+		if flag.Changed && !slices.Contains([]string{"report", "quiet"}, flag.Name) {
+			unusable = fmt.Errorf("--%s: expected the shards of a search with this flag, found those of a plain vmreplay test, which take only --report and --quiet", flag.Name)
+		}
+	})
+	if unusable != nil {
+		return unusable
+	}
+	var reports replay.Reports
+	if err := a.prepareReports(&reports); err != nil {
+		return err
+	}
+	merged, err := shards.Merge(files)
+	if err != nil {
+		return err
+	}
+	return a.conclude(&reports, merged.Runs, merged.Verdict, func() error {
+		_, err := io.WriteString(a.out, merged.Text())
+		return err
+	})
+}

@@ -1,0 +1,122 @@
+package guest
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+//go:linkname declaredFuzzTargets main.fuzzTargets
+var declaredFuzzTargets []testing.InternalFuzzTarget
+
+// hasSpecs reports that the binary has declared a container, a spec or a set-up node of Ginkgo.
+//
+//go:linkname hasSpecs github.com/onsi/ginkgo/v2/internal.vmreplayHasNodes
+var hasSpecs bool
+
+// divideHook gets all specs of the suite. The specs of an Ordered container have the same group.
+//
+//go:linkname divideHook github.com/onsi/ginkgo/v2/internal.vmreplayOnDivide
+var divideHook func(textsAndPlaces [][2]string, groups []uint, isSelected []bool) (isOwn []bool)
+
+// A divider leaves out the tests and specs of other shards.
+type divider struct {
+	*wire.Share
+	host *host
+	// shared is as in wire.Division.
+	shared []string
+}
+
+// takeShare implements wire.BinarySettings.Share. It must run after the packages are initialized, and before main reads the lists of tests.
+func takeShare(h *host, share *wire.Share) {
+	if share == nil {
+		return
+	}
+	enterSimulator()
+	defer leaveSimulator()
+	d := &divider{Share: share, host: h}
+	d.divideGoTests()
+	divideHook = d.divideSpecs
+}
+
+// runsSpecs reports whether a Go test is known to run Ginkgo. If any other test does, its shard runs all specs.
+func (d *divider) runsSpecs(name string) bool {
+	isRunner := len(declaredTests) == 1 || slices.Contains(d.Runners, name)
+	return hasSpecs && isRunner
+}
+
+func (d *divider) divideGoTests() {
+	var tests []wire.Test
+	var groups []uint
+	add := func(name string) {
+		groups = append(groups, uint(len(tests)))
+		tests = append(tests, wire.Test{Kind: wire.GoTest, Name: name})
+	}
+	for _, test := range declaredTests {
+		if d.runsSpecs(test.Name) {
+			d.shared = append(d.shared, test.Name)
+		} else {
+			add(test.Name)
+		}
+	}
+	for _, example := range declaredExamples {
+		add(example.Name)
+	}
+	for _, target := range declaredFuzzTargets {
+		add(target.Name)
+	}
+	shards, digest := d.Assign(tests, groups)
+	division := wire.Division{Digest: digest, Shared: d.shared}
+	isForeign := map[string]bool{}
+	for i, test := range tests {
+		isForeign[test.Name] = shards[i] != d.Index
+		d.enter(&division, test, shards[i])
+	}
+	declaredTests = slices.DeleteFunc(declaredTests, func(t testing.InternalTest) bool { return isForeign[t.Name] })
+	declaredExamples = slices.DeleteFunc(declaredExamples, func(e testing.InternalExample) bool { return isForeign[e.Name] })
+	declaredFuzzTargets = slices.DeleteFunc(declaredFuzzTargets, func(f testing.InternalFuzzTarget) bool { return isForeign[f.Name] })
+	d.report(division)
+}
+
+// divideSpecs implements divideHook.
+func (d *divider) divideSpecs(textsAndPlaces [][2]string, groups []uint, isSelected []bool) (isOwn []bool) {
+	enterSimulator()
+	defer leaveSimulator()
+	division := wire.Division{OfSpecs: true}
+	if caller := d.host.scopes.all[*testOfGoroutine()]; caller != nil { // TestMain may call RunSpecs too
+		top, _, _ := strings.Cut(caller.Name, "/")
+		if !slices.Contains(d.shared, top) {
+			return slices.Repeat([]bool{true}, len(groups))
+		}
+		division.Shared = []string{caller.Name}
+	}
+	var specs []wire.Test
+	for _, spec := range textsAndPlaces {
+		specs = append(specs, wire.Test{Kind: wire.Spec, Name: spec[0], Place: spec[1]})
+	}
+	shards, digest := d.Assign(specs, groups)
+	division.Digest = digest
+	for i, spec := range specs {
+		isOwn = append(isOwn, shards[i] == d.Index)
+		if isSelected[i] {
+			d.enter(&division, spec, shards[i])
+		}
+	}
+	d.report(division)
+	return isOwn
+}
+
+func (d *divider) enter(division *wire.Division, test wire.Test, shard int) {
+	if shard == d.Index {
+		division.Own = append(division.Own, test)
+	} else {
+		division.Others = append(division.Others, test)
+	}
+}
+
+func (d *divider) report(division wire.Division) {
+	d.host.journal.write(wire.JournalEntry{Plan: &wire.PlanPart{Division: &division}})
+}
