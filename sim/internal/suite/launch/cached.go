@@ -76,7 +76,7 @@ func (t cachingTest) lockSlots() (cacheable []cacheableSuite) {
 	if err != nil || earlier.Damage != nil {
 		return nil
 	}
-	slots := resultcache.Slots{Flags: g.CacheFlags(), Settings: settings}
+	slots := resultcache.Slots{Flags: g.CacheFlags()}
 	for _, l := range p.listed {
 		dir := userfile.RealPath(l.Dir)
 		isPlanned := l.Match != nil && l.ForTest == "" && slices.Contains(t.record.Planned, dir)
@@ -85,6 +85,8 @@ func (t cachingTest) lockSlots() (cacheable []cacheableSuite) {
 		if !isPlanned || hasFailed || l.ImportPath == goargs.PackageOfFiles {
 			continue
 		}
+		// The settings have the shard's number, but the other packages of the command decide whether this suite is divided.
+		slots.Settings = fmt.Sprint(settings, t.record.Sharded.Divides(l.ImportPath))
 		if slot, err := slots.Lock(dir); err == nil {
 			cacheable = append(cacheable, cacheableSuite{Slot: slot, importPath: l.ImportPath, dir: dir})
 		}
@@ -117,7 +119,7 @@ func (t cachingTest) keepCached(ctx context.Context, cached []cacheableSuite) er
 	g := t.suites.args.With("count", "1")
 	g.Packages = nil
 	for _, c := range cached {
-		if session.MayHaveFindings(c.dir) {
+		if session.MayHaveFindings(c.dir) && t.process.session.ReplaysFindingsOf(c.dir) {
 			g.Packages = append(g.Packages, c.importPath)
 		}
 	}

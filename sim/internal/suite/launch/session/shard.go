@@ -21,6 +21,11 @@ type ShardedCommand struct {
 	Tested []string
 }
 
+// Divides reports whether each shard runs only a part of a suite. c may be nil.
+func (c *ShardedCommand) Divides(importPath string) bool {
+	return c != nil && slices.ContainsFunc(c.Placed, func(p packages.Placement) bool { return p.ImportPath == importPath && p.IsDivided })
+}
+
 // Placements returns where the commands of the session have placed their packages so far. The first entry of a package counts.
 func (s *TestSession) Placements() (placed []packages.Placement) {
 	commands, _ := load[GoTestRecord](s, GoTests) // the verdict reports a damaged record
