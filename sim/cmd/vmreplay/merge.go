@@ -59,7 +59,7 @@ func (a *app) mergeCommand() *cobra.Command {
 				return err
 			}
 			if len(ofTests) > 0 {
-				return a.mergeTests(c, ofTests)
+				return a.mergeTests(c, paths, ofTests)
 			}
 			var merged []*search.Report
 			if !slices.ContainsFunc(paths, holdsJournals) {

@@ -9,11 +9,18 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
 )
 
-// mergeTests gives the verdict of a plain vmreplay test from the files of its shards.
-func (a *app) mergeTests(c *cobra.Command, files []string) error {
+// mergeTests gives the verdict of a plain vmreplay test from the files of its shards, which are at the paths.
+func (a *app) mergeTests(c *cobra.Command, paths, files []string) error {
+	for _, path := range paths {
+		journals, _ := shard.Find([]string{path}) // the error says that there is none
+		if holdsJournals(path) && len(journals) > 0 {
+			return fmt.Errorf("%s: expected only the shards of vmreplay test, found those of try too: give the two commands different folders for --out", path)
+		}
+	}
 	var unusable error
 	c.LocalFlags().VisitAll(func(flag *pflag.Flag) {
 		if flag.Changed && !slices.Contains([]string{"report", "quiet"}, flag.Name) {

@@ -199,7 +199,8 @@ func filesAt(path string) (files []string) {
 	}
 	// The shards in an unreadable folder are reported as missing.
 	_ = fs.WalkDir(os.DirFS(path), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && !entry.IsDir() && strings.HasSuffix(name, Suffix) {
+		isNamedLikeShard, _ := filepath.Match("*-of-*"+Suffix, filepath.Base(name)) // the pattern is valid
+		if err == nil && isNamedLikeShard && !entry.IsDir() {
 			files = append(files, filepath.Join(path, name))
 		}
 		return nil

@@ -22,9 +22,9 @@ func TestAShardGetsOnlyItsOwnResultFromTheCache(t *testing.T) {
 	filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error { return os.Chtimes(path, past, past) })
 	out := t.TempDir()
 	shard := func(index int, packages string, patterns ...string) {
-		vmreplayTest(t, dir, "--simulate", fmt.Sprintf("--shard=%d/2", index), "--out="+out, "-v", packages).expect(exitOK, patterns...)
+		vmreplayTest(t, dir, "--simulate", fmt.Sprintf("--shard=%d/2", index), "--out="+out, "-v", packages).withCache().expect(exitOK, patterns...)
 	}
-	vmreplayTest(t, dir, "--simulate", "-v", "./small").expect(exitOK, `2 passed`)
+	vmreplayTest(t, dir, "--simulate", "-v", "./small").withCache().expect(exitOK, `2 passed`)
 	for index := 1; index <= 2; index++ {
 		shard(index, "./small", `: 1 passed`)
 		shard(index, "./small", `: 1 passed.* came from the cache`)
@@ -38,5 +38,5 @@ func TestAShardGetsOnlyItsOwnResultFromTheCache(t *testing.T) {
 	}
 	vmreplay(t, out, "merge", ".").expect(exitOK, `^2 shards: 4 passed`)
 	shard(1, "./small")
-	vmreplayTest(t, dir, "--simulate", "-v", "./small").expect(exitOK, `2 passed`)
+	vmreplayTest(t, dir, "--simulate", "-v", "./small").withCache().expect(exitOK, `2 passed`)
 }

@@ -76,6 +76,9 @@ func TestShardsRunEachPackageAndTestOnce(t *testing.T) {
 	vmreplay(t, out, "merge", "1-of-2.tests.json", "--report=junit="+junit).expect(exitBadInput, `none of shard 2`)
 	expectJUnit(t, junit, exitBadInput)
 	vmreplay(t, out, "merge", ".", "--format=json").expect(exitBadInput, `--format: expected the shards of a search`)
+	mixed := t.TempDir()
+	write(t, mixed, map[string]string{"1-of-2.tests.json": "", "1-of-2.shard": ""})
+	vmreplay(t, mixed, "merge", ".").expect(exitBadInput, `found those of try too`)
 
 	// Another checkout makes the same division, so its shard replaces that of the first.
 	failing := 1 + slices.IndexFunc(outputs, func(output string) bool { return strings.Contains(output, "ran b2") })
