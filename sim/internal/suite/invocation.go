@@ -26,7 +26,7 @@ type Options struct {
 	// Stuck is how much CPU time a suite may use without waiting for anything.
 	Stuck time.Duration
 	// Share is nil unless other shards run a part of the binary's tests. Every repetition of the run needs it too.
-	Share *wire.Share `json:",omitempty"`
+	Share *wire.BinaryShare `json:",omitempty"`
 }
 
 // An Invocation is one run of a test binary.

@@ -9,11 +9,11 @@ import (
 
 // A ShareOfRun says how a run has divided its tests among shards.
 type ShareOfRun struct {
-	// Package is as in wire.Share.
+	// Package is as in wire.BinaryShare.
 	Package string
 	// Specs is zero unless the run has divided specs.
 	GoTests, Specs DividedTests
-	// Shared is as in wire.Division.
+	// Shared is as in wire.TestDivision.
 	Shared []string `json:",omitempty"`
 	// Uncounted holds the passed tests that only serve this shard's specs, or that the first shard counts.
 	Uncounted []wire.Test `json:",omitempty"`
@@ -21,7 +21,7 @@ type ShareOfRun struct {
 
 // DividedTests are the top-level Go tests of a binary, or its specs.
 type DividedTests struct {
-	// Digest is as in wire.Division.
+	// Digest is as in wire.TestDivision.
 	Digest string
 	// Selected holds those that the filters select, in any shard.
 	Selected []wire.Test

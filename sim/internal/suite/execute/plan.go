@@ -15,7 +15,7 @@ type testPlan struct {
 	args, parsed suite.Args
 	goTests      []string
 	specs        []wire.Test
-	divisions    []wire.Division
+	divisions    []wire.TestDivision
 }
 
 func (p *testPlan) add(part *wire.PlanPart) {

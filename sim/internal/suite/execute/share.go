@@ -8,7 +8,7 @@ import (
 )
 
 // applyShare removes the tests of other shards from the plan of a result, so that they are not missed. share may be nil.
-func applyShare(r *suite.SuiteResult, share *wire.Share, divisions []wire.Division) {
+func applyShare(r *suite.SuiteResult, share *wire.BinaryShare, divisions []wire.TestDivision) {
 	if share == nil {
 		return
 	}

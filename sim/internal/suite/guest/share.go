@@ -24,20 +24,20 @@ var divideHook func(textsAndPlaces [][2]string, groups []uint, isSelected []bool
 
 // A divider leaves out the tests and specs of other shards.
 type divider struct {
-	*wire.Share
+	*wire.BinaryShare
 	host *host
-	// shared is as in wire.Division.
+	// shared is as in wire.TestDivision.
 	shared []string
 }
 
 // takeShare implements wire.BinarySettings.Share. It must run after the packages are initialized, and before main reads the lists of tests.
-func takeShare(h *host, share *wire.Share) {
+func takeShare(h *host, share *wire.BinaryShare) {
 	if share == nil {
 		return
 	}
 	enterSimulator()
 	defer leaveSimulator()
-	d := &divider{Share: share, host: h}
+	d := &divider{BinaryShare: share, host: h}
 	d.divideGoTests()
 	divideHook = d.divideSpecs
 }
@@ -69,7 +69,7 @@ func (d *divider) divideGoTests() {
 		add(target.Name)
 	}
 	shards, digest := d.Assign(tests, groups)
-	division := wire.Division{Digest: digest, Shared: d.shared}
+	division := wire.TestDivision{Digest: digest, Shared: d.shared}
 	isForeign := map[string]bool{}
 	for i, test := range tests {
 		isForeign[test.Name] = shards[i] != d.Index
@@ -85,7 +85,7 @@ func (d *divider) divideGoTests() {
 func (d *divider) divideSpecs(textsAndPlaces [][2]string, groups []uint, isSelected []bool) (isOwn []bool) {
 	enterSimulator()
 	defer leaveSimulator()
-	division := wire.Division{OfSpecs: true}
+	division := wire.TestDivision{OfSpecs: true}
 	if caller := d.host.scopes.all[*testOfGoroutine()]; caller != nil { // TestMain may call RunSpecs too
 		top, _, _ := strings.Cut(caller.Name, "/")
 		if !slices.Contains(d.shared, top) {
@@ -109,7 +109,7 @@ func (d *divider) divideSpecs(textsAndPlaces [][2]string, groups []uint, isSelec
 	return isOwn
 }
 
-func (d *divider) enter(division *wire.Division, test wire.Test, shard int) {
+func (d *divider) enter(division *wire.TestDivision, test wire.Test, shard int) {
 	if shard == d.Index {
 		division.Own = append(division.Own, test)
 	} else {
@@ -117,6 +117,6 @@ func (d *divider) enter(division *wire.Division, test wire.Test, shard int) {
 	}
 }
 
-func (d *divider) report(division wire.Division) {
+func (d *divider) report(division wire.TestDivision) {
 	d.host.journal.write(wire.JournalEntry{Plan: &wire.PlanPart{Division: &division}})
 }

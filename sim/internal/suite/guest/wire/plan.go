@@ -10,7 +10,7 @@ type PlanPart struct {
 	// Specs holds the specs that Ginkgo's filters have selected.
 	Specs []Test `json:",omitempty"`
 	// Division is reported by a binary that has a Share.
-	Division *Division `json:",omitempty"`
+	Division *TestDivision `json:",omitempty"`
 }
 
 // SelectingFlags names the flags that decide which Go tests run.

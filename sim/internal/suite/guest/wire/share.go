@@ -9,8 +9,8 @@ import (
 	"slices"
 )
 
-// A Share is the part of a test binary that one shard of a plain run takes.
-type Share struct {
+// A BinaryShare is the part of a test binary that one shard of a plain run takes.
+type BinaryShare struct {
 	// Index counts from 1 to Count.
 	Index, Count int
 	// Package is the import path of the binary's package.
@@ -19,8 +19,8 @@ type Share struct {
 	Runners []string `json:",omitempty"`
 }
 
-// A Division says how a binary has divided its top-level Go tests, or its specs.
-type Division struct {
+// A TestDivision says how a binary has divided its top-level Go tests, or its specs.
+type TestDivision struct {
 	OfSpecs bool
 	// Digest identifies the list that was divided. Two shards with equal digests have made the same division.
 	Digest string
@@ -77,7 +77,7 @@ func Deal(salt string, weights []int, count int) []int {
 //
 // The result depends neither on the order of the tests nor on the values of the groups, because a loop over a map may declare
 // the specs. It does not depend on any filter either, so the rerun of a failed test finds that test in the same shard.
-func (s *Share) Assign(tests []Test, groups []uint) (shards []int, digest string) {
+func (s *BinaryShare) Assign(tests []Test, groups []uint) (shards []int, digest string) {
 	order := sortedByPlace(tests)
 	leaders := joinNamesakes(tests, groups)
 	pieceOf := map[uint]int{}

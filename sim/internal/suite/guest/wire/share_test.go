@@ -46,7 +46,7 @@ func TestAssignIgnoresTheOrderAndTheCheckout(t *testing.T) {
 			slices.Reverse(tests)
 			slices.Reverse(groups)
 		}
-		shards, digest := (&Share{Count: 3, Package: "p"}).Assign(tests, groups)
+		shards, digest := (&BinaryShare{Count: 3, Package: "p"}).Assign(tests, groups)
 		byName := map[string]int{}
 		for i, test := range tests {
 			byName[test.Name] = shards[i]
@@ -67,7 +67,7 @@ func TestAssignIgnoresTheOrderAndTheCheckout(t *testing.T) {
 
 func TestAssignKeepsTheGroupsOfNamesakesTogether(t *testing.T) {
 	tests := []Test{{Name: "a"}, {Name: "same"}, {Name: "b"}, {Name: "same"}, {Name: "c"}}
-	shards, _ := (&Share{Count: 5}).Assign(tests, []uint{1, 1, 2, 2, 3})
+	shards, _ := (&BinaryShare{Count: 5}).Assign(tests, []uint{1, 1, 2, 2, 3})
 	if len(slices.Compact(slices.Clone(shards))) != 2 || shards[3] == shards[4] {
 		t.Errorf("expected one shard for the first four tests, and another for the last, found %v", shards)
 	}

@@ -48,7 +48,7 @@ type BinarySettings struct {
 	// Detector matters to a binary that was built with -race.
 	Detector DetectorSettings
 	// Share is nil unless other shards run a part of the tests.
-	Share *Share `json:",omitempty"`
+	Share *BinaryShare `json:",omitempty"`
 	// Search is nil for a plain run.
 	Search *SearchSettings
 }

@@ -54,7 +54,7 @@ func (s *TestSession) ReplaysFindingsOf(dir string) bool {
 
 // ShareOf returns the part of a test binary that is about to run in the working directory, or nil if all its tests run.
 // A binary that no command of the session has built is divided, because every shard starts it.
-func (s *TestSession) ShareOf(binary string, args suite.Args) (*wire.Share, error) {
+func (s *TestSession) ShareOf(binary string, args suite.Args) (*wire.BinaryShare, error) {
 	if !s.Shard.IsShard() || args.OnlyLists() {
 		return nil, nil
 	}
@@ -74,5 +74,5 @@ func (s *TestSession) ShareOf(binary string, args suite.Args) (*wire.Share, erro
 	case packages.MatchesAny(s.Shard.Undivided, userfile.Absolute(dir)):
 		return nil, fmt.Errorf("--undivided: expected the command to compile the tests of %s, found a binary that was built before: let the command build it", importPath)
 	}
-	return &wire.Share{Index: s.Shard.Index, Count: s.Shard.Count, Package: importPath, Runners: packages.SpecRunners(dir)}, nil
+	return &wire.BinaryShare{Index: s.Shard.Index, Count: s.Shard.Count, Package: importPath, Runners: packages.SpecRunners(dir)}, nil
 }
