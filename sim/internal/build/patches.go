@@ -148,7 +148,7 @@ func (b *Builder) findLibraries(t *target) {
 		importPaths = append(importPaths, apiPackage)
 	}
 	if t.imports != nil { // the go command that has listed the imports has downloaded their modules
-		b.found = b.Go.FindDownloaded(importPaths...)
+		b.found = gocmd.FindDownloaded(b.Go, importPaths...)
 		return
 	}
 	b.found = b.Go.Find(importPaths...)

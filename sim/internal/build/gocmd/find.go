@@ -38,8 +38,8 @@ func (t *GoTool) Find(importPaths ...string) map[string]*ListedPackage {
 	return found
 }
 
-// FindDownloaded is like Find, and leaves out each package whose module would have to be downloaded.
-func (t *GoTool) FindDownloaded(importPaths ...string) map[string]*ListedPackage {
+// FindDownloaded is like GoTool.Find, and leaves out each package whose module would have to be downloaded.
+func FindDownloaded(t *GoTool, importPaths ...string) map[string]*ListedPackage {
 	offline := *t
 	offline.staysOffline = true
 	return offline.Find(importPaths...)

@@ -24,11 +24,11 @@ func TestFindDownloadedAsksNoProxy(t *testing.T) {
 		"go.mod": listedMod + "require " + module + " v1.0.0\n", "p.go": "package p\nimport _ \"" + module + "\"\n",
 	})}
 	buildtest.GoOutput(t, o.Dir, "mod", "tidy")
-	if found := open(t, o).FindDownloaded(module); len(found) != 1 {
+	if found := FindDownloaded(open(t, o), module); len(found) != 1 {
 		t.Errorf("expected the downloaded package, found %v", found)
 	}
 	requests := buildtest.UseProxy(t, proxy) // with an empty module cache
-	if found := open(t, o).FindDownloaded(module); len(found) != 0 || requests.Load() != 0 {
+	if found := FindDownloaded(open(t, o), module); len(found) != 0 || requests.Load() != 0 {
 		t.Errorf("expected no package and no request, found %v and %d", found, requests.Load())
 	}
 }
