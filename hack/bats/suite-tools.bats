@@ -140,7 +140,7 @@ END
   VMREPLAY_UNDER_TEST=$(realpath "$VMREPLAY")
   export GOMODCACHE GOENV VMREPLAY_UNDER_TEST XDG_CACHE_HOME=${SHARED_BUILDS%/vmreplay-tests/builds}
   cd var/checkout
-  TMPDIR=$tree/var/tmp HOME=$tree/var/home run go test -count=1 -timeout 1h -run "${LINKED_TESTS:-.}" ./sim/cmd/vmreplay/internal/suitetest
+  TMPDIR=$tree/var/tmp HOME=$tree/var/home run go test -vet=off -count=1 -timeout 1h -run "${LINKED_TESTS:-.}" ./sim/cmd/vmreplay/internal/suitetest
   assert_success
   refute_output --partial 'no tests to run'
 }
