@@ -55,6 +55,11 @@ linters:
           deny:
             - pkg: github.com/vmreplay/vmreplay
               desc: package report only formats results and must not import the simulator
+        parser:
+          files: ["**/sim/**/*.go", "!$test", "!**/sim/internal/util/goparse/*.go"]
+          deny:
+            - pkg: go/parser
+              desc: use util/goparse, because the source may be written for a newer Go
         core:
           # Only lockstep may import math/rand: it seeds the global source for the code under test.
           files: ["!$test", "!**/sim/lockstep/*.go"]

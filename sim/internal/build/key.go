@@ -8,18 +8,21 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // key returns the name in the cache of something that the builder makes from some inputs. It covers all settings of the
 // builder too, but not the location of the checkout, so that a fresh checkout reuses what another one has built.
 func (b *Builder) key(inputs ...string) string {
 	const length = 32
-	return b.digest(b.Go.Env(), inputs...)[:length]
+	parser := runtime.Version() // a vmreplay that a newer Go has built can instrument more files
+	return b.digest(b.Go.Env(), append(slices.Clip(inputs), parser)...)[:length]
 }
 
 // digest hashes a go environment, the flags, the patches, the builder's own code and some inputs.
@@ -63,7 +66,7 @@ var ownCode embed.FS
 // builderDigest hashes the code that instruments a checkout and calls the compiler, so that no version of vmreplay uses a
 // binary that it would build differently. A hash of vmreplay's executable would discard all binaries after any change.
 var builderDigest = sync.OnceValue(func() string {
-	return codeDigest(ownCode, fakes.OwnCode, source.OwnCode)
+	return codeDigest(ownCode, fakes.OwnCode, source.OwnCode, goparse.OwnCode)
 })
 
 // codeDigest hashes the embedded files of some packages, without their tests.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 func TestKeyCoversThePatches(t *testing.T) {
@@ -28,7 +29,7 @@ func TestKeyCoversTheInstrumenter(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if builderDigest() != codeDigest(ownCode, fakes.OwnCode, source.OwnCode) {
+	if builderDigest() != codeDigest(ownCode, fakes.OwnCode, source.OwnCode, goparse.OwnCode) {
 		t.Error("the digest is not that of the instrumenter's packages")
 	}
 	b, _ := openIn(t, t.TempDir())

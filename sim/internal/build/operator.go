@@ -75,15 +75,20 @@ func (o *OperatorBuild) create(changes ChangedFiles, wires tripwire.Wiring, out 
 		return err
 	}
 	isBuilt := o.compileAtOrigin(&instrumented.target, changes, out)
-	if isBuilt {
-		return nil
+	if !isBuilt {
+		err = o.Builder.compile(&instrumented.target, out)
 	}
-	err = o.Builder.compile(&instrumented.target, out)
 	if _, isUsers := errors.AsType[*CompileError](err); isUsers {
 		plainErr := o.plainError(changes)
 		return cmp.Or(plainErr, err)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	for _, unparsed := range instrumented.unparsed {
+		o.Builder.progress.warnOnce("vmreplay cannot parse a file that Go has compiled, so runs do not record its code: " + unparsed.Error())
+	}
+	return nil
 }
 
 // plainError returns the error of a build without instrumentation, whose messages have the columns of the source.

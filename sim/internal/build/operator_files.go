@@ -23,6 +23,8 @@ type operatorTarget struct {
 	own *gocmd.ListedPackage
 	// changedSignatures names the fakes that seem not to fit. It explains a failed build.
 	changedSignatures []error
+	// unparsed has the error of each file that is not instrumented because it does not parse.
+	unparsed []error
 }
 
 // changedOverlay returns an overlay with only the user's changes.
@@ -143,7 +145,10 @@ func (t *operatorTarget) instrument(sources []gocmd.ModuleSource, wires tripwire
 		}
 		name := t.nameInModule(file.Path)
 		trips := instrument.Insertions{Statements: wires.Statements(file.Path), Import: t.own.Module.Path + "/" + tripwire.PackageName}
-		traced := instrument.TracedWith(text, name, binding.LockstepIn(t.own.Module.Path), trips)
+		traced, err := instrument.TracedWith(text, name, binding.LockstepIn(t.own.Module.Path), trips)
+		if err != nil { // only the compiler knows whether this is a mistake
+			t.unparsed = append(t.unparsed, err)
+		}
 		t.files.put(file.Path, traced, cmp.Or(t.files.nameOf(file.Path), name))
 	}
 	return nil

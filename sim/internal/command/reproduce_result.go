@@ -5,6 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -23,7 +24,18 @@ func concludeReproduction(ctx context.Context, s *directed.LogSearch, reports *e
 	reports.Summary.Stopped = explore.StoppedBy(ctx.Err() != nil, expired)
 	outcome := s.Conclude(ctx, reports.Summary, expired, sections...)
 	recordReproduction(&reports.Planned, outcome)
+	if outcome.Verdict != directed.Reproduced {
+		requireParsed(reports, s.Goal.Unparsed())
+	}
 	return &ReproduceResult{reports, outcome}
+}
+
+// requireParsed withholds the verdict "not reproduced" if the search could not follow the log lines of some files.
+func requireParsed(reports *explore.SessionResult, unparsed coverage.UnparsedFiles) {
+	if len(unparsed) > 0 {
+		reports.Require("the source can be parsed", verdict.Unfinished, unparsed.Problem())
+		reports.Summary.Nothing = "no verdict: " + unparsed.Clause()
+	}
 }
 
 // recordReproduction records the search for a report. "Not reproduced" is a result only if some run has come to its end.

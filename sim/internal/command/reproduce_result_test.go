@@ -3,6 +3,9 @@ package command
 import (
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -21,5 +24,18 @@ func TestNotReproducedNeedsARun(t *testing.T) {
 		if record.Result() != c.result {
 			t.Errorf("%s: expected the search to be %v, found %v", name, c.result, record.Result())
 		}
+	}
+}
+
+func TestNotReproducedNeedsTheWholeSource(t *testing.T) {
+	reports := &explore.SessionResult{Summary: &render.Summary{}}
+	recordReproduction(&reports.Planned, directed.Reproduction{Verdict: directed.NotReached, Nearest: &directed.Nearest{}})
+	requireParsed(reports, nil)
+	if !reports.Planned.Passed() {
+		t.Errorf("expected a pass while every file parses, found %v", reports.Planned.Objections())
+	}
+	requireParsed(reports, coverage.UnparsedFiles{{File: "a.go"}})
+	if reports.Planned.Result() != verdict.Unfinished || reports.Summary.Nothing != "no verdict: vmreplay cannot parse a.go" {
+		t.Errorf("expected no verdict, found %v and %q", reports.Planned.Result(), reports.Summary.Nothing)
 	}
 }

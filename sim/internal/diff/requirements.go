@@ -22,6 +22,10 @@ type Requirements struct {
 
 // Judge records what the answer about a change means for the command. It also sets the differences in objects.
 func (r *DiffResult) Judge(answer *effect.ChangeReport, required Requirements) {
+	if len(answer.Unparsed) > 0 {
+		r.Planned.Set(parsedChange, verdict.Unfinished, answer.Unparsed.Problem())
+		r.Summary.Nothing = "no verdict"
+	}
 	// A comparison without a verdict cannot say what the change does, so it fails no requirement either.
 	unmet := verdict.Failed
 	if r.Planned.Result() == verdict.Unfinished {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -64,4 +65,22 @@ func TestTheRecordOfAComparison(t *testing.T) {
 
 func testNotRun(result verdict.ItemResult) effect.ChangeReport {
 	return effect.ChangeReport{Tests: []effect.ChangedTest{{Name: "TestNew", File: "a_test.go", Guard: effect.TestNotRun, Result: result}}}
+}
+
+func TestAChangeThatDoesNotParseHasNoVerdict(t *testing.T) {
+	unparsed := coverage.UnparsedFiles{{File: "a.go", Line: 3, Column: 9, Problem: "expected operand"}}
+	for _, required := range []Requirements{{}, {SameBehaviour: true}, {MinChangedLines: 100}} {
+		sheet := effect.NewSheet(&coverage.ChangedCode{Unparsed: unparsed})
+		r := Unsearched(sheet, revision.Revision{})
+		r.Planned.Set(SearchOfChange, verdict.Passed, "")
+		answer := sheet.Report()
+		r.Judge(answer, required)
+		objections := r.Planned.Objections()
+		if r.Planned.Result() != verdict.Unfinished || !strings.Contains(objections[0].Reason, "a.go:3:9: expected operand") {
+			t.Errorf("%+v: expected no verdict because of a.go:3:9, found %v", required, objections)
+		}
+		if want := "the changed functions are unknown; vmreplay cannot parse a.go"; answer.Headline != want {
+			t.Errorf("expected the headline %q, found %q", want, answer.Headline)
+		}
+	}
 }

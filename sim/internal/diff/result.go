@@ -46,6 +46,7 @@ var (
 	// SearchOfChange is the search of the changed code with generated cases.
 	SearchOfChange = verdict.Item{Kind: verdict.Search, Name: "the changed code"}
 	someUpgrade    = verdict.Item{Kind: verdict.Requirement, Name: "an upgrade runs"}
+	parsedChange   = verdict.Item{Kind: verdict.Requirement, Name: "the changed code can be parsed"}
 )
 
 // object records an item that has not passed, and says so in the headline.

@@ -8,6 +8,7 @@
 //   - diskcache manages vmreplay's cache folder, and the temporary folder of a command.
 //   - frozen remembers what has been computed from an OpenAPI schema.
 //   - generated keeps a file up to date until the user edits it.
+//   - goparse parses Go source, which may be written for a newer Go than the one that has built the program.
 //   - jsonconv converts quickly between decoded JSON and the Go types of Kubernetes.
 //   - jsonobj reads, copies, patches and compares objects that are decoded JSON.
 //   - keyvalue reads lists of key=value, such as an environment.

@@ -7,13 +7,14 @@ import (
 	"fmt"
 	"go/ast"
 	"go/build/constraint"
-	"go/parser"
 	"go/token"
 	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A BindingFile is a parsed binding.
@@ -60,7 +61,7 @@ func ForMain(program string) (*BindingFile, error) {
 
 // Parse parses a binding and checks that it has the required parts.
 func Parse(path string, text []byte) (*BindingFile, error) {
-	file, err := parser.ParseFile(token.NewFileSet(), path, text, 0)
+	file, err := goparse.File(token.NewFileSet(), path, text)
 	if err != nil {
 		return nil, fmt.Errorf("--binding: %w", err)
 	}
@@ -194,7 +195,7 @@ func (b *BindingFile) FileName() string {
 
 // ImportPaths returns the imports of a Go file, or none if they do not parse. The compiler reports that.
 func ImportPaths(text []byte) []string {
-	file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.ImportsOnly|parser.SkipObjectResolution)
+	file, err := goparse.Header(text)
 	if err != nil {
 		return nil
 	}

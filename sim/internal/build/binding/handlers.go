@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"os"
 	"path/filepath"
@@ -12,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A HandlerFile is a Go file that fakes an application. It is compiled into the controller's binary, with
@@ -41,7 +41,7 @@ func addHandlers(files map[string][]byte, handlers []HandlerFile) error {
 		if err != nil {
 			return fmt.Errorf("the handler of the application %s: %w", h.Application, err)
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), h.File, text, parser.SkipObjectResolution)
+		file, err := goparse.File(token.NewFileSet(), h.File, text)
 		if err != nil {
 			return fmt.Errorf("the handler of the application %s: %w", h.Application, err)
 		}

@@ -5,8 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"go/parser"
-	"go/token"
 	"hash"
 	"maps"
 	"os"
@@ -18,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/cache"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A listingCache keeps one answer of go list in the cache. Every command needs such an answer to find its binary, and the
@@ -199,7 +198,7 @@ func (o *outline) noteChange(path string) {
 // headerOf returns the part of a Go file that go list reads: the text up to the last import, or all of a file that
 // embeds others or does not parse.
 func headerOf(text []byte) []byte {
-	file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.ImportsOnly|parser.SkipObjectResolution)
+	file, err := goparse.Header(text)
 	if err != nil || bytes.Contains(text, []byte("//go:embed")) {
 		return text
 	}

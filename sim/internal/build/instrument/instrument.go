@@ -4,7 +4,6 @@ package instrument
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"hash/crc32"
 	"maps"
@@ -12,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -20,7 +20,8 @@ import (
 // recorded locations, and from is lockstep's import path. Line numbers do not change. Generated files
 // and files that do not parse are returned unchanged.
 func Traced(text []byte, path, from string) []byte {
-	return TracedWith(text, path, from, Insertions{})
+	traced, _ := TracedWith(text, path, from, Insertions{}) // coverage.Load lists a file that does not parse
+	return traced
 }
 
 // Insertions are further statements for a file.
@@ -31,12 +32,12 @@ type Insertions struct {
 	Import string
 }
 
-// TracedWith is Traced, and also inserts some statements.
-func TracedWith(text []byte, path, from string, more Insertions) []byte {
+// TracedWith is Traced, and also inserts some statements. If the file does not parse, it returns the error beside the text.
+func TracedWith(text []byte, path, from string, more Insertions) ([]byte, error) {
 	t := &instrumenter{files: token.NewFileSet(), path: path, added: map[token.Pos]string{}}
-	file, err := parser.ParseFile(t.files, path, text, parser.SkipObjectResolution|parser.ParseComments)
+	file, err := goparse.WithComments(t.files, path, text)
 	if err != nil || ast.IsGenerated(file) {
-		return text
+		return text, err
 	}
 	for _, decl := range file.Decls {
 		t.function = "init"
@@ -45,7 +46,7 @@ func TracedWith(text []byte, path, from string, more Insertions) []byte {
 	t.countBlocks(source.SplitBlocks(t.files, file, text), source.FirstBlockID(path, text))
 	markPath(t.added, t.files, file, text, path)
 	if len(t.added) == 0 {
-		return text
+		return text, nil
 	}
 	t.added[file.Name.End()] = "; import vmreplay_traced " + strconv.Quote(from)
 	if len(more.Statements) > 0 {
@@ -62,7 +63,7 @@ func TracedWith(text []byte, path, from string, more Insertions) []byte {
 		out = append(out, t.added[at]...)
 		written = offset
 	}
-	return append(out, text[written:]...)
+	return append(out, text[written:]...), nil
 }
 
 // An instrumenter collects the code to insert into a file.

@@ -79,3 +79,19 @@ func f(c chan int, v any) int {
 		t.Errorf("expected 9 numbers, for 2 functions and 7 branches, found\n%s", traced)
 	}
 }
+
+func TestGenericMethodsAreTraced(t *testing.T) {
+	const text = "package p\n\nfunc (*T) Show[P any](p P) { println(p) }\n"
+	traced, err := TracedWith([]byte(text), "p.go", "example/lockstep", Insertions{})
+	if err != nil || !strings.Contains(string(traced), `Ran("p.go:3 (*T).Show")`) {
+		t.Errorf("expected the method to record its calls, found the error %v and\n%s", err, traced)
+	}
+}
+
+func TestAFileThatDoesNotParseIsReported(t *testing.T) {
+	const text = "package p\n\nfunc f() { g(a b) }\n"
+	traced, err := TracedWith([]byte(text), "p.go", "example/lockstep", Insertions{})
+	if string(traced) != text || err == nil || !strings.HasPrefix(err.Error(), "p.go:3:") {
+		t.Errorf("expected the same text and an error in line 3, found %v and\n%s", err, traced)
+	}
+}

@@ -4,9 +4,10 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A file is a source file. All edits refer to its original text, so no edit can match the code of another.
@@ -32,12 +33,12 @@ type splice struct {
 }
 
 // parse sets f.syntax. It tolerates errors after the package clause. The file may use the syntax of a newer Go than the one that has
-// built vmreplay, such as a generic method.
+// built vmreplay, and an anchor that the parser has missed makes its patch a misfit.
 func (f *file) parse() error {
 	if f.syntax != nil {
 		return nil
 	}
-	syntax, err := parser.ParseFile(token.NewFileSet(), f.name, f.text, parser.SkipObjectResolution|parser.AllErrors)
+	syntax, err := goparse.File(token.NewFileSet(), f.name, f.text)
 	if err != nil && !syntax.Package.IsValid() {
 		return err
 	}

@@ -74,6 +74,10 @@ func (c *Comparer) compareFile(contrast *Contrast, path string, own, other FileT
 	}
 	ownPackage := c.packageIn(own, filepath.Dir(path))
 	otherPackage := c.packageIn(other, filepath.Dir(path))
+	if ownPackage.isIncomplete || otherPackage.isIncomplete {
+		contrast.addGlobal("a package that vmreplay cannot parse completely, in", path)
+		return
+	}
 	if pair.own.declarations != pair.other.declarations || otherPackage.noticesFunctionsOf(pair.own, pair.other) || ownPackage.noticesFunctionsOf(pair.other, pair.own) {
 		contrast.addGlobal("a declaration in", path)
 	}
@@ -104,7 +108,10 @@ func (c *Comparer) packageIn(version FileTexts, dir string) goPackage {
 			continue
 		}
 		f := c.parse(text)
-		if f == nil { // no binary has this file as code
+		if f == nil { // no binary has this file as code, unless the file has the syntax of a newer Go
+			if c.instrumented[path] && len(text) > 0 {
+				p.isIncomplete = true
+			}
 			continue
 		}
 		p.files = append(p.files, f)

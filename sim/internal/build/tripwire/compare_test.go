@@ -65,6 +65,8 @@ func TestChangesThatNeedNoStatementAreGlobal(t *testing.T) {
 		"a replaced import":         {`import "a/rand"`, `import "b/rand"`, `import (_ "a/rand"; _ "b/rand")`, true},
 		"a dot import":              {`import . "q"`, "", `import "q"`, true},
 		"invalid code":              {"func {", "", "", true},
+		"an unparsed neighbour":     {"func f() { a() }", "func f() { b() }", "var v = g({} f)", true},
+		"a generic neighbour":       {"func f() { a() }", "func f() { b() }", "func (T) M[P any]() {}", false},
 		"an import of the package":  {`import "q"`, "", `import "q"`, false},
 		"new helpers":               {"func Help() {}\nfunc (T) help() {}", "", "", false},
 		"a comment":                 {"// c is one.\nconst c = 1", "const c = 1", "", false},

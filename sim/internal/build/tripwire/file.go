@@ -3,11 +3,12 @@ package tripwire
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/scanner"
 	"go/token"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A goFile is one version of a Go file, divided into the parts that are compared in different ways.
@@ -31,9 +32,9 @@ type span struct{ from, to token.Pos }
 
 func spanOf(n ast.Node) span { return span{n.Pos(), n.End()} }
 
-// parse returns nil if the text is not valid Go.
+// parse returns nil if the text does not parse.
 func parse(text []byte) *goFile {
-	syntax, err := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution|parser.ParseComments)
+	syntax, err := goparse.WithComments(token.NewFileSet(), "", text)
 	if err != nil {
 		return nil
 	}

@@ -15,6 +15,8 @@ type goPackage struct {
 	files []*goFile
 	// imports holds the import paths of the files that are known to be compiled.
 	imports map[string]bool
+	// isIncomplete reports that a compiled file does not parse. That file may call any function from an initializer.
+	isIncomplete bool
 }
 
 // mayNotice reports whether adding a function could change what the package's code does. For example, a function named min

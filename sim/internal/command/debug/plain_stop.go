@@ -3,7 +3,6 @@ package debug
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"io/fs"
 	"os"
@@ -14,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // firstStop returns where a passing test stops: after its first operation, or else at its first line.
@@ -42,8 +42,8 @@ func declarationOf(test wire.Test, dir string) wire.StackLine {
 	positions := token.NewFileSet()
 	for _, name := range names {
 		path := filepath.Join(dir, name)
-		file, err := parser.ParseFile(positions, path, nil, parser.SkipObjectResolution)
-		if err != nil { // the suite has been built without this file
+		file, _ := goparse.Read(positions, path) // the rest of a file with newer syntax may have the test
+		if file == nil {
 			continue
 		}
 		for _, declaration := range file.Decls {

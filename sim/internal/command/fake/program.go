@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"os"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
@@ -115,7 +115,7 @@ func (p *typedModule) check(listed *packages.Package) error {
 	}
 	var files []*ast.File
 	for _, path := range listed.GoFiles {
-		file, err := parser.ParseFile(p.positions, path, nil, parser.SkipObjectResolution)
+		file, err := goparse.Read(p.positions, path)
 		if file == nil || err != nil && isOwn {
 			return err
 		}

@@ -61,6 +61,9 @@ func (r *ChangeReport) aboutFunctions() string {
 			counts = append(counts, fmt.Sprint(n, " ", byNumber(n, o.one, o.several)))
 		}
 	}
+	if len(counts) == 0 && len(r.Unparsed) > 0 {
+		return "the changed functions are unknown"
+	}
 	if len(counts) == 0 {
 		return "no function has changed"
 	}

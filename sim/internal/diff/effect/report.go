@@ -19,6 +19,8 @@ type ChangeReport struct {
 	Gaps     []Gap             `json:"gaps"`
 	// Unmapped is as in coverage.ChangedCode.
 	Unmapped []string `json:"unmapped"`
+	// Unparsed is as in coverage.ChangedCode. In JSON, one of the gaps names these files.
+	Unparsed coverage.UnparsedFiles `json:"-"`
 	// Verbose makes AddTo list every example and every test.
 	Verbose bool `json:"-"`
 
@@ -95,6 +97,7 @@ func (s *Sheet) Report() *ChangeReport {
 	r := &ChangeReport{
 		Functions: []FunctionAnswer{}, Examples: []ReportedExample{},
 		Tests: append([]ChangedTest{}, s.Tests...), Gaps: append([]Gap{}, s.Gaps...), Unmapped: append([]string{}, s.Code.Unmapped...),
+		Unparsed: s.Code.Unparsed,
 	}
 	for i, e := range s.examplesBySize() {
 		in := e.Case.Input()

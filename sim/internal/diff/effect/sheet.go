@@ -16,6 +16,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A Sheet collects what the runs of both revisions show about a change. One task or goroutine may use it at a time.
@@ -75,11 +76,20 @@ type Hindrance struct {
 func NewSheet(code *coverage.ChangedCode) *Sheet {
 	return &Sheet{
 		Code:         code,
+		Gaps:         gapsOf(code.Unparsed),
 		ran:          map[*coverage.ChangedBlock]bool{},
 		executed:     [2]coverage.BlockSet{{}, {}},
 		outsideSpecs: coverage.BlockSet{},
 		obstacles:    map[*coverage.ChangedBlock]Hindrance{},
 	}
+}
+
+// gapsOf returns the gap that some unparsed files leave, if there are any.
+func gapsOf(unparsed coverage.UnparsedFiles) []Gap {
+	if len(unparsed) == 0 {
+		return nil
+	}
+	return []Gap{{Text: unparsed.Clause(), Details: unparsed.Places(), Next: goparse.Remedy()}}
 }
 
 // A footprint holds the changed blocks that a case has executed, by function.

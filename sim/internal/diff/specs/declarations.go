@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"go/ast"
-	"go/parser"
 	"go/scanner"
 	"go/token"
 	"go/types"
@@ -13,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A declaration is the source of a top-level Go test, or a call of It or Entry, which may make several specs.
@@ -119,7 +119,7 @@ func declarationsIn(texts map[string][]byte) (all []*declaration) {
 		if texts[name] == nil { // this revision lacks the file
 			continue
 		}
-		file, err := parser.ParseFile(r.positions, name, string(texts[name]), parser.SkipObjectResolution)
+		file, err := goparse.File(r.positions, name, texts[name])
 		if err != nil {
 			all = append(all, unreadableFile(name, texts[name], err))
 			continue

@@ -71,7 +71,7 @@ func (s *spec) guard(skipped string) (_ effect.Guard, detail string) {
 	case skipped != "":
 		return effect.TestNotRun, skipped
 	case s.syntaxError != nil:
-		return effect.TestNotRun, fmt.Sprintf("vmreplay cannot parse the file (%v): build vmreplay with the Go that builds your module", s.syntaxError)
+		return effect.TestNotRun, "vmreplay cannot parse the file: " + s.syntaxError.Error()
 	case s.isSpec && len(c.runners) == 0:
 		return effect.TestNotRun, "diff found no Go test in " + c.String() + " that calls Ginkgo's RunSpecs"
 	case !s.isDone:

@@ -3,12 +3,13 @@ package export
 import (
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A SpecPackage is the Go package that a spec joins.
@@ -32,7 +33,7 @@ func SuiteIn(dir string) (s SpecPackage, _ error) {
 		if !strings.HasSuffix(entry.Name(), "_test.go") {
 			continue
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, entry.Name()), nil, parser.SkipObjectResolution)
+		file, err := goparse.Read(token.NewFileSet(), filepath.Join(dir, entry.Name()))
 		if err != nil {
 			return s, err
 		}

@@ -37,7 +37,7 @@ func Conclude(p *Pipeline) *Conclusion {
 // Result returns the reports of the search, and the runs for the report files.
 func (s *Conclusion) Result() *explore.SessionResult {
 	stopped := s.Scope.Interrupted() || s.Clock.Expired
-	isComplete := !stopped && !s.narrowed() && len(s.Stubs.MissingCapabilities()) == 0
+	isComplete := !stopped && !s.narrowed() && len(s.Stubs.MissingCapabilities()) == 0 && len(s.unparsed()) == 0
 	reports, runs := s.Triage.Result(isComplete, stopped, s.Settings.Describe)
 	return s.withQuestions(&explore.SessionResult{Reports: reports, Runs: explore.NewFirst(runs), Unsaved: s.Triage.Findings.Unsaved})
 }

@@ -61,6 +61,8 @@ func (s *Conclusion) recordCoverage(record *verdict.Record) {
 func (s *Conclusion) judgeCoverage() (result verdict.ItemResult, why string) {
 	switch least, percent := s.options.Cover.Minimum, s.Covered().Percent(); {
 	case s.Scope.Interrupted(): // the command says that its results are incomplete
+	case len(s.unparsed()) > 0:
+		return verdict.Unfinished, s.unparsed().Problem()
 	case least == nil && !s.exercised() && s.Clock.Expired && lacksTime(s.Covered().Kinds):
 		return verdict.Unfinished, "no kind was exercised within the time limit, so this is not a pass; give --for more time"
 	case least != nil && percent < *least:
@@ -70,6 +72,9 @@ func (s *Conclusion) judgeCoverage() (result verdict.ItemResult, why string) {
 	}
 	return verdict.Passed, ""
 }
+
+// unparsed returns the files of the operator that the coverage, the choice of fields and the causes of findings lack.
+func (s *Conclusion) unparsed() coverage.UnparsedFiles { return s.Subject.Code().Unparsed }
 
 // lacksTime reports whether a longer search might exercise a kind. More time does not help a sample that has run and
 // waits for something that the simulation lacks.
@@ -87,6 +92,9 @@ func untestedKinds(report *coverage.Measurement, active []string) []string {
 
 // verdictWithoutFindings returns the verdict of a search that has no finding.
 func (s *Conclusion) verdictWithoutFindings() string {
+	if unparsed := s.unparsed(); len(unparsed) > 0 {
+		return "no verdict: " + unparsed.Clause()
+	}
 	if !s.exercised() {
 		return "no verdict: nothing was exercised"
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -35,6 +36,9 @@ func (s *Conclusion) stepWithoutNewFindings(summary *render.Summary) string {
 func (s *Conclusion) Unblock() string {
 	if s.Scope.Interrupted() && !s.Clock.Expired {
 		return "run the command again and let it finish, or limit its time with --for"
+	}
+	if len(s.unparsed()) > 0 {
+		return goparse.Remedy()
 	}
 	if step := s.Asker.Step(); step != "" {
 		return step

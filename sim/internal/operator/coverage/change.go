@@ -32,6 +32,9 @@ type ChangedCode struct {
 	Unmapped []string
 	// Others are the remaining changed files, such as manifests and documentation.
 	Others []string
+	// Unparsed are the files of either revision that do not parse, and that have changed or may use changed code. Functions
+	// lacks their functions.
+	Unparsed UnparsedFiles
 }
 
 // A ChangedFunction is a function that has changed lines, or that reads a changed constant, variable, field or file.

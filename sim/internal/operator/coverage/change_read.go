@@ -23,23 +23,32 @@ func ReadChange(ctx context.Context, base *revision.Copy, module string) (*Chang
 		return nil, err
 	}
 	c := &ChangedCode{Modules: [2]string{base.Path(module), module}}
-	var helpers [2]map[string]bool
+	var loaded [2]loadedRevision
 	var loading sync.WaitGroup
 	for _, side := range Sides {
-		loading.Go(func() { c.Programs[side], helpers[side] = loadRevision(c.Modules[side]) })
+		loading.Go(func() { loaded[side] = loadRevision(c.Modules[side]) })
 	}
 	loading.Wait()
 
+	var edited []string
 	for _, file := range files {
 		name, _ := filepath.Rel(module, file) // both are absolute
 		switch name = filepath.ToSlash(name); {
-		case strings.HasSuffix(name, "_test.go") || isBelow(name, "testdata") || helpers[Base][name] || helpers[Head][name]:
+		case strings.HasSuffix(name, "_test.go") || isBelow(name, "testdata") || loaded[Base].helpers[name] || loaded[Head].helpers[name]:
 			c.Tests = append(c.Tests, name)
-		case len(lines[Head][file]) > 0 || isBelow(name, "vendor") || path.Base(name) == "go.mod" || path.Base(name) == "go.work":
+		case len(lines[Head][file]) > 0:
+			edited = append(edited, name)
+			c.Unmapped = append(c.Unmapped, name)
+		case isBelow(name, "vendor") || path.Base(name) == "go.mod" || path.Base(name) == "go.work":
 			c.Unmapped = append(c.Unmapped, name)
 		case path.Ext(name) != ".go": // otherwise only comments or the layout have changed
 			c.Others = append(c.Others, name)
 		}
+	}
+	c.addUnparsed(loaded[Head], edited)
+	c.addUnparsed(loaded[Base], edited)
+	for _, side := range Sides { // if only one revision had a file, all its declarations would look new or removed
+		c.Programs[side] = loaded[side].codeWithout(c.Unparsed)
 	}
 	data := slices.Clone(c.Others)
 	for _, side := range []Side{Head, Base} {
@@ -49,6 +58,16 @@ func ReadChange(ctx context.Context, base *revision.Copy, module string) (*Chang
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
 	})
 	return c, nil
+}
+
+// addUnparsed adds the unparsed files of a revision that some edited Go files may affect. Any other is no gap in the answer, and
+// may be a template that nothing compiles.
+func (c *ChangedCode) addUnparsed(r loadedRevision, edited []string) {
+	for _, f := range r.code.Unparsed {
+		if r.mayDependOn(f.File, edited) {
+			c.Unparsed.add(f.File, &f)
+		}
+	}
 }
 
 func isBelow(file, folder string) bool { return strings.Contains("/"+file, "/"+folder+"/") }

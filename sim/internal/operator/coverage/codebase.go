@@ -25,6 +25,9 @@ type SourceFile struct {
 
 // A Codebase is the source code of an operator, divided into blocks.
 type Codebase struct {
+	// Unparsed are the files that the rest of the Codebase lacks.
+	Unparsed UnparsedFiles
+
 	// paths holds the SourceFile.Path of each file, by its path in the index.
 	paths map[string]string
 	files []*file
@@ -61,7 +64,7 @@ type node struct {
 }
 
 // Load analyzes the files of an operator's programs. It reads no other code: whatever a dependency declares
-// has an unknown type. A file that does not parse is left out.
+// has an unknown type. A file that does not parse is only listed in Unparsed.
 func Load(sources []SourceFile) *Codebase {
 	p := &Codebase{
 		paths: map[string]string{}, byID: map[uint64]*node{}, entries: map[any]*node{},
@@ -72,6 +75,7 @@ func Load(sources []SourceFile) *Codebase {
 	for _, s := range slices.CompactFunc(sources, func(a, b SourceFile) bool { return a.Path == b.Path }) {
 		parsed := source.Parse(cmp.Or(s.AbsolutePath, s.Path), s.Text)
 		if parsed.Err != nil {
+			p.Unparsed.add(s.Path, parsed.Err)
 			continue
 		}
 		p.paths[parsed.Path] = s.Path

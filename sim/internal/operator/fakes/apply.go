@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
 	"maps"
@@ -14,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
@@ -48,13 +48,14 @@ type original struct {
 func (f *FakesFile) Apply(files map[string][]byte, lockstep string) (*Overlay, error) {
 	overlay := &Overlay{Fakes: f.withoutConstraint(lockstep), Changed: map[string][]byte{}}
 	missing := slices.Clone(f.Replacements)
-	var mistakes []error
+	var mistakes, unparsed []error
 	var declared []string
 	for _, key := range slices.Sorted(maps.Keys(files)) {
 		o := &original{text: slices.Clone(files[key]), positions: token.NewFileSet()}
 		var err error
-		if o.syntax, err = parser.ParseFile(o.positions, key, o.text, parser.SkipObjectResolution); err != nil {
-			return &Overlay{Fakes: overlay.Fakes}, nil //nolint:nilerr // the compiler reports the syntax error
+		if o.syntax, err = goparse.File(o.positions, key, o.text); err != nil {
+			unparsed = append(unparsed, err) // unless a fake needs the file, the compiler decides whether it is valid
+			continue
 		}
 		for _, function := range source.Nodes[*ast.FuncDecl](o.syntax) {
 			declared = append(declared, FunctionOf(function))
@@ -76,6 +77,10 @@ func (f *FakesFile) Apply(files map[string][]byte, lockstep string) (*Overlay, e
 		if o.appended != nil {
 			overlay.Changed[key] = slices.Concat(withImport(o.text, o.offset(o.syntax.Name.End()), lockstep), o.appended)
 		}
+	}
+	if len(missing) > 0 && len(unparsed) > 0 {
+		r := missing[0]
+		return overlay, fmt.Errorf("%s: expected a function %s in package %s, found none in the files that vmreplay can parse: %w", r.At, r.Function, f.Package(), unparsed[0])
 	}
 	for _, r := range missing {
 		advice := "rename or delete the fake"

@@ -22,6 +22,8 @@ func (l *List[T]) Len() int { return 0 }
 
 func First[T any](all []T) T { return all[0] }
 
+func (c *Client) Query[T any]() {}
+
 func fast(x int) int
 
 func init() {}
@@ -45,6 +47,7 @@ func TestMistakesAreNamedWithTheirLine(t *testing.T) {
 		header + "//vmreplay:replace Ping\nfunc f() {}":               ":6: expected a function Ping in package db, found none: rename or delete the fake",
 		header + "//vmreplay:replace First\nfunc f() {}":              ":6: First cannot be replaced, because it is generic",
 		header + "//vmreplay:replace Len\nfunc (l *List[T]) f() {}":   ":6: List.Len cannot be replaced, because it is generic",
+		header + "//vmreplay:replace Query\nfunc (c *Client) f() {}":  ":6: Client.Query cannot be replaced, because it is generic",
 		header + "//vmreplay:replace fast\nfunc f() {}":               ":6: fast cannot be replaced, because it is not written in Go",
 		header + "//vmreplay:replace init\nfunc f() {}":               ":6: init cannot be replaced, because it starts the program",
 		header + "//vmreplay:replace Client.Ping\nfunc f() {}":        ":5: expected one name after //vmreplay:replace",
@@ -56,6 +59,23 @@ func TestMistakesAreNamedWithTheirLine(t *testing.T) {
 		if _, err := apply(text); err == nil || !strings.Contains(err.Error(), "db/vmreplay_fakes.go"+want) {
 			t.Errorf("for\n%s\nwant an error with %q, got %v", text, want, err)
 		}
+	}
+}
+
+// A newer Go may compile the file, and the operator must not run without its fakes then.
+func TestAFileThatDoesNotParseDisablesNoFake(t *testing.T) {
+	file, err := Parse("db/vmreplay_fakes.go", []byte(header+"//vmreplay:replace Ping\nfunc (c *Client) fakePing() error { return nil }\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const unknownSyntax = "var v = f(a b)\n"
+	overlay, err := file.Apply(map[string][]byte{"a.go": []byte("package db\n" + unknownSyntax), "db.go": []byte(code)}, "m/lockstep")
+	if err != nil || overlay.Changed["db.go"] == nil {
+		t.Errorf("expected Ping to be replaced in the file that parses, found the error %v", err)
+	}
+	_, err = file.Apply(map[string][]byte{"db.go": []byte(code + unknownSyntax)}, "m/lockstep")
+	if err == nil || !strings.Contains(err.Error(), "found none in the files that vmreplay can parse: db.go:") {
+		t.Errorf("expected an error that names db.go, found %v", err)
 	}
 }
 

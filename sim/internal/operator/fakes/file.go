@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"go/ast"
 	"go/build/constraint"
-	"go/parser"
 	"go/token"
 	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // Tag is the build tag that hides a file of fakes from the operator's own builds.
@@ -57,7 +57,7 @@ type variable struct {
 func Parse(name string, text []byte) (*FakesFile, error) {
 	f := &FakesFile{Name: name, text: text, positions: token.NewFileSet()}
 	var err error
-	if f.syntax, err = parser.ParseFile(f.positions, name, text, parser.ParseComments|parser.SkipObjectResolution); err != nil {
+	if f.syntax, err = goparse.WithComments(f.positions, name, text); err != nil {
 		return nil, err
 	}
 	var mistakes []error

@@ -3,13 +3,13 @@ package source
 import (
 	"bytes"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"os"
 	"slices"
 	"sync"
 	"weak"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -19,7 +19,7 @@ type File struct {
 	// Path is absolute.
 	Path string
 	Text []byte
-	// Err is the file's syntax error, or nil. After an error, the tree holds what the parser could read.
+	// Err is a *goparse.FileError, or nil. After an error, the tree holds what the parser could read.
 	Err error
 }
 
@@ -49,7 +49,7 @@ func Parse(path string, text []byte) *File {
 		return known
 	}
 	file := &File{Path: path, Text: text}
-	file.File, file.Err = parser.ParseFile(Positions, path, text, parser.ParseComments|parser.SkipObjectResolution)
+	file.File, file.Err = goparse.WithComments(Positions, path, text)
 	index.byPath[path] = weak.Make(file)
 	if index.retainedSize+len(text) <= maxRetained {
 		index.retained = append(index.retained, file)
@@ -73,7 +73,8 @@ func Containing(paths []string, words ...string) (files []*File) {
 // Read is like Containing, whatever the text of the files.
 func Read(paths ...string) []*File { return Containing(paths, "") }
 
-// Valid deletes the files with syntax errors from a list. No stage reports such an error, because the build does.
+// Valid deletes the files with syntax errors from a list. The build reports a mistake, and coverage.Load lists
+// the files that only vmreplay cannot parse.
 func Valid(files []*File) []*File {
 	return slices.DeleteFunc(files, func(f *File) bool { return f.Err != nil })
 }
@@ -81,7 +82,7 @@ func Valid(files []*File) []*File {
 // Header returns the package name and the import paths of a Go file. It stops reading after the imports, so it is
 // cheap enough for every file of a repository, and the index does not keep the result.
 func Header(text []byte) (pkg string, imports []string, _ error) {
-	file, err := parser.ParseFile(token.NewFileSet(), "", text, parser.ImportsOnly|parser.SkipObjectResolution)
+	file, err := goparse.Header(text)
 	if err != nil {
 		return "", nil, err
 	}

@@ -90,6 +90,14 @@ func NewGoal(r *LogQuery, source CodeUnderTest) (*Goal, error) {
 	return g, g.check()
 }
 
+// Unparsed returns the program's files whose log lines the goal cannot follow.
+func (g *Goal) Unparsed() coverage.UnparsedFiles {
+	if g.source.Program == nil {
+		return nil
+	}
+	return g.source.Program.Unparsed
+}
+
 // LogsAnyLine reports whether the source below dir has the text of some line of a report.
 func LogsAnyLine(dir string, r *bugreport.BugReport) (bool, error) {
 	index, err := logmatch.NewIndex(dir)
@@ -177,6 +185,8 @@ func (g *Goal) check() error {
 			"add the operator's log, or say with --symptom what is wrong with them")
 	case len(g.lines) == 0:
 		return errors.New("expected log lines or a panic in the report, found none: add a file with the operator's log, " + otherwise)
+	case len(g.Unparsed()) > 0:
+		return errors.New("expected log lines of the code under test, found none, but " + g.Unparsed().Problem())
 	}
 	return fmt.Errorf("expected log lines of the code under test, found %s that it does not log: they may come from another program or version. "+
 		"Check out the reported version, select the program with --main, %s", render.Plural(len(g.lines), "line"), otherwise)

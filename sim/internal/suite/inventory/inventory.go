@@ -8,7 +8,6 @@ import (
 	"go/ast"
 	"go/build"
 	"go/build/constraint"
-	"go/parser"
 	"go/token"
 	"io"
 	"maps"
@@ -19,6 +18,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A SourceModule holds the headers of a module's Go files.
@@ -168,7 +168,10 @@ func (b *TestBinary) NeedsCluster() bool {
 		if !slices.Contains(f.Imports, libraries.Envtest) {
 			continue
 		}
-		syntax, _ := parser.ParseFile(token.NewFileSet(), "", f.Text, parser.SkipObjectResolution) // the build reports an error
+		syntax, err := goparse.File(token.NewFileSet(), f.Name, f.Text)
+		if err != nil { // the file may have another Environment
+			return false
+		}
 		for _, literal := range source.Nodes[*ast.CompositeLit](syntax) {
 			if source.TypeName(literal.Type) == "Environment" {
 				environments++

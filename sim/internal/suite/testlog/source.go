@@ -3,12 +3,13 @@ package testlog
 import (
 	"go/ast"
 	"go/build/constraint"
-	"go/parser"
 	"go/token"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A source is what a Go file declares and calls.
@@ -76,7 +77,7 @@ func (c *Modules) parse(file string) *source {
 		return s
 	}
 	positions := token.NewFileSet()
-	tree, err := parser.ParseFile(positions, file, string(c.read(file)), parser.ParseComments|parser.SkipObjectResolution)
+	tree, err := goparse.WithComments(positions, file, c.read(file))
 	s := &source{declares: map[*LoggedFailure]bool{}, calls: map[int]call{}, isBroken: err != nil}
 	for _, group := range tree.Comments {
 		for _, comment := range group.List {

@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"path/filepath"
 	"strconv"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 )
 
@@ -32,7 +32,7 @@ func tables(dir string) (manifest string, _ error) {
 
 // definitionsIn converts the first string of a Go file that is a schema.
 func definitionsIn(path string) ([]map[string]any, error) {
-	file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+	file, err := goparse.Read(token.NewFileSet(), path)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,70 @@
+// Package goparse is the one way in which vmreplay parses the Go source of users and of their libraries.
+//
+// That source may be written for a newer Go than the one that has built vmreplay, so a file that does not parse here may
+// compile all the same. The package makes up for the generic methods of Go 1.27. For any other syntax it returns a
+// FileError, and a caller whose verdict depends on the file must report that error and not leave it to the compiler.
+//
+// Each function returns a tree even with an error. The tree then holds what the parser could read.
+package goparse
+
+import (
+	"embed"
+	"errors"
+	"go/ast"
+	"go/parser"
+	"go/scanner"
+	"go/token"
+	"os"
+	"slices"
+)
+
+// OwnCode holds this package's Go files. They decide which files of an operator are instrumented, so its cache key covers them.
+//
+//go:embed *.go
+var OwnCode embed.FS
+
+// baseMode has AllErrors because the parser otherwise drops the whole tree after ten errors, such as eleven generic methods.
+const baseMode = parser.SkipObjectResolution | parser.AllErrors
+
+// File parses a file without its comments. The error is nil or a *FileError.
+func File(positions *token.FileSet, name string, text []byte) (*ast.File, error) {
+	return parse(positions, name, text, baseMode)
+}
+
+// WithComments is like File, and keeps the comments.
+func WithComments(positions *token.FileSet, name string, text []byte) (*ast.File, error) {
+	return parse(positions, name, text, baseMode|parser.ParseComments)
+}
+
+// Header is like File, and stops after the imports.
+func Header(text []byte) (*ast.File, error) {
+	return parse(token.NewFileSet(), "", text, baseMode|parser.ImportsOnly)
+}
+
+// Read is like File for a file on disk. It returns no tree if the file cannot be read.
+func Read(positions *token.FileSet, path string) (*ast.File, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return File(positions, path, text)
+}
+
+func parse(positions *token.FileSet, name string, text []byte, mode parser.Mode) (*ast.File, error) {
+	file, err := parser.ParseFile(positions, name, text, mode)
+	problems, hasProblems := errors.AsType[scanner.ErrorList](err)
+	if !hasProblems {
+		return file, err
+	}
+	restored := restoreTypeParameters(file, text)
+	// The parser has sorted its errors by the positions that //line directives give.
+	slices.SortStableFunc(problems, func(a, b *scanner.Error) int { return a.Pos.Offset - b.Pos.Offset })
+	for _, problem := range problems {
+		at := file.FileStart + token.Pos(problem.Pos.Offset)
+		if !restored[at] {
+			place := positions.PositionFor(at, false)
+			return file, &FileError{File: name, Line: place.Line, Column: place.Column, Problem: problem.Msg}
+		}
+	}
+	return file, nil
+}
