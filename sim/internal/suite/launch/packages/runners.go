@@ -3,13 +3,13 @@ package packages
 import (
 	"bytes"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"os"
 	"path/filepath"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // runSpecs is the function of Ginkgo that runs a suite.
@@ -31,7 +31,7 @@ func SpecRunners(dir string) []string {
 	}
 	callers := map[string][]string{}
 	for _, text := range texts {
-		file, _ := parser.ParseFile(token.NewFileSet(), "", text, parser.SkipObjectResolution) // a partial tree will do
+		file, _ := goparse.File(token.NewFileSet(), "", text) // a partial tree will do
 		addCallers(callers, file)
 	}
 	reached := []string{runSpecs}
