@@ -9,8 +9,11 @@ import (
 	"strings"
 
 	"k8s.io/apiserver/pkg/authentication/user"
+	"k8s.io/apiserver/pkg/features"
+	"k8s.io/apiserver/pkg/util/feature"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/runtimeconfig"
 )
 
 // A bare server is a kube-apiserver without the rest of a cluster, as envtest starts it. Tests assert on
@@ -24,9 +27,9 @@ type bareConfig struct {
 	audiences     []any           // of the tokens that the server accepts
 	anonymous     bool
 	rbac          bool
-	etcdLimit     int                                                                        // etcd's --max-request-bytes
-	sizeBuffer    []byte                                                                     // reused to measure each written object
-	aggregate     func(*engine.Request, user.Info, func() *engine.Response) *engine.Response // see SetAggregator
+	etcdLimit     int    // etcd's --max-request-bytes
+	sizeBuffer    []byte // reused to measure each written object
+	apis          runtimeconfig.APISelection
 }
 
 const ownerReferencesPlugin = "OwnerReferencesPermissionEnforcement"
@@ -48,21 +51,26 @@ var optionalPlugins = []string{
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func NewBare(o Options, flags map[string]string) (s *Server, ignored []string) {
-	c := &bareConfig{controllers: o.Cluster, plugins: map[string]bool{}, serviceRanges: []string{"10.0.0.0/24"}, anonymous: true, etcdLimit: defaultEtcdLimit}
+	c, ignored := newBareConfig(flags, o.Cluster)
+	o.Cluster = true
+	o.Protobuf = true
+	s = New(o)
+	s.activate(c)
+	s.initialCatalog = s.catalog
+	s.protectStorage = !c.controllers
+	s.Observe(s.syncDerivedObjects)
+	return s, ignored
+}
+
+func newBareConfig(flags map[string]string, hasControllers bool) (c *bareConfig, ignored []string) {
+	c = &bareConfig{controllers: hasControllers, plugins: map[string]bool{}, serviceRanges: []string{"10.0.0.0/24"}, anonymous: true, etcdLimit: defaultEtcdLimit}
 	for _, name := range slices.Sorted(maps.Keys(flags)) {
 		if rest := c.setFlag(name, flags[name]); len(rest) > 0 {
 			ignored = append(ignored, "--"+name+"="+strings.Join(rest, ","))
 		}
 	}
 	c.audiences = listOf(splitList(cmp.Or(flags["api-audiences"], flags["service-account-issuer"], defaultAudience)))
-	o.Cluster, o.Protobuf, o.RBAC = true, true, nil
-	if c.rbac {
-		o.RBAC = &RBAC{OwnerReferences: c.plugins[ownerReferencesPlugin]}
-	}
-	s = New(o)
-	s.bare, s.protectStorage = c, !c.controllers
-	s.Observe(s.syncDerivedObjects)
-	return s, ignored
+	return c, ignored
 }
 
 // SetAggregator passes each authorized request of a bare server to aggregate, as kube-apiserver passes it to its
@@ -70,7 +78,7 @@ func NewBare(o Options, flags map[string]string) (s *Server, ignored []string) {
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func (s *Server) SetAggregator(aggregate func(r *engine.Request, sender user.Info, local func() *engine.Response) *engine.Response) {
-	s.bare.aggregate = aggregate
+	s.aggregate = aggregate
 }
 
 // setFlag applies a flag, and returns the parts of its value that have no effect.
@@ -102,6 +110,12 @@ func (c *bareConfig) setFlag(name, value string) (ignored []string) {
 			return list
 		}
 		c.etcdLimit = int(limit)
+	case "runtime-config":
+		apis, err := runtimeconfig.Parse(value)
+		if err != nil {
+			return list
+		}
+		c.apis = apis
 	case "service-cluster-ip-range":
 		if !validServiceRanges(list) {
 			return list
@@ -131,10 +145,13 @@ func validServiceRanges(ranges []string) bool {
 	return len(ranges) > 0
 }
 
-// disabled reports whether a flag disables an admission plugin.
+// disabled reports whether a flag or a feature gate disables an admission plugin.
 func (s *Server) disabled(plugin string) bool {
 	if s.bare == nil {
 		return false
+	}
+	if plugin == "MutatingAdmissionPolicy" && !feature.DefaultFeatureGate.Enabled(features.MutatingAdmissionPolicy) {
+		return true // --runtime-config can enable the kind without the gate
 	}
 	enabled, named := s.bare.plugins[plugin]
 	return named && !enabled

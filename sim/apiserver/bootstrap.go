@@ -122,7 +122,7 @@ func (c *catalog) bootstrapObjects(res *resource, began time.Time, bare *bareCon
 }
 
 func newBootstrapServer(c *catalog, now time.Time, bare *bareConfig) *Server {
-	s := New(Options{Clock: fixedClock{now}, Resources: c.given})
+	s := newServer(Options{Clock: fixedClock{now}}, c)
 	s.cluster, s.bare = true, bare
 	contents := objectsIn(clusterObjects, "")
 	if bare != nil {
@@ -181,6 +181,11 @@ var priorities = map[string][2]int64{
 	"storage.k8s.io/v1": {16800, 15}, "admissionregistration.k8s.io/v1": {16700, 15}, "apiextensions.k8s.io/v1": {16700, 15},
 	"scheduling.k8s.io/v1": {16600, 15}, "coordination.k8s.io/v1": {16500, 15}, "node.k8s.io/v1": {16300, 15}, "discovery.k8s.io/v1": {16200, 15},
 	"resource.k8s.io/v1": {16200, 21}, "flowcontrol.apiserver.k8s.io/v1": {16100, 21}, "storagemigration.k8s.io/v1": {15800, 15},
+	// Only --runtime-config enables these.
+	"admissionregistration.k8s.io/v1alpha1": {16700, 9}, "admissionregistration.k8s.io/v1beta1": {16700, 12}, "certificates.k8s.io/v1alpha1": {17300, 1},
+	"certificates.k8s.io/v1beta1": {17300, 9}, "networking.k8s.io/v1beta1": {17200, 9}, "resource.k8s.io/v1alpha3": {16200, 1},
+	"resource.k8s.io/v1beta1": {16200, 9}, "resource.k8s.io/v1beta2": {16200, 15}, "storage.k8s.io/v1alpha1": {16800, 1},
+	"storage.k8s.io/v1beta1": {16800, 9}, "storagemigration.k8s.io/v1beta1": {15800, 9},
 }
 
 // apiService returns the APIService that registers a group version with the aggregation layer.

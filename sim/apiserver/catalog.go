@@ -10,12 +10,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
+	"github.com/vmreplay/vmreplay/sim/internal/run/runtimeconfig"
 )
 
-// A catalog holds everything that depends only on the release and the set of resources. Servers that agree in both
-// share one, which makes creating a server cheap.
+// A catalog holds everything that depends only on the release, the enabled APIs and the set of resources. Servers that
+// agree in those share one, which makes creating a server cheap.
 type catalog struct {
 	release        emulation.Release
+	apis           runtimeconfig.APISelection
 	given          []Resource
 	resources      []*resource
 	byKind         map[string]*resource // resources by the kind name used in engine.Ref.Kind
@@ -48,15 +50,15 @@ var catalogs struct {
 
 const maxCatalogs = 32
 
-func catalogOf(release emulation.Release, given []Resource) *catalog {
+func catalogOf(release emulation.Release, apis runtimeconfig.APISelection, given []Resource) *catalog {
 	catalogs.Lock()
 	defer catalogs.Unlock()
 	for _, c := range catalogs.all {
-		if c.release == release && slices.EqualFunc(c.given, given, sameResource) {
+		if c.release == release && c.apis == apis && slices.EqualFunc(c.given, given, sameResource) {
 			return c
 		}
 	}
-	c := newCatalog(release, slices.Clone(given))
+	c := newCatalog(release, apis, slices.Clone(given))
 	if len(catalogs.all) == maxCatalogs {
 		catalogs.all = slices.Delete(catalogs.all, 0, 1)
 	}
@@ -75,16 +77,18 @@ func sameFunc(a, b any) bool {
 	return reflect.ValueOf(a).Pointer() == reflect.ValueOf(b).Pointer()
 }
 
-func newCatalog(release emulation.Release, given []Resource) *catalog {
+func newCatalog(release emulation.Release, apis runtimeconfig.APISelection, given []Resource) *catalog {
 	c := &catalog{
 		release: release,
+		apis:    apis,
 		given:   given,
 		byKind:  make(map[string]*resource, len(given)),
 		byType:  make(map[schema.GroupVersionKind]*resource, len(given)),
 		byPath:  make(map[schema.GroupVersionResource]endpoint, len(given)),
 	}
+	prereleases := apis.Prereleases(release.Version.Minor())
 	for i, r := range given {
-		res := newResource(r, i)
+		res := newResource(withPrereleases(r, prereleases), i)
 		c.resources = append(c.resources, res)
 		if r.Undefined() {
 			continue
@@ -128,6 +132,9 @@ func (c *catalog) serve(res *resource) {
 			Namespaced: res.Namespaced, New: view.New, Key: res.key}, res.index)
 		endpoints = append(endpoints, endpoint{res, view, as})
 		c.converts = c.converts || view.Converter.Name != ""
+	}
+	if c.apis != (runtimeconfig.APISelection{}) || !c.release.Version.IsNewest() {
+		endpoints = slices.DeleteFunc(endpoints, c.hides)
 	}
 	for _, e := range endpoints {
 		c.byPath[e.groupVersion().WithResource(res.Plural)] = e

@@ -94,7 +94,7 @@ func (s *Server) serveKind(r Resource) {
 	}
 	r.New, r.Key = given[i].New, given[i].Key
 	given[i] = r
-	s.catalog = catalogOf(s.catalog.release, given)
+	s.catalog = catalogOf(s.catalog.release, s.catalog.apis, given)
 }
 
 // applyNewSchema defaults and prunes each stored object of a kind with the new schema of the version in

@@ -10,15 +10,18 @@ import (
 )
 
 // deprecationWarnings returns the warning for a request in a deprecated version of a kind, or nothing.
-func (s *Server) deprecationWarnings(res *resource) []string {
+func (s *Server) deprecationWarnings(e endpoint) []string {
+	res := e.res
 	if res.custom {
 		if definition := s.lookUp(crdKind.Kind, res.gr.String()); definition != nil {
 			return customDeprecationWarnings(res, outline.Versions(definition.content))
 		}
-	} else if res.key == "Endpoints" { // no other stored built-in kind is deprecated
-		object := res.New()
-		object.GetObjectKind().SetGroupVersionKind(res.GVK())
-		return []string{deprecation.WarningMessage(object)}
+	} else if res.key == "Endpoints" || e.view != nil { // no other stored version of a built-in kind is deprecated
+		object := e.as.New()
+		object.GetObjectKind().SetGroupVersionKind(e.as.GVK())
+		if deprecation.IsDeprecated(object, 1, s.catalog.release.Version.Minor()) {
+			return []string{deprecation.WarningMessage(object)}
+		}
 	}
 	return nil
 }

@@ -45,6 +45,10 @@ type enforcer struct {
 	used    map[accessKey]bool // accesses ever allowed or granted to others; kept when the roles change
 }
 
+func newEnforcer(settings RBAC) *enforcer {
+	return &enforcer{RBAC: settings, used: map[accessKey]bool{}}
+}
+
 // An accessKey is a comparable form of the attributes that RBAC evaluates.
 type accessKey struct {
 	user, namespace, name string

@@ -18,17 +18,19 @@ func servedIn(v kubeversion.Version, resources []Resource) []Resource {
 	if v.IsNewest() {
 		return resources
 	}
-	return slices.DeleteFunc(slices.Clone(resources), func(r Resource) bool {
-		if r.New == nil {
-			return false
-		}
-		lifecycle, ok := r.New().(interface{ APILifecycleIntroduced() (major, minor int) })
-		if !ok {
-			return false
-		}
-		_, minor := lifecycle.APILifecycleIntroduced()
-		return minor > v.Minor()
-	})
+	return slices.DeleteFunc(slices.Clone(resources), func(r Resource) bool { return isNewerThan(v, r) })
+}
+
+func isNewerThan(v kubeversion.Version, r Resource) bool {
+	if r.New == nil {
+		return false
+	}
+	lifecycle, ok := r.New().(interface{ APILifecycleIntroduced() (major, minor int) })
+	if !ok {
+		return false
+	}
+	_, minor := lifecycle.APILifecycleIntroduced()
+	return minor > v.Minor()
 }
 
 // versionInfo returns the content of /version. A real server that emulates names its binary's version there. This one

@@ -44,7 +44,7 @@ func (s *Server) serve(to *route, r *engine.Request) (*engine.Response, error) {
 	if err := to.access.checkRequest(); err != nil {
 		return nil, err
 	}
-	if s.bare == nil || s.bare.aggregate == nil {
+	if s.aggregate == nil {
 		return s.serveLocal(to, r)
 	}
 	local := func() *engine.Response {
@@ -54,7 +54,7 @@ func (s *Server) serve(to *route, r *engine.Request) (*engine.Response, error) {
 		}
 		return response
 	}
-	return s.bare.aggregate(r, s.sender, local), nil
+	return s.aggregate(r, s.sender, local), nil
 }
 
 // serveLocal serves an authorized request that belongs to no aggregated server.
@@ -86,7 +86,7 @@ func (s *Server) serveLocal(to *route, r *engine.Request) (*engine.Response, err
 		return nil, err
 	}
 	if s.bare != nil {
-		q.warn(s.deprecationWarnings(to.res))
+		q.warn(s.deprecationWarnings(to.endpoint))
 		if q.write.FieldValidation == "" && to.res.gk != crdKind { // decoding each CRD once more would slow the start of every suite
 			q.write.FieldValidation = metav1.FieldValidationWarn
 		}

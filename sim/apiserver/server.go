@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
+	"github.com/vmreplay/vmreplay/sim/internal/run/runtimeconfig"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
@@ -60,7 +61,8 @@ type Server struct {
 	times   []instant // when each resourceVersion was written, in order
 	identity
 
-	bare           *bareConfig // nil unless NewBare made the server
+	bare           *bareConfig                                                                // nil unless NewBare made the server
+	aggregate      func(*engine.Request, user.Info, func() *engine.Response) *engine.Response // see SetAggregator
 	cluster        bool
 	checkAccounts  bool
 	protobuf       bool
@@ -76,10 +78,13 @@ type Server struct {
 	observers      []func(engine.Change)
 	pending        []commit // writes not yet delivered to observers and watches
 	notifying      bool
-	noOps          recent.Map[noOpKey, kind.Warnings] // the requests that changed nothing, with their warnings
+	noOps          noOpCache
 
 	clients *httpapi.Handler
 }
+
+// A noOpCache holds the requests that changed nothing, with their warnings.
+type noOpCache = recent.Map[noOpKey, kind.Warnings]
 
 var _ engine.Server = (*Server)(nil)
 
@@ -92,11 +97,15 @@ func New(o Options) *Server {
 	if o.Resources == nil {
 		o.Resources = defaultResources
 	}
+	release := emulation.Current()
+	return newServer(o, catalogOf(release, runtimeconfig.APISelection{}, servedIn(release.Version, o.Resources)))
+}
+
+// newServer takes a catalog in place of Options.Resources.
+func newServer(o Options, c *catalog) *Server {
 	if o.History == 0 {
 		o.History = defaultHistory
 	}
-	release := emulation.Current()
-	c := catalogOf(release, servedIn(release.Version, o.Resources))
 	s := &Server{
 		clock:   o.Clock,
 		history: o.History,
@@ -116,7 +125,7 @@ func New(o Options) *Server {
 		s.initialCatalog = c
 	}
 	if o.RBAC != nil {
-		s.rbac = &enforcer{RBAC: *o.RBAC, used: map[accessKey]bool{}}
+		s.rbac = newEnforcer(*o.RBAC)
 	}
 	s.clients = httpapi.New(s)
 	return s

@@ -46,7 +46,7 @@ var realFixtures = []realFixture{
 		leftOut: map[string]string{"TestParallelOrders": "it has a race, which a real server decides at random"},
 	},
 	{
-		folder: "testdata/parity", env: []string{"PARITY_ASSETS=" + scratchFolder}, sample: "WatchResumes|TraceSees|RootLists|VersionIsRemoved",
+		folder: "testdata/parity", env: []string{"PARITY_ASSETS=" + scratchFolder}, sample: "WatchResumes|TraceSees|RootLists|MetricsAndOpenID|VersionIsRemoved",
 		alone:   []string{"TestGleakSeesNoLeakInFreshProcess"},
 		leftOut: map[string]string{"TestServiceNameWithLeadingDigitIsInvalid": "it needs Kubernetes 1.35 or earlier"},
 	},
@@ -61,11 +61,12 @@ var realFixtures = []realFixture{
 		},
 		alone: []string{"TestLeftoverGoroutine"},
 		leftOut: map[string]string{
-			"TestCommittedCertificate": "it needs a clock that shows 2021",
-			"TestDoesNotWait":          "it has a race, which a real server decides at random",
-			"TestEndings":              "its specs hang or end the process, and use no server",
-			"TestLeftoverProgram":      "it sleeps for nine minutes, and uses no server",
-			"TestWantsExistingCluster": "it would use the cluster of whoever runs it",
+			"TestCommittedCertificate":        "it needs a clock that shows 2021",
+			"TestDoesNotWait":                 "it has a race, which a real server decides at random",
+			"TestEndings":                     "its specs hang or end the process, and use no server",
+			"TestLeftoverProgram":             "it sleeps for nine minutes, and uses no server",
+			"TestOlderClusterHasBetaPolicies": "it needs Kubernetes 1.33 or earlier",
+			"TestWantsExistingCluster":        "it would use the cluster of whoever runs it",
 		},
 	},
 }

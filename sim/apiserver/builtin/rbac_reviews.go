@@ -10,6 +10,8 @@ import (
 	"k8s.io/kubernetes/pkg/registry/authorization/selfsubjectaccessreview"
 	"k8s.io/kubernetes/pkg/registry/authorization/selfsubjectrulesreview"
 	"k8s.io/kubernetes/pkg/registry/authorization/subjectaccessreview"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/versioned"
 )
 
 // Review answers an access or rules review of the group authorization.k8s.io with kube-apiserver's
@@ -26,7 +28,7 @@ func (r *Roles) Review(ctx context.Context, by authorizer.UnconditionalAuthorize
 	default:
 		storage = selfsubjectrulesreview.NewREST(r.rbac)
 	}
-	c := codec(authorizationv1.SchemeGroupVersion.WithKind(kind))
+	c := versioned.BuiltinCodec(authorizationv1.SchemeGroupVersion.WithKind(kind))
 	review, err := c.Decode(content)
 	if err != nil {
 		return nil, err

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/versioned"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
@@ -23,6 +24,9 @@ func Resources() []kind.Resource { return slices.Clone(all().stored) }
 
 // Requests returns the kinds that are accepted in requests but never stored: bindings and reviews.
 func Requests() []kind.Resource { return slices.Clone(all().requestOnly) }
+
+// New returns an empty object of a built-in kind.
+func New(gvk schema.GroupVersionKind) runtime.Object { return versioned.New(gvk) }
 
 // Versions returns the served group versions in discovery order.
 func Versions() []schema.GroupVersion { return all().versions }
@@ -78,7 +82,7 @@ func (k *kinds) add(gv schema.GroupVersion, r metav1.APIResource) {
 		*in = append(*in, newResource(gv, r))
 	case (*in)[i].Group != gv.Group || (*in)[i].Version != gv.Version:
 		if !isBelow {
-			(*in)[i].Views = append((*in)[i].Views, newView((*in)[i].GVK(), gv.WithKind(r.Kind)))
+			(*in)[i].Views = append((*in)[i].Views, versioned.NewView((*in)[i].GVK(), gv.WithKind(r.Kind)))
 		}
 	case below == "status":
 		(*in)[i].Status = true
@@ -106,7 +110,7 @@ func newResource(gv schema.GroupVersion, r metav1.APIResource) kind.Resource {
 	res.ReturnsDeleted = rules.returnsDeleted
 	res.Field = func(label string) (kind.Field, error) { return field(gvk, label) }
 	res.Rules = kind.NewRules(gv.WithResource(r.Name), func() *kind.Code {
-		return &kind.Code{Codec: codec(gvk), Strategy: rules.main, Below: rules.subresources, Allocate: rules.allocate, Types: typesOf(gv.Group)}
+		return &kind.Code{Codec: versioned.BuiltinCodec(gvk), Strategy: rules.main, Below: rules.subresources, Allocate: rules.allocate, Types: typesOf(gv.Group)}
 	})
 	return res
 }

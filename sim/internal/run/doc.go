@@ -16,6 +16,7 @@
 //   - delta describes changes of the fields of an object.
 //   - emulation makes Kubernetes' libraries behave as in an earlier release.
 //   - kubeversion chooses that release for a suite.
+//   - runtimeconfig says which built-in APIs the flag --runtime-config enables in a release.
 //   - schemacache keeps client-go's parsed schema between processes.
 //   - secretdata hides the data of Secrets in what vmreplay shows.
 //   - setting holds the types that this package shares with the fakes and the API server.

@@ -52,6 +52,9 @@ func OutsideNeeds(remarks []wire.Remark) string {
 	if targets := Unreachable(remarks); targets != "" {
 		return "a simulated suite has no network, so it cannot reach " + targets
 	}
+	if unserved := Subjects(remarks, wire.Unserved); unserved != nil {
+		return "the simulated API server does not serve " + strings.Join(unserved, ", ")
+	}
 	if programs := Subjects(remarks, wire.StartedProgram); programs != nil {
 		return "it starts " + strings.Join(programs, ", ") + ", and started programs normally have no network, container runtime or real cluster"
 	}

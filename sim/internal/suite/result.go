@@ -46,7 +46,7 @@ type SuiteResult struct {
 	// Remarks are in the order of their first occurrences.
 	Remarks []wire.Remark
 	// UnfinishedRemarks are those from the time during which the tests of Unfinished ran.
-	UnfinishedRemarks []wire.Remark `json:"-"`
+	UnfinishedRemarks []wire.Remark `json:",omitempty"`
 	Loops             []wire.HotKey
 	Panics            []RecoveredPanic
 	// Kubernetes is the version of the first API server, or the version that a server would have had. OtherKubernetes has

@@ -67,6 +67,14 @@ func (c VersionChoice) HasSource() bool { return c.Source != "" }
 // Asked returns the version that the source names, whether or not it can be emulated.
 func (c VersionChoice) Asked() string { return cmp.Or(c.Wanted, c.Version.String()) }
 
+// AskedMinor returns the minor version of Asked.
+func (c VersionChoice) AskedMinor() int {
+	if minor, found := minorIn(exactVersion, c.Wanted); found {
+		return minor
+	}
+	return c.Version.Minor()
+}
+
 // String describes the choice for a summary: "Kubernetes 1.34 (from ENVTEST_K8S_VERSION)".
 func (c VersionChoice) String() string {
 	if c.IgnoredVariable == "" {

@@ -13,11 +13,16 @@ import (
 
 // NewServer returns a server that behaves like envtest's kube-apiserver with the flags args. ignored has
 // the flags that could change its behaviour and that it does not honour, each as "--name=value". Of a list,
-// the value has only the elements that are ignored.
+// the value has only the elements that are ignored. NewInstance also names the kinds that --runtime-config cannot enable.
 //
 // o.Cluster means that fakes of Kubernetes' controllers run. A request is anonymous unless it has a bearer
 // token, or the subject of a client certificate in the headers X-Remote-User and X-Remote-Group.
 func NewServer(args []string, o apiserver.Options) (s *apiserver.Server, ignored []string) {
+	return apiserver.NewBare(o, effectiveFlags(args))
+}
+
+// effectiveFlags returns the flags that could change what a test sees.
+func effectiveFlags(args []string) flags {
 	f := parseFlags(args)
 	f["feature-gates"] = strings.Join(slices.DeleteFunc(strings.Split(f["feature-gates"], ","), isDefaultGate), ",")
 	if f["audit-policy-file"] == "" { // without a policy, a real server records no events either
@@ -25,7 +30,7 @@ func NewServer(args []string, o apiserver.Options) (s *apiserver.Server, ignored
 		delete(f, "audit-webhook-config-file")
 	}
 	maps.DeleteFunc(f, isHarmless)
-	return apiserver.NewBare(o, f)
+	return f
 }
 
 // WithEtcdFlags returns the flags for NewServer, given those of kube-apiserver and those of its etcd.
@@ -51,7 +56,7 @@ func isHarmless(name, value string) bool {
 		return value == "" || strings.HasSuffix(value, "true") // the last of several values counts
 	case "enable-priority-and-fairness":
 		return value == "false"
-	case "audit-log-path", "audit-webhook-config-file", "feature-gates", "runtime-config":
+	case "audit-log-path", "audit-webhook-config-file", "feature-gates":
 		return value == ""
 	}
 	return slices.ContainsFunc(harmlessFlags, func(harmless string) bool {

@@ -39,10 +39,10 @@ func expect(tb testing.TB, got, part string) {
 
 func TestServerReportsIgnoredFlags(t *testing.T) {
 	_, got := NewServer(strings.Fields(`--allow-privileged=true --allow-privileged=true --v 5 --audit-log-path=- --secure-port=1 --authorization-mode=Node,RBAC
-		--feature-gates=ConstrainedImpersonation=true,WatchList=false --feature-gates=Unknown=true --runtime-config=api/all=true
+		--feature-gates=ConstrainedImpersonation=true,WatchList=false --feature-gates=Unknown=true --runtime-config=api/all=x
 		--enable-admission-plugins=Priority,AlwaysPullImages --disable-admission-plugins=CertificateSigning --service-cluster-ip-range=x`), apiserver.Options{})
 	want := strings.Fields(`--authorization-mode=Node --enable-admission-plugins=AlwaysPullImages --feature-gates=WatchList=false,Unknown=true
-		--runtime-config=api/all=true --service-cluster-ip-range=x`)
+		--runtime-config=api/all=x --service-cluster-ip-range=x`)
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

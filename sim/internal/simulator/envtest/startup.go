@@ -14,6 +14,8 @@ import (
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/apiserver/pkg/util/feature"
 	netutils "k8s.io/utils/net"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/runtimeconfig"
 )
 
 // CheckStart returns an error if no kube-apiserver of knownReleases would start with the flags args. files holds the
@@ -203,6 +205,9 @@ func (f knownFlags) checkRuntimeConfig() error {
 		if !strings.HasSuffix(group, ".k8s.io") && !slices.Contains(shortGroups, group) {
 			return fmt.Errorf("--runtime-config: expected an API group of Kubernetes, found %q", group)
 		}
+	}
+	if _, err := runtimeconfig.Parse(strings.Join(settings, ",")); err != nil {
+		return fmt.Errorf("--runtime-config: %w", err)
 	}
 	return nil
 }

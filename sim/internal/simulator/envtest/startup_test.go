@@ -31,6 +31,8 @@ func TestCheckStart(t *testing.T) {
 		{"--authorization-mode=Webhook", "--authorization-webhook-config-file"},
 		{"--feature-gates=Other=true", "unrecognized feature gate: Other"},
 		{"--feature-gates=WatchList", "expected true or false"},
+		{"--runtime-config=api/beta", "expected true or false"},
+		{"--runtime-config=batch/v1/Jobs=false", "in lower case"},
 		{"--runtime-config=a.example/v1=true", "expected an API group"},
 		{"--service-cluster-ip-range=x", "invalid CIDR"},
 		{"--service-cluster-ip-range=10.0.0.0/30", "at least 8"},

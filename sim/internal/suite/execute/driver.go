@@ -12,8 +12,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
-	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/recorder"
@@ -240,40 +238,6 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 		d.progress.end = e.End
 	}
 	return nil, nil
-}
-
-func (d *driver) changeServer(s *wire.Server) error {
-	var kubernetes kubeversion.VersionChoice
-	if s.Change == wire.APIServerStarts {
-		kubernetes = kubernetesFor(d.Invocation, s)
-	}
-	// The flags of other releases are unknown, and a suite that wants one must still run on the nearest.
-	if s.Change == wire.APIServerStarts && envtest.KnowsRelease(kubernetes.Asked()) {
-		if err := envtest.CheckStart(s.Args, s.Files); err != nil {
-			return err
-		}
-	}
-	i := slices.IndexFunc(d.environments, func(e *environment.SimulatedEnvironment) bool { return e.Name() == s.Cluster })
-	switch {
-	case s.Change == wire.APIServerStarts && i < 0:
-		e, err := environment.New(s, kubernetes, environment.RunSetting{Invocation: d.Invocation, Number: d.created, Roles: d.roles, Releases: &d.releases, Post: d.post, Remark: d.progress.remark, Recorder: d.recorder}, d.outer.Elapsed())
-		if err != nil {
-			return err
-		}
-		d.recordKubernetes(kubernetes)
-		d.environments, d.created = append(d.environments, e), d.created+1
-	case i < 0:
-	case s.Change == wire.APIServerStarts:
-		d.environments[i].Restart()
-	case s.Change == wire.APIServerStops:
-		d.actions = append(d.actions, d.environments[i].Disconnect()...)
-	default:
-		d.actions = append(d.actions, d.environments[i].Stop()...)
-		fmt.Fprint(d.hash, d.environments[i].Hash())
-		d.closeLog(d.environments[i])
-		d.environments = slices.Delete(d.environments, i, i+1)
-	}
-	return nil
 }
 
 func (d *driver) result() *suite.SuiteResult {

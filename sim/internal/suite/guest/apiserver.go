@@ -20,7 +20,7 @@ import (
 
 // An apiServer is the front of one simulated kube-apiserver. It checks certificates, and passes requests to the engine.
 type apiServer struct {
-	cluster string
+	address string // wire.Server.Address
 	engine  http.RoundTripper
 	actors  actors
 	loops   *loops
@@ -34,7 +34,7 @@ type apiServer struct {
 }
 
 // listen serves HTTPS in the in-memory network, with the certificates that the flags name.
-func (s *apiServer) listen(address string, flags wire.ServerFlags) error {
+func (s *apiServer) listen(flags wire.ServerFlags) error {
 	dir := flags.Value("cert-dir")
 	pair, err := tls.LoadX509KeyPair(
 		cmp.Or(flags.Value("tls-cert-file"), filepath.Join(dir, "apiserver.crt")),
@@ -53,7 +53,7 @@ func (s *apiServer) listen(address string, flags wire.ServerFlags) error {
 		}
 		s.clientCAs.AppendCertsFromPEM(bundle)
 	}
-	l, err := net.Listen("tcp", address)
+	l, err := net.Listen("tcp", s.address)
 	if err != nil {
 		return err
 	}
@@ -119,7 +119,7 @@ func (c *client) RoundTrip(r *http.Request) (*http.Response, error) {
 		r.Header[wire.HeaderUser] = []string{c.user.Subject.CommonName}
 		r.Header[wire.HeaderGroup] = c.user.Subject.Organization
 	}
-	r.Header[wire.HeaderCluster] = []string{c.server.cluster}
+	r.Header[wire.HeaderServer] = []string{c.server.address}
 	answer, err := c.server.engine.RoundTrip(r)
 	if err != nil {
 		return nil, err

@@ -7,6 +7,8 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strconv"
+	"strings"
 	"time"
 	_ "unsafe" // for go:linkname
 
@@ -46,17 +48,17 @@ type controlPlane struct {
 	loops   *loops
 	servers map[string]*apiServer // by port
 	assets  *assets
-	// etcdArgs holds the flags of each etcd that has started, by its URL.
-	etcdArgs map[string][]string
+	etcds   *etcds
+	network *network
 }
 
 // installEnvtest also lets requests for the address runner out of the simulation.
-func installEnvtest(h *host, l *loops, runner string) {
-	c := &controlPlane{host: h, loops: l, servers: map[string]*apiServer{}, assets: installAssets(), etcdArgs: map[string][]string{}}
+func installEnvtest(h *host, n *network, l *loops, runner string) {
+	c := &controlPlane{host: h, loops: l, servers: map[string]*apiServer{}, assets: installAssets(), etcds: newEtcds(h), network: n}
 	serverHook, existingClusterHook, portsAreFree = c.start, c.replaceExisting, true
 	dial := dialHook
 	dialHook = func(ctx context.Context, kind, address string) (net.Conn, error) {
-		if c.etcdArgs["http://"+address] != nil {
+		if c.etcds.byURL["http://"+address] != nil {
 			h.remark(wire.DirectEtcd, "")
 		}
 		return dial(ctx, kind, address)
@@ -94,24 +96,23 @@ func (c *controlPlane) start(path string, address url.URL, args []string) (stop 
 	enterSimulator()
 	defer leaveSimulator()
 	flags := wire.NormalizeFlags(args)
-	cluster := flags.Value("etcd-servers")
-	if cluster == "" {
+	etcdURL, _, _ := strings.Cut(flags.Value("etcd-servers"), ",") // several URLs lead to one cluster
+	if etcdURL == "" {
 		address.Path = ""
-		c.etcdArgs[address.String()] = args
-		return func() {
-			c.host.note(wire.GuestEvent{Server: &wire.Server{Cluster: address.String(), Change: wire.EtcdStops}})
-		}, nil
+		return c.etcds.start(address.String(), args), nil
 	}
 	time.Sleep(startTime)
+	storage := c.etcds.at(etcdURL)
 	starting := &wire.Server{
-		Cluster: cluster, Change: wire.APIServerStarts, Args: args, Flags: flags, Files: flags.ReadFiles(), EtcdArgs: c.etcdArgs[cluster],
-		Binary: path, DownloadVersion: c.assets.downloadVersion(),
+		Cluster: storage.cluster, Address: address.Host, Change: wire.APIServerStarts, Args: args, Flags: flags, Files: flags.ReadFiles(),
+		EtcdArgs: storage.args, Binary: path, DownloadVersion: c.assets.downloadVersion(),
 	}
 	if err := c.host.tell(wire.GuestEvent{Server: starting}); err != nil {
 		return nil, err
 	}
-	s := &apiServer{cluster: cluster, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins}
-	if err := s.listen(address.Host, flags); err != nil {
+	stopping := &wire.Server{Cluster: storage.cluster, Address: address.Host, Change: wire.APIServerStops}
+	s := &apiServer{address: address.Host, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins}
+	if err := s.listen(flags); err != nil {
 		return nil, err
 	}
 	c.servers[address.Port()] = s
@@ -121,17 +122,30 @@ func (c *controlPlane) start(path string, address url.URL, args []string) (stop 
 		time.Sleep(stopTime)
 		delete(c.servers, address.Port())
 		s.server.Close()
-		c.host.note(wire.GuestEvent{Server: &wire.Server{Cluster: cluster, Change: wire.APIServerStops}})
+		c.host.note(wire.GuestEvent{Server: stopping})
 	}, nil
 }
 
-// replaceExisting implements existingClusterHook. It accepts only a cluster that another Environment has started.
+// replaceExisting implements existingClusterHook. It accepts only one of the suite's own listeners: the API server of another
+// Environment, or a proxy or a mock.
 func (c *controlPlane) replaceExisting(host string) func(kubeconfig []byte) {
-	if u, err := url.Parse(host); err == nil && c.serverAt(u) != nil {
+	if c.isOwnListener(host) {
 		return nil
 	}
 	c.host.remark(wire.ExistingCluster, "")
 	return exportKubeconfig
+}
+
+// isOwnListener reports whether the Host of a rest.Config leads to a listener of the suite.
+func (c *controlPlane) isOwnListener(host string) bool {
+	u, err := url.Parse(host)
+	if err != nil || !isLocal(u.Hostname()) {
+		return false
+	}
+	port, err := strconv.Atoi(u.Port())
+	enterSimulator()
+	defer leaveSimulator()
+	return err == nil && c.network.open[port]
 }
 
 // exportKubeconfig serves a suite for an existing cluster that also loads its configuration itself, or runs kubectl.

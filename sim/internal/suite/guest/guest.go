@@ -147,7 +147,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		if s.Search != nil && s.Search.Confined && !s.Isolated {
 			refusePrograms()
 		}
-		installEnvtest(h, queues, s.Runner)
+		installEnvtest(h, n, queues, s.Runner)
 		if s.Runner != "" {
 			installSpecOutput(settings+".output", s.Defaults)
 		}

@@ -12,7 +12,7 @@ func capabilityNotes(r *session.SuiteRecord) (notes []string) {
 	for _, c := range r.Missing {
 		note := capability.MissingSet{c}.Explain()
 		if suspects.Contains(c) {
-			note = "the failure may come from vmreplay: " + note
+			note = mayComeFromVmreplay + note
 		}
 		notes = append(notes, note)
 	}

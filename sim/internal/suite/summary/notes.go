@@ -54,18 +54,20 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	if names := listed(r.Remarks, wire.AggregatedServer); names != "" {
 		add("the aggregated server of %s works only inside the test binary, and gets no etcd, client certificate or watch: if it needs those, list the package under realEnvtest in vmreplay.yaml", names)
 	}
-	if flags := listed(r.Remarks, wire.IgnoredFlag); flags != "" {
-		add("the simulated API server ignores %s", flags)
+	if !hasFailureToExplain(r) { // otherwise the summary begins with these
+		notes = append(notes, serverGaps(r)...)
 	}
 	if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Counts.Skipped > 0 {
 		add("the suite has no network and could not reach %s, which may be why it skips %s", addresses, render.Plural(r.Counts.Skipped, "test"))
 	} else if addresses != "" && r.Passed() {
 		add("the suite passes, but it has no network and could not reach %s", addresses)
 	}
-	if doubts := doubtsAbout(r, workDir); len(doubts) > 0 {
-		for _, doubt := range doubts {
-			add("the failure may come from vmreplay: %s", doubt)
-		}
+	doubts := doubtsAbout(r, workDir)
+	for _, doubt := range doubts {
+		notes = append(notes, mayComeFromVmreplay+doubt)
+	}
+	hasLeadingGaps := hasFailureToExplain(r) && serverGaps(r) != nil
+	if len(doubts) > 0 || hasLeadingGaps {
 		add("%s", howToLeaveSimulation(r))
 	}
 	return notes
@@ -78,34 +80,25 @@ func howToLeaveSimulation(r *session.SuiteRecord) string {
 	return "to run this package on real envtest, list it under realEnvtest in vmreplay.yaml"
 }
 
-// doubtsAbout returns the ways in which the simulation may have caused a failure.
+// doubtsAbout returns the ways in which the simulation may have caused a failure, apart from serverGaps.
 func doubtsAbout(r *session.SuiteRecord, workDir string) (doubts []string) {
-	if r.Passed() || r.FailsForFocus() || r.FailsForDataRaces() || r.Ending == suite.Interrupted {
+	if !hasFailureToExplain(r) {
 		return nil
 	}
-	remarks := r.Remarks
-	if r.Ending == suite.Finished && len(r.Failures) > 0 {
-		remarks = nil
-		for _, f := range r.Failures {
-			remarks = append(remarks, f.Remarks...)
-		}
-	}
+	remarks := remarksOfFailures(r)
 	if suite.Unreachable(remarks) != "" {
 		doubts = append(doubts, suite.OutsideNeeds(remarks))
 	}
 	for _, d := range []struct {
-		among  []wire.Remark
 		kind   wire.RemarkKind
 		format string
 	}{
-		{r.Remarks, wire.IgnoredFlag, "the suite may need %s"},
-		{remarks, wire.Unsupported, "the simulated API server does not implement %s"},
-		{remarks, wire.StartedProgram, "started programs (%s) follow the real clock, and normally have no network, container runtime or real cluster"},
-		{remarks, wire.PortTaken, "started programs cannot reach the suite's port %s"},
-		{remarks, wire.ForeignAddress, "a simulated suite lacks the addresses of your machine, so it cannot listen on %s"},
-		{remarks, wire.SharedPort, "a simulated listener takes its port on all addresses, so the suite cannot listen on %s too"},
+		{wire.StartedProgram, "started programs (%s) follow the real clock, and normally have no network, container runtime or real cluster"},
+		{wire.PortTaken, "started programs cannot reach the suite's port %s"},
+		{wire.ForeignAddress, "a simulated suite lacks the addresses of your machine, so it cannot listen on %s"},
+		{wire.SharedPort, "a simulated listener takes its port on all addresses, so the suite cannot listen on %s too"},
 	} {
-		if subjects := listed(d.among, d.kind); subjects != "" {
+		if subjects := listed(remarks, d.kind); subjects != "" {
 			doubts = append(doubts, fmt.Sprintf(d.format, subjects))
 		}
 	}

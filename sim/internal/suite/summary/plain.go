@@ -46,7 +46,7 @@ func SortRuns(records *session.SessionRecords) *session.SessionRecords {
 func (s *PlainSummary) Print(w io.Writer) {
 	all := s.Records.Total()
 	hasRuns := len(s.Records.Runs) > 0
-	lines := slices.Concat(s.explanations(), s.page().Fit(s.notesOnSuites()...))
+	lines := slices.Concat(s.leadingGaps(), s.explanations(), s.page().Fit(s.notesOnSuites()...))
 	lines = append(lines, all.Omissions.DescribeTagged(s.WorkDir)...)
 	if filter := s.Records.EmptySpecFilter(); filter != nil && all.OtherSpecs && s.Shard == "" {
 		lines = append(lines, strings.Join(filter, " ")+" selects no spec of any suite")

@@ -48,8 +48,12 @@ func TestOneCauseOfSevenFailuresIsExplainedOnce(t *testing.T) {
 			`the error of \d+ reconciles: failed to reconcile .* … .*connection to the workload cluster is down$`)
 		lines := summaryIn(notes)
 		summaries[i] = strings.Join(lines, "\n")
-		if len(lines) > 25 || !strings.HasPrefix(lines[0], "vmreplay: the API server does not serve GET /workloadz") {
-			t.Errorf("expected at most 25 lines that begin with the refused probe, found\n%s", summaries[i])
+		if first := summaryIn(unwrapped(notes))[0]; !strings.HasSuffix(first, "may come from vmreplay: the simulated API server does not serve GET /workloadz") {
+			t.Fatalf("expected the unserved path first, found\n%s", summaries[i])
+		}
+		const linesOfThePath = 2
+		if rest := lines[linesOfThePath:]; len(rest) > 25 || !strings.HasPrefix(rest[0], "vmreplay: the API server does not serve GET /workloadz") {
+			t.Errorf("expected at most 25 more lines that begin with the refused probe, found\n%s", summaries[i])
 		}
 		for _, l := range lines {
 			if utf8.RuneCountInString(l) > 100 {

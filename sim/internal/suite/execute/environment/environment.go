@@ -38,14 +38,15 @@ type RunSetting struct {
 // A SimulatedEnvironment is the simulated cluster of one envtest.Environment.
 type SimulatedEnvironment struct {
 	RunSetting
-	name   string // wire.Server.Cluster
-	server *server
-	engine *engine.Engine
+	name      string // wire.Server.Cluster
+	keyPrefix string
+	server    *server
+	engine    *engine.Engine
 	// tap is nil unless the case has a FaultPlan.
 	tap *recorder.ClusterTap
 	// recorded is nil until StopRecording.
 	recorded *traceLength
-	isDown   bool
+	isPaused bool
 	// release is that of the cluster's version. The server and the engine work only inside it.
 	release  emulation.Release
 	entrance emulation.Entrance
@@ -63,11 +64,14 @@ type heldRequest struct {
 	until time.Duration
 }
 
-type connection struct{ fromSuite, isWatch bool }
+type connection struct {
+	address string // of the kube-apiserver; empty for the connection of a fake
+	isWatch bool
+}
 
 // New starts the cluster for an API server that the suite has asked for.
 func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, now time.Duration) (*SimulatedEnvironment, error) {
-	e := &SimulatedEnvironment{RunSetting: in, name: s.Cluster, open: map[uint64]connection{}, programs: map[string]string{}}
+	e := &SimulatedEnvironment{RunSetting: in, name: s.Cluster, keyPrefix: keyPrefixOf(s), open: map[uint64]connection{}, programs: map[string]string{}}
 	release, args := emulation.ForServer(kubernetes.Version, s.Flags)
 	e.release = release
 	e.entrance = release.Entrance()
@@ -92,6 +96,7 @@ func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, no
 	}
 	e.engine.Advance(now)
 	e.server.start(envtest.WithEtcdFlags(args, s.EtcdArgs), e.engine, seed, len(in.Fakes.Names) > 0)
+	e.StartAPIServer(s, kubernetes)
 	if in.Plan != nil {
 		e.server.api.Observe(e.committed)
 	}
@@ -118,9 +123,6 @@ func (e *SimulatedEnvironment) Name() string { return e.name }
 // Hash returns the hash of the cluster's trace so far.
 func (e *SimulatedEnvironment) Hash() uint64 { return e.engine.Trace().Hash }
 
-// Restart lets the API server serve the suite again after Disconnect.
-func (e *SimulatedEnvironment) Restart() { e.isDown = false }
-
 // Note adds a note of the test binary to the trace.
 func (e *SimulatedEnvironment) Note(a lockstep.Arrival) { e.inbox = append(e.inbox, a) }
 
@@ -138,10 +140,12 @@ func (e *SimulatedEnvironment) Admit(a lockstep.Arrival, now time.Duration) bool
 		e.open[a.ID], e.inbox = connection{}, append(e.inbox, a)
 		return true
 	}
-	if a.Header[wire.HeaderCluster] != e.name || e.isDown {
+	address := a.Header[wire.HeaderServer]
+	if e.server.instanceAt(address) == nil || e.isPaused {
 		return false
 	}
-	a.Process, e.open[a.ID] = a.Header[wire.HeaderActor], connection{fromSuite: true}
+	a.Process = a.Header[wire.HeaderActor]
+	e.open[a.ID] = connection{address: address}
 	delay := e.server.delayOf(&a, now)
 	if a.Process == wire.ActorController {
 		delay += thinkingTime
@@ -194,7 +198,7 @@ func (e *SimulatedEnvironment) Advance(now time.Duration) (_ []lockstep.Action, 
 func (e *SimulatedEnvironment) follow(a *lockstep.Action) {
 	switch a.Kind {
 	case lockstep.Open:
-		e.open[a.ID] = connection{fromSuite: e.open[a.ID].fromSuite, isWatch: true}
+		e.open[a.ID] = connection{address: e.open[a.ID].address, isWatch: true}
 	case lockstep.Respond, lockstep.Fail, lockstep.End:
 		delete(e.open, a.ID)
 	case lockstep.Start:
@@ -205,26 +209,9 @@ func (e *SimulatedEnvironment) follow(a *lockstep.Action) {
 	}
 }
 
-// Disconnect returns the actions with which the API server stops serving the suite.
-func (e *SimulatedEnvironment) Disconnect() (actions []lockstep.Action) {
-	e.isDown = true
-	for _, id := range slices.Sorted(maps.Keys(e.open)) {
-		switch c := e.open[id]; {
-		case !c.fromSuite:
-			continue
-		case c.isWatch:
-			actions = append(actions, lockstep.Action{Kind: lockstep.End, ID: id})
-		default:
-			actions = append(actions, lockstep.Action{Kind: lockstep.Fail, ID: id, Error: lockstep.Refused})
-		}
-		e.Cancel(id)
-	}
-	return actions
-}
-
 // Stop returns the actions that end the cluster.
 func (e *SimulatedEnvironment) Stop() []lockstep.Action {
-	actions := e.Disconnect()
+	actions := e.Pause()
 	for _, name := range slices.Sorted(maps.Keys(e.programs)) {
 		actions = append(actions, lockstep.Action{Kind: lockstep.Stop, Process: name})
 	}

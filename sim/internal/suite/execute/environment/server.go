@@ -24,6 +24,11 @@ type server struct {
 	webhooks webhooks
 	log      *requestlog.LogWriter // usually nil
 	remark   func(wire.Remark)
+	// instances are in the order of their starts. forFakes is active between the requests of the suite.
+	instances []instance
+	forFakes  *envtest.ServerInstance
+	// aggregated holds the APIServices that have had a server of their own, by name.
+	aggregated map[string]bool
 	// crds holds the time at which each CRD was created, by name.
 	crds map[string]time.Duration
 	// described is the last result of Describe. The engine describes a request just before it raises it.
@@ -33,12 +38,11 @@ type server struct {
 }
 
 func (s *server) start(args []string, gate engine.Gate, seed uint64, hasFakes bool) {
-	var ignored []string
-	s.api, ignored = envtest.NewServer(args, apiserver.Options{Clock: gate, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.log.TapWebhooks(s.webhooks.call)})
-	for _, flag := range ignored {
-		s.remark(wire.Remark{Kind: wire.IgnoredFlag, Subject: flag})
-	}
+	// StartAPIServer reports the ignored flags.
+	s.api, _ = envtest.NewServer(args, apiserver.Options{Clock: gate, Seed: seed, History: history, Cluster: hasFakes, Webhooks: s.log.TapWebhooks(s.webhooks.call)})
+	s.aggregated = map[string]bool{}
 	envtest.Aggregate(s.api, gate, s.webhooks.post, func(apiService string) {
+		s.aggregated[apiService] = true
 		s.remark(wire.Remark{Kind: wire.AggregatedServer, Subject: apiService})
 	})
 	s.crds = map[string]time.Duration{}
@@ -51,6 +55,8 @@ func (s *server) start(args []string, gate engine.Gate, seed uint64, hasFakes bo
 
 // Describe implements engine.Server.
 func (s *server) Describe(r *engine.Request) engine.RequestInfo {
+	s.activateFor(r.Header)
+	defer s.forFakes.Activate()
 	s.described = s.api.Describe(r)
 	return s.described
 }
@@ -65,7 +71,11 @@ func (s *server) Origin() string { return s.origin }
 func (s *server) Touch(ref engine.Ref) (uint64, error) { return s.api.Touch(ref) }
 
 // JSON implements engine.Server.
-func (s *server) JSON(r *engine.Request) ([]byte, error) { return s.api.JSON(r) }
+func (s *server) JSON(r *engine.Request) ([]byte, error) {
+	s.activateFor(r.Header)
+	defer s.forFakes.Activate()
+	return s.api.JSON(r)
+}
 
 // Serve implements engine.Server.
 func (s *server) Serve(r *engine.Request) *engine.Response {
@@ -74,7 +84,10 @@ func (s *server) Serve(r *engine.Request) *engine.Response {
 	s.origin = r.Header[wire.HeaderOrigin]
 	defer func() { s.origin = "" }()
 	before := s.api.Version()
-	response := s.api.Serve(r)
+	receiver := s.activateFor(r.Header)
+	defer s.forFakes.Activate()
+	response, gap := receiver.Complete(r, s.api.Serve(r))
+	s.remarkGap(r, gap)
 	switch {
 	case response.Status == http.StatusUnprocessableEntity && s.mayDependOnVersion(r, response):
 		s.remark(wire.Remark{Kind: wire.Rejected, Subject: s.Describe(r).Kind})

@@ -55,8 +55,8 @@ type BinarySettings struct {
 
 // The header fields that the test binary adds to an API request.
 const (
-	// HeaderCluster holds the Server.Cluster that the request is for.
-	HeaderCluster = "Vmreplay-Cluster"
+	// HeaderServer holds the Server.Address that the request is for.
+	HeaderServer = "Vmreplay-Server"
 	// HeaderActor holds ActorTest or ActorController.
 	HeaderActor = "Vmreplay-Actor"
 	// HeaderUser and HeaderGroup hold the subject of a valid client certificate.
@@ -137,8 +137,11 @@ const (
 
 // A Server says that envtest starts or stops one of its servers.
 type Server struct {
-	// Cluster is the URL of etcd, so a kube-apiserver that restarts finds its objects again.
+	// Cluster names the data of etcd, so a kube-apiserver that restarts finds its objects again. It is the data folder if the
+	// suite has chosen one, and otherwise the URL of etcd.
 	Cluster string
+	// Address is that of a kube-apiserver.
+	Address string `json:",omitempty"`
 	Change  ServerChange
 	// EtcdArgs are the flags with which that etcd has started.
 	EtcdArgs []string `json:",omitempty"`
@@ -161,7 +164,11 @@ type ServerChange int
 const (
 	APIServerStarts ServerChange = iota
 	APIServerStops
+	// EtcdStops means that etcd's data is gone.
 	EtcdStops
+	// EtcdPauses means that etcd stops and leaves its data, and EtcdResumes that an etcd starts with that data.
+	EtcdPauses
+	EtcdResumes
 )
 
 // A Remark is something that a suite does and in which the simulation may differ from real envtest.
@@ -187,6 +194,8 @@ const (
 	DirectEtcd      RemarkKind = "etcd"             // no subject: the suite has tried to connect to etcd
 	IgnoredFlag     RemarkKind = "flag"             // a flag of kube-apiserver
 	Unsupported     RemarkKind = "unsupported"      // a request that the simulated server does not implement
+	Unserved        RemarkKind = "unserved"         // a path or kind that a real server may have, and that the simulated one lacks
+	AbsentAPI       RemarkKind = "absent-api"       // GROUP/VERSION/RESOURCE, or a part of that, which a real server lacks too
 	Rejected        RemarkKind = "rejected"         // the kind of an object that the server rejected as invalid
 )
 
