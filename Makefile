@@ -142,6 +142,9 @@ times: $(GOTESTSUM) ## print the slowest Go tests and bats tests of the last run
 # what they provide, or an error that names what the machine lacks.
 SERVERS := KUBEBUILDER_ASSETS=$$(hack/envtest/build.sh) OVN_NB_SCHEMA=$$(hack/envtest/ovn.sh)
 CONFORMANCE := -tags $(TAGS),conformance ./sim/conformance
+# Only the default folder is emptied, so that LOGS can collect the logs of several runs.
+REQUEST_LOGS = $(abspath $(or $(LOGS),$(CACHE)/requests))
+RECORD_SUITE = rm -rf $(CACHE)/requests && VMREPLAY_RECORD_REQUESTS='$(REQUEST_LOGS)' bin/vmreplay test -C '$(DIR)' -count=1 $(or $(ARGS),./...)
 
 .PHONY: servers
 servers:
@@ -152,6 +155,16 @@ servers:
 conformance: build $(GOTESTSUM) servers ## compare the simulation with real Kubernetes and OVN servers (SCENARIO_TIME=10m for more scenarios than the sample, 0 for all)
 	$(call go-test,conformance,$(CONFORMANCE) $(CONFORMANCE_FILTER) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME)),$(TEST_ENV) $(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
 	@cat $(RESULTS)/agreement.txt
+
+# The requests of a failing suite are compared too, and the target then fails.
+.PHONY: conformance-suite
+conformance-suite: build ## send the requests of any suite to a real kube-apiserver and compare the answers (DIR=checkout ARGS='./pkg/...', or LOGS=folder; MAX_REQUESTS=5000)
+	@[ -n '$(DIR)$(LOGS)' ] || { echo "conformance-suite: expected DIR=checkout or LOGS=folder, found neither"; false; }
+	assets=$$($(GC_ENV) hack/envtest/build.sh); status=0; \
+	  $(if $(DIR),$(RECORD_SUITE) || status=$$?;) \
+	  KUBEBUILDER_ASSETS=$$assets $(GO) test $(GC_FLAG) -vet=off -count=1 -timeout=0 -v $(CONFORMANCE) -run '^TestSuiteRequests$$' \
+	    -request-logs='$(REQUEST_LOGS)' $(if $(MAX_REQUESTS),-max-requests=$(MAX_REQUESTS)); \
+	  [ $$status = 0 ] || { echo "conformance-suite: the servers agree, but vmreplay test has ended with the exit code $$status"; false; }
 
 .PHONY: test-bats
 test-bats: programs build $(BATS) $(BROWSER) ## bats tests of the command line and of the HTML report in a browser (BATS_FILES=hack/bats/cli.bats for all tests of a file)

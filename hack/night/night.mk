@@ -54,8 +54,8 @@ night-race: build $(GOTESTSUM) ## the race detector on the worker pools
 	$(call go-test,race-pools,$(RACE) -tags $(TAGS) -run '^TestWorkerPools$$' ./sim/cmd/vmreplay,$(TEST_ENV) $(NIGHT_ENV))
 
 # The filter names the tests of which make conformance runs only a sample.
-night-conformance: ## all API cases, workloads and random clusters, and a quarter of an hour of scenarios, on real servers
-	$(MAKE) conformance SCENARIO_TIME=15m CONFORMANCE_FILTER="-run='^Test(Cases|BareServer|Workloads|Scheduler|Scenarios)'"
+night-conformance: ## all API cases, workloads, random clusters and requests of the fixtures' suites, and a quarter of an hour of scenarios, on real servers
+	$(MAKE) conformance SCENARIO_TIME=15m CONFORMANCE_FILTER="-run='^Test(Cases|BareServer|Workloads|Scheduler|Scenarios|SuiteRequests)'"
 
 night-confirm: programs build $(BATS) ## confirm shows the planted mistakes on real servers, and none without them
 	$(night-bats)

@@ -1,5 +1,5 @@
 // Package conformance (an implementation detail of vmreplay) compares the simulation with real servers. It may import
-// all of the simulator, and no package imports it. There are six comparisons:
+// all of the simulator, and no package imports it. There are seven comparisons:
 //   - API cases make the same client calls against a real kube-apiserver with etcd and against the
 //     simulated API server. The 429, 503 and 504 that faults inject are compared with real ones too.
 //   - Workload cases run against a real kube-controller-manager and against the simulated cluster.
@@ -10,6 +10,7 @@
 //   - Built-in scenarios run on real servers in real time.
 //   - The envtest suites among the fixtures run under stock Go, and must have the verdicts of the
 //     table realFixtures. The gate takes a sample of their tests.
+//   - The requests that a suite has sent to the simulated server go to a real one.
 //
 // # API cases
 //
@@ -29,6 +30,14 @@
 // or later. To compare an earlier version:
 //
 //	KUBEBUILDER_ASSETS=DIR go test -tags conformance ./sim/conformance -run '^(TestCases|TestBareServer)$' -case .
+//
+// # Requests of suites
+//
+// TestSuiteRequests reads the logs of package requestlog, and starts a real server for each. The files replay_*_test.go
+// send the requests one at a time, translate the values that each server issues, and answer the real server's
+// webhook calls from the log. Responses, watch events and admission reviews are compared with the masks of the API
+// cases. A kind of difference fails the test unless suiteDifferences lists it with a reason.
+// docs/contributing/testing.md says how to compare any checkout.
 //
 // # Scenarios
 //

@@ -17,11 +17,8 @@ import (
 // existing cluster, and gets servers of its own.
 func TestConfirmTheFindingOfASuite(t *testing.T) {
 	t.Parallel()
-	vmreplay, temporary := os.Getenv("VMREPLAY_UNDER_TEST"), t.TempDir()
-	if vmreplay == "" {
-		vmreplay = filepath.Join(t.TempDir(), "vmreplay")
-		inSuiteFixture(t, "../..", "go", "build", "-ldflags=-s -w", "-o", vmreplay, "./sim/cmd/vmreplay")
-	}
+	vmreplay := vmreplayUnderTest(t)
+	temporary := t.TempDir()
 	text, err := os.ReadFile("testdata/suite-finding.yaml")
 	if err != nil {
 		t.Fatal(err)
