@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/url"
 	"regexp"
 	"strconv"
@@ -185,6 +186,7 @@ func (v *issuedValues) toReal(id objectID, document any) any {
 		return mapPatchLeaves(operations, change)
 	}
 	translated := mapLeaves("", document, change)
+	replaceUIDsInKeys(translated, v.uids.real)
 	// A client returns the managedFields that it has read. With the simulated times, the real server would see a change.
 	if last := v.managers[id]; last[0] == managersOf(document) && valueAt(document, "metadata", "managedFields") != nil {
 		mapAt(translated, "metadata")["managedFields"] = decoded("", []byte(last[1]))
@@ -196,7 +198,7 @@ func (v *issuedValues) toReal(id objectID, document any) any {
 func (v *issuedValues) toSimulated(resource string, document any) any {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return mapLeaves("", document, func(path string, leaf any) any {
+	translated := mapLeaves("", document, func(path string, leaf any) any {
 		s, isText := leaf.(string)
 		switch {
 		case resource == "services" && allocatedField.MatchString(path):
@@ -208,6 +210,23 @@ func (v *issuedValues) toSimulated(resource string, document any) any {
 		}
 		return cmp.Or(v.tokens.simulated[s], replaceUIDs(s, v.uids.simulated))
 	})
+	replaceUIDsInKeys(translated, v.uids.simulated)
+	return translated
+}
+
+// replaceUIDsInKeys changes a document in place. In managedFields, the key of an owner reference has the owner's UID.
+func replaceUIDsInKeys(document any, with map[string]string) {
+	for _, element := range listAt(document) {
+		replaceUIDsInKeys(element, with)
+	}
+	members := mapAt(document)
+	for key, member := range maps.Clone(members) {
+		replaceUIDsInKeys(member, with)
+		if other := replaceUIDs(key, with); other != key {
+			delete(members, key)
+			members[other] = member
+		}
+	}
 }
 
 func replaceUIDs(s string, with map[string]string) string {

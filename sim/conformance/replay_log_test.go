@@ -15,6 +15,8 @@ import (
 // A referenceServer is the server to which a log is sent.
 type referenceServer struct {
 	host string
+	// isOlder reports that the server is of an earlier release than the newest that the simulation knows.
+	isOlder bool
 	// as returns a transport with the client certificate of a user, or with none for the name "".
 	as func(user string, groups []string) http.RoundTripper
 }
@@ -69,6 +71,9 @@ func (r *logReplay) run(log *requestlog.RequestLog, limit int) {
 	}
 	r.hasLostTrack = r.hasLostTrack || log.Totals == nil
 	r.closeAllWatches()
+	if guess := r.webhooks.describeFirstGuess(); guess != "" {
+		r.tb.Logf("the first conversion that the log lacks: %s", guess)
+	}
 	if log.Totals == nil {
 		r.report.leaveOut(1, "ends of logs whose runs were killed")
 		return
@@ -139,7 +144,7 @@ func (r *logReplay) isWorthWaiting(m mismatch) bool {
 	const enough = 3
 	group := r.report.unknown[m.kind()]
 	isEstablished := group != nil && group.count >= enough
-	return !isEstablished && r.excuse(m) == "" && knownReason(m) == ""
+	return !isEstablished && r.excuse(m) == "" && r.knownReason(m) == ""
 }
 
 // excuse returns why a mismatch says nothing about the simulated server, or "".
@@ -158,15 +163,24 @@ func (r *logReplay) excuse(m mismatch) string {
 func (r *logReplay) record(found []mismatch, place string) {
 	for _, m := range found {
 		excuse := r.excuse(m)
-		reason := knownReason(m)
+		reason := r.knownReason(m)
 		switch {
 		case reason != "":
 			r.report.known[reason]++
 		case excuse != "":
 			r.report.leaveOut(1, excuse)
+			r.logFirstOfKind(m, place)
 		default:
 			r.report.addUnknown(m, r.name+", "+place)
 		}
+	}
+}
+
+// logFirstOfKind shows with -v what an excuse hides.
+func (r *logReplay) logFirstOfKind(m mismatch, place string) {
+	if !r.report.excused[m.kind()] {
+		r.report.excused[m.kind()] = true
+		r.tb.Logf("not compared: %s", m.describe(place))
 	}
 }
 

@@ -44,6 +44,11 @@ func (m mismatch) kind() string {
 	return m.subject() + ": " + variablePart.ReplaceAllString(m.path, "[]")
 }
 
+func (m mismatch) describe(place string) string {
+	real, simulated := aroundFirstDifference(m.real, m.simulated)
+	return fmt.Sprintf("%s\n    %s %s: %s", place, m.resource, m.key, difference{m.path, real, simulated})
+}
+
 // A mismatchGroup holds the mismatches of one kind.
 type mismatchGroup struct {
 	count   int
@@ -56,10 +61,12 @@ type replayReport struct {
 	// unknown is by mismatch.kind. known and leftOut count by reason.
 	unknown        map[string]*mismatchGroup
 	known, leftOut map[string]int
+	// excused holds the kinds of the mismatches that leftOut counts.
+	excused map[string]bool
 }
 
 func newReplayReport() *replayReport {
-	return &replayReport{unknown: map[string]*mismatchGroup{}, known: map[string]int{}, leftOut: map[string]int{}}
+	return &replayReport{unknown: map[string]*mismatchGroup{}, known: map[string]int{}, leftOut: map[string]int{}, excused: map[string]bool{}}
 }
 
 // leaveOut counts what was not compared. The reason begins with what is counted.
@@ -72,8 +79,7 @@ func (r *replayReport) leaveOut(n int, reason string) {
 func (r *replayReport) addUnknown(m mismatch, place string) {
 	group := r.unknown[m.kind()]
 	if group == nil {
-		real, simulated := aroundFirstDifference(m.real, m.simulated)
-		group = &mismatchGroup{example: fmt.Sprintf("%s\n    %s %s: %s", place, m.resource, m.key, difference{m.path, real, simulated})}
+		group = &mismatchGroup{example: m.describe(place)}
 		r.unknown[m.kind()] = group
 	}
 	group.count++

@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/util/cert"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/requestlog"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -37,6 +38,11 @@ var ownFlags = []string{
 // startLike starts a real server with the flags and the version of a log's server. Its connections lead to egressSocket.
 func startLike(t *testing.T, like requestlog.ServerStart, egressSocket string) referenceServer {
 	t.Helper()
+	own := realMinor(t)
+	wanted := int(version.MustParseGeneric(like.Kubernetes).Minor())
+	if wanted > own {
+		t.Fatalf("expected kube-apiserver %s or later in KUBEBUILDER_ASSETS, found 1.%d: unset the variable, or record with --kubernetes 1.%d", like.Kubernetes, own, own)
+	}
 	env, config := start(t, func(env *envtest.Environment) {
 		withoutCRDs(env)
 		args := env.ControlPlane.APIServer.Configure()
@@ -48,15 +54,15 @@ func startLike(t *testing.T, like requestlog.ServerStart, egressSocket string) r
 		}
 		args.Set("advertise-address", "192.0.2.1") // the address of the simulated server; nothing connects to it
 		args.Set("egress-selector-config-file", writeTemporary(t, fmt.Appendf(nil, egressConfiguration, egressSocket)))
-		if emulated := versionToEmulate(t, like.Kubernetes); emulated != "" {
-			args.Set("emulated-version", emulated)
+		if wanted < own {
+			args.Set("emulated-version", like.Kubernetes)
 		}
 		if limit := wire.NormalizeFlags(like.EtcdArgs).Value("max-request-bytes"); limit != "" {
 			env.ControlPlane.Etcd.Configure().Set("max-request-bytes", limit)
 		}
 	})
 	transports := map[string]http.RoundTripper{}
-	return referenceServer{host: config.Host, as: func(user string, groups []string) http.RoundTripper {
+	return referenceServer{host: config.Host, isOlder: !kubeversion.Nearest(own).IsNewest(), as: func(user string, groups []string) http.RoundTripper {
 		key := fmt.Sprint(user, groups)
 		if transports[key] == nil {
 			transports[key] = transportOf(t, env, user, groups)
@@ -110,21 +116,17 @@ func writeTemporary(t *testing.T, content []byte) string {
 	return path
 }
 
-// versionToEmulate returns "" if the real server has the wanted version.
-func versionToEmulate(t *testing.T, wanted string) string {
+// realMinor returns the minor version of the real server.
+func realMinor(t *testing.T) int {
 	out, err := exec.Command(launcher(t, "kube-apiserver"), "--version").Output()
 	if err != nil {
 		t.Fatalf("kube-apiserver --version: %v", err)
 	}
-	own := version.MustParseGeneric(strings.TrimPrefix(string(out), "Kubernetes ")).Minor()
-	minor := version.MustParseGeneric(wanted).Minor()
-	if minor > own {
-		t.Fatalf("expected kube-apiserver %s or later in KUBEBUILDER_ASSETS, found 1.%d: unset the variable, or record with --kubernetes 1.%d", wanted, own, own)
+	own, err := version.ParseGeneric(strings.TrimPrefix(strings.TrimSpace(string(out)), "Kubernetes "))
+	if err != nil {
+		t.Fatalf("kube-apiserver --version: %v", err)
 	}
-	if minor == own {
-		return ""
-	}
-	return wanted
+	return int(own.Minor())
 }
 
 // egressConfiguration makes kube-apiserver open every connection other than etcd's through a socket. Webhooks thus keep

@@ -92,11 +92,19 @@ func (w *replayedWatch) takeNow(isWanted func(map[string]any) bool) (event map[s
 	return event, w.hasEnded
 }
 
+// isExhausted reports whether the real server has ended the watch, and no event of it is left to match.
+func (w *replayedWatch) isExhausted() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	isOfObject := func(event map[string]any) bool { return event["type"] != engine.Error }
+	return w.hasEnded && !slices.ContainsFunc(w.pending, isOfObject)
+}
+
 // expectEvent compares an event of the log with the real server's.
 func (r *logReplay) expectEvent(logged *requestlog.LoggedEvent) {
 	w := r.watches[logged.Watch]
 	if w == nil {
-		r.report.leaveOut(1, "events of watches that the real server has refused, or that have missed too many events")
+		r.report.leaveOut(1, "events of watches that the real server has refused or ended, or that have missed too many events")
 		return
 	}
 	if logged.Type == engine.Error && len(logged.Frame) == 0 { // the simulated server has ended the watch, as after a change of its CRD
@@ -111,9 +119,8 @@ func (r *logReplay) expectEvent(logged *requestlog.LoggedEvent) {
 	r.report.events++
 	found := r.compareEvent(w, id, logged)
 	r.record(found, fmt.Sprintf("event %s of the watch %s, after request %d, %s %s", logged.Type, w.request.Path, r.last.Number, r.last.Method, r.last.Path))
-	if w.missing >= maxMissing {
-		w.answer.close()
-		delete(r.watches, logged.Watch)
+	if w.missing >= maxMissing || w.isExhausted() {
+		r.closeWatch(logged.Watch)
 	}
 }
 
@@ -160,7 +167,7 @@ func (r *logReplay) realEvent(w *replayedWatch, id objectID, eventType string, s
 			return false
 		}
 		found := r.compareObjects(id.resource, objectPair{id.key, event["object"], simulated})
-		return !slices.ContainsFunc(found, func(m mismatch) bool { return knownReason(m) == "" })
+		return !slices.ContainsFunc(found, func(m mismatch) bool { return r.knownReason(m) == "" })
 	}
 	if version == "" && eventType == engine.Modified && simulated != nil {
 		if event := w.take(informerDelay, isEqual); event != nil {

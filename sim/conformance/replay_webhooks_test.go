@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"io"
 	"maps"
 	"net/http"
@@ -29,6 +30,8 @@ type recordedWebhooks struct {
 	asked   []admissionCall
 	// guessed holds the keys of the objects for which conversions had no answer.
 	guessed map[string]bool
+	// firstGuess describes the first such conversion.
+	firstGuess string
 }
 
 type admissionCall struct {
@@ -176,7 +179,6 @@ func (w *recordedWebhooks) convert(review any) []byte {
 			return nil
 		}
 		if found == nil {
-			w.guessed[keyOf(object)] = true
 			found = w.guess(object, version)
 		}
 		converted := mapAt(w.issued.toReal(objectID{}, found))
@@ -193,17 +195,28 @@ func (w *recordedWebhooks) convert(review any) []byte {
 	return answerTo(review, map[string]any{"convertedObjects": all, "result": map[string]any{"status": "Success"}})
 }
 
+// guess returns the conversion of another state of the object. If the log has none, no simulated answer shows the object in
+// that version, and the real server only fills a cache that nobody reads.
 func (w *recordedWebhooks) guess(object any, version string) any {
-	if other := w.latest[latestKey(object, version)]; other != nil {
-		return other
+	other := w.latest[latestKey(object, version)]
+	if other == nil {
+		return object
 	}
-	return object
+	w.guessed[keyOf(object)] = true
+	w.firstGuess = cmp.Or(w.firstGuess, fmt.Sprintf("request %d, %s: %.1000s", w.request, keyOf(object), conversionKey(object, version)))
+	return other
 }
 
 func (w *recordedWebhooks) hasGuessed(key string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return key != "" && w.guessed[key]
+}
+
+func (w *recordedWebhooks) describeFirstGuess() string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.firstGuess
 }
 
 // lastCalls returns the review of the last call of each target. The real server starts with the object in its cache, and
