@@ -15,6 +15,11 @@ type suiteDifference struct {
 var suiteDifferences = []suiteDifference{
 	{"", "review.userInfo.extra", "credential-id", "the real server tells webhooks the ID of the requester's client certificate"},
 	{"/discovery", ".storageVersionHash", "", "discovery has no storageVersionHash for custom resources, which only storage migrators read"},
+	{"configmaps kube-system/extension-apiserver-authentication", ".client-ca-file", "", "the simulated server publishes a fixed certificate as the authority of its clients"},
+	{"/discovery /api", ".serverAddressByClientCIDRs", "", "/api does not list the server's own address"},
+	{crdResource, ".fieldsV1", "Terminating", "no manager owns the condition Terminating of a CRD"},
+	{crdResource, "event MODIFIED only on the real server", "", "the real server's controllers write a CRD's status in several steps, and the simulated server in one"},
+	{"daemonsets.apps", ".deprecated.daemonset.template.generation", "0", "the real server's conversion adds an annotation to the empty DaemonSet of a bookmark"},
 	{"namespaces", ".fieldsV1", `"f:generateName"`, "the comparison sends a namespace's generated name, so that the creator owns the label with that name"},
 }
 

@@ -100,8 +100,13 @@ func recordFixtures(t *testing.T) string {
 		for _, variable := range f.env {
 			cmd.Env = append(cmd.Env, strings.ReplaceAll(variable, scratchFolder, scratch))
 		}
-		if out, err := cmd.CombinedOutput(); err != nil {
-			t.Errorf("%q: %v\n%s", cmd.Args, err, out)
+		// Some tests show a limit of the simulation by failing in it. The tests of package suitetest check the verdicts.
+		const testFailed = 1
+		before := len(logsIn(t, folder))
+		out, err := cmd.CombinedOutput()
+		hasVerdict := err == nil || cmd.ProcessState.ExitCode() == testFailed
+		if !hasVerdict || len(logsIn(t, folder)) == before {
+			t.Errorf("%q: expected a verdict and a log, found the error %v:\n%s", cmd.Args, err, out)
 		}
 	}
 	return folder

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/requestlog"
 )
@@ -63,7 +65,7 @@ func (w *replayedWatch) read() {
 
 // isPeriodicBookmark is false for the bookmark that ends the initial events.
 func isPeriodicBookmark(event map[string]any) bool {
-	return event["type"] == engine.Bookmark && valueAt(event, "object", "metadata", "annotations") == nil
+	return event["type"] == engine.Bookmark && valueAt(event, "object", "metadata", "annotations", metav1.InitialEventsAnnotationKey) == nil
 }
 
 // take removes and returns the first pending event that isWanted accepts. It returns nil if none arrives in time.
