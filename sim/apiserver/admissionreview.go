@@ -115,7 +115,7 @@ func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object,
 	if w.managed {
 		setEntries(child(changed, "metadata"), entries)
 	}
-	r := s.newReview(res, meta, changed, old.contentOrNil(), w, w.options(old != nil))
+	r := s.newReview(res, meta, changed, old.contentOrNil(), w, s.reviewOptions(w, old != nil))
 	for again := true; again; {
 		if err := r.mutate(); err != nil {
 			return nil, nil, err
@@ -133,7 +133,7 @@ func (s *Server) validate(res *resource, content map[string]any, old *Object, w 
 	if err := s.runPlugins(res, content, old, w, false); err != nil || w.reviewed || !s.needsReview(res) {
 		return err
 	}
-	return s.newReview(res, child(content, "metadata"), content, old.contentOrNil(), w, w.options(old != nil)).validate()
+	return s.newReview(res, child(content, "metadata"), content, old.contentOrNil(), w, s.reviewOptions(w, old != nil)).validate()
 }
 
 // reviewDeletion runs mutating and validating admission in one step, because a delete has no object
@@ -158,7 +158,7 @@ func (s *Server) reviewSubresource(to *route, w write, content, old map[string]a
 		return content, nil
 	}
 	meta := map[string]any{"namespace": to.namespace, "name": cmp.Or(to.name, text(child(content, "metadata"), "name"))}
-	r := s.newReview(to.res, meta, content, old, w, w.options(old != nil))
+	r := s.newReview(to.res, meta, content, old, w, s.reviewOptions(w, old != nil))
 	r.GetObject().GetObjectKind().SetGroupVersionKind(r.GetKind())
 	if err := r.mutate(); err != nil {
 		return nil, err
@@ -173,16 +173,22 @@ func (o *Object) contentOrNil() map[string]any {
 	return o.content
 }
 
-// options returns the CreateOptions or UpdateOptions of the write.
-func (w write) options(update bool) runtime.Object {
+// reviewOptions returns the CreateOptions or UpdateOptions of a write.
+func (s *Server) reviewOptions(w write, update bool) runtime.Object {
+	given := metav1.PatchOptions{FieldManager: w.manager}
+	if s.bare != nil && w.query != nil { // kube-apiserver passes on the options of the request, without their defaults
+		given = w.query.given
+	}
 	var dryRun []string
 	if w.dryRun {
 		dryRun = []string{metav1.DryRunAll}
 	}
 	if update {
-		return &metav1.UpdateOptions{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "UpdateOptions"}, DryRun: dryRun, FieldManager: w.manager}
+		return &metav1.UpdateOptions{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "UpdateOptions"}, DryRun: dryRun,
+			FieldManager: given.FieldManager, FieldValidation: given.FieldValidation}
 	}
-	return &metav1.CreateOptions{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "CreateOptions"}, DryRun: dryRun, FieldManager: w.manager}
+	return &metav1.CreateOptions{TypeMeta: metav1.TypeMeta{APIVersion: "meta.k8s.io/v1", Kind: "CreateOptions"}, DryRun: dryRun,
+		FieldManager: given.FieldManager, FieldValidation: given.FieldValidation}
 }
 
 func (r *review) mutate() error {

@@ -25,6 +25,7 @@ import (
 type query struct {
 	list     metav1.ListOptions
 	write    metav1.PatchOptions
+	given    metav1.PatchOptions // write without the server's defaults
 	warnings kind.Warnings
 }
 
@@ -38,6 +39,7 @@ func parseQuery(options url.Values) (*query, error) {
 	if err != nil {
 		return nil, apierrors.NewBadRequest(err.Error())
 	}
+	q.given = q.write
 	return q, nil
 }
 
