@@ -40,8 +40,10 @@ type issuedValues struct {
 	// versions holds the resourceVersions of each object, and anyVersion those of all objects and lists.
 	versions   map[objectID]pairing
 	anyVersion pairing
-	// managers holds the managedFields of the last state of each object, as JSON.
+	// managers holds the managedFields of the last state of each object, as JSON. Each pair begins with the simulated value.
 	managers map[objectID][2]string
+	// deletions holds the deletionTimestamp of each object. A client that returned the simulated one would come to own the field.
+	deletions map[objectID][2]string
 	// authority is the PEM certificate that each caBundle gains, so that the real server trusts the recordedWebhooks.
 	authority []byte
 }
@@ -52,7 +54,8 @@ type objectID struct{ resource, key string }
 func newIssuedValues(authority []byte) *issuedValues {
 	return &issuedValues{
 		uids: newPairing(), tokens: newPairing(), allocations: newPairing(), anyVersion: newPairing(),
-		versions: map[objectID]pairing{}, managers: map[objectID][2]string{}, authority: append([]byte("\n"), authority...),
+		versions: map[objectID]pairing{}, managers: map[objectID][2]string{}, deletions: map[objectID][2]string{},
+authority: append([]byte("\n"), authority...),
 	}
 }
 
@@ -110,6 +113,7 @@ func (v *issuedValues) learnVersion(resource string, simulated, real any) []diff
 	}
 	known.add(ours, theirs)
 	v.managers[id] = [2]string{managersOf(simulated), managersOf(real)}
+	v.deletions[id] = [2]string{textAt(simulated, "metadata", "deletionTimestamp"), textAt(real, "metadata", "deletionTimestamp")}
 	switch {
 	case earlierReal != "" && earlierReal != theirs:
 		return []difference{{".metadata.resourceVersion, new only on the real server", "new", "unchanged"}}
@@ -177,6 +181,8 @@ func (v *issuedValues) toReal(id objectID, document any) any {
 			return leaf
 		case path == ".metadata.resourceVersion", strings.HasSuffix(path, ".preconditions.resourceVersion"):
 			return cmp.Or(v.versions[id].real[s], v.anyVersion.real[s], s)
+		case path == ".metadata.deletionTimestamp" && s == v.deletions[id][0]:
+			return v.deletions[id][1]
 		case strings.HasSuffix(path, ".clientConfig.caBundle") && callsWebhooks(id.resource):
 			return v.withAuthority(s)
 		}
