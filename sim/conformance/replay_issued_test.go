@@ -55,7 +55,7 @@ func newIssuedValues(authority []byte) *issuedValues {
 	return &issuedValues{
 		uids: newPairing(), tokens: newPairing(), allocations: newPairing(), anyVersion: newPairing(),
 		versions: map[objectID]pairing{}, managers: map[objectID][2]string{}, deletions: map[objectID][2]string{},
-authority: append([]byte("\n"), authority...),
+		authority: append([]byte("\n"), authority...),
 	}
 }
 
