@@ -103,7 +103,7 @@ func (w *replayedWatch) isExhausted() bool {
 }
 
 // expectEvent compares an event of the log with the real server's.
-func (r *logReplay) expectEvent(logged *requestlog.LoggedEvent) {
+func (r *logReplay) expectEvent(logged *requestlog.LoggedWatchEvent) {
 	w := r.watches[logged.Watch]
 	if w == nil {
 		r.report.leaveOut(1, "events of watches that the real server has refused or ended, or that have missed too many events")
@@ -126,7 +126,7 @@ func (r *logReplay) expectEvent(logged *requestlog.LoggedEvent) {
 	}
 }
 
-func (r *logReplay) compareEvent(w *replayedWatch, id objectID, logged *requestlog.LoggedEvent) []mismatch {
+func (r *logReplay) compareEvent(w *replayedWatch, id objectID, logged *requestlog.LoggedWatchEvent) []mismatch {
 	var simulated any
 	if logged.Frame == nil {
 		r.report.leaveOut(1, "objects of events that the suite has not received")

@@ -43,7 +43,7 @@ type LoggedRequest struct {
 	Status         int
 	ResponseHeader map[string]string
 	Response       []byte
-	// IsWatch reports that the response is a stream of LoggedEvents.
+	// IsWatch reports that the response is a stream of LoggedWatchEvents.
 	IsWatch bool
 }
 
@@ -57,8 +57,8 @@ type LoggedWebhookCall struct {
 	Error string
 }
 
-// A LoggedEvent is a watch event. It follows the request that has caused it.
-type LoggedEvent struct {
+// A LoggedWatchEvent is a watch event. It follows the request that has caused it.
+type LoggedWatchEvent struct {
 	// Number counts the events of the log from 1, and Watch is the Number of the watch's request.
 	Number, Watch int
 	Type          string
@@ -79,13 +79,13 @@ type LogTotals struct {
 // A LogEntry has one of its fields set.
 type LogEntry struct {
 	Request *LoggedRequest
-	Event   *LoggedEvent
+	Event   *LoggedWatchEvent
 	// ClosedWatch is the Number of a watch that the client has closed.
 	ClosedWatch int
 
 	// Read moves the following fields to other places of the RequestLog.
 	Call     *LoggedWebhookCall
-	Delivery *LoggedEvent
+	Delivery *LoggedWatchEvent
 	Totals   *LogTotals
 }
 
@@ -123,7 +123,7 @@ func decode(compressed io.Reader) (*RequestLog, error) {
 	if err := decoder.Decode(&log.ServerStart); err != nil {
 		return nil, err
 	}
-	events := map[int]*LoggedEvent{}
+	events := map[int]*LoggedWatchEvent{}
 	for {
 		var entry LogEntry
 		err := decoder.Decode(&entry)

@@ -116,7 +116,7 @@ func (t *tappedWatch) Open(sink func(engine.Event)) {
 func (t *tappedWatch) logEvent(e engine.Event) func() []byte {
 	w := t.log
 	w.events++
-	logged := LoggedEvent{Number: w.events, Watch: t.number, Type: e.Type}
+	logged := LoggedWatchEvent{Number: w.events, Watch: t.number, Type: e.Type}
 	if e.Revision != nil {
 		logged.Key = e.Revision.Ref().Key()
 	}
@@ -124,7 +124,7 @@ func (t *tappedWatch) logEvent(e engine.Event) func() []byte {
 	return func() []byte {
 		frame := e.Frame()
 		w.size += len(frame)
-		w.write(LogEntry{Delivery: &LoggedEvent{Number: logged.Number, Frame: frame}})
+		w.write(LogEntry{Delivery: &LoggedWatchEvent{Number: logged.Number, Frame: frame}})
 		return frame
 	}
 }
