@@ -20,6 +20,9 @@ var suiteDifferences = []suiteDifference{
 	{crdResource, ".fieldsV1", "Terminating", "no manager owns the condition Terminating of a CRD"},
 	{crdResource, "event MODIFIED only on the real server", "", "the real server's controllers write a CRD's status in several steps, and the simulated server in one"},
 	{"daemonsets.apps", ".deprecated.daemonset.template.generation", "0", "the real server's conversion adds an annotation to the empty DaemonSet of a bookmark"},
+	{"services default/kubernetes", "only on the real server", "", "the real server creates the Service kubernetes again within seconds of its deletion"},
+	{"services default/kubernetes", ".targetPort", "", "the Service kubernetes has the port 6443 instead of the server's own"},
+	{"services default/kubernetes", ".fieldsV1", "f:ipFamilyPolicy", "no manager owns the ipFamilyPolicy of the Service kubernetes"},
 	{"namespaces", ".fieldsV1", `"f:generateName"`, "the comparison sends a namespace's generated name, so that the creator owns the label with that name"},
 }
 
