@@ -147,8 +147,11 @@ func (to *route) show(o *Object) (*Object, error) {
 	return to.server.inVersion(to.res, o)
 }
 
-func (to *route) respond(status int, o *Object) (*engine.Response, error) {
-	o, err := to.show(o)
+func (to *route) respond(status int, stored *Object) (*engine.Response, error) {
+	if to.server.waits.isAllowed {
+		to.respondAgain = func() (*engine.Response, error) { return to.respond(status, stored) }
+	}
+	o, err := to.show(stored)
 	if err != nil {
 		return nil, err
 	}
@@ -156,6 +159,10 @@ func (to *route) respond(status int, o *Object) (*engine.Response, error) {
 }
 
 func (to *route) respondList(p page) (_ *engine.Response, err error) {
+	if to.server.waits.isAllowed {
+		stored := p
+		to.respondAgain = func() (*engine.Response, error) { return to.respondList(stored) }
+	}
 	objects := p.objects
 	if to.view != nil || to.res.custom {
 		objects = make([]*Object, len(objects))
@@ -185,6 +192,7 @@ func (to *route) render(r *engine.Response, body func(*responseFormat) ([]byte, 
 
 // eventFrame encodes one watch event in the API version that the client requested.
 func (to *route) eventFrame(f *responseFormat, eventType string, o *Object) []byte {
+	defer to.server.waits.allow()()
 	o, err := to.show(o)
 	if err != nil {
 		return f.errorFrame(err)

@@ -58,9 +58,12 @@ func (s *Server) convert(by kind.Webhook, content map[string]any, to string) (ma
 	}
 	after, err := call(by, review, content)
 	if err != nil {
+		s.interruptIfUnanswered(err)
 		return nil, err
 	}
-	meta := maps.Clone(child(content, "metadata")) // the webhook may change only labels and annotations
+	// The webhook may change only labels and annotations. The field manager also converts objects without metadata.
+	meta := map[string]any{}
+	maps.Copy(meta, child(content, "metadata"))
 	for _, key := range []string{"labels", "annotations"} {
 		set(meta, key, child(after, "metadata")[key])
 	}

@@ -32,6 +32,8 @@ type route struct {
 	format      *responseFormat
 	include     metav1.IncludeObjectPolicy // how much of each object the rows of a Table response include
 	sentColumns bool                       // a Table response has already included the column definitions
+	// respondAgain builds the response once more. It is nil until the request has had its effect.
+	respondAgain func() (*engine.Response, error)
 }
 
 var paths = request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}

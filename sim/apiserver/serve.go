@@ -91,7 +91,7 @@ func (s *Server) serveLocal(to *route, r *engine.Request) (*engine.Response, err
 			q.write.FieldValidation = metav1.FieldValidationWarn
 		}
 	}
-	response, err := handle(s, to, q, r)
+	response, err := s.handleOrResume(handle, to, q, r)
 	if err != nil {
 		response = errorResponse(err)
 	}

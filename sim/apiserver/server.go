@@ -73,6 +73,7 @@ type Server struct {
 	exec           func(pod map[string]any, command []string) any
 	log            func(pod map[string]any, container string) string
 	skipped        []string
+	waits          conversionWaits
 	sender         user.Info // the user of the request being served; nil if it names none
 	unserved       []schema.GroupVersionResource
 	observers      []func(engine.Change)

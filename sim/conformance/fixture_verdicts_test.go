@@ -46,7 +46,7 @@ var realFixtures = []realFixture{
 		leftOut: map[string]string{"TestParallelOrders": "it has a race, which a real server decides at random"},
 	},
 	{
-		folder: "testdata/parity", env: []string{"PARITY_ASSETS=" + scratchFolder}, sample: "WatchResumes|TraceSees|RootLists|MetricsAndOpenID|VersionIsRemoved",
+		folder: "testdata/parity", env: []string{"PARITY_ASSETS=" + scratchFolder}, sample: "WatchResumes|TraceSees|RootLists|MetricsAndOpenID|VersionIsRemoved|ConversionWebhook|ApplyConverts",
 		alone:   []string{"TestGleakSeesNoLeakInFreshProcess"},
 		leftOut: map[string]string{"TestServiceNameWithLeadingDigitIsInvalid": "it needs Kubernetes 1.35 or earlier"},
 	},

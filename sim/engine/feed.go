@@ -88,6 +88,10 @@ func (e *Engine) advance(f *feed) {
 func (f *feed) run() Outcome {
 	e := f.engine
 	ev := f.queue[0].event
+	if f.exchange != 0 { // the event stays in the queue while its encoding waits for a conversion webhook
+		frame := ev.Frame()
+		ev.Frame = func() []byte { return frame }
+	}
 	f.queue = f.queue[1:]
 	f.offered = nil
 	out := Outcome{Text: OutcomeDelivered}

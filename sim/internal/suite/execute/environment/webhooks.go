@@ -75,12 +75,15 @@ func (w *webhooks) isUsableBundle(bundle string) bool {
 	return isUsable
 }
 
-// recall returns the answer that an admission webhook gave in the earlier attempt. It returns nil if there is none, or if the
+// recall returns the answer that a webhook gave in the earlier attempt. It returns nil if there is none, or if the
 // stored object has changed since.
 func (w *webhooks) recall(url string, review []byte) []byte {
 	i := slices.IndexFunc(w.earlier, func(c webhookCall) bool { return c.url == url })
 	if i < 0 {
 		return nil
+	}
+	if conversion, isConversion := parseConversion(review); isConversion {
+		return w.recallConversion(url, conversion)
 	}
 	call := w.earlier[i]
 	w.earlier = slices.Delete(w.earlier, i, i+1)
