@@ -103,6 +103,10 @@ var memorySockets = &patch.Patch{
 			if fd.InMemory {
 				return nil
 			}`),
+		patch.Func("net/rawconn.go", "rawConn.Control").Prepend(`
+			if c.ok() && c.fd.pfd.InMemory && c.fd.sotype == syscall.SOCK_DGRAM {
+				return c.fd.podControl(f)
+			}`),
 		patch.Func("net/ipsock_posix.go", "ipStackCapabilities.probe").Prepend(`
 			if vmreplayPacket != nil {
 				p.ipv4Enabled = true
