@@ -86,7 +86,7 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.replay == "", "expected the ID or the file of a finding, found nothing", "replay")
 	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline")
 	reject(s.searches() && s.limits.Budget == 0, "shards divide a fixed search, so give them a --budget", "shard")
-	reject(!s.dividesTests(f), "expected --shard without a search with this flag; put a flag of the tests after -args", "out", "undivided")
+	reject(!s.dividesTests(f), "expected --shard I/N, without a search, because only the shard of a plain run takes this flag; put a flag of the tests after -args", "out", "undivided")
 	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "update-baseline")
 	if err == nil && f.Changed("shard") && s.searches() {
 		s.limits.Shard, s.limits.Shards, err = parseShard(s.shard)
