@@ -20,7 +20,7 @@ func TestPatchOfCRDSkipsItsSchemas(t *testing.T) {
 		fmt.Fprintf(&schema, `f%d: {type: integer, description: "<%d>"}, `, i, i)
 	}
 	s := New(Options{})
-	mustCreate(t, s, strings.Replace(versioned, "{size:", "{"+schema.String()+"size:", 1))
+	mustCreate(t, s, strings.Replace(versionedCRD, "{size:", "{"+schema.String()+"size:", 1))
 	turn := 0
 	for _, pt := range []types.PatchType{types.MergePatchType, types.StrategicMergePatchType} {
 		allocations := testing.AllocsPerRun(2, func() {

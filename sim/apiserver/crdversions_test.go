@@ -96,7 +96,7 @@ func TestObjectsKeepTheirStoredVersion(t *testing.T) {
 	check("v1", map[string]any{"owner": "x", "mode": "slow", "tier": "gold"})
 }
 
-// renameSize is the conversion webhook of the CRD "versioned".
+// renameSize is the conversion webhook of the CRD versionedCRD.
 func renameSize(t *testing.T) Webhooks {
 	renamed := map[string]string{"example.com/v1": "size", "example.com/v1beta1": "length"}
 	return func(_ kind.Webhook, body []byte) ([]byte, error) {
@@ -116,7 +116,7 @@ func renameSize(t *testing.T) Webhooks {
 }
 
 func TestApplyConflictsAcrossVersions(t *testing.T) {
-	s := newAdmissionServer(t, renameSize(t), versioned)
+	s := newAdmissionServer(t, renameSize(t), versionedCRD)
 	mustServe(t, s, 201, "POST", widgetsPath, `{"apiVersion":"example.com/v1","kind":"Widget","metadata":{"name":"a"},"size":3}`)
 	for _, c := range []struct {
 		query, version, field string
@@ -136,7 +136,7 @@ func TestApplyConflictsAcrossVersions(t *testing.T) {
 }
 
 func TestNewCABundleKeepsCompiledSchemas(t *testing.T) {
-	kinds, err := crd.Read([]byte(versioned))
+	kinds, err := crd.Read([]byte(versionedCRD))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -169,7 +169,7 @@ func BenchmarkCABundlePatch(b *testing.B) {
 		fmt.Fprintf(&fields, "f%d: {type: integer, description: %s, x-kubernetes-validations: [{rule: self > 0}]}, ", i, strings.Repeat("x", 250))
 	}
 	s := New(Options{})
-	mustCreate(b, s, strings.Replace(versioned, "{size:", "{"+fields.String()+"size:", 1))
+	mustCreate(b, s, strings.Replace(versionedCRD, "{size:", "{"+fields.String()+"size:", 1))
 	for i := 0; b.Loop(); i++ {
 		if r := do(s, "PATCH", crdsPath+"widgets.example.com", fmt.Sprintf(`{"spec":{"conversion":{"webhook":{"clientConfig":{"service":{"path":"/p%d"}}}}}}`, i)); r.Status != 200 {
 			b.Fatalf("%s", r.Body)

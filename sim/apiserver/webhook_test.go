@@ -172,7 +172,7 @@ func TestUnservedWebhooksAreSkipped(t *testing.T) {
 	}
 }
 
-const versioned = `
+const versionedCRD = `
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: widgets.example.com}
@@ -188,7 +188,7 @@ spec:
   - {name: v1beta1, served: true, storage: false, schema: {openAPIV3Schema: {type: object, properties: {length: {type: integer}}}}}`
 
 func TestConversionWebhook(t *testing.T) {
-	s := newAdmissionServer(t, renameSize(t), versioned)
+	s := newAdmissionServer(t, renameSize(t), versionedCRD)
 	r, message := sendRequest(t, s, "POST", "/apis/example.com/v1beta1/namespaces/default/widgets", `{"apiVersion":"example.com/v1beta1","kind":"Widget","metadata":{"name":"a"},"length":3}`)
 	if r.Status != 201 || !strings.Contains(string(r.Body), `"length":3`) {
 		t.Errorf("want the length, got %d %s %s", r.Status, message, r.Body)
