@@ -9,11 +9,11 @@ import (
 )
 
 // maskedDifferences compares two documents with the masks of the API cases. Both have the simulated server's UIDs.
-func maskedDifferences(path string, real, simulated any) []difference {
-	real, simulated = withoutEqualMembers(real, simulated)
+func maskedDifferences(path string, onReal, simulated any) []difference {
+	onReal, simulated = withoutEqualMembers(onReal, simulated)
 	m := &masker{managed: true, uids: map[string]string{}}
 	ours := m.value(simulated)
-	theirs := m.value(real)
+	theirs := m.value(onReal)
 	return diffValues(path, byManager(theirs), byManager(ours))
 }
 
@@ -75,14 +75,14 @@ type objectPair struct {
 
 // pairItems matches the items of two lists, and reports whether those of both have the same order. keyOfReal returns the
 // simulated key of a real item.
-func pairItems(real, simulated []any, keyOfReal func(any) string) (pairs []objectPair, isSameOrder bool) {
+func pairItems(onReal, simulated []any, keyOfReal func(any) string) (pairs []objectPair, isSameOrder bool) {
 	positions := map[string]int{}
 	for i, item := range simulated {
 		positions[keyOf(item)] = i
 		pairs = append(pairs, objectPair{key: keyOf(item), simulated: item})
 	}
 	var order []int
-	for _, item := range real {
+	for _, item := range onReal {
 		key := keyOfReal(item)
 		i, isShared := positions[key]
 		if !isShared {

@@ -23,10 +23,10 @@ func newPairing() pairing {
 	return pairing{real: map[string]string{}, simulated: map[string]string{}}
 }
 
-func (p pairing) add(simulated, real string) {
-	if simulated != "" && real != "" {
-		p.real[simulated] = real
-		p.simulated[real] = simulated
+func (p pairing) add(simulated, onReal string) {
+	if simulated != "" && onReal != "" {
+		p.real[simulated] = onReal
+		p.simulated[onReal] = simulated
 	}
 }
 
@@ -60,29 +60,29 @@ func newIssuedValues(authority []byte) *issuedValues {
 }
 
 // learn pairs the values in two answers that show the same object, list or Status.
-func (v *issuedValues) learn(resource string, simulated, real any) {
+func (v *issuedValues) learn(resource string, simulated, onReal any) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.uids.add(textAt(simulated, "metadata", "uid"), textAt(real, "metadata", "uid"))
-	v.uids.add(textAt(simulated, "details", "uid"), textAt(real, "details", "uid"))
-	v.tokens.add(textAt(simulated, "metadata", "continue"), textAt(real, "metadata", "continue"))
+	v.uids.add(textAt(simulated, "metadata", "uid"), textAt(onReal, "metadata", "uid"))
+	v.uids.add(textAt(simulated, "details", "uid"), textAt(onReal, "details", "uid"))
+	v.tokens.add(textAt(simulated, "metadata", "continue"), textAt(onReal, "metadata", "continue"))
 	if textAt(simulated, "kind") == "TokenRequest" {
-		v.tokens.add(textAt(simulated, "status", "token"), textAt(real, "status", "token"))
+		v.tokens.add(textAt(simulated, "status", "token"), textAt(onReal, "status", "token"))
 	}
 	if resource == "services" {
-		v.learnAllocations(simulated, real)
+		v.learnAllocations(simulated, onReal)
 	}
 }
 
 var allocatedField = regexp.MustCompile(`\.spec\.(clusterIP|clusterIPs\.\d+|healthCheckNodePort|ports\.\d+\.nodePort)$`)
 
-func (v *issuedValues) learnAllocations(simulated, real any) {
+func (v *issuedValues) learnAllocations(simulated, onReal any) {
 	ours := map[string]string{}
 	mapLeaves("", simulated, func(path string, leaf any) any {
 		ours[path] = fmt.Sprint(leaf)
 		return leaf
 	})
-	mapLeaves("", real, func(path string, leaf any) any {
+	mapLeaves("", onReal, func(path string, leaf any) any {
 		if allocatedField.MatchString(path) {
 			v.allocations.add(ours[path], fmt.Sprint(leaf))
 		}
@@ -92,11 +92,11 @@ func (v *issuedValues) learnAllocations(simulated, real any) {
 
 // learnVersion pairs the resourceVersions of two answers. If only one server has written the object since an earlier
 // answer, it returns that difference.
-func (v *issuedValues) learnVersion(resource string, simulated, real any) []difference {
+func (v *issuedValues) learnVersion(resource string, simulated, onReal any) []difference {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	ours := versionOf(simulated)
-	theirs := versionOf(real)
+	theirs := versionOf(onReal)
 	v.anyVersion.add(ours, theirs)
 	if textAt(simulated, "metadata", "name") == "" || ours == "" || theirs == "" {
 		return nil
@@ -112,8 +112,8 @@ func (v *issuedValues) learnVersion(resource string, simulated, real any) []diff
 		return nil
 	}
 	known.add(ours, theirs)
-	v.managers[id] = [2]string{managersOf(simulated), managersOf(real)}
-	v.deletions[id] = [2]string{textAt(simulated, "metadata", "deletionTimestamp"), textAt(real, "metadata", "deletionTimestamp")}
+	v.managers[id] = [2]string{managersOf(simulated), managersOf(onReal)}
+	v.deletions[id] = [2]string{textAt(simulated, "metadata", "deletionTimestamp"), textAt(onReal, "metadata", "deletionTimestamp")}
 	switch {
 	case earlierReal != "" && earlierReal != theirs:
 		return []difference{{".metadata.resourceVersion, new only on the real server", "new", "unchanged"}}
@@ -148,8 +148,8 @@ func (v *issuedValues) realPath(address *url.URL) string {
 	defer v.mu.Unlock()
 	query := address.Query()
 	for name, values := range map[string]pairing{"resourceVersion": v.anyVersion, "continue": v.tokens} {
-		if real := values.real[query.Get(name)]; real != "" {
-			query.Set(name, real)
+		if onReal := values.real[query.Get(name)]; onReal != "" {
+			query.Set(name, onReal)
 		}
 	}
 	query.Del("timeoutSeconds") // the log says when a watch ends
@@ -162,8 +162,8 @@ func (v *issuedValues) realPath(address *url.URL) string {
 func (v *issuedValues) realAuthorization(header string) string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if real := v.tokens.real[strings.TrimPrefix(header, "Bearer ")]; real != "" {
-		return "Bearer " + real
+	if onReal := v.tokens.real[strings.TrimPrefix(header, "Bearer ")]; onReal != "" {
+		return "Bearer " + onReal
 	}
 	return header
 }

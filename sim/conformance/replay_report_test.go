@@ -45,8 +45,8 @@ func (m mismatch) kind() string {
 }
 
 func (m mismatch) describe(place string) string {
-	real, simulated := aroundFirstDifference(m.real, m.simulated)
-	return fmt.Sprintf("%s\n    %s %s: %s", place, m.resource, m.key, difference{m.path, real, simulated})
+	onReal, simulated := aroundFirstDifference(m.real, m.simulated)
+	return fmt.Sprintf("%s\n    %s %s: %s", place, m.resource, m.key, difference{m.path, onReal, simulated})
 }
 
 // A mismatchGroup holds the mismatches of one kind.

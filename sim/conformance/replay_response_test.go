@@ -21,13 +21,13 @@ func (r *logReplay) compare(q *replayedRequest, answer *realAnswer) []mismatch {
 	if q.IsWatch {
 		return found
 	}
-	real := answer.document
+	onReal := answer.document
 	simulated := q.answer
 	if !isSuccess(q.Status) && r.webhooks.hasFailed(q.Number) { // the message quotes an error of the network
-		real = without(real, "message", "details")
+		onReal = without(onReal, "message", "details")
 		simulated = without(simulated, "message", "details")
 	}
-	pairs, isSameOrder := r.pairsOf(q, real, simulated)
+	pairs, isSameOrder := r.pairsOf(q, onReal, simulated)
 	for _, pair := range pairs {
 		found = append(found, r.compareObjects(q.id.resource, pair)...)
 	}
@@ -38,18 +38,18 @@ func (r *logReplay) compare(q *replayedRequest, answer *realAnswer) []mismatch {
 }
 
 // pairsOf returns the object of a response, or a list without its items and then each item.
-func (r *logReplay) pairsOf(q *replayedRequest, real, simulated any) (pairs []objectPair, isSameOrder bool) {
+func (r *logReplay) pairsOf(q *replayedRequest, onReal, simulated any) (pairs []objectPair, isSameOrder bool) {
 	isCollection := q.info.Verb == "list" || q.info.Verb == "deletecollection"
 	if !isCollection {
-		return []objectPair{{q.id.key, real, simulated}}, true
+		return []objectPair{{q.id.key, onReal, simulated}}, true
 	}
-	items, isSameOrder := pairItems(listAt(real, "items"), listAt(simulated, "items"), r.simulatedKey)
-	return append([]objectPair{{"", without(real, "items"), without(simulated, "items")}}, items...), isSameOrder
+	items, isSameOrder := pairItems(listAt(onReal, "items"), listAt(simulated, "items"), r.simulatedKey)
+	return append([]objectPair{{"", without(onReal, "items"), without(simulated, "items")}}, items...), isSameOrder
 }
 
 // simulatedKey returns the key of a real object, whose name may contain a UID.
-func (r *logReplay) simulatedKey(real any) string {
-	return r.issued.toSimulated("", keyOf(real)).(string)
+func (r *logReplay) simulatedKey(onReal any) string {
+	return r.issued.toSimulated("", keyOf(onReal)).(string)
 }
 
 func (r *logReplay) compareObjects(resource string, pair objectPair) []mismatch {
@@ -84,9 +84,9 @@ func compareDiscovery(q *replayedRequest, answer *realAnswer) []mismatch {
 func hasComparableBody(q *replayedRequest) bool { return strings.HasPrefix(q.id.resource, "/api") }
 
 func compareHeaders(q *replayedRequest, answer *realAnswer) []difference {
-	real := map[string]any{"Content-Type": answer.header.Get("Content-Type"), "Warning": warningTexts(answer.header["Warning"])}
+	onReal := map[string]any{"Content-Type": answer.header.Get("Content-Type"), "Warning": warningTexts(answer.header["Warning"])}
 	simulated := map[string]any{"Content-Type": q.ResponseHeader["Content-Type"], "Warning": warningTexts([]string{q.ResponseHeader["Warning"]})}
-	return maskedDifferences("header", real, simulated)
+	return maskedDifferences("header", onReal, simulated)
 }
 
 // warningTexts sorts the warnings, because the real server calls validating webhooks in parallel.

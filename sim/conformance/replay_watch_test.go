@@ -141,13 +141,13 @@ func (r *logReplay) compareEvent(w *replayedWatch, id objectID, logged *requestl
 	if event == nil {
 		return []mismatch{{id, difference{"event " + logged.Type + " only on the simulated server", "absent", "present"}}}
 	}
-	real := event["object"]
-	w.matched[id.key] = versionOf(real)
+	onReal := event["object"]
+	w.matched[id.key] = versionOf(onReal)
 	if simulated == nil {
 		return nil
 	}
-	found := r.compareObjects(id.resource, objectPair{id.key, real, simulated})
-	return append(found, mismatchesOf(id, r.issued.learnVersion(id.resource, simulated, real))...)
+	found := r.compareObjects(id.resource, objectPair{id.key, onReal, simulated})
+	return append(found, mismatchesOf(id, r.issued.learnVersion(id.resource, simulated, onReal))...)
 }
 
 // realEvent returns the real counterpart of an event, or nil. The events that it skips remain for closeWatch.

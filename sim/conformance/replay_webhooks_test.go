@@ -172,8 +172,8 @@ func (w *recordedWebhooks) convert(review any) []byte {
 	defer w.mu.Unlock()
 	version := textAt(review, "request", "desiredAPIVersion")
 	var all []any
-	for _, real := range listAt(review, "request", "objects") {
-		object := w.issued.toSimulated("", real)
+	for _, onReal := range listAt(review, "request", "objects") {
+		object := w.issued.toSimulated("", onReal)
 		found := w.conversions[conversionKey(object, version)]
 		if found == nil && w.failed[w.request] {
 			return nil
@@ -182,7 +182,7 @@ func (w *recordedWebhooks) convert(review any) []byte {
 			found = w.guess(object, version)
 		}
 		converted := mapAt(w.issued.toReal(objectID{}, found))
-		meta := mapAt(without(valueAt(real, "metadata"), "labels", "annotations"))
+		meta := mapAt(without(valueAt(onReal, "metadata"), "labels", "annotations"))
 		for _, key := range []string{"labels", "annotations"} {
 			if value := valueAt(converted, "metadata", key); value != nil && meta != nil {
 				meta[key] = value
@@ -232,7 +232,7 @@ func lastCalls(all []admissionCall) map[string]any {
 // compareReviews compares what the two servers have asked the admission webhooks for a request.
 func (r *logReplay) compareReviews(q *replayedRequest) []mismatch {
 	r.webhooks.mu.Lock()
-	real := lastCalls(r.webhooks.asked)
+	onReal := lastCalls(r.webhooks.asked)
 	r.webhooks.mu.Unlock()
 	simulated := lastCalls(r.webhooks.admissions[q.Number])
 	outcome := "an accepted request"
@@ -240,33 +240,33 @@ func (r *logReplay) compareReviews(q *replayedRequest) []mismatch {
 		outcome = "a refused request"
 	}
 	var all []difference
-	for _, target := range slices.Sorted(maps.Keys(real)) {
+	for _, target := range slices.Sorted(maps.Keys(onReal)) {
 		if simulated[target] == nil {
 			all = append(all, difference{"webhook call for " + outcome + " only on the real server", target, "absent"})
 		}
 	}
 	for _, target := range slices.Sorted(maps.Keys(simulated)) {
-		if real[target] == nil {
+		if onReal[target] == nil {
 			all = append(all, difference{"webhook call for " + outcome + " only on the simulated server", "absent", target})
 			continue
 		}
 		r.report.reviews++
-		all = append(all, r.compareReview(q, real[target], simulated[target])...)
+		all = append(all, r.compareReview(q, onReal[target], simulated[target])...)
 	}
 	return mismatchesOf(q.id, all)
 }
 
-func (r *logReplay) compareReview(q *replayedRequest, real, simulated any) []difference {
-	r.issued.learn(q.id.resource, valueAt(simulated, "object"), valueAt(real, "object"))
-	real = r.issued.toSimulated(q.id.resource, real)
+func (r *logReplay) compareReview(q *replayedRequest, onReal, simulated any) []difference {
+	r.issued.learn(q.id.resource, valueAt(simulated, "object"), valueAt(onReal, "object"))
+	onReal = r.issued.toSimulated(q.id.resource, onReal)
 	ignored := []string{"uid", "object", "oldObject"}
 	if textAt(simulated, "object", "metadata", "generateName") != "" && q.info.Verb == "create" { // see withName
 		ignored = append(ignored, "name")
-		withName(valueAt(simulated, "object"), cmp.Or(q.createdName(), textAt(real, "name")))
+		withName(valueAt(simulated, "object"), cmp.Or(q.createdName(), textAt(onReal, "name")))
 	}
 	return slices.Concat(
-		maskedDifferences("review", without(real, ignored...), without(simulated, ignored...)),
-		maskedDifferences("review.object", valueAt(real, "object"), valueAt(simulated, "object")),
-		maskedDifferences("review.oldObject", valueAt(real, "oldObject"), valueAt(simulated, "oldObject")),
+		maskedDifferences("review", without(onReal, ignored...), without(simulated, ignored...)),
+		maskedDifferences("review.object", valueAt(onReal, "object"), valueAt(simulated, "object")),
+		maskedDifferences("review.oldObject", valueAt(onReal, "oldObject"), valueAt(simulated, "oldObject")),
 	)
 }
