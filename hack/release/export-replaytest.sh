@@ -25,5 +25,10 @@ find . -name '*_test.go' -delete
 # low, so that users do not have to raise theirs.
 while read -r file; do
   text=$(cat "$file")
-  [[ $text == "//go:build "* ]] || printf '//go:build go1.25\n\n%s\n' "$text" >"$file"
+  first=${text%%$'\n'*}
+  case $first in
+  "//go:build "*go1.*) ;;
+  "//go:build "*) printf '//go:build go1.25 && (%s)%s\n' "${first#//go:build }" "${text#"$first"}" >"$file" ;;
+  *) printf '//go:build go1.25\n\n%s\n' "$text" >"$file" ;;
+  esac
 done < <(find . -name '*.go')
