@@ -34,13 +34,13 @@ until it is fixed. Ctrl-C stops it with exit code 0.`,
   vmreplay watch scenarios/ovn/same-node.yaml --variant none --listen 127.0.0.1:8080`,
 		Args: atLeastOne(aScenario),
 		RunE: func(_ *cobra.Command, paths []string) error {
+			ctx, stop := a.untilSignal() // first, so that whoever sees the listener can stop the command with exit code 0
+			defer stop()
 			l, err := listenLocal(listen)
 			if err != nil {
 				return err
 			}
 			defer l.Close()
-			ctx, stop := a.untilSignal()
-			defer stop()
 			w.Paths, w.Versions = paths, versions()
 			return w.Watch(ctx, l)
 		},
