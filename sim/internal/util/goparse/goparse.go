@@ -63,8 +63,21 @@ func parse(positions *token.FileSet, name string, text []byte, mode parser.Mode)
 		at := file.FileStart + token.Pos(problem.Pos.Offset)
 		if !restored[at] {
 			place := positions.PositionFor(at, false)
-			return file, &FileError{File: name, Line: place.Line, Column: place.Column, Problem: problem.Msg}
+			return file, &FileError{File: name, Line: place.Line, Column: place.Column, Problem: firstMessage(text, mode, problem)}
 		}
 	}
 	return file, nil
+}
+
+// firstMessage returns what the parser has said first at the position of a problem. With AllErrors, the parser also reports
+// the consequences there, and sorts them by their text.
+func firstMessage(text []byte, mode parser.Mode, problem *scanner.Error) string {
+	_, err := parser.ParseFile(token.NewFileSet(), "", text, mode&^parser.AllErrors)
+	firstOfLines, _ := errors.AsType[scanner.ErrorList](err)
+	for _, first := range firstOfLines {
+		if first.Pos.Offset == problem.Pos.Offset {
+			return first.Msg
+		}
+	}
+	return problem.Msg
 }
