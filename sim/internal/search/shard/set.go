@@ -40,7 +40,7 @@ func Find(paths []string) (journals []string, _ error) {
 			return nil, fmt.Errorf("%s: %w", root, err)
 		}
 		if len(journals) == before {
-			return nil, fmt.Errorf("%s: expected the --out of vmreplay try --shard, with a file *%s, or that of vmreplay test --shard, found neither", root, Extension)
+			return nil, fmt.Errorf("%s: expected the --out of vmreplay try --shard, with a file *%s, or that of vmreplay test --shard, found none", root, Extension)
 		}
 	}
 	return journals, nil
