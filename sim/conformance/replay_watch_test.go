@@ -18,7 +18,7 @@ import (
 const (
 	// eventPatience is how long the real server may take for an event.
 	eventPatience = crdPatience
-	// maxMissing is the number of events for which a watch waits in vain before it is given up.
+	// maxMissing is the number of events that a watch may miss before its comparison ends.
 	maxMissing = 3
 )
 
