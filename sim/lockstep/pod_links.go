@@ -22,7 +22,9 @@ func (m *mounts) followLinks(name string, last bool) (resolvedPath, bool) {
 	var resolved resolvedPath
 	buffer := make([]byte, 4096)
 	for links, end := 0, 1; end <= len(name); end++ {
-		if end < len(name) && name[end] != '/' || end == len(name) && !last {
+		isWithinElement := end < len(name) && name[end] != '/'
+		keepsLastElement := end == len(name) && !last
+		if isWithinElement || keepsLastElement {
 			continue
 		}
 		to, isOwn := m.readLink(name[:end], buffer)
