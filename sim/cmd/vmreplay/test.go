@@ -131,7 +131,7 @@ func parseDate(text string, now time.Time) (time.Time, error) {
 	}
 	for _, layout := range []string{time.DateOnly, time.RFC3339} {
 		if date, err := time.Parse(layout, text); err == nil && date.Year() >= 2000 && date.Year() < 2100 {
-			return date.UTC().Truncate(time.Second), nil
+			return date.UTC(), nil
 		}
 	}
 	return time.Time{}, fmt.Errorf("--date: expected today, now, or a time of this century such as 2026-05-01 or 2026-05-01T12:00:00Z, found %q", text)

@@ -57,6 +57,7 @@ func (m Module) OwnLines(stack []wire.StackLine) (kept []wire.StackLine) {
 // LocatePlace makes the files of a place relative.
 func (m Module) LocatePlace(p *wire.SyncPlace) {
 	p.Site.File = m.Relative(p.Site.File)
+	p.Line.File = m.Relative(p.Line.File)
 	p.Creator.File = m.Relative(p.Creator.File)
 	p.Stack = m.OwnLines(p.Stack)
 }

@@ -13,10 +13,13 @@ type FaultPlan struct {
 	wire.SearchSettings
 	// Goroutines, if not 0, seeds a random order of goroutines.
 	Goroutines uint64
-	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point, or name stalls: see IsStall.
+	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point, or else see IsStall and IsOfClock.
 	Faults map[string]fault.Schedule
 	// Rules choose the faults at all other points.
 	Rules map[string]Rule
+	// Later holds a plan for each time that the tests run again in the same process, of which only Faults, Rules and Stalls
+	// count. The run ends after the first repetition in which a test fails. Tests must not be nil.
+	Later []*FaultPlan
 	// Until, if set, ends the run when the test of this name has failed, or when it and all parallel tests have ended.
 	Until string
 	// AwaitsRetries lets a spec that has failed run to its end in spite of Until. If a later attempt passes, the spec gets
@@ -58,6 +61,15 @@ func (p *FaultPlan) Shows(t *TestRun) bool {
 // IsStall reports whether a fault holds a goroutine, as opposed to a request or a watch event. The point of a stall is the
 // text of a wire.SyncPoint, and its only effect is its Delay.
 func IsStall(f engine.Fault) bool { return f.Process() == wire.StallProcess }
+
+// IsOfClock reports whether a fault changes what the clock shows. Its point is the text of a wire.ClockPoint, and its Delay is
+// wire.ClockFault.Length, by which nothing is late.
+func IsOfClock(f engine.Fault) bool { return f.Process() == wire.ClockProcess }
+
+// FaultOfClock returns the entry of a schedule for a fault of the clock.
+func FaultOfClock(f wire.ClockFault) engine.Fault {
+	return engine.Fault{Point: f.ClockPoint.String(), Delay: f.Length}
+}
 
 // MaxRecordedSteps bounds the memory of a repetition, which keeps every revision of every object.
 const MaxRecordedSteps = 200_000

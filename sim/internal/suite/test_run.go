@@ -42,6 +42,10 @@ type TestRun struct {
 	// also after a crash.
 	Stalls []wire.AppliedStall
 	Sync   *wire.SyncSummary
+	// Clock describes the faults of the clock among those faults.
+	Clock []wire.AppliedClockFault
+	// Repetition is 0 unless the test has followed one of FaultPlan.Later. It is then the index there plus 1.
+	Repetition int
 	// Trace is the whole trace of the cluster that the test has used last.
 	Trace *engine.Trace
 	// Blocks holds the blocks of statements that ran during the test and the set-up before it, if the binary has counters.

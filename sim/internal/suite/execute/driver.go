@@ -43,6 +43,8 @@ type driver struct {
 	releases sync.Map
 	post     lockstep.Post
 	hash     hash.Hash64
+	// clockAhead is the sum of wire.TestProgress.ClockAhead.
+	clockAhead time.Duration
 	// lastChange is when a test has last started or ended.
 	lastChange time.Duration
 	hasTimeout bool
@@ -207,6 +209,7 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	}
 	switch {
 	case e.Progress != nil:
+		d.clockAhead += e.Progress.ClockAhead
 		d.progress.observe(*e.Progress)
 		d.hash.Write([]byte(e.Progress.State))
 		if d.NoCluster { // no trace tells such runs apart

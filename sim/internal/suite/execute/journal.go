@@ -69,6 +69,8 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 			addLastFailure(r, test, &e, module)
 		case e.Stall != nil:
 			addStall(test, *e.Stall, module)
+		case e.Clock != nil:
+			addClockFault(test, *e.Clock, module)
 		case e.Summary != nil:
 			addSummary(test, e.Summary, module)
 		}

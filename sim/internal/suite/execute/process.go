@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -38,10 +39,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 	}
 	if c.Plan != nil {
 		s.Search = searchSettings(c.Plan)
-		s.Defaults["test.parallel"] = strconv.Itoa(cmp.Or(c.Plan.Parallel, suite.DefaultParallel))
-	}
-	if c.Plan != nil && c.Plan.Tests != nil {
-		s.Defaults["test.run"] = topLevelPattern(c.Plan.Tests)
+		setSearchDefaults(s.Defaults, s.Search)
 	}
 	if r := runnerOf(c.Args); r != nil {
 		s.Runner = r.address
@@ -72,6 +70,27 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 		cmd.Env = append(cmd.Env, lockstep.EnvVisits+"=1")
 	}
 	return cmd, err
+}
+
+// setSearchDefaults adds the defaults of the flags that the run of a search needs.
+func setSearchDefaults(defaults map[string]string, s *wire.SearchSettings) {
+	defaults["test.parallel"] = strconv.Itoa(cmp.Or(s.Parallel, suite.DefaultParallel))
+	if s.Tests != nil {
+		defaults["test.run"] = topLevelPattern(s.Tests)
+	}
+	if len(s.Repeats) > 0 && !s.RepeatsSpecs {
+		defaults["test.count"] = strconv.Itoa(1 + len(s.Repeats))
+	}
+	const ginkgoTimeout = time.Hour // Ginkgo's default, which it measures on the clock that a boundary sets ahead
+	var ahead time.Duration
+	for _, plan := range s.Stalls {
+		for _, f := range plan.Clock {
+			ahead += f.Event.Period()
+		}
+	}
+	if ahead > 0 {
+		defaults["ginkgo.timeout"] = (ginkgoTimeout + ahead).String()
+	}
 }
 
 // firstPort returns a port that is the same in every run of a binary. Other binaries get others, because started programs

@@ -47,6 +47,7 @@ func (d *driver) startAPIServer(s *wire.Server) error {
 		}
 	}
 	setting := environment.RunSetting{Invocation: d.Invocation, Number: d.created, Roles: d.roles, Releases: &d.releases, Post: d.post, Remark: d.progress.remark, Recorder: d.recorder}
+	setting.ClockAhead = &d.clockAhead
 	e, err := environment.New(s, kubernetes, setting, d.outer.Elapsed())
 	if err != nil {
 		return err

@@ -9,21 +9,33 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// searchSettings returns the settings of the test binary, which carries out the stalls among FaultPlan.Faults by itself.
+// searchSettings returns the settings of the test binary, which carries out the stalls and the faults of the clock by itself.
 func searchSettings(p *suite.FaultPlan) *wire.SearchSettings {
 	s := p.SearchSettings
-	s.Stalls = map[string]wire.StallPlan{}
-	maps.Copy(s.Stalls, p.Stalls)
+	s.Stalls = stallPlansOf(p)
+	for _, later := range p.Later {
+		s.Repeats = append(s.Repeats, stallPlansOf(later))
+	}
+	return &s
+}
+
+func stallPlansOf(p *suite.FaultPlan) map[string]wire.StallPlan {
+	all := map[string]wire.StallPlan{}
+	maps.Copy(all, p.Stalls)
 	for test, faults := range p.Faults {
 		for _, f := range faults {
+			plan := all[test]
 			if point, isStall := wire.ParseSyncPoint(f.Point); isStall {
-				plan := s.Stalls[test]
 				plan.Stalls = append(slices.Clip(plan.Stalls), wire.PlannedStall{SyncPoint: point, Delay: f.Delay})
-				s.Stalls[test] = plan
+				all[test] = plan
+			}
+			if point, isOfClock := wire.ParseClockPoint(f.Point); isOfClock {
+				plan.Clock = append(slices.Clip(plan.Clock), wire.ClockFault{ClockPoint: point, Length: f.Delay})
+				all[test] = plan
 			}
 		}
 	}
-	return &s
+	return all
 }
 
 func addStall(t *suite.TestRun, s wire.AppliedStall, module suite.Module) {
@@ -43,9 +55,35 @@ func addStall(t *suite.TestRun, s wire.AppliedStall, module suite.Module) {
 	}
 }
 
+func addClockFault(t *suite.TestRun, f wire.AppliedClockFault, module suite.Module) {
+	for _, reading := range []*wire.SyncVisit{f.Before, f.After} {
+		if reading != nil {
+			module.LocatePlace(&reading.SyncPlace)
+		}
+	}
+	if i := slices.IndexFunc(t.Clock, func(known wire.AppliedClockFault) bool { return known.ClockFault == f.ClockFault }); i >= 0 {
+		t.Clock[i] = f
+	} else {
+		t.Clock = append(t.Clock, f)
+		t.Faults = append(slices.Clip(t.Faults), suite.FaultOfClock(f.ClockFault))
+	}
+	if attempt := t.FailedAttempt; attempt != nil {
+		attempt.Clock = t.Clock
+		attempt.Faults = t.Faults
+	}
+}
+
 func addSummary(t *suite.TestRun, s *wire.SyncSummary, module suite.Module) {
 	for i := range s.Places {
-		module.LocatePlace(&s.Places[i].SyncPlace)
+		place := &s.Places[i]
+		module.LocatePlace(&place.SyncPlace)
+		for k := range place.Conflicts {
+			rival := &place.Conflicts[k].Rival
+			rival.File = module.Relative(rival.File)
+		}
+	}
+	for i := range s.Readings {
+		module.LocatePlace(&s.Readings[i].SyncPlace)
 	}
 	for i := range s.Latest {
 		module.LocatePlace(&s.Latest[i].SyncPlace)

@@ -246,7 +246,7 @@ func (h *host) progress(p wire.TestProgress) {
 	h.workload.restart()
 	test, begins := h.scopes.observe(p)
 	if begins {
-		h.stalls.begin(test)
+		p.ClockAhead = h.stalls.begin(test)
 	} else if test != nil && test.hasEnded {
 		h.stalls.end(test)
 	}

@@ -24,6 +24,11 @@ type heldGoroutine struct {
 	meanwhile []objectUse
 }
 
+type objectUse struct {
+	visit
+	object unsafe.Pointer
+}
+
 const maxMeanwhile = 256
 
 func (h *heldGoroutines) add(test wire.Test, v visit, delay time.Duration, object unsafe.Pointer) {

@@ -42,6 +42,8 @@ type scope struct {
 	// outer is the index that the test's goroutine had before.
 	outer    int
 	hasEnded bool
+	// earlierStarts counts the tests with the same name that have begun before.
+	earlierStarts int
 	// beganAt is a timerTime.
 	beganAt int64
 	// isParallel is as in wire.SyncSummary.
@@ -84,7 +86,8 @@ func (s *scopes) observe(p wire.TestProgress) (_ *scope, begins bool) {
 }
 
 func (s *scopes) begin(t wire.Test) *scope {
-	test := &scope{Test: t, outer: *testOfGoroutine(), beganAt: timerTime()}
+	test := &scope{Test: t, outer: *testOfGoroutine(), beganAt: timerTime(), earlierStarts: s.starts[t.Name]}
+	s.starts[t.Name]++
 	if outer := s.all[test.outer]; outer != nil {
 		test.isParallel = outer.isParallel
 	}
@@ -94,7 +97,6 @@ func (s *scopes) begin(t wire.Test) *scope {
 	// With a seed of its own, a test makes the same choices alone as after others, so its failure shrinks to that one
 	// test. The saved races of envtest suites depend on one stream for the whole binary.
 	if !linksEnvtest {
-		s.starts[t.Name]++
 		digest := fnv.New64a()
 		fmt.Fprintln(digest, s.seed, s.starts[t.Name], t.Name)
 		reseed(digest.Sum64())

@@ -17,7 +17,7 @@ var skipHook func(name string) bool
 //go:linkname orderHook github.com/onsi/ginkgo/v2/internal.vmreplayOnOrder
 var orderHook func(groups [][]int, text func(spec int) string) [][]int
 
-// installSelection implements wire.SearchSettings.Tests and Skipped. It passes the texts of all specs to announce, in Ginkgo's order.
+// installSelection implements wire.SearchSettings.Tests, Skipped and RepeatsSpecs. It passes the texts of all specs to announce, in Ginkgo's order.
 //
 // Ginkgo's own filters would not do: its shuffle gives another order as soon as a container is added.
 func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) {
@@ -56,6 +56,9 @@ func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) 
 		}
 		groups = slices.DeleteFunc(groups, func(group []int) bool { return len(group) == 0 })
 		slices.SortStableFunc(groups, func(a, b []int) int { return rank[a[0]] - rank[b[0]] })
+		if s.RepeatsSpecs {
+			return slices.Repeat(groups, 1+len(s.Repeats))
+		}
 		return groups
 	}
 }

@@ -41,39 +41,46 @@ type stalls struct {
 	held       heldGoroutines
 	// helped holds the goroutines of tests whose last go statement was in a library, as in wait.Poll.
 	helped map[uint64]bool
+	// points counts the operations of all goroutines.
+	points int
 }
 
 // installStalls returns nil for a run that neither surveys nor stalls, which then pays nothing.
 func installStalls(h *host, settings *wire.SearchSettings) *stalls {
-	if !settings.SurveysStalls && len(settings.Stalls) == 0 {
+	if !settings.SurveysStalls && len(settings.Stalls) == 0 && len(settings.Repeats) == 0 {
 		return nil
 	}
 	s := &stalls{settings: settings, scopes: h.scopes, journal: h.journal, places: newPlaces(), helped: map[uint64]bool{}}
 	s.held.journal = h.journal
 	onSync = s.synchronize
 	onTimer = s.setTimer
+	onClock = s.readClock
 	return s
 }
 
-// begin starts to observe a test. The set-up of a suite gets no stalls.
-func (s *stalls) begin(test *scope) {
+// begin starts to observe a test, and returns wire.TestProgress.ClockAhead. The set-up of a suite gets no faults.
+func (s *stalls) begin(test *scope) (clockAhead time.Duration) {
 	if s == nil || test.Kind == wire.SuiteNode {
-		return
+		return 0
 	}
-	plan, isPlanned := s.settings.Stalls[test.Name]
+	plan, isPlanned := s.settings.StallsIn(test.Name, test.earlierStarts)
 	if !isPlanned && !s.settings.SurveysStalls {
-		return
+		return 0
 	}
 	test.sync = &syncRecord{
-		staller: newStaller(plan),
-		timers:  timerRecord{byID: map[int]*timerUse{}},
-		choices: choices,
-		counts:  map[string]*int{},
-		byID:    map[int]*placeUse{},
+		staller:    newStaller(plan),
+		timers:     timerRecord{byID: map[int]*timerUse{}},
+		extensions: plan.Extensions,
+		choices:    choices,
+		counts:     map[string]*int{},
+		byID:       map[int]*placeUse{},
 	}
 	if s.settings.SurveysStalls {
-		test.sync.lastUsers = map[uintptr]objectUse{}
+		test.sync.conflicts = newConflicts()
+	} else if plan.Clock == nil {
+		return 0
 	}
+	return s.beginClock(test, plan.Clock)
 }
 
 // end reports a test, which may be nil, at its end or at its first failure. The test gets no further stalls.
@@ -89,11 +96,13 @@ func (s *stalls) end(test *scope) {
 
 // synchronize implements onSync.
 func (s *stalls) synchronize(operation syncOperation, object unsafe.Pointer) time.Duration {
+	s.points++
 	test := s.scopes.current()
 	if test == nil || test.sync == nil {
 		return 0
 	}
 	verb := verbsOfOperations[operation]
+	test.sync.conflicts.observe(verb, object)
 	if !test.sync.needs(verb) {
 		return 0
 	}
@@ -132,7 +141,7 @@ func (s *stalls) touch(test *scope, v visit, object unsafe.Pointer) {
 	if object == nil {
 		return
 	}
-	test.sync.touch(v, object)
+	test.sync.conflicts.touch(v, object)
 	s.held.observeUse(objectUse{v, object})
 }
 
@@ -152,5 +161,5 @@ func (s *stalls) setTimer(length time.Duration, repeats bool, firedAt *int64) ti
 		byTest = s.helped[parent] && len(p.Stack) == 0
 	}
 	test.sync.timers.add(p, wire.TimerUse{Length: length.Round(timerResolution), Repeats: repeats, ByTest: byTest}, firedAt)
-	return s.settings.Stalls[test.Name].Extensions[p.key]
+	return test.sync.extensions[p.key]
 }

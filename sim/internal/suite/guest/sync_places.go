@@ -65,7 +65,7 @@ func (all *places) current(verb wire.SyncVerb, isLeftover bool) *place {
 	stack := cachedCallers()
 	site, isPlace := siteIn(stack, verb)
 	if !isPlace {
-		all.hasNone[innermost] = site < siteDepth-1
+		all.hasNone[innermost] = lastDecidingFrame(site, verb) < siteDepth-1
 		all.byStack[use] = nil
 		return nil
 	}
@@ -83,14 +83,39 @@ func siteIn(stack []runtime.Frame, verb wire.SyncVerb) (site int, isPlace bool) 
 		site++
 	}
 	pkg := packageOf(stack[site])
+	if verb == wire.ReadsClock {
+		return site, isReadingOfUser(stack, site)
+	}
 	if verb == setsTimer {
 		return site, !strings.HasPrefix(pkg, "vmreplay/")
 	}
-	runsTests := strings.HasPrefix(pkg, "github.com/onsi/ginkgo") || strings.HasPrefix(pkg, "github.com/onsi/gomega")
 	if isOwn(stack[site]) {
 		return site, true
 	}
-	return site, isOutsideStandardLibrary(pkg) && !runsTests
+	return site, isOutsideStandardLibrary(pkg) && !runsTests(stack[site])
+}
+
+// maxClockWrappers is how many functions may lie between the user's line and package time, such as metav1.Now or the method
+// of a clock. A logger has more, and its readings decide nothing.
+const maxClockWrappers = 2
+
+func isReadingOfUser(stack []runtime.Frame, site int) bool {
+	setsDeadline := slices.ContainsFunc(stack[:site], func(f runtime.Frame) bool { return packageOf(f) == "context" })
+	near := stack[site:min(site+maxClockWrappers+1, len(stack))]
+	return !setsDeadline && slices.ContainsFunc(near, isWrittenByUser) && !runsTests(stack[site])
+}
+
+// lastDecidingFrame returns the index of the outermost frame that siteIn has looked at.
+func lastDecidingFrame(site int, verb wire.SyncVerb) int {
+	if verb == wire.ReadsClock {
+		return site + maxClockWrappers
+	}
+	return site
+}
+
+func runsTests(f runtime.Frame) bool {
+	pkg := packageOf(f)
+	return strings.HasPrefix(pkg, "github.com/onsi/ginkgo") || strings.HasPrefix(pkg, "github.com/onsi/gomega")
 }
 
 func onlySynchronizes(f runtime.Frame) bool {
@@ -124,6 +149,8 @@ func (all *places) describe(stack []runtime.Frame, use stackUse) *place {
 	if _, pc := creator(); !p.OnTest {
 		p.Creator = lineOfFrame(framesOf([]uintptr{pc})[0])
 	}
+	p.Line = countedLine(stack, own)
+	p.IsForeign = !p.IsOwn && !inFramework(stack[0]) && p.Line != p.Site
 	p.Name = naming.SyncName(&p.SyncPlace)
 	if use.isLeftover {
 		p.Name += " " + naming.Leftover
@@ -134,6 +161,21 @@ func (all *places) describe(stack []runtime.Frame, use stackUse) *place {
 		all.byKey[p.key] = p
 	}
 	return all.byKey[p.key]
+}
+
+// frameworks are the modules that run controllers and their caches. Their goroutines may have no frame of the user's.
+var frameworks = []string{"k8s.io/client-go/", "sigs.k8s.io/controller-runtime/"}
+
+// countedLine returns wire.SyncPlace.Line.
+func countedLine(stack []runtime.Frame, own []wire.StackLine) wire.StackLine {
+	if len(own) > 0 {
+		return own[0]
+	}
+	return lineOfFrame(stack[max(slices.IndexFunc(stack, inFramework), 0)])
+}
+
+func inFramework(f runtime.Frame) bool {
+	return slices.ContainsFunc(frameworks, func(module string) bool { return strings.HasPrefix(f.Function, module) })
 }
 
 // inDependency recognizes a library's function literal that has the name of the user's function, into which it was inlined.

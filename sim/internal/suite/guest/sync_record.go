@@ -3,17 +3,12 @@ package guest
 import (
 	"slices"
 	"time"
-	"unsafe"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-const (
-	// keptVisits bounds the lists of a wire.SurveyedPlace, and keptLatest bounds wire.SyncSummary.Latest.
-	keptVisits, keptLatest = 3, 8
-	// maxObjects bounds the locks and channels that a record keeps alive.
-	maxObjects = 50_000
-)
+// keptVisits bounds the first of wire.SurveyedPlace.Visits, and keptLatest bounds wire.SyncSummary.Latest.
+const keptVisits, keptLatest = 3, 8
 
 // A syncRecord collects the wire.SyncSummary of one test.
 //
@@ -28,17 +23,21 @@ type syncRecord struct {
 	byID    map[int]*placeUse // by the ID of the place
 	uses    []*placeUse
 	latest  []visit
-	// lastUsers is nil unless the run is a survey. Its key is the address of a lock or channel.
-	lastUsers map[uintptr]objectUse
+	// extensions is as in wire.StallPlan.
+	extensions map[string]time.Duration
+	// conflicts is nil unless the run is a survey. clock is nil unless it is a survey, or the test has faults of the clock.
+	conflicts *conflicts
+	clock     *clockRecord
 }
 
 // A placeUse is what a test has done at one place.
 type placeUse struct {
 	*place
 	// named counts the visits of all places with this one's name.
-	named             *int
-	count             int
-	visits, contended []int
+	named     *int
+	count     int
+	visits    []wire.StallSpot
+	conflicts []wire.Conflict
 }
 
 // A visit is one operation.
@@ -51,12 +50,6 @@ type visit struct {
 
 func (v visit) described() wire.SyncVisit {
 	return wire.SyncVisit{SyncPlace: v.use.SyncPlace, N: v.n, At: v.at}
-}
-
-type objectUse struct {
-	visit
-	// object is kept alive, so that no other object gets its address at a time that the garbage collector chooses.
-	object unsafe.Pointer
 }
 
 // visit numbers an operation of the calling goroutine.
@@ -73,30 +66,14 @@ func (r *syncRecord) visit(p *place, now time.Duration) visit {
 	use.count++
 	*use.named++
 	v := visit{use, *use.named, goroutine(), now}
-	use.visits = append(use.visits[:min(len(use.visits), keptVisits)], v.n)
+	if r.conflicts != nil {
+		spot := wire.StallSpot{N: v.n, At: now, Goroutine: r.conflicts.goroutine()}
+		use.visits = append(use.visits[:min(len(use.visits), keptVisits)], spot)
+	}
 	if p.OnTest && p.Verb != wire.SyncStart {
 		r.latest = append(slices.Delete(r.latest, 0, len(r.latest)/keptLatest), v)
 	}
 	return v
-}
-
-// touch records that an operation uses a lock or channel. If another goroutine has used it last, a stall of that goroutine
-// would reverse the order of the two.
-func (r *syncRecord) touch(v visit, object unsafe.Pointer) {
-	if r.lastUsers == nil {
-		return
-	}
-	previous, isUsed := r.lastUsers[uintptr(object)]
-	if !isUsed && len(r.lastUsers) >= maxObjects {
-		return
-	}
-	r.lastUsers[uintptr(object)] = objectUse{v, object}
-	if !isUsed || previous.goroutine == v.goroutine {
-		return
-	}
-	if use := previous.use; len(use.contended) < keptVisits && !slices.Contains(use.contended, previous.n) {
-		use.contended = append(use.contended, previous.n)
-	}
 }
 
 func (r *syncRecord) summary(start int64) *wire.SyncSummary {
@@ -104,11 +81,12 @@ func (r *syncRecord) summary(start int64) *wire.SyncSummary {
 	for _, v := range r.latest {
 		s.Latest = append(s.Latest, v.described())
 	}
-	if r.lastUsers == nil {
+	if r.conflicts == nil {
 		return s
 	}
+	s.Readings = r.clock.readings()
 	for _, use := range r.uses {
-		s.Places = append(s.Places, wire.SurveyedPlace{SyncPlace: use.SyncPlace, Count: use.count, Visits: use.visits, Contended: use.contended})
+		s.Places = append(s.Places, wire.SurveyedPlace{SyncPlace: use.SyncPlace, Count: use.count, Visits: use.visits, Conflicts: use.conflicts})
 	}
 	return s
 }

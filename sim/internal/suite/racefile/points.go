@@ -19,6 +19,9 @@ func checkFault(f engine.Fault) error {
 	if suite.IsStall(f) {
 		return checkStall(f)
 	}
+	if suite.IsOfClock(f) {
+		return checkClockFault(f)
+	}
 	if f.Point != "" && !requestPoint.MatchString(f.Point) {
 		return pointError("controller: create Pod #1", f.Point)
 	}
@@ -35,6 +38,21 @@ func checkStall(f engine.Fault) error {
 		return fmt.Errorf("point: expected one of the verbs %v, found %q in %q: vmreplay show --points lists the points", wire.SyncVerbs, verb, f.Point)
 	case f.Effect != nil || f.Delay <= 0:
 		return fmt.Errorf(`expected only a delay at %q, found %q: a goroutine can only be held, as with "delay: 10ms"`, f.Point, fault.Text(f))
+	}
+	return nil
+}
+
+func checkClockFault(f engine.Fault) error {
+	point, isValid := wire.ParseClockPoint(f.Point)
+	isReading := strings.HasPrefix(point.Reading.Name, string(wire.ReadsClock)+" in ")
+	followsStart := point.Reading == wire.TestStart && point.Event.Period() > 0
+	hasKnownMoment := isReading || followsStart
+	switch {
+	case !isValid || point.String() != f.Point || !hasKnownMoment:
+		const example = "clock: second ends after reading in Ledger.record #1"
+		return fmt.Errorf("point: expected one such as %q, with one of %q, found %q: a new search writes such points", example, wire.ClockEvents, f.Point)
+	case f.Effect != nil || f.Delay <= 0:
+		return fmt.Errorf(`expected only a delay at %q, found %q: give a boundary the time from the start of the test, as with "delay: 2ms"`, f.Point, fault.Text(f))
 	}
 	return nil
 }

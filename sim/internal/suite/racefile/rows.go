@@ -82,7 +82,8 @@ func (r *Row) Stack() []wire.StackLine {
 
 // isLocal reports whether the row never reaches the API server.
 func (r *Row) isLocal() bool {
-	return r.Point.Process == wire.StallProcess || slices.Contains([]string{suite.VerbRead, verbBegin, verbEnd, verbHeld}, r.Point.Verb)
+	isInBinary := r.Point.Process == wire.StallProcess || r.Point.Process == wire.ClockProcess
+	return isInBinary || slices.Contains([]string{suite.VerbRead, verbBegin, verbEnd, verbHeld}, r.Point.Verb)
 }
 
 func (r *Row) isFailure() bool { return r.Point.Verb == verbEnd && r.Test.Failure != nil }
@@ -120,7 +121,7 @@ func rowsOf(r *suite.SuiteResult, last *suite.TestRun) ([]*Row, []note) {
 	c := collector{unplaced: map[stepKey][]*Row{}, repliesLate: map[stepKey]bool{}, ends: map[*suite.TestRun]time.Duration{}}
 	var traces []*engine.Trace
 	for _, t := range r.Tests {
-		hasOwnRows := len(t.Operations)+len(t.Stalls) > 0 && !t.HasSpecs
+		hasOwnRows := len(t.Operations)+len(t.Stalls)+len(t.Clock) > 0 && !t.HasSpecs
 		if t == last || hasOwnRows {
 			c.addTest(t, endOf(t, r))
 			if t.Trace != nil && !slices.Contains(traces, t.Trace) {
@@ -162,7 +163,7 @@ func (c *collector) addTest(t *suite.TestRun, end time.Duration) {
 		}
 		c.rows, c.unplaced[key] = append(c.rows, row), append(c.unplaced[key], row)
 	}
-	c.rows = slices.Concat(c.rows, stallRows(t, end), accessRows(t, end))
+	c.rows = slices.Concat(c.rows, stallRows(t, end), clockRows(t), accessRows(t, end))
 	if t.Failure != nil {
 		boundary(verbEnd, end, wire.Failed)
 	} else if t.State != wire.Running {

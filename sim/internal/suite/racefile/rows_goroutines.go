@@ -62,5 +62,5 @@ func lineOf(p *wire.SyncPlace) wire.StackLine {
 	if len(p.Stack) > 0 {
 		return p.Stack[0]
 	}
-	return wire.StackLine{File: path.Base(p.Site.File), Line: p.Site.Line}
+	return wire.StackLine{File: path.Base(p.Line.File), Line: p.Line.Line}
 }

@@ -45,8 +45,8 @@ func printPlaces(w io.Writer, places []wire.SurveyedPlace) error {
 	table := tabwriter.NewWriter(w, 0, 0, len("  "), ' ', 0)
 	fmt.Fprintln(table, "\nFIRST POINT FOR A STALL\tLAST\tLINE")
 	for _, p := range places {
-		first := wire.SyncPoint{Name: p.Name, N: p.Visits[0]}
-		fmt.Fprintf(table, "%s\t#%d\t%s\n", report.Printable(first.String()), slices.Max(p.Visits), report.Printable(lineOf(&p.SyncPlace).String()))
+		first := wire.SyncPoint{Name: p.Name, N: p.Visits[0].N}
+		fmt.Fprintf(table, "%s\t#%d\t%s\n", report.Printable(first.String()), p.Visits[len(p.Visits)-1].N, report.Printable(lineOf(&p.SyncPlace).String()))
 	}
 	return table.Flush()
 }

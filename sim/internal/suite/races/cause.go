@@ -17,6 +17,10 @@ func (a *analysis) race(v verdict) *Race {
 	versions := a.result.AllKubernetes()
 	r.Kubernetes = versions[len(versions)-1].Version // the failing test is the last of its run
 	r.Waits = f.Deadlock.Clauses()
+	if a.schedule.HasClockFaults() {
+		explainClock(a, r)
+		return r
+	}
 	if d := decisiveDeadlock(f, a.schedule); d != nil && v.hasty == nil {
 		explainDeadlock(a, r, d)
 		return r

@@ -12,6 +12,9 @@ func pinpoint(a *analysis, r *Race) {
 	if len(r.Waits) > 0 || r.Advice != "" { // a deadlock and advice already name their lines
 		return
 	}
+	if a.schedule.HasClockFaults() {
+		return
+	}
 	if r.IsUnfinished {
 		withdrawGuess(a.schedule, r)
 		return

@@ -135,6 +135,9 @@ func (a *analysis) trigger() (lines []string) {
 		for _, stall := range t.Stalls {
 			lines = append(lines, describeStallIn(t, stall, isRival))
 		}
+		for _, f := range t.Clock {
+			lines = append(lines, DescribeClockFault(f))
+		}
 	}
 	if a.schedule.Goroutines != 0 {
 		lines = append(lines, "goroutines run in another order")

@@ -93,7 +93,7 @@ func (c parallelCompany) join(r round) {
 	random := rand.New(rand.NewPCG(r.seed, uint64(r.number)))
 	r.plan.Goroutines = uint64(r.number)
 	r.plan.Tests = slices.Clone(r.plan.Tests)
-	if r.plan.Stalls == nil && len(r.covers) == 0 { // a round with stalls would count its trials as those of stalls
+	if r.plan.Stalls == nil && len(r.covers) == 0 { // the trials of requests get no stalls
 		r.plan.Stalls = map[string]wire.StallPlan{}
 	}
 	for _, rival := range slices.Concat(group...) {

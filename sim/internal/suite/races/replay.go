@@ -140,6 +140,13 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 		return r.lacking(missing)
 	}
 	r.Unapplied = saved.Unapplied(result)
+	if saved.HasClockFaults() {
+		surveyed := s.analysisOf(t, saved, result).surveyed(saved.withoutFaults())
+		if !isConclusive(surveyed, saved) || surveyed.Tests == nil {
+			return r
+		}
+		return s.judgeSimilar(t, r, similarClockFaults(saved, surveyed))
+	}
 	if saved.hasOnlyStalls() {
 		surveyed := s.analysisOf(t, saved, result).surveyed(saved)
 		if !isConclusive(surveyed, saved) || surveyed.Tests == nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A round is one run of the selected tests, or of those in which it has something to vary.
@@ -15,10 +16,13 @@ type round struct {
 	number int
 	seed   uint64
 	plan   *suite.FaultPlan
-	// covers names the tests whose rules are trials, and not random ones.
-	covers     map[string]bool
-	isRest     bool // see rounds.rest
-	isNarrowed bool // see rounds.narrow
+	kind   roundKind
+	// covers counts the trials of each test whose faults are not random.
+	covers map[string]int
+	// needsOwnProcess keeps the round out of a batch.
+	needsOwnProcess bool
+	isRest          bool // see rounds.rest
+	isNarrowed      bool // see rounds.narrow
 	// wasStuck reports that an earlier part of the round had no verdict.
 	wasStuck bool
 }
@@ -39,6 +43,8 @@ type rounds struct {
 	shortlist shortlist
 	// hasSpecs reports that the seed shuffles the tests, which a round that names its tests would prevent.
 	hasSpecs bool
+	// sharesProcesses reports that most rounds run in batches, and so cost a fraction of the others.
+	sharesProcesses bool
 }
 
 // A subject is a test that passes without faults.
@@ -50,6 +56,8 @@ type subject struct {
 	*survey
 	untried []trial
 	stalls  *stallSurvey
+	// clock holds the untried clock trials.
+	clock []clockTrial
 }
 
 // chanceInterval says which rounds have no faults, but another order of specs, goroutines and maps. Once all places are
@@ -58,15 +66,42 @@ const chanceInterval = 8
 
 func (all *rounds) next() round {
 	all.dealt++
-	r := round{number: all.dealt, seed: all.seed, plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, covers: map[string]bool{}}
+	r := round{number: all.dealt, seed: all.seed, plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, covers: map[string]int{}}
 	r.plan.Tests = all.tests
-	var company []string
-	if all.company != nil {
-		company = all.company(r.number)
+	company := all.companyOf(r.number)
+	if company == nil {
+		r.kind = all.kindOf(r.number)
 	}
-	if company == nil && all.isStallRound(r.number) {
+	switch r.kind {
+	case ofStalls:
 		return all.withStalls(r)
+	case ofClock:
+		return all.withClock(r)
+	default:
+		return all.withRequestFaults(r, company)
 	}
+}
+
+// freshShare is the factor by which rounds with other tests become rarer if the other rounds run in batches.
+const freshShare = 4
+
+// companyOf returns the tests of a round that runs more than the searched ones, or nil.
+func (all *rounds) companyOf(number int) []string {
+	switch {
+	case all.company == nil:
+		return nil
+	case !all.sharesProcesses:
+		return all.company(number)
+	}
+	// The count goes on from where it was when the batches began.
+	if since := number - freshRounds; since%freshShare == 0 {
+		return all.company(freshRounds + since/freshShare)
+	}
+	return nil
+}
+
+// withRequestFaults completes a round: each test gets its next trial, or else a random rule. company may be nil.
+func (all *rounds) withRequestFaults(r round, company []string) round {
 	if !all.hasSpecs {
 		all.narrow(&r, func(*subject) bool { return true })
 	}
@@ -79,12 +114,14 @@ func (all *rounds) next() round {
 		case isChance:
 		case len(s.untried) > 0 && company == nil:
 			r.plan.Rules[s.name] = all.deal(s).rule
-			r.covers[s.name] = true
+			r.covers[s.name] = 1
 		default:
 			r.plan.Rules[s.name] = s.randomRule(rand.New(rand.NewPCG(all.seed+uint64(i)<<32, uint64(r.number))))
 		}
 	}
 	all.advanceShortlist()
+	shufflesSpecs := isChance && all.hasSpecs && len(all.subjects) > 1
+	r.needsOwnProcess = company != nil || shufflesSpecs
 	if company != nil {
 		r.plan.Tests = company
 	} else if len(r.covers) == 0 {
@@ -119,20 +156,23 @@ func (all *rounds) currentRank(t trial) int {
 func (all *rounds) rest(of round, order [][]string) round {
 	rules := of.plan.Rules
 	stalls := of.plan.Stalls
-	of.plan, of.isRest = &suite.FaultPlan{Rules: map[string]suite.Rule{}}, true
+	faults := maps.Clone(of.plan.Faults)
+	maps.DeleteFunc(faults, func(name string, _ fault.Schedule) bool { return of.covers[name] == 0 })
+	of.plan = &suite.FaultPlan{Rules: map[string]suite.Rule{}, Faults: faults}
+	of.isRest = true
 	if stalls != nil {
 		of.plan.Stalls = maps.Clone(stalls)
-		maps.DeleteFunc(of.plan.Stalls, func(name string, _ wire.StallPlan) bool { return !of.covers[name] })
+		maps.DeleteFunc(of.plan.Stalls, func(name string, _ wire.StallPlan) bool { return of.covers[name] == 0 })
 	}
 	isListed := map[*unit]bool{}
 	for _, s := range all.subjects {
-		if slices.ContainsFunc(append(groupOf(s.name, order), s.name), func(name string) bool { return of.covers[name] }) {
+		if slices.ContainsFunc(append(groupOf(s.name, order), s.name), func(name string) bool { return of.covers[name] > 0 }) {
 			of.plan.Tests = append(append(of.plan.Tests, s.parents...), s.name)
 		}
-		if of.covers[s.name] {
+		if of.covers[s.name] > 0 {
 			of.plan.Rules[s.name] = rules[s.name]
 		}
-		if u := all.units[s.name]; u != nil && of.covers[s.name] && !isListed[u] {
+		if u := all.units[s.name]; u != nil && of.covers[s.name] > 0 && !isListed[u] {
 			isListed[u] = true
 			of.plan.Tests = append(of.plan.Tests, u.tests...)
 		}

@@ -47,14 +47,14 @@ func (s Schedule) Plan() *suite.FaultPlan {
 	return p
 }
 
-// errorRarity is the delay that is taken to be as rare as a failed request.
+// errorRarity is the delay that is taken to be as rare as a failed request, or as a fault of the clock.
 const errorRarity = time.Second
 
 // BadLuck measures how unlikely the faults are, as a total delay.
 func (s Schedule) BadLuck() time.Duration {
 	luck := s.totalDelay()
 	for _, f := range s.Faults() {
-		if suite.IsError(f) {
+		if suite.IsError(f) || suite.IsOfClock(f) {
 			luck += errorRarity
 		}
 	}
@@ -63,16 +63,24 @@ func (s Schedule) BadLuck() time.Duration {
 
 func (s Schedule) totalDelay() (total time.Duration) {
 	for _, f := range s.Faults() {
-		total += f.Lasts()
+		total += delayOf(f)
 	}
 	return total
 }
 
 func (s Schedule) longestDelay() (longest time.Duration) {
 	for _, f := range s.Faults() {
-		longest = max(longest, f.Lasts())
+		longest = max(longest, delayOf(f))
 	}
 	return longest
+}
+
+// delayOf returns for how long a fault makes something late.
+func delayOf(f engine.Fault) time.Duration {
+	if suite.IsOfClock(f) {
+		return 0
+	}
+	return f.Lasts()
 }
 
 func (s Schedule) hasErrors() bool { return slices.ContainsFunc(s.Faults(), suite.IsError) }
@@ -143,7 +151,7 @@ func (s Schedule) withDelays(change func(time.Duration) time.Duration) Schedule 
 	for i, e := range s.Entries {
 		faults := slices.Clone(e.Faults)
 		for k, f := range faults {
-			if !suite.IsError(f) {
+			if !suite.IsError(f) && !suite.IsOfClock(f) {
 				faults[k] = lasting(f, change(f.Lasts()))
 			}
 		}

@@ -57,6 +57,7 @@ type search struct {
 	rounds        rounds
 	roundsPerTurn int
 	rivals        parallelCompany
+	repeater      repeater
 	// cost is that of all rounds so far, and maxOperations is as in suite.FaultPlan.
 	cost, maxOperations int
 	// fatal names the tests that hang or crash without faults. The rounds leave them out.
@@ -95,29 +96,62 @@ func (s *search) explore(t *loop.T) {
 		if s.rounds.isShortlistDue() {
 			s.checkShortlist(t)
 		}
-		var asked []round
+		if s.repeater.isCheckDue(s.rounds.dealt) {
+			s.checkRepeats(t)
+		}
+		var asked []batch
 		cases := func(yield func(loop.Case) bool) {
-			for n := 0; n < s.roundsPerTurn && s.hasBudget() && !s.rounds.isShortlistDue(); {
-				r := s.rounds.next()
-				s.rivals.join(r)
-				if s.options.Shards > 0 && (r.number-1)%s.options.Shards != s.options.Shard-1 {
-					continue
-				}
-				asked, n = append(asked, r), n+1
-				if !yield(s.caseOfRound(t, r)) {
+			for b := range s.batchesOfTurn {
+				asked = append(asked, b)
+				if !yield(s.caseOfBatch(t, b)) {
 					return
 				}
 			}
 		}
 		for _, result := range t.Each(cases) {
-			if r := resultOf(t, result); r != nil {
-				s.Rounds, s.cost = s.Rounds+1, s.cost+result.Cost
-				s.examine(t, asked[0], r)
-			}
+			s.examineBatch(t, asked[0], result)
 			asked = asked[1:]
 			s.awaitAnalysts(t)
 		}
 	}
+}
+
+// batchesOfTurn deals rounds until the turn or the budget ends, or until a check is due.
+func (s *search) batchesOfTurn(yield func(batch) bool) {
+	collector := batcher{seed: s.Suite.Seed}
+	if s.repeater.isChecked {
+		collector.size = s.repeater.size
+	}
+	isCheckDue := func() bool { return s.rounds.isShortlistDue() || s.repeater.isCheckDue(s.rounds.dealt) }
+	for processes := 0; processes < s.roundsPerTurn && s.hasBudget() && !isCheckDue(); {
+		r := s.rounds.next()
+		r = s.withRivals(r)
+		if s.options.Shards > 0 && (r.number-1)%s.options.Shards != s.options.Shard-1 {
+			continue
+		}
+		for _, due := range collector.add(r) {
+			processes++
+			if !yield(due) {
+				return
+			}
+		}
+	}
+	for _, open := range collector.open {
+		if !yield(open) {
+			return
+		}
+	}
+}
+
+// withRivals lets parallel tests join a round. They would move the readings at which a fault of the clock aims.
+func (s *search) withRivals(r round) round {
+	if r.kind == ofClock {
+		return r
+	}
+	own := len(r.plan.Tests)
+	s.rivals.join(r)
+	r.needsOwnProcess = r.needsOwnProcess || len(r.plan.Tests) > own
+	return r
 }
 
 func (s *search) hasBudget() bool { return s.options.Budget == 0 || s.rounds.dealt < s.options.Budget }
@@ -167,6 +201,9 @@ func (s *search) prepare(t *loop.T) bool {
 		s.NoVerdict = fmt.Sprintf("the run without faults has ended before %q started: check that TestMain calls m.Run", missing[0].Name)
 		return false
 	}
+	if !s.Suite.DetectsDataRaces() { // the detector reports a race only once in a process
+		s.repeater = repeaterFor(s.rounds.subjects, r)
+	}
 	if g := s.options.Goal; g != nil {
 		s.rivals = s.surveyRivals(t, r)
 		s.rounds.company = g.company(r.Order, s.Suite.Seed)
@@ -192,6 +229,7 @@ func (s *search) chooseSubjects(r *suite.SuiteResult) {
 	hasGoal := s.options.Goal != nil
 	tests := treeOf(r)
 	hasSubtests := map[string]bool{}
+	hasDay := map[wire.StackLine]bool{}
 	for _, test := range r.Tests {
 		for _, parent := range test.Parents {
 			hasSubtests[parent] = true
@@ -207,7 +245,9 @@ func (s *search) chooseSubjects(r *suite.SuiteResult) {
 		one := &subject{name: test.Name, parents: test.Parents, survey: surveyOf(test, !hasGoal), stalls: stallSurveyOf(test, r)}
 		one.parallelTest = tests.innermostParallel(test.Name)
 		one.untried = one.trials()
-		if !hasGoal && r.Operations == 0 && !one.canStall() && !dependsOnChance(test) {
+		one.clock = clockTrialsOf(test, hasDay)
+		canVary := r.Operations > 0 || one.canStall() || one.hasClockTrials() || dependsOnChance(test)
+		if !hasGoal && !canVary {
 			s.isUnvaried[test.Name] = true
 			if !hasSubtests[test.Name] {
 				s.Unvaried = append(s.Unvaried, test.Name) // a parent counts through its subtests
@@ -216,6 +256,7 @@ func (s *search) chooseSubjects(r *suite.SuiteResult) {
 		}
 		s.rounds.subjects = append(s.rounds.subjects, one)
 		s.Trials += len(one.untried)
+		s.ClockTrials += len(one.clock)
 		if one.canStall() {
 			s.StallTrials += len(one.stalls.untried)
 		}
@@ -297,10 +338,8 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 		if !failsUnvaried && !slices.Contains(s.Searched, test.Name) {
 			s.Searched = append(s.Searched, test.Name)
 		}
-		if of.covers[test.Name] {
-			s.countTrial(of)
-			delete(of.covers, test.Name)
-		}
+		s.countTrials(of.kind, of.covers[test.Name])
+		delete(of.covers, test.Name)
 		if test.Failure != nil {
 			found := newSuspect(of, r, test, followsFailure)
 			found.earlierFailure = lastFailure
@@ -318,17 +357,21 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	}
 }
 
-func (s *search) countTrial(of round) {
-	if of.plan.Stalls != nil {
-		s.StallsTried++
-	} else {
-		s.Tried++
+func (s *search) countTrials(kind roundKind, count int) {
+	switch kind {
+	case ofStalls:
+		s.StallsTried += count
+	case ofClock:
+		s.ClocksTried += count
+	default:
+		s.Tried += count
 	}
 }
 
 // conclude completes the report when all tasks have ended.
 func (s *search) conclude() *SuiteReport {
 	listUnsettled(s)
+	s.RoundsLeft = s.rounds.left()
 	isExplained := func(f Failed) bool { return s.explained[siteOf(f.Test, &f.Failure)] != nil }
 	s.Unsettled = slices.DeleteFunc(s.Unsettled, isExplained)
 	s.Unrepeatable = slices.DeleteFunc(s.Unrepeatable, isExplained)

@@ -29,6 +29,7 @@ func (a *analysis) removeTestsAndFaults() bool {
 	})
 	a.resetSeeds()
 	dropIdleTests(a)
+	a.shortenPeriod()
 	return true
 }
 
@@ -56,7 +57,7 @@ func (a *analysis) bisectDelays() {
 	bisect(start.longestDelay(), func(most time.Duration) bool {
 		return a.adoptIfFails(start.withDelays(func(d time.Duration) time.Duration { return min(d, most) }))
 	})
-	if len(start.Faults()) == maxShortened {
+	if len(start.Faults()) == maxShortened && !start.HasClockFaults() {
 		last := len(start.Entries) - 1
 		for i, f := range a.schedule.Last().Faults {
 			bisect(f.Lasts(), func(d time.Duration) bool {

@@ -20,6 +20,7 @@ var syncActions = map[wire.SyncVerb]string{
 	wire.SyncStart:   "begins to run",
 	wire.SyncSpawn:   "goes on after a go statement",
 	wire.SyncSleep:   "sleeps",
+	wire.ReadsClock:  "reads the clock",
 }
 
 // goroutineAt names the goroutine that a stall at a place holds.
@@ -34,11 +35,19 @@ func goroutineAt(p *wire.SyncPlace) string {
 }
 
 // actionAt says what happens at a place. It has the line only if that is a library's, which no stack shows.
+//
+// The locks of a library for metrics or logs are merely where a goroutine can be held, so the text names the call instead.
 func actionAt(p *wire.SyncPlace) string {
-	if p.IsOwn {
-		return syncActions[p.Verb]
+	action, line := syncActions[p.Verb], p.Site
+	isIncidental := p.IsForeign && p.Verb == wire.SyncLock
+	if isIncidental {
+		action, line = "calls a library", p.Line
 	}
-	return fmt.Sprintf("%s in %s (%s:%d)", syncActions[p.Verb], topFunction(p.Site), path.Base(p.Site.File), p.Site.Line)
+	isOnStack := isIncidental && len(p.Stack) > 0
+	if p.IsOwn || isOnStack || p.Verb == wire.ReadsClock {
+		return action
+	}
+	return fmt.Sprintf("%s in %s (%s:%d)", action, topFunction(line), path.Base(line.File), line.Line)
 }
 
 func describeStall(s wire.AppliedStall) string {

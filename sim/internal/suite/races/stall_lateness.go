@@ -51,7 +51,7 @@ func callStarts(stall wire.AppliedStall, failing, passing *suite.TestRun) (start
 	}
 	for _, p := range passing.Sync.Places {
 		if p.OnTest && len(p.Visits) > 0 && slices.Equal(testLines(p.Stack), testLines(stall.Stack)) {
-			starts = append(starts, wire.SyncVisit{SyncPlace: p.SyncPlace, N: p.Visits[0]})
+			starts = append(starts, wire.SyncVisit{SyncPlace: p.SyncPlace, N: p.Visits[0].N})
 			break
 		}
 	}

@@ -20,6 +20,8 @@ type stallLimits struct {
 	limits
 	// outlasting holds longer stalls, each of which lets one more timer of the program fire, such as that of a resync.
 	outlasting []time.Duration
+	// longest bounds a stall that has to outlast something, and total all stalls of a round together.
+	longest, total time.Duration
 }
 
 // isTimeLimit reports whether a timer of a passing run is a limit of the test. Such a timer never fires, unlike one with
@@ -43,13 +45,13 @@ func stallLimitsOf(test *suite.TestRun, r *suite.SuiteResult) stallLimits {
 		}
 	}
 	l := stallLimits{limits: limitsOf(waits)}
-	longest := maxDelay
+	_, _, l.total = Room(waits)
+	l.longest = maxDelay
 	if waits.ShortestLimit > 0 {
-		_, _, total := Room(waits)
-		longest = min(total, maxDelay)
+		l.longest = min(l.total, maxDelay)
 	}
 	for _, t := range timers {
-		if delay := (t.Length * 11 / 10).Round(time.Millisecond); !isOfTest(t) && delay > l.long && delay <= longest {
+		if delay := (t.Length * 11 / 10).Round(time.Millisecond); !isOfTest(t) && delay > l.long && delay <= l.longest {
 			l.outlasting = append(l.outlasting, delay)
 		}
 	}

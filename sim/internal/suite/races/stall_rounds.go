@@ -1,8 +1,11 @@
 package races
 
 import (
+	"math"
 	"math/rand/v2"
+	"os"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -12,59 +15,35 @@ type stallRounds struct {
 	dealt int
 	// uses counts the trials at each line that have been dealt, in all tests.
 	uses map[wire.StackLine]int
-	// tests counts the tests that have had each trial.
-	tests map[stallTrial]int
+	// tests counts the tests that have had a trial with each aim.
+	tests map[stallAim]int
 }
 
 func newStallRounds() stallRounds {
-	return stallRounds{uses: map[wire.StackLine]int{}, tests: map[stallTrial]int{}}
+	return stallRounds{uses: map[wire.StackLine]int{}, tests: map[stallAim]int{}}
 }
 
+var design = os.Getenv("VMREPLAY_DESIGN") // EXPERIMENT
+
 const (
-	// Late and failed requests find more in a test that has any, so they get the first requestRounds. Until their trials
-	// are all dealt, stalls then get one round in each wholeInterval, and afterwards every other round.
-	requestRounds = 32
 	// noiseInterval says which of the rounds with stalls have random ones while trials are left.
 	noiseInterval = 4
 	// usesPerRank is how many trials at a line make the next one there as promising as a first one of the next rank.
 	usesPerRank = 8
-	// A trial goes last once coveringTests tests have had it. One is too few, because only some tests notice a given order.
+	// A trial goes last once coveringTests tests have had its aim. One is too few, because only some tests notice a given order.
 	coveringTests = 4
 	// coveredPenalty exceeds the score of every other trial.
 	coveredPenalty = 1000
+	// maxPacked is the most trials that one test gets in a round. Shrinking that many takes about five runs.
+	maxPacked = 8
 )
 
-func (all *rounds) anySubject(matches func(*subject) bool) bool {
-	return slices.ContainsFunc(all.subjects, matches)
-}
-
-func (all *rounds) subjectsThat(matches func(*subject) bool) []*subject {
-	return slices.DeleteFunc(slices.Clone(all.subjects), func(s *subject) bool { return !matches(s) })
-}
-
-func (s *subject) canStall() bool       { return s.stalls != nil }
-func (s *subject) hasStallTrials() bool { return s.canStall() && len(s.stalls.untried) > 0 }
-func (s *subject) hasRequests() bool    { return len(s.operations) > 0 }
-func (s *subject) hasTrials() bool      { return len(s.untried) > 0 }
-
-// isStallRound reports whether the round of a number stalls goroutines.
-func (all *rounds) isStallRound(number int) bool {
-	switch {
-	case !all.anySubject((*subject).canStall):
-		return false
-	case !all.anySubject((*subject).hasRequests):
-		return number%chanceInterval != 0
-	case all.anySubject((*subject).hasTrials):
-		return number > requestRounds && number%all.wholeInterval() == 1
-	}
-	return number > requestRounds && number%2 == 1
-}
-
-// withStalls completes a round: each test gets its next trial, or else random stalls.
+// withStalls completes a round: each test gets its next trials, or else random stalls.
 func (all *rounds) withStalls(r round) round {
 	all.stalls.dealt++
 	r.plan.Stalls = map[string]wire.StallPlan{}
 	isRandom := all.stalls.dealt%noiseInterval == 0 || !all.anySubject((*subject).hasStallTrials)
+	isRandom = isRandom || design == "random" // EXPERIMENT
 	wanted := (*subject).hasStallTrials
 	if isRandom {
 		wanted = (*subject).canStall
@@ -77,10 +56,11 @@ func (all *rounds) withStalls(r round) round {
 	for _, s := range stalled {
 		if isRandom {
 			r.plan.Stalls[s.name] = s.stalls.randomPlan(random)
-		} else {
-			r.plan.Stalls[s.name] = all.stalls.deal(s.stalls)
-			r.covers[s.name] = true
+			continue
 		}
+		plan := all.stalls.deal(s.stalls)
+		r.plan.Stalls[s.name] = plan
+		r.covers[s.name] = len(plan.Stalls)
 	}
 	if isRandom { // the seed decides each select
 		r.seed += uint64(r.number)
@@ -89,25 +69,74 @@ func (all *rounds) withStalls(r round) round {
 	return r
 }
 
-// deal takes a test's next trial.
+// deal takes a test's next trial, and with it the most promising ones that fit beside it.
 func (all *stallRounds) deal(s *stallSurvey) wire.StallPlan {
-	scores := make([]int, len(s.untried))
-	for i, t := range s.untried {
-		scores[i] = all.score(t)
+	scores := map[stallAim]int{}
+	for _, t := range s.untried {
+		scores[t.aim] = all.score(t)
 	}
-	best := s.untried[slices.Index(scores, slices.Min(scores))]
-	all.uses[best.site]++
-	all.tests[best]++
-	s.untried = slices.DeleteFunc(s.untried, func(t stallTrial) bool { return t == best })
-	return wire.StallPlan{Stalls: []wire.PlannedStall{best.PlannedStall}, OnlyStalls: true}
+	slices.SortStableFunc(s.untried, func(a, b stallTrial) int { return scores[a.aim] - scores[b.aim] })
+	plan := wire.StallPlan{OnlyStalls: true}
+	var pack, left []stallTrial
+	for _, t := range s.untried {
+		if !s.fits(t, pack) {
+			left = append(left, t)
+			continue
+		}
+		pack = append(pack, t)
+		plan.Stalls = append(plan.Stalls, t.PlannedStall)
+		all.uses[t.aim.line]++
+		all.tests[t.aim]++
+	}
+	s.untried = left
+	s.dealt += len(pack)
+	s.rounds++
+	return plan
+}
+
+// fits reports whether a round that has some trials can take one more, without using up the test's time.
+func (s *stallSurvey) fits(t stallTrial, pack []stallTrial) bool {
+	if len(pack) == 0 {
+		return true
+	}
+	if len(pack) == maxPacked || design == "single" { // EXPERIMENT
+		return false
+	}
+	total := t.Delay
+	for _, other := range pack {
+		if t.interferes(other) {
+			return false
+		}
+		total += other.Delay
+	}
+	return total <= s.total
+}
+
+// interferes reports whether one of two stalls would probably undo the order that the other is meant to cause.
+func (t stallTrial) interferes(other stallTrial) bool {
+	if t.holdsTest != other.holdsTest || t.SyncPoint == other.SyncPoint { // a late test waits for a late controller
+		return true
+	}
+	apart := (t.at - other.at).Abs()
+	holdsRival := t.goroutine == other.rival || t.rival == other.goroutine
+	if holdsRival {
+		return apart < max(t.Delay, other.Delay)
+	}
+	// After the first of two stalls between one wait and the next, the rival has already passed both.
+	return t.goroutine == other.goroutine && apart < time.Microsecond
 }
 
 // score is lowest for the trial that should go first.
 func (all *stallRounds) score(t stallTrial) int {
-	uses := all.uses[t.site]
-	score := t.rank*usesPerRank + min(uses, 2*usesPerRank)
-	if uses >= coveringTests && all.tests[t] >= coveringTests {
+	score := t.rank*usesPerRank + min(all.uses[t.aim.line], 2*usesPerRank)
+	if all.tests[t.aim] >= coveringTests {
 		score += coveredPenalty
 	}
 	return score
+}
+
+// roundsLeft estimates how many rounds with trials the untried ones need.
+func (s *stallSurvey) roundsLeft() int {
+	perRound := float64(s.dealt+maxPacked/2) / float64(s.rounds+1)
+	return int(math.Ceil(float64(len(s.untried)) / perRound))
 }

@@ -56,7 +56,6 @@ func similarPoints(saved wire.SyncPoint, test *suite.TestRun, r *suite.SuiteResu
 	if count > 0 || survey == nil {
 		return points
 	}
-	slices.SortStableFunc(survey.untried, func(a, b stallTrial) int { return a.rank - b.rank })
 	for _, t := range survey.untried {
 		if !slices.Contains(points, t.SyncPoint) {
 			points = append(points, t.SyncPoint)

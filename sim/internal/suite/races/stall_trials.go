@@ -9,13 +9,31 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A stallTrial is one stall that a round gives to one test.
+// A stallTrial is one stall that a round gives to one test, usually together with others.
 type stallTrial struct {
 	wire.PlannedStall
-	// site is the line of the stall, which other trials and other tests may share.
-	site wire.StackLine
+	aim stallAim
 	// rank puts the trials that find most before the others.
 	rank int
+	// at is the time of the visit in the reference run, and goroutine its wire.StallSpot.Goroutine. rival is the goroutine
+	// that is to overtake, or noRival.
+	at               time.Duration
+	goroutine, rival int
+	// holdsTest reports that the stall makes the test late, and not the code that runs beside it.
+	holdsTest bool
+}
+
+const noRival = -1
+
+// A stallAim is what a trial covers. A test has one trial for each aim, and other tests may have the same aims.
+type stallAim struct {
+	// line is the wire.SyncPlace.Line of the stall, and rival that of a wire.Conflict, if the trial has one.
+	line, rival wire.StackLine
+	// verb is empty for a place in a library, so that all places within one call are one.
+	verb wire.SyncVerb
+	// visit is 0 for the first visit that suits the aim, and counts further ones. length is 0 for the usual length.
+	visit  int
+	length time.Duration
 }
 
 // A stallSurvey holds what the reference run shows of one test's goroutines.
@@ -24,6 +42,8 @@ type stallSurvey struct {
 	untried []stallTrial
 	// weight is the sum of wire.SyncPlace.Weight over the visits.
 	weight float64
+	// dealt counts the trials that rounds have got, and rounds those rounds.
+	dealt, rounds int
 }
 
 // stallSurveyOf returns nil for a test that has only one goroutine, since no stall reorders anything there.
@@ -38,55 +58,140 @@ func stallSurveyOf(test *suite.TestRun, r *suite.SuiteResult) *stallSurvey {
 		return nil
 	}
 	s := &stallSurvey{stallLimits: stallLimitsOf(test, r)}
+	var candidates []stallTrial
 	for i := range places {
-		s.cover(&places[i])
-		for n := range places[i].Count {
-			s.weight += places[i].Weight(n + 1)
+		p := &places[i]
+		candidates = slices.Concat(candidates, s.reversals(p), s.visits(p))
+		for n := range p.Count {
+			s.weight += p.Weight(n + 1)
 		}
 	}
+	s.untried = distinctTrials(candidates)
 	return s
 }
 
-// cover adds the trials of a place. Its most promising visit gets every length, and its other visits the usual one.
-func (s *stallSurvey) cover(p *wire.SurveyedPlace) {
-	add := func(n int, delay time.Duration, penalty int) {
-		stall := wire.PlannedStall{SyncPoint: wire.SyncPoint{Name: p.Name, N: n}, Delay: delay}
-		s.untried = append(s.untried, stallTrial{stall, p.Site, rankOfPlace(p) + penalty})
-	}
-	var visits []int
-	for _, n := range slices.Concat(p.Contended, p.Visits) {
-		if !slices.Contains(visits, n) {
-			visits = append(visits, n)
+// distinctTrials keeps the most promising trial of each aim and of each stall.
+func distinctTrials(candidates []stallTrial) []stallTrial {
+	slices.SortStableFunc(candidates, func(a, b stallTrial) int { return a.rank - b.rank })
+	hasAim := map[stallAim]bool{}
+	hasStall := map[wire.PlannedStall]bool{}
+	return slices.DeleteFunc(candidates, func(t stallTrial) bool {
+		isCovered := hasAim[t.aim] || hasStall[t.PlannedStall]
+		hasAim[t.aim] = true
+		if !isCovered {
+			hasStall[t.PlannedStall] = true
 		}
-	}
-	for i, n := range visits {
-		add(n, s.long, min(i, 3))
-	}
-	for i, delay := range s.outlasting {
-		add(visits[0], delay, 1+i)
-	}
-	if s.long > briefStall {
-		add(visits[0], briefStall, 2)
-	}
+		return isCovered
+	})
 }
 
-// rankOfPlace prefers the user's code to a library's, and the places at which another goroutine comes next.
-func rankOfPlace(p *wire.SurveyedPlace) int {
-	rank := 0
-	if !p.IsOwn {
-		rank++
+// The ranks of stall trials. A later visit, or another length, adds rankStep.
+const (
+	rankOwnPair     = iota // the user's code synchronizes, and another of the user's lines conflicts with it
+	rankOwnSide            // a conflict or a go statement at which the user's code synchronizes, or a conflict between two of its calls
+	rankOwnCall            // a conflict or a go statement with one of the user's lines on a stack
+	rankNoConflict         // any other of the user's lines; an atomic operation or the API server may lie behind it
+	rankLibraryPair        // a conflict between two goroutines of libraries
+	rankLibraryWake        // a library's goroutine starts or wakes up
+
+	rankStep = 2
+)
+
+func (s *stallSurvey) trialAt(p *wire.SurveyedPlace, spot wire.StallSpot, rank int) stallTrial {
+	t := stallTrial{
+		PlannedStall: wire.PlannedStall{SyncPoint: wire.SyncPoint{Name: p.Name, N: spot.N}, Delay: s.long},
+		aim:          stallAim{line: p.Line},
+		rank:         rank,
+		at:           spot.At,
+		goroutine:    spot.Goroutine,
+		rival:        noRival,
+		holdsTest:    p.OnTest && p.Verb != wire.SyncStart,
 	}
-	if len(p.Stack) == 0 {
-		rank++
+	if p.IsOwn || p.Verb == wire.SyncStart {
+		t.aim.verb = p.Verb
 	}
+	return t
+}
+
+// reversals returns a trial for each conflict of a place that a stall within the test's limits can reverse.
+func (s *stallSurvey) reversals(p *wire.SurveyedPlace) (all []stallTrial) {
+	earlier := map[wire.StackLine]int{}
+	for _, c := range p.Conflicts {
+		t := s.trialAt(p, c.StallSpot, rankOfConflict(p, c)+rankStep*earlier[c.Rival])
+		t.Delay = max(s.long, (c.Gap + 2*briefStall).Truncate(time.Millisecond))
+		t.rival = c.RivalGoroutine
+		t.aim.rival = c.Rival
+		t.aim.visit = earlier[c.Rival]
+		if t.Delay > max(s.long, s.longest) {
+			continue
+		}
+		earlier[c.Rival]++
+		all = append(all, t)
+		if t.rank <= rankOwnCall && t.aim.visit == 0 {
+			all = append(all, s.otherLengths(t, p)...)
+		}
+	}
+	return all
+}
+
+func rankOfConflict(p *wire.SurveyedPlace, c wire.Conflict) int {
+	hasOwnLine := len(p.Stack) > 0
 	switch {
-	case len(p.Contended) > 0 || p.Verb == wire.SyncStart:
-	case p.Verb == wire.SyncSpawn || p.Verb == wire.SyncResume:
-		rank++
-	default:
-		rank += 2
+	case p.IsOwn && c.RivalIsOwn:
+		return rankOwnPair
+	case p.IsOwn, hasOwnLine && c.RivalIsOwn:
+		return rankOwnSide
+	case hasOwnLine, c.RivalIsOwn:
+		return rankOwnCall
 	}
-	return rank
+	return rankLibraryPair
+}
+
+// visits returns the trials of a place that do not depend on a conflict.
+func (s *stallSurvey) visits(p *wire.SurveyedPlace) (all []stallTrial) {
+	isStart := p.Verb == wire.SyncStart
+	spots := p.Visits
+	rank := rankNoConflict
+	switch {
+	case p.IsOwn && isStart:
+		rank = rankOwnSide
+	case p.IsOwn:
+	case len(p.Stack) > 0 && isStart:
+		rank = rankOwnCall
+	case len(p.Stack) > 0:
+		spots = []wire.StallSpot{spots[0], spots[len(spots)-1]}
+	case isStart, p.Verb == wire.SyncResume:
+		rank = rankLibraryWake
+		spots = spots[:1]
+	default:
+		return nil
+	}
+	for i, spot := range spots {
+		t := s.trialAt(p, spot, rank+rankStep*min(i, 1))
+		t.aim.visit = i
+		all = append(all, t)
+	}
+	if p.IsOwn || rank <= rankOwnCall {
+		all = append(all, s.otherLengths(all[0], p)...)
+	}
+	return all
+}
+
+// otherLengths returns a trial with the lengths that outlast a timer of the program. Where the user's code synchronizes, it
+// adds a brief stall, after which the rival has made only its next step.
+func (s *stallSurvey) otherLengths(usual stallTrial, p *wire.SurveyedPlace) (all []stallTrial) {
+	lengths := slices.Clone(s.outlasting)
+	if p.IsOwn && s.long > briefStall {
+		lengths = append(lengths, briefStall)
+	}
+	for _, length := range lengths {
+		t := usual
+		t.Delay = length
+		t.aim = stallAim{line: usual.aim.line, verb: usual.aim.verb, length: length}
+		t.rank += rankStep
+		all = append(all, t)
+	}
+	return all
 }
 
 // A random plan has up to maxExpectedStalls on average, and never more than maxRandomStalls, so that it shrinks quickly.

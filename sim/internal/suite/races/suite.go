@@ -110,7 +110,7 @@ func Simulate(t *testing.T) CaseRunner {
 
 // caseFor returns the case with which a task of the loop asks for a run. resultOf gives that run's result.
 func (s *search) caseFor(t *loop.T, c suite.Invocation) loop.Case {
-	c.Plan.MaxOperations = s.maxOperations
+	c.Plan.MaxOperations = s.maxOperations * (1 + len(c.Plan.Later))
 	if c.Plan.Until == "" { // the run of a schedule may be about such a test
 		c.Plan.Skipped = s.fatal
 	}

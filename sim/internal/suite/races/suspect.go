@@ -61,6 +61,9 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 	if s.schedule.hasStalls() { // stalls must not use up the analyses of the other faults
 		s.symptom += " stalled"
 	}
+	if s.schedule.HasClockFaults() {
+		s.symptom += " clock"
+	}
 	if d := decisiveDeadlock(test.Failure, s.schedule); d != nil && d.Shape != wire.NoLock { // several may end in one wait
 		s.symptom += fmt.Sprint(blameForDeadlock(d).lines)
 	}

@@ -39,6 +39,9 @@ const garbageCollector = "garbage-collector"
 
 // judge says whose race a failure is. A failed request is our doing, so it counts only if the cluster stays wrong.
 func (a *analysis) judge() verdict {
+	if a.schedule.HasClockFaults() {
+		return judgeClock(a)
+	}
 	deadlock, isDeadlock := judgeDeadlock(a)
 	if isDeadlock {
 		return deadlock

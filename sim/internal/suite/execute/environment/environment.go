@@ -31,6 +31,8 @@ type RunSetting struct {
 	Releases *sync.Map
 	Post     lockstep.Post
 	Remark   func(wire.Remark)
+	// ClockAhead, which may be nil, points to how far the test binary has set its clock ahead.
+	ClockAhead *time.Duration
 	// Recorder is nil unless the case has a FaultPlan.
 	Recorder *recorder.RunRecorder
 }
@@ -95,7 +97,8 @@ func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, no
 		e.tap.Attach(e.engine)
 	}
 	e.engine.Advance(now)
-	e.server.start(envtest.WithEtcdFlags(args, s.EtcdArgs), e.engine, seed, len(in.Fakes.Names) > 0)
+	gate := followingGate{Engine: e.engine, ahead: in.ClockAhead}
+	e.server.start(envtest.WithEtcdFlags(args, s.EtcdArgs), gate, seed, len(in.Fakes.Names) > 0)
 	e.StartAPIServer(s, kubernetes)
 	if in.Plan != nil {
 		e.server.api.Observe(e.committed)
@@ -113,7 +116,7 @@ func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, no
 	}
 	fakes := Definitions(in.Fakes)
 	simulator.LimitRequests(e.engine, fakes)
-	_, err = cluster.New(standin.Host{Gate: e.engine, API: e.server.api}, fakes, in.Fakes.Names, latency.Complete(nil))
+	_, err = cluster.New(standin.Host{Gate: gate, API: e.server.api}, fakes, in.Fakes.Names, latency.Complete(nil))
 	return e, err
 }
 

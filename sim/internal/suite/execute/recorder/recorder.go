@@ -39,16 +39,18 @@ type RunRecorder struct {
 	// listed is SuiteResult.Listed, and setUp holds the blocks that ran outside the tests.
 	listed []wire.Test
 	setUp  []uint64
+	repetitions
 }
 
 // New returns the recorder of one run.
 func New(plan *suite.FaultPlan, module suite.Module) *RunRecorder {
 	return &RunRecorder{
-		FaultPlan: plan,
-		module:    module,
-		tracker:   naming.NewTracker[*testRecord](plan.Parallel),
-		origins:   map[string]*wire.Origin{},
-		retries:   retryWatch{streaks: map[attempt]streak{}},
+		FaultPlan:   plan,
+		module:      module,
+		tracker:     naming.NewTracker[*testRecord](plan.Parallel),
+		origins:     map[string]*wire.Origin{},
+		retries:     retryWatch{streaks: map[attempt]streak{}},
+		repetitions: repetitions{starts: map[string]int{}},
 	}
 }
 
@@ -56,6 +58,7 @@ func New(plan *suite.FaultPlan, module suite.Module) *RunRecorder {
 type testRecord struct {
 	*suite.TestRun
 	schedule   map[string]engine.Fault
+	rule       suite.Rule
 	partFailed bool
 	// afterFailure collects what follows the failure of a spec, for FaultPlan.AwaitsRetries. It has no faults.
 	afterFailure *testRecord
@@ -116,7 +119,9 @@ func (r *RunRecorder) begin(t wire.Test, parents []*testScope, now time.Duration
 			outer.Data.HasSpecs = true
 		}
 	}
-	for _, f := range r.Faults[t.Name] {
+	plan := r.beginRepetition(s.TestRun)
+	s.rule = plan.Rules[t.Name]
+	for _, f := range plan.Faults[t.Name] {
 		s.schedule[f.Point] = f
 	}
 	if r.Shows(s.TestRun) {
@@ -241,8 +246,8 @@ func (r *RunRecorder) DecodeOrigin(text string) *wire.Origin {
 func (r *RunRecorder) chooseFault(s *testRecord, o *suite.Operation) {
 	point := o.Point.String()
 	f, isListed := s.schedule[point]
-	if rule := r.Rules[s.Name]; rule != nil && !isListed {
-		f = rule(o)
+	if s.rule != nil && !isListed {
+		f = s.rule(o)
 	}
 	isAllowed := r.FailsAny || o.MayFail() || !suite.IsError(f)
 	if f != (engine.Fault{}) && isAllowed {

@@ -28,8 +28,15 @@ type SearchSettings struct {
 	ResyncAt time.Duration
 	// Stalls holds the stalls of each test, by name. Such a test reports a SyncSummary.
 	Stalls map[string]StallPlan `json:",omitempty"`
+	// Repeats has an entry like Stalls for each time that the tests run again in the same process. Tests must not be nil.
+	Repeats []map[string]StallPlan `json:",omitempty"`
+	// RepeatsSpecs says that Repeats is about Ginkgo's specs, so that the Go test around them runs only once.
+	RepeatsSpecs bool `json:",omitempty"`
 	// SurveysStalls makes every test report a SyncSummary, with the places at which its goroutines can stall.
 	SurveysStalls bool `json:",omitempty"`
+	// SkipsBoundaries is for a control run. A test whose StallPlan has a boundary starts at that boundary instead of before
+	// it, and has the same timing.
+	SkipsBoundaries bool `json:",omitempty"`
 	// MapOrder is set in the control runs that look for a loop whose order decides a failure.
 	MapOrder *FixedMapOrder `json:",omitempty"`
 	// Folder is where the runs of one binary share work.
@@ -37,6 +44,16 @@ type SearchSettings struct {
 	// Confined is for a suite that the user has not chosen to run. The run ends if the suite asks for an existing cluster, and
 	// the suite can start programs only if those have no network.
 	Confined bool `json:",omitempty"`
+}
+
+// StallsIn returns the plan for the nth start of a test, from 0, and whether there is one.
+func (s *SearchSettings) StallsIn(test string, n int) (_ StallPlan, isPlanned bool) {
+	all := s.Stalls
+	if n > 0 && n <= len(s.Repeats) {
+		all = s.Repeats[n-1]
+	}
+	plan, isPlanned := all[test]
+	return plan, isPlanned
 }
 
 // WithSubtests follows the name of a top-level Go test in SearchSettings.Tests, and also selects all its subtests.

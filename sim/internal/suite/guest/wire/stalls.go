@@ -48,10 +48,11 @@ func ParseSyncPoint(text string) (_ SyncPoint, ok bool) {
 	return SyncPoint{name, n}, isStall && err == nil && n > 0
 }
 
-// A StallPlan says which goroutines of one test stall.
+// A StallPlan says which goroutines of one test stall, and what its clock does.
 type StallPlan struct {
 	Stalls []PlannedStall `json:",omitempty"`
 	Noise  StallNoise     `json:",omitzero"`
+	Clock  []ClockFault   `json:",omitempty"`
 	// OnlyStalls saves the cost of observing anything but the operations that lead to Stalls. The run is the same, but
 	// its SyncSummary is incomplete.
 	OnlyStalls bool `json:",omitempty"`
@@ -85,6 +86,11 @@ type SyncPlace struct {
 	IsOwn bool `json:",omitempty"`
 	// Stack is as in Origin.
 	Stack []StackLine `json:",omitempty"`
+	// Line is the line that the place counts as. That is the innermost line of Stack, or else the innermost one in
+	// client-go or controller-runtime, or else Site. A lock of a metrics library thus counts as the call that counts something.
+	Line StackLine
+	// IsForeign reports that Site is in another library than those two, and that Line is not.
+	IsForeign bool `json:",omitempty"`
 	// IsLeftover reports that a test which has ended has started the goroutine.
 	IsLeftover bool `json:",omitempty"`
 	// OnTest reports that the goroutine is the one that runs the test. Creator is the go statement of any other.
@@ -105,10 +111,30 @@ func (p *SyncPlace) Weight(n int) float64 {
 type SurveyedPlace struct {
 	SyncPlace
 	Count int
-	// Visits holds SyncPoint.N of the first few visits, and of the last.
-	Visits []int
-	// Contended holds that of the first few visits after which another goroutine was the next to use the lock or channel.
-	Contended []int `json:",omitempty"`
+	// Visits holds the first few visits, and the last.
+	Visits []StallSpot
+	// Conflicts holds the first and the last conflict with each of some lines.
+	Conflicts []Conflict `json:",omitempty"`
+}
+
+// A StallSpot is one visit of a SurveyedPlace.
+type StallSpot struct {
+	// N is as in SyncPoint.
+	N  int
+	At time.Duration
+	// Goroutine numbers the goroutines of the test.
+	Goroutine int
+}
+
+// A Conflict is a visit after which another goroutine has used the same lock or channel, without an order between the
+// two. A stall that outlasts Gap would reverse them.
+type Conflict struct {
+	StallSpot
+	Gap time.Duration
+	// Rival is the SyncPlace.Line of the later use. RivalIsOwn reports that the line is in the user's module.
+	Rival          StackLine
+	RivalIsOwn     bool `json:",omitempty"`
+	RivalGoroutine int
 }
 
 // A SyncVisit is one operation at a place.
@@ -148,6 +174,8 @@ type TimerUse struct {
 type SyncSummary struct {
 	// Places is set only for SearchSettings.SurveysStalls. It is in the order of the first visits.
 	Places []SurveyedPlace `json:",omitempty"`
+	// Readings is set only for SurveysStalls too. It has the first two readings of the clock at each place, and the last.
+	Readings []SurveyedReading `json:",omitempty"`
 	// Points counts the operations, as a measure of the test's cost.
 	Points int
 	// IsParallel reports that the test, or one around it, has called Parallel.

@@ -109,6 +109,8 @@ type TestProgress struct {
 	Waits Waits `json:",omitzero"`
 	// Queued is how long a parallel test has waited for other tests, as the delay of a stall at ParallelResume.
 	Queued time.Duration `json:",omitempty"`
+	// ClockAhead is how far the binary has set its clock ahead at the start of the test. The API servers must follow.
+	ClockAhead time.Duration `json:",omitempty"`
 	// Runner, if set, names the Go test that runs a spec or Ginkgo's set-up.
 	Runner string `json:",omitempty"`
 }

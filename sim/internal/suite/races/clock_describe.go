@@ -1,0 +1,51 @@
+package races
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// periodOf names the period whose end is an event.
+func periodOf(event wire.ClockEvent) string {
+	switch event {
+	case wire.DayEnds:
+		return "day"
+	case wire.MinuteEnds:
+		return "minute"
+	default:
+		return "second"
+	}
+}
+
+// DescribeClockFault returns a clause that says what the clock does.
+func DescribeClockFault(f wire.AppliedClockFault) string {
+	switch {
+	case f.Event == wire.StandsStill:
+		return fmt.Sprintf("the clock shows the same time at %s as just before at %s", f.After.Line, f.Before.Line)
+	case f.Before == nil:
+		return fmt.Sprintf("the test starts %v before the end of a %s", f.Length, periodOf(f.Event))
+	}
+	return fmt.Sprintf("a %s ends just after the clock is read at %s", periodOf(f.Event), f.Before.Line)
+}
+
+// explainClock completes the race of a schedule with faults of the clock. A boundary at many readings may break one
+// assertion, so the assertion identifies the race.
+func explainClock(a *analysis, r *Race) {
+	failure := a.failing.Failure
+	r.ID = a.search.Suite.identify(r, blame{lines: []wire.StackLine{failure.Place}, detail: wire.ClockProcess})
+	f, test := a.lastClockFault()
+	r.Cause = failure.Place
+	if reading := cmp.Or(readingOfTest(f), f.Before); reading != nil {
+		r.Cause = reading.Line
+	}
+	for _, reading := range []*wire.SyncVisit{f.Before, f.After} {
+		if reading != nil {
+			r.Sides = append(r.Sides, sideOfVisit(test, reading))
+		}
+	}
+	if len(r.Sides) < 2 {
+		r.Sides = append(r.Sides, failedAssertion(r))
+	}
+}
