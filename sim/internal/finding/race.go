@@ -21,6 +21,8 @@ type RaceDetails struct {
 	FailsAt string `json:"failsAt,omitempty"`
 	// OtherTests fail for the same cause.
 	OtherTests []string `json:"otherTests,omitempty"`
+	// AlsoFailsAt holds the other lines that have failed with one of the Culprits, and therefore had no analysis of their own.
+	AlsoFailsAt []string `json:"alsoFailsAt,omitempty"`
 	// Culprits name what a fix would change, such as a variable. People see races with a common culprit as one finding.
 	Culprits []string `json:"culprits,omitempty"`
 	// BadLuck measures how unlikely the faults are, in seconds of delay.
@@ -53,7 +55,40 @@ func (f *Finding) completeRace(view *render.Description) {
 		view.Elsewhere = f.Account.Search + "; vmreplay test --replay " + f.ID
 	}
 	view.Details = slices.Concat(strings.Split(f.Message, "\n"), f.Why)
-	others := f.Race.OtherTests
+	f.Race.addOtherTests(view)
+	if lines := f.Race.AlsoFailsAt; len(lines) > 0 {
+		view.Effect = append(slices.Clone(view.Effect), "the same cause fails "+joinPlaces(lines))
+	}
+}
+
+// joinPlaces names each file once, as in "a_test.go:9, 12 and b_test.go:7".
+func joinPlaces(places []string) string {
+	sorted := slices.SortedFunc(slices.Values(places), func(a, b string) int {
+		fileA, _ := splitPlace(a)
+		fileB, _ := splitPlace(b)
+		return cmp.Or(cmp.Compare(fileA, fileB), cmp.Compare(len(a), len(b)), cmp.Compare(a, b))
+	})
+	var perFile []string
+	previous := ""
+	for _, place := range sorted {
+		file, line := splitPlace(place)
+		if file == previous && perFile != nil {
+			perFile[len(perFile)-1] += ", " + line
+		} else {
+			perFile = append(perFile, place)
+		}
+		previous = file
+	}
+	return strings.Join(perFile, " and ")
+}
+
+func splitPlace(place string) (file, line string) {
+	start := strings.LastIndexByte(place, ':') + 1
+	return place[:start], place[start:]
+}
+
+func (r *RaceDetails) addOtherTests(view *render.Description) {
+	others := r.OtherTests
 	if len(others) == 0 {
 		return
 	}
@@ -67,12 +102,13 @@ func (f *Finding) completeRace(view *render.Description) {
 	view.Effect = append(slices.Clone(view.Effect), line)
 }
 
-// with returns the race with the tests that another shard has seen fail. Both may be nil.
+// with returns the race with the tests and lines that another shard has seen fail. Both may be nil.
 func (r *RaceDetails) with(o *RaceDetails) *RaceDetails {
 	if r == nil || o == nil {
 		return r
 	}
 	both := *r
 	both.OtherTests = slices.DeleteFunc(union(r.OtherTests, append([]string{o.Test}, o.OtherTests...)), func(name string) bool { return name == r.Test })
+	both.AlsoFailsAt = slices.DeleteFunc(union(r.AlsoFailsAt, o.AlsoFailsAt), func(place string) bool { return place == r.FailsAt })
 	return &both
 }

@@ -20,10 +20,21 @@ type SuiteDetails struct {
 	// StallTrials and StallsTried count the same for the stalls of goroutines.
 	StallTrials int `json:"stallTrials,omitempty"`
 	StallsTried int `json:"stallsTried,omitempty"`
+	// ClockTrials and ClocksTried count the same for the faults of the clock.
+	ClockTrials int `json:"clockTrials,omitempty"`
+	ClocksTried int `json:"clocksTried,omitempty"`
+	// RoundsLeft estimates how many more rounds the untried trials need, in all shards together.
+	RoundsLeft int `json:"roundsLeft,omitempty"`
+	// Seconds is the wall time of the search, or of its slowest shard. It is set only if rounds are left, and if a time limit
+	// or a signal has ended the search.
+	Seconds float64 `json:"seconds,omitempty"`
 	// Unvaried counts the passing tests that the search has skipped, because it has nothing to vary in them.
 	Unvaried int    `json:"unvaried,omitempty"`
 	Notes    []Note `json:"notes,omitempty"`
 }
+
+// Planned counts the trials of all kinds.
+func (s *SuiteDetails) Planned() int { return s.Trials + s.StallTrials + s.ClockTrials }
 
 // A Note is a result of a suite that is not a finding.
 type Note struct {
@@ -62,6 +73,10 @@ func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 	sum := &SuiteDetails{Command: s.Command, Tests: max(s.Tests, o.Tests), Stuck: s.Stuck + o.Stuck, Trials: max(s.Trials, o.Trials), Tried: s.Tried + o.Tried}
 	sum.StallTrials = max(s.StallTrials, o.StallTrials)
 	sum.StallsTried = s.StallsTried + o.StallsTried
+	sum.ClockTrials = max(s.ClockTrials, o.ClockTrials)
+	sum.ClocksTried = s.ClocksTried + o.ClocksTried
+	sum.RoundsLeft = max(s.RoundsLeft, o.RoundsLeft)
+	sum.Seconds = max(s.Seconds, o.Seconds)
 	sum.Unvaried = max(s.Unvaried, o.Unvaried)
 	sum.Kubernetes = WithVersions(nil, slices.Concat(s.Kubernetes, o.Kubernetes)...)
 	for _, n := range slices.Concat(s.Notes, o.Notes) {

@@ -63,6 +63,10 @@ func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
 	if r.Failure.Place.File != "" {
 		f.Race.FailsAt = r.Failure.Place.String()
 	}
+	for _, place := range r.AlsoAt {
+		f.Race.AlsoFailsAt = append(f.Race.AlsoFailsAt, place.String())
+	}
+	slices.Sort(f.Race.AlsoFailsAt)
 	return f
 }
 
@@ -98,6 +102,9 @@ func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
 	s.Tests, s.Stuck, s.Trials, s.Tried = len(found.Searched), found.Stuck, found.Trials, found.Tried
 	s.StallTrials = found.StallTrials
 	s.StallsTried = found.StallsTried
+	s.ClockTrials = found.ClockTrials
+	s.ClocksTried = found.ClocksTried
+	s.RoundsLeft = found.RoundsLeft
 	s.Unvaried = len(found.Unvaried)
 }
 
@@ -215,5 +222,11 @@ func DescribeTrials(s *finding.SuiteDetails) string {
 	if s.StallTrials > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %s", s.StallsTried, render.Plural(s.StallTrials, "stall")))
 	}
-	return strings.Join(parts, ", and ")
+	if s.ClockTrials > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %s", s.ClocksTried, render.Plural(s.ClockTrials, "clock fault")))
+	}
+	if last := len(parts) - 1; last > 0 {
+		parts[last] = "and " + parts[last]
+	}
+	return strings.Join(parts, ", ")
 }

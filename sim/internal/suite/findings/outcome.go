@@ -96,7 +96,8 @@ func settle(r *finding.Report, known []finding.Known) {
 			f.Account.Search = r.Suite.Command
 		}
 		r.Suite.Notes = slices.DeleteFunc(r.Suite.Notes, func(n finding.Note) bool {
-			return n.Kind == NoteUnsettled && n.FailsAt != "" && n.FailsAt == f.Race.FailsAt
+			isExplained := n.FailsAt == f.Race.FailsAt || slices.Contains(f.Race.AlsoFailsAt, n.FailsAt)
+			return n.Kind == NoteUnsettled && n.FailsAt != "" && isExplained
 		})
 	}
 	r.Suite.Notes = withoutDisputedExcuses(r.Suite.Notes)

@@ -125,7 +125,9 @@ func resultOfUnexplained(f races.Failed) verdict.ItemResult {
 }
 
 // HasTrials reports whether a search had anything to vary.
-func HasTrials(found *races.SuiteReport) bool { return found.Trials+found.StallTrials > 0 }
+func HasTrials(found *races.SuiteReport) bool {
+	return found.Trials+found.StallTrials+found.ClockTrials > 0
+}
 
 func afterError(f races.Failed) string {
 	if f.NeedsError {

@@ -165,6 +165,7 @@ func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrup
 			text += fmt.Sprintf("; %d got stuck", found.Stuck)
 		}
 		r.Summary.Sections = append(r.Summary.Sections, render.Section{Label: "tried", Text: text, Role: render.Outcome})
+		findings.AddCoverage(r.Summary, r.Reports[0], took)
 	}
 	return r
 }

@@ -54,18 +54,35 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchT
 	if err != nil {
 		return nil, err
 	}
+	began := time.Now()
 	searched, err := searchFor(ctx, &o, l, built.Suites)
 	if err != nil {
 		return nil, err
 	}
+	took := time.Since(began)
 	for i, r := range searched {
 		all[i].AddSearch(r, l, ctx.Err() != nil, o.searchCommand)
+		all[i].RecordDuration(took, l)
 	}
 	if ctx.Err() == nil && !slices.ContainsFunc(searched, selectsTests) {
 		return nil, errors.New("expected a test to search, found none that the filters select and that is not skipped: -list . names the tests, and -ginkgo.dry-run -ginkgo.v -v the specs")
 	}
 	all[0].NoteNotRun(built.Total)
-	return summary.OfSearch(findings.Conclude(ctx, &o.Judging, all)), nil
+	out := summary.OfSearch(findings.Conclude(ctx, &o.Judging, all))
+	sayPace(&o, out.Coverage(), took)
+	return out, nil
+}
+
+// sayPace prints the time for all trials after a search that its budget has ended. The result of such a search has no wall
+// time, so that two searches have the same standard output.
+func sayPace(o *Options, c findings.Coverage, took time.Duration) {
+	if c.HasPace() {
+		return
+	}
+	c.Took = took
+	if c.HasPace() {
+		console.Say(o.Stderr, "at this pace, all planned trials need "+c.Flag())
+	}
 }
 
 // Merge returns the outcome of the merged reports of shards.

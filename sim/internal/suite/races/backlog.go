@@ -16,7 +16,9 @@ type backlog struct {
 	waiting []*suspect
 	// interrupted holds the suspects whose analysis has not finished.
 	interrupted []*suspect
-	analysts    int
+	// inAnalysis holds the suspects whose analysis is in progress.
+	inAnalysis []*suspect
+	analysts   int
 	// analysed counts the analyses by suspect.line and by suspect.symptom.
 	analysed map[string]int
 	// explained holds the first race that makes each line fail.
@@ -91,8 +93,12 @@ func (s *search) file(t *loop.T, found *suspect) {
 	s.analysts++
 	t.Spawn(loop.NewSuspect, func(t *loop.T) {
 		defer func() { s.analysts-- }()
-		for len(s.waiting) > 0 && !stop.Hurried(t.Context()) {
+		for len(s.readySuspects()) > 0 && !stop.Hurried(t.Context()) {
 			next := s.takeSuspect()
+			hasJoined := s.joinKnownRace(next)
+			if hasJoined {
+				continue
+			}
 			if s.deservesAnalysis(next) {
 				s.settle(t, next)
 			} else if known := s.explained[siteOf(next.test.Test, next.test.Failure)]; known != nil {
@@ -121,9 +127,9 @@ func (s *search) meetsGoal(found *suspect) bool {
 func (s *search) takeSuspect() *suspect {
 	i := slices.IndexFunc(s.waiting, s.meetsGoal)
 	if i < 0 {
-		candidates := slices.DeleteFunc(slices.Clone(s.waiting), func(found *suspect) bool { return !s.isUrgent(found) })
+		candidates := slices.DeleteFunc(s.readySuspects(), func(found *suspect) bool { return !s.isUrgent(found) })
 		if len(candidates) == 0 {
-			candidates = s.waiting
+			candidates = s.readySuspects()
 		}
 		i = slices.Index(s.waiting, slices.MinFunc(candidates, func(a, b *suspect) int {
 			return cmp.Or(s.familiarity(a)-s.familiarity(b), s.analysed[a.symptom]-s.analysed[b.symptom], len(a.test.Faults)-len(b.test.Faults))
@@ -153,7 +159,9 @@ func (s *search) settle(t *loop.T, found *suspect) {
 	s.analysed[found.line]++
 	s.analysed[found.symptom]++
 	a := newAnalysis(t, s, found)
+	s.inAnalysis = append(s.inAnalysis, found)
 	s.analyse(t, a)
+	s.inAnalysis = slices.DeleteFunc(s.inAnalysis, func(other *suspect) bool { return other == found })
 	if !a.isCutShort {
 		s.finished[sortOf(found)]++
 	} else if a.result != nil {
@@ -243,6 +251,7 @@ func (s *search) add(a *analysis, race *Race) {
 	if i >= 0 && isScheduleToShow {
 		old := s.Races[i]
 		race.Runs, race.Also = race.Runs+old.Runs, slices.DeleteFunc(append(old.Also, old.Test.Name), func(name string) bool { return name == race.Test.Name })
+		race.AlsoAt = old.AlsoAt
 		s.Races, i = slices.Delete(s.Races, i, i+1), -1
 	}
 	known := race
@@ -252,10 +261,7 @@ func (s *search) add(a *analysis, race *Race) {
 	site := siteOf(race.Test, &race.Failure)
 	s.explained[site] = cmp.Or(s.explained[site], known)
 	if known != race {
-		known.Runs++
-		if race.Test.Name != known.Test.Name && !slices.Contains(known.Also, race.Test.Name) {
-			known.Also = append(known.Also, race.Test.Name)
-		}
+		known.addFailureOf(race.Test.Name)
 		return
 	}
 	s.Races = append(s.Races, race)

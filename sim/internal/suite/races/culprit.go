@@ -3,7 +3,8 @@ package races
 import "cmp"
 
 // pinpoint replaces the cause of a race with the thing to change, if the runs show one: a stale read, a loop over a map, an object that
-// an earlier test has left, or an error that every retry returns. The ID stays, because saved files and baselines have it.
+// an earlier test has left, an error that every retry returns, or a read that comes too early. The ID stays, because saved files
+// and baselines have it.
 func pinpoint(a *analysis, r *Race) {
 	if r.Failure.DataRace != nil {
 		r.Culprits = a.search.Suite.racingVariables(r.Failure.DataRace)
@@ -16,7 +17,7 @@ func pinpoint(a *analysis, r *Race) {
 		withdrawGuess(a.schedule, r)
 		return
 	}
-	for _, explain := range []func(*analysis, *Race) bool{explainStaleRead, explainMapLoop, explainLeftover, explainRetries} {
+	for _, explain := range []func(*analysis, *Race) bool{explainStaleRead, explainMapLoop, explainLeftover, explainRetries, explainEarlyRead} {
 		isExplained := explain(a, r)
 		if isExplained {
 			return

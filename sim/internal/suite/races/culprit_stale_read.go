@@ -2,6 +2,7 @@ package races
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -21,7 +22,7 @@ func explainStaleRead(a *analysis, r *Race) bool {
 	if !a.getsFurther(patient) {
 		return false
 	}
-	r.Culprits = []string{fmt.Sprintf("cached read of %s at %s", read.Object.Kind, read.Stack[0])}
+	r.Culprits = culpritsOfStaleRead(a.failing, read, event)
 	isNamed := slices.ContainsFunc(r.Sides, func(s Contender) bool { return s.Point == read.Point.String() })
 	if isNamed {
 		return true
@@ -33,8 +34,20 @@ func explainStaleRead(a *analysis, r *Race) bool {
 	return true
 }
 
+// culpritsOfStaleRead names the line of a read. If the test has missed its own write, the result also names the test's file:
+// the tests of one file share their client, so one client without a cache cures all their reads of that kind.
+func culpritsOfStaleRead(test *suite.TestRun, read, event *suite.Operation) []string {
+	culprits := []string{fmt.Sprintf("cached read of %s at %s", read.Object.Kind, read.Stack[0])}
+	if w := writerOf(test.Operations, event); w != nil && w.ByTest() {
+		outermost := read.Stack[len(read.Stack)-1]
+		culprits = append(culprits, fmt.Sprintf("cached reads of the test's own writes of %s in %s", read.Object.Kind, outermost.File))
+	}
+	return culprits
+}
+
 // staleRead returns a test's first read from a cache that lacks a late event of the object, and that event. A read does not
-// count if its line polls until the event has come. run has the operations of the earlier tests too.
+// count if its line polls until the event has come, unless the read causes a conflict and there is no other. run has the
+// operations of the earlier tests too.
 func staleRead(test *suite.TestRun, run []*suite.Operation) (read, event *suite.Operation) {
 	late := filter(run, func(o *suite.Operation) bool { return o.IsEvent() && hasFault(o) })
 	missedBy := func(read *suite.Operation) *suite.Operation {
@@ -49,12 +62,23 @@ func staleRead(test *suite.TestRun, run []*suite.Operation) (read, event *suite.
 		if missedBy(o) == nil {
 			continue
 		}
-		final := last(reads, func(other *suite.Operation) bool { return slices.Equal(other.Stack, o.Stack) })
+		final := last(reads, fromSameLines(o))
 		if missed := missedBy(final); missed != nil {
 			return final, missed
 		}
 	}
+	for _, o := range reads {
+		if missed := missedBy(o); missed != nil && causesConflict(test, o) {
+			return o, missed
+		}
+	}
 	return nil, nil
+}
+
+// causesConflict reports whether the test's next operation after a read is a write to that object which gets a conflict.
+func causesConflict(test *suite.TestRun, read *suite.Operation) bool {
+	next := first(test.Operations[slices.Index(test.Operations, read)+1:], byTest)
+	return next != nil && next.Status == http.StatusConflict && overlaps(next.Object, read.Object)
 }
 
 // pausedBefore makes the tests outwait all delays at their last write before a read, because a cache's read takes no fault.

@@ -136,3 +136,23 @@ func quietSince(t *suite.TestRun) time.Duration {
 	}
 	return since
 }
+
+// operationsUntilFailure returns the test's own operations without those of its clean-up.
+func operationsUntilFailure(t *suite.TestRun) []*suite.Operation {
+	return filter(t.Operations, func(o *suite.Operation) bool { return o.ByTest() && o.Raised <= t.End })
+}
+
+func fromSameLines(o *suite.Operation) matcher {
+	return func(other *suite.Operation) bool { return slices.Equal(other.Stack, o.Stack) }
+}
+
+// failsInPoll reports whether the failed assertion has itself repeated a read, as Eventually and Consistently do.
+func failsInPoll(t *suite.TestRun) bool {
+	own := operationsUntilFailure(t)
+	if len(own) == 0 || len(t.Failure.Stack) == 0 {
+		return false
+	}
+	final := own[len(own)-1]
+	isRepeated := len(filter(own, fromSameLines(final))) > 1
+	return isRepeated && slices.Contains(final.Stack, t.Failure.Stack[0])
+}

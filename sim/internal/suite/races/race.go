@@ -32,6 +32,8 @@ type Race struct {
 	Culprits []string
 	// Also names the other tests that have failed for the same cause.
 	Also []string
+	// AlsoAt holds the other lines that have failed with one of the Culprits, and therefore had no analysis of their own.
+	AlsoAt []wire.StackLine
 	// OtherSpecs holds the specs that the suite had besides those of Schedule. None of them is one of those under a new name.
 	OtherSpecs SpecSet
 	// First is the number of the first round that has shown the race, and Runs counts its failures.
@@ -141,6 +143,10 @@ type SuiteReport struct {
 	// StallTrials counts the single stalls that cover the places at which goroutines synchronize, and StallsTried those
 	// of them that have run.
 	StallTrials, StallsTried int
+	// ClockTrials and ClocksTried count the same for the faults of the clock.
+	ClockTrials, ClocksTried int
+	// RoundsLeft estimates how many more rounds the untried trials need, in all shards together.
+	RoundsLeft int
 	// Unvaried names the passing tests in which the search has nothing to vary: no request, no second goroutine and no
 	// random choice.
 	Unvaried []string

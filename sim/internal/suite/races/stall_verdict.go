@@ -68,6 +68,12 @@ func judgeStalls(a *analysis) verdict {
 	if missesOwnDeadline {
 		return verdict{excuse: missesDeadline}
 	}
+	if limit.Length == 0 {
+		overlap, needsOverlap := judgeOverlap(a, passing)
+		if needsOverlap {
+			return overlap
+		}
+	}
 	v := judgeLastingStall(a, stalls, over, limit.Length)
 	if v.class != Undecided {
 		return v

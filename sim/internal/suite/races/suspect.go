@@ -31,6 +31,8 @@ type suspect struct {
 	// places holds the places of the faults, and isRejected reports that the test has failed at a write of its own.
 	places     []string
 	isRejected bool
+	// culprits holds the evidentCulprits.
+	culprits []string
 }
 
 func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFailure bool) *suspect {
@@ -67,6 +69,7 @@ func newSuspect(of round, r *suite.SuiteResult, test *suite.TestRun, followsFail
 	if s.passesLater() { // its excuse does not hold for a spec that has only one attempt
 		s.symptom += " retried"
 	}
+	s.culprits = evidentCulprits(test)
 	s.places, test.Operations = faultPlaces(test), nil // the analysis makes runs of its own
 	return s
 }

@@ -11,6 +11,8 @@ import (
 
 // listUnsettled enters the suspects whose analysis the end of the search has interrupted or prevented.
 func listUnsettled(s *search) {
+	s.interrupted = withoutRepeats(s, s.interrupted)
+	s.waiting = withoutRepeats(s, s.waiting)
 	due := slices.DeleteFunc(slices.Clone(s.waiting), func(left *suspect) bool { return !s.deservesAnalysis(left) })
 	for _, left := range slices.Concat(s.interrupted, due) {
 		switch {
@@ -28,6 +30,17 @@ func listUnsettled(s *search) {
 		}
 		s.Unsettled = withFailed(s.Unsettled, f)
 	}
+}
+
+// withoutRepeats adds the suspects with a known culprit to their races, and returns the other suspects.
+func withoutRepeats(s *search, all []*suspect) (others []*suspect) {
+	for _, found := range all {
+		hasJoined := s.joinKnownRace(found)
+		if !hasJoined {
+			others = append(others, found)
+		}
+	}
+	return others
 }
 
 // listOnce leaves one entry for each line that fails. An entry that denies the search its verdict comes first, because the

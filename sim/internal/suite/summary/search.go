@@ -76,8 +76,12 @@ func (out *SearchText) sections() (all []render.Section) {
 			all = append(all, render.Section{Label: "searched", Text: r.Path + ": " + extent(r)})
 		}
 	}
+	all = append(all, out.Coverage().Sections()...)
 	return append(all, render.Section{Label: "done", Text: out.headline()})
 }
+
+// Coverage returns that of all suites together.
+func (out *SearchText) Coverage() findings.Coverage { return findings.CoverageOf(out.Reports...) }
 
 // notes returns the texts of one kind. Those that decide the exit code come first.
 func (out *SearchText) notes(kind string) []string {
@@ -122,7 +126,7 @@ func extent(r *finding.Report) string {
 func (out *SearchText) hasNothingToVary() bool {
 	unvaried := 0
 	for _, r := range out.Reports {
-		if r.Suite.Tests+r.Suite.Trials+r.Suite.StallTrials > 0 {
+		if r.Suite.Tests+r.Suite.Planned() > 0 {
 			return false
 		}
 		unvaried += r.Suite.Unvaried
@@ -143,6 +147,8 @@ func (out *SearchText) nothing() string {
 		return "no verdict"
 	case out.hasNothingToVary():
 		return "nothing to vary: the tests pass, and have " + findings.WhyUnvaried
+	case out.Coverage().IsPartial():
+		return render.NothingFound + " in " + out.Coverage().Share()
 	case out.hasSearched():
 		return render.NothingFound
 	}
@@ -186,16 +192,18 @@ func (out *SearchText) headline() string {
 	return text
 }
 
-// hasUntriedSchedules reports whether a whole search, as opposed to a shard, has not covered each place once.
-func hasUntriedSchedules(r *finding.Report) bool {
-	return len(r.Shards) >= r.Of && r.Suite.Tried < r.Suite.Trials
+// needsMoreTrials reports whether a longer search is the next step: nothing has failed, or the user has stopped the search.
+func (out *SearchText) needsMoreTrials() bool {
+	fresh, _, _ := out.Summary.Counts()
+	isMerelyStopped := out.Summary.Stopped != "" && out.notes(findings.NoteBroken) == nil
+	return fresh == 0 && (out.Verdict.Passed() || isMerelyStopped)
 }
 
 // next says what the user can do about the first finding, or to find one.
 func (out *SearchText) next() []string {
 	all := out.Summary.Findings
-	if len(all) == 0 && out.nothing() == render.NothingFound && slices.ContainsFunc(out.Reports, hasUntriedSchedules) {
-		return []string{"some requests and events have not had each fault yet: raise --for or --budget, or select fewer tests"}
+	if out.needsMoreTrials() {
+		return out.Coverage().Advice()
 	}
 	if len(all) == 0 || !all[0].Fails() || out.Judging.AcceptsAll || all[0].Replay != findings.ReplayCommand(all[0].ID) {
 		return nil

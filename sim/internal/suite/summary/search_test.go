@@ -55,13 +55,13 @@ func TestOutcomeOfASearch(t *testing.T) {
 		pattern string
 	}{
 		{races.SuiteReport{Rounds: 2, Tried: 2, Stuck: 1}, findings.Judging{}, 3, "1 of 2 rounds got stuck.* 1 got stuck; tried 2 of the 9 .* done no verdict$"},
-		{races.SuiteReport{Rounds: 2, Tried: 2}, findings.Judging{}, 0, "tried 2 of the 9 .* nothing was found next .* raise --for or --budget, or select fewer tests$"},
+		{races.SuiteReport{Rounds: 2, Tried: 2}, findings.Judging{}, 0, "tried 2 of the 9 .* nothing was found in 22% of the planned trials next .* raise --for or --budget, or select fewer tests$"},
 		{races.SuiteReport{}, findings.Judging{}, 3, "no round with faults has finished"},
 		{races.SuiteReport{Rounds: 2, Stuck: 2}, findings.Judging{}, 3, "every round"},
 		{races.SuiteReport{NoVerdict: "it spins"}, findings.Judging{}, 3, "no verdict it spins"},
 		{races.SuiteReport{Rounds: 2, Broken: failed}, findings.Judging{AcceptsAll: true}, 1, "without any fault, and was not searched"},
 		{races.SuiteReport{Rounds: 2, Unsettled: failed}, known, 3, "^unsettled .* done no verdict$"},
-		{races.SuiteReport{Rounds: 2, Unsettled: afterError}, findings.Judging{}, 0, "done nothing was found; the search ended before it had analysed 1 failure"},
+		{races.SuiteReport{Rounds: 2, Unsettled: afterError}, findings.Judging{}, 0, "done nothing was found in 0% of the planned trials; the search ended before it had analysed 1 failure"},
 		{races.SuiteReport{Rounds: 2, Unrepeatable: failed}, findings.Judging{}, 3, "^not again"},
 		{races.SuiteReport{Rounds: 2, Unsettled: afterError, Excused: failed, Advice: []races.Caution{{Text: "a loop"}}}, findings.Judging{}, 0, "injected error.*it counts calls.*advice a loop"},
 		{races.SuiteReport{Rounds: 2, Races: []*races.Race{rare, likely, bug}, Unsettled: failed}, onlyBugs, 1, "controller c{8}.*error: no occurred.*undecided race b{8}.*race of the test a{8}"},
@@ -119,8 +119,8 @@ func TestAReplayThatSavesDoesNotSuggestSaving(t *testing.T) {
 
 func TestOutcomeOfASearchWithoutRequests(t *testing.T) {
 	for pattern, found := range map[string]races.SuiteReport{
-		"no test; skipped 1 test with nothing to vary done nothing to vary": {},
-		"rounds; tried 2 of 7 stalls; skipped 1 test .* nothing was found$": {Rounds: 2, StallTrials: 7, StallsTried: 2, Searched: []string{"rings"}},
+		"no test; skipped 1 test with nothing to vary done nothing to vary":                                  {},
+		"rounds; tried 2 of 7 stalls; skipped 1 test .* nothing was found in 28% of the planned trials next": {Rounds: 2, StallTrials: 7, StallsTried: 2, Searched: []string{"rings"}},
 	} {
 		l := sampleCollector(t, findings.Judging{})
 		found.Unvaried = []string{"adds"}

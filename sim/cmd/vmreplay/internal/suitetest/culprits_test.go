@@ -20,6 +20,29 @@ func TestOneMapLoopIsOneFinding(t *testing.T) {
 	}
 }
 
+func TestAnAssertionAfterAWaitIsARaceOfTheTest(t *testing.T) {
+	r := vmreplayTest(t, suiteFixture, lookalikeSuite, "-run=Specs", "-ginkgo.label-filter=early", "--budget=4").searched(exitFailed)
+	expectPlanted(t, r, "early in a cache: test", "early: test")
+}
+
+func TestSpecsWithOneStaleCacheAreOneFinding(t *testing.T) {
+	search := func(jobs string) string {
+		out, _ := vmreplayTest(t, suiteFixture, lookalikeSuite, "-run=Specs", "-ginkgo.label-filter=stale", "--budget=4", "--jobs", jobs).expect(exitFailed,
+			`race of the test`, `the same cause fails\s+testdata/lookalikes/reads_test.go:\d+,\s+\d+`, `1 new finding, 0 known`)
+		return out
+	}
+	first := search("1")
+	second := search("2")
+	if first != second {
+		t.Errorf("two searches differ:\n%s%s", first, second)
+	}
+}
+
+func TestATestThatNeedsItsGoroutinesToOverlapHasARace(t *testing.T) {
+	vmreplayTest(t, goroutinesFixture, "--budget=20", "./testdata/overlap").expect(exitFailed,
+		`^1\. "TestCallersShareOneLoad" fails +race of the test`, `merely\s+begin\s+one\s+after\s+another`, `1 new finding`)
+}
+
 func TestOneVariableIsOneFinding(t *testing.T) {
 	search := func(flags ...string) testRun {
 		return simulatedPackage(t, append(flags, "--budget=1", "-race", culpritTests)...)

@@ -1,0 +1,71 @@
+package races
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+)
+
+// This file spares the analysis of a failure whose round already shows the culprit of a known race. Twenty subtests may read
+// their own writes from one cache, and all of them fail in the round in which that cache is late.
+
+// evidentCulprits returns the culprits that a failure of a round shows without a control run, or nil. Only watch events
+// are late, and the test fails at a stale read or right after the conflict that the read causes.
+func evidentCulprits(t *suite.TestRun) []string {
+	faulted := filter(t.Operations, hasFault)
+	hasOnlyLateEvents := len(faulted) == len(t.Faults) && holdsForAll(faulted, isEvent)
+	read, event := staleRead(t, t.Operations)
+	if !hasOnlyLateEvents || read == nil || failsInPoll(t) {
+		return nil
+	}
+	const longestRetry = time.Second
+	failsBeforeEvent := event.At == 0 || t.End <= event.At
+	failsAfterRetry := causesConflict(t, read) && t.End-event.At < longestRetry
+	if !failsBeforeEvent && !failsAfterRetry {
+		return nil
+	}
+	return culpritsOfStaleRead(t, read, event)
+}
+
+func shareCulprit(a, b []string) bool {
+	return slices.ContainsFunc(a, func(culprit string) bool { return slices.Contains(b, culprit) })
+}
+
+// awaitsCulprit reports whether an analysis in progress may make that of a waiting suspect needless.
+func (s *search) awaitsCulprit(found *suspect) bool {
+	hasSameCulprit := func(other *suspect) bool { return shareCulprit(other.culprits, found.culprits) }
+	return !s.meetsGoal(found) && slices.ContainsFunc(s.inAnalysis, hasSameCulprit)
+}
+
+// readySuspects returns the waiting suspects that an analyst may take. The analyst that the others wait for takes them later.
+func (s *search) readySuspects() []*suspect {
+	return slices.DeleteFunc(slices.Clone(s.waiting), s.awaitsCulprit)
+}
+
+// joinKnownRace adds a suspect to the race with its evident culprit, and reports whether there is such a race.
+func (s *search) joinKnownRace(found *suspect) bool {
+	i := slices.IndexFunc(s.Races, func(r *Race) bool { return r.Class == TestRace && shareCulprit(r.Culprits, found.culprits) })
+	if i < 0 || s.meetsGoal(found) || found.passesLater() {
+		return false
+	}
+	known := s.Races[i]
+	known.addFailureOf(found.test.Name)
+	place := found.test.Failure.Place
+	isListed := place == known.Failure.Place || slices.Contains(known.AlsoAt, place)
+	if place.File != "" && !isListed {
+		known.AlsoAt = append(known.AlsoAt, place)
+	}
+	if site := siteOf(found.test.Test, found.test.Failure); s.explained[site] == nil {
+		s.explained[site] = known
+	}
+	return true
+}
+
+// addFailureOf counts one more failure with the race's cause.
+func (r *Race) addFailureOf(test string) {
+	r.Runs++
+	if test != r.Test.Name && !slices.Contains(r.Also, test) {
+		r.Also = append(r.Also, test)
+	}
+}
