@@ -211,7 +211,7 @@ func Gist(text string, limit int) string {
 }
 
 // WhyUnvaried explains races.SuiteReport.Unvaried.
-const WhyUnvaried = "no request, no second goroutine and no random choice"
+const WhyUnvaried = "no request, no second goroutine, no reading of the clock and no random choice"
 
 // DescribeTrials says how many of the systematic schedules have run, or returns "" if there are none.
 func DescribeTrials(s *finding.SuiteDetails) string {

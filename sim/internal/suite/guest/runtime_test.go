@@ -17,15 +17,18 @@ type fakeRuntime struct {
 	// tests holds the value of testOfGoroutine for each goroutine.
 	tests map[uint64]*int
 	seeds []uint64
+	// creators holds the goroutine that has started each other one.
+	creators map[uint64]uint64
 }
 
 // newFakeRuntime sets the hooks. A test that lets time pass must be in a bubble of package synctest.
 func newFakeRuntime() *fakeRuntime {
-	r := &fakeRuntime{caller: 1, tests: map[uint64]*int{}}
+	r := &fakeRuntime{caller: 1, tests: map[uint64]*int{}, creators: map[uint64]uint64{}}
 	start := time.Now()
 	enterSimulator = func() {}
 	leaveSimulator = func() {}
 	goroutine = func() uint64 { return r.caller }
+	creator = func() (uint64, uintptr) { return r.creators[r.caller], 0 }
 	timerTime = func() int64 { return int64(time.Since(start)) }
 	reseed = func(seed uint64) { r.seeds = append(r.seeds, seed) }
 	isOutsideStandardLibrary = func(pkg string) bool { return pkg == "example.com/library" || pkg == "github.com/onsi/gomega" }
@@ -41,7 +44,9 @@ func newFakeRuntime() *fakeRuntime {
 // spawn makes a new goroutine the caller, as a go statement of the present caller would.
 func (r *fakeRuntime) spawn() uint64 {
 	inherited := *testOfGoroutine()
+	parent := r.caller
 	r.caller = uint64(len(r.tests) + 1)
+	r.creators[r.caller] = parent
 	r.tests[r.caller] = &inherited
 	return r.caller
 }

@@ -43,11 +43,13 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	installFailures(func(call failedCall, f *wire.FailedAssertion) {
 		enterSimulator()
 		defer leaveSimulator()
-		test, name := h.scopes.failing(call)
-		h.stalls.end(test)
-		f.ResyncedKeys = h.resyncedKeys()
-		f.Deadlock = deadlockAtFailure(test, h.scopes)
-		h.note(wire.GuestEvent{Failure: f, Test: name})
+		unnested(func() { // the assertion may be inside synctest.Test
+			test, name := h.scopes.failing(call)
+			h.stalls.end(test)
+			f.ResyncedKeys = h.resyncedKeys()
+			f.Deadlock = deadlockAtFailure(test, h.scopes)
+			h.note(wire.GuestEvent{Failure: f, Test: name})
+		})
 	})
 	onEventually = func(limit, interval time.Duration) {
 		if goroutine() == 0 {

@@ -3,13 +3,12 @@ package guest
 import (
 	"testing"
 	"time"
-	"unsafe"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 func newRecord(plan wire.StallPlan) *syncRecord {
-	return &syncRecord{staller: newStaller(plan), counts: map[string]*int{}, byID: map[int]*placeUse{}, lastUsers: map[uintptr]objectUse{}}
+	return &syncRecord{staller: newStaller(plan), counts: map[string]*int{}, byID: map[int]*placeUse{}}
 }
 
 func lockIn(id int, function string) *place {
@@ -54,18 +53,6 @@ func TestNoiseRepeatsAndStaysWithinItsLimits(t *testing.T) {
 			t.Errorf("want some stalls within %+v, got %v", noise, stalls)
 		}
 	}
-}
-
-func TestAVisitIsContendedIfAnotherGoroutineIsNext(t *testing.T) {
-	fake, r := newFakeRuntime(), newRecord(wire.StallPlan{})
-	lock := unsafe.Pointer(new(int))
-	for _, caller := range []uint64{1, 1, 2, 2, 2, 2} {
-		fake.caller = caller
-		r.touch(r.visit(lockIn(1, "Get"), 0), lock)
-	}
-	surveyed := r.summary(0).Places[0]
-	expectEqual(t, "contended visits", surveyed.Contended, []int{2})
-	expectEqual(t, "the first visits and the last", surveyed.Visits, []int{1, 2, 3, 6})
 }
 
 func TestTimersOfOnePlaceAreSummarized(t *testing.T) {

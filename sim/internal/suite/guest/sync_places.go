@@ -99,10 +99,11 @@ func siteIn(stack []runtime.Frame, verb wire.SyncVerb) (site int, isPlace bool) 
 // of a clock. A logger has more, and its readings decide nothing.
 const maxClockWrappers = 2
 
+// isReadingOfUser is false for a reading that the program never sees, such as that of context.WithTimeout.
 func isReadingOfUser(stack []runtime.Frame, site int) bool {
-	setsDeadline := slices.ContainsFunc(stack[:site], func(f runtime.Frame) bool { return packageOf(f) == "context" })
+	returnsReading := slices.Contains([]string{"time.Now", "time.Since", "time.Until"}, stack[max(site-1, 0)].Function)
 	near := stack[site:min(site+maxClockWrappers+1, len(stack))]
-	return !setsDeadline && slices.ContainsFunc(near, isWrittenByUser) && !runsTests(stack[site])
+	return returnsReading && slices.ContainsFunc(near, isWrittenByUser) && !runsTests(stack[site])
 }
 
 // lastDecidingFrame returns the index of the outermost frame that siteIn has looked at.

@@ -72,7 +72,7 @@ func (m *parallelModel) stall(test *suite.TestRun, plan *suite.FaultPlan) {
 	test.Faults = slices.Clone(plan.Faults[test.Name])
 	if test.Name == m.stalled {
 		place := wire.SyncPlace{Verb: wire.SyncLock, Name: "lock in clear", IsOwn: true, OnTest: true}
-		test.Sync.Places = []wire.SurveyedPlace{{SyncPlace: place, Count: 1, Visits: []int{1}}}
+		test.Sync.Places = []wire.SurveyedPlace{{SyncPlace: place, Count: 1, Visits: []wire.StallSpot{{N: 1}}}}
 		if given := plan.Stalls[test.Name]; given.Noise.Rate > 0 || len(given.Stalls) > 0 {
 			test.Faults = append(test.Faults, engine.Fault{Point: "goroutine: lock in clear #1", Delay: 100 * time.Millisecond})
 		}

@@ -78,7 +78,7 @@ func TestPlacesThatOtherSpecsHaveCoveredComeLast(t *testing.T) {
 
 func TestStallsThatOtherTestsHaveHadComeLast(t *testing.T) {
 	shared := stallTrial{PlannedStall: wire.PlannedStall{Delay: time.Second}}
-	own := stallTrial{PlannedStall: wire.PlannedStall{Delay: time.Minute}, rank: 5}
+	own := stallTrial{PlannedStall: wire.PlannedStall{Delay: time.Minute}, aim: stallAim{visit: 1}, rank: 5}
 	all := newStallRounds()
 	for range coveringTests {
 		expectEqual(t, "stall of an early test", all.deal(&stallSurvey{untried: []stallTrial{shared, own}}).Stalls[0], shared.PlannedStall)

@@ -1,7 +1,6 @@
 package races
 
 import (
-	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -41,8 +40,8 @@ func staggeredStarts(p wire.SurveyedPlace) (stalls fault.Schedule) {
 	if !isGoStatementOfTest || p.Count < 2 || p.Count > maxStaggered {
 		return nil
 	}
-	earliest := p.Visits[0]
-	for n := earliest + 1; n <= slices.Max(p.Visits); n++ {
+	earliest := p.Visits[0].N
+	for n := earliest + 1; n <= p.Visits[len(p.Visits)-1].N; n++ {
 		point := wire.SyncPoint{Name: p.Name, N: n}
 		stalls = append(stalls, engine.Fault{Point: point.String(), Delay: time.Duration(n-earliest) * shortDelay})
 	}

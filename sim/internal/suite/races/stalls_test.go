@@ -1,6 +1,7 @@
 package races
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -16,12 +17,27 @@ func surveyedTest(name string, places ...wire.SurveyedPlace) *suite.TestRun {
 }
 
 // lockPlace returns a place that a goroutine other than the test's has visited once.
-func lockPlace(name string, isOwn bool, contended ...int) wire.SurveyedPlace {
+func lockPlace(name string, isOwn bool, conflicts ...wire.Conflict) wire.SurveyedPlace {
 	p := wire.SyncPlace{Verb: wire.SyncLock, Name: name, Site: wire.StackLine{File: name}, IsOwn: isOwn}
+	p.Line = p.Site
 	if isOwn {
 		p.Stack = []wire.StackLine{p.Site}
 	}
-	return wire.SurveyedPlace{SyncPlace: p, Count: 1, Visits: []int{1}, Contended: contended}
+	return wire.SurveyedPlace{SyncPlace: p, Count: 1, Visits: []wire.StallSpot{{N: 1}}, Conflicts: conflicts}
+}
+
+// conflictOf returns the conflict of a first visit with a line of the user's in another goroutine.
+func conflictOf(goroutine, rival int, at time.Duration) wire.Conflict {
+	spot := wire.StallSpot{N: 1, At: at, Goroutine: goroutine}
+	return wire.Conflict{StallSpot: spot, Rival: wire.StackLine{File: "rival"}, RivalIsOwn: true, RivalGoroutine: rival}
+}
+
+// firstPack returns the names of the stalls that the first round gives to a test with some places.
+func firstPack(places ...wire.SurveyedPlace) (names []string) {
+	for _, stall := range searchAfter(surveyedTest("TestA", places...)).rounds.next().plan.Stalls["TestA"].Stalls {
+		names = append(names, stall.Name)
+	}
+	return names
 }
 
 func searchAfter(reference ...*suite.TestRun) *search {
@@ -51,8 +67,9 @@ func TestStallsStayBelowTheTestsLimits(t *testing.T) {
 	}
 }
 
-func TestContendedPlacesOfTheUserComeFirst(t *testing.T) {
-	s := searchAfter(surveyedTest("TestA", lockPlace("library", false), lockPlace("own", true), lockPlace("contended", true, 1)))
+func TestConflictsOfTheUserComeFirst(t *testing.T) {
+	s := searchAfter(surveyedTest("TestA", lockPlace("idle library", false), lockPlace("own", true),
+		lockPlace("library", false, conflictOf(0, 1, 0)), lockPlace("contended", true, conflictOf(0, 1, 0))))
 	var order []string
 	for range 20 {
 		for _, stall := range s.rounds.next().plan.Stalls["TestA"].Stalls {
@@ -61,7 +78,72 @@ func TestContendedPlacesOfTheUserComeFirst(t *testing.T) {
 			}
 		}
 	}
-	expectEqual(t, "places", order, []string{"contended", "own", "library"})
+	expectEqual(t, "places", order, []string{"contended", "library", "own"})
+}
+
+func TestARoundHasAllStallsThatDoNotInterfere(t *testing.T) {
+	first := lockPlace("first", true, conflictOf(0, 1, 0))
+	ofTest := lockPlace("second", true, conflictOf(2, 3, time.Second))
+	ofTest.OnTest = true
+	for name, c := range map[string]struct {
+		second wire.SurveyedPlace
+		fits   bool
+	}{
+		"other goroutines":                   {lockPlace("second", true, conflictOf(2, 3, 0)), true},
+		"the same goroutine, after a wait":   {lockPlace("second", true, conflictOf(0, 1, time.Millisecond)), true},
+		"the same goroutine, without a wait": {lockPlace("second", true, conflictOf(0, 1, 0)), false},
+		"the rival, during the stall":        {lockPlace("second", true, conflictOf(1, 2, time.Millisecond)), false},
+		"the rival, long afterwards":         {lockPlace("second", true, conflictOf(1, 2, time.Second)), true},
+		"the test":                           {ofTest, false},
+	} {
+		c.second.Visits[0] = c.second.Conflicts[0].StallSpot
+		expectEqual(t, name, slices.Contains(firstPack(first, c.second), "second"), c.fits)
+	}
+}
+
+func TestTheStallsOfARoundLeaveTheTestItsTime(t *testing.T) {
+	var places []wire.SurveyedPlace
+	for i := range 2 * maxPacked {
+		places = append(places, lockPlace(fmt.Sprint("place ", i), true, conflictOf(0, 1, time.Duration(i+1)*time.Second)))
+	}
+	for limit, want := range map[time.Duration]int{time.Second: 2, time.Minute: maxPacked} {
+		test := surveyedTest("TestA", places...)
+		test.Waits.ShortestLimit = limit
+		stalls := searchAfter(test).rounds.next().plan.Stalls["TestA"].Stalls
+		long := slices.DeleteFunc(stalls, func(s wire.PlannedStall) bool { return s.Delay < usualDelay })
+		expectEqual(t, "long stalls within "+limit.String(), len(long), want)
+	}
+}
+
+func TestAStallOutlastsTheGapOfItsConflict(t *testing.T) {
+	for gap, want := range map[time.Duration]bool{time.Second: true, time.Minute: false} {
+		conflict := conflictOf(0, 1, 0)
+		conflict.Gap = gap
+		survey := stallSurveyOf(surveyedTest("TestA", lockPlace("own", true, conflict)), &suite.SuiteResult{})
+		outlasts := slices.ContainsFunc(survey.untried, func(trial stallTrial) bool { return trial.Delay > gap })
+		expectEqual(t, "a trial outlasts "+gap.String(), outlasts, want)
+	}
+}
+
+func TestAllLocksOfOneCallAreOneTrial(t *testing.T) {
+	call := wire.StackLine{File: "reconciler.go", Line: 7}
+	var places []wire.SurveyedPlace
+	for i := range 50 {
+		p := lockPlace(fmt.Sprint("lock ", i), false, conflictOf(0, 1, 0))
+		p.Stack = []wire.StackLine{call}
+		p.Line = call
+		places = append(places, p)
+	}
+	const conflictAndPlainVisit = 2
+	expectEqual(t, "trials", searchAfter(surveyedTest("TestA", places...)).StallTrials <= conflictAndPlainVisit, true)
+}
+
+func TestALockOfAnotherLibraryIsToldAsItsCall(t *testing.T) {
+	call := wire.StackLine{File: "reconciler.go", Line: 7, Function: "Reconcile"}
+	p := wire.SyncPlace{Verb: wire.SyncLock, Site: wire.StackLine{File: "vec.go", Line: 1, Function: "With"}, Line: call, IsForeign: true}
+	expectEqual(t, "in a framework", actionAt(&p), "calls a library in Reconcile (reconciler.go:7)")
+	p.Stack = []wire.StackLine{call}
+	expectEqual(t, "in the user's code", sideOfVisit("", &wire.SyncVisit{SyncPlace: p}).String(), "a goroutine calls a library at reconciler.go:7")
 }
 
 func TestRoundsLeaveOutWhatCannotVaryAndRationCostlyTests(t *testing.T) {
@@ -80,7 +162,7 @@ func TestRoundsLeaveOutWhatCannotVaryAndRationCostlyTests(t *testing.T) {
 	}
 }
 
-func TestStallsDoNotCrowdOutRequests(t *testing.T) {
+func TestStallsHaveAQuarterOfTheRoundsBesideRequests(t *testing.T) {
 	test := surveyedTest("TestA", lockPlace("own", true))
 	for kind := range 100 {
 		point := engine.Point{Process: wire.ActorController, Verb: "create", Kind: string(rune('A' + kind)), N: 1}
@@ -88,13 +170,13 @@ func TestStallsDoNotCrowdOutRequests(t *testing.T) {
 	}
 	s := searchAfter(test)
 	var stalled []int
-	for range 60 {
+	for range 32 {
 		r := s.rounds.next()
 		if r.plan.Stalls != nil {
 			stalled = append(stalled, r.number)
 		}
 	}
-	expectEqual(t, "rounds with stalls", stalled, []int{33, 41, 49, 57})
+	expectEqual(t, "rounds with stalls", stalled, []int{17, 21, 25, 29})
 }
 
 func TestASavedStallMovesToTheNearestPoints(t *testing.T) {
