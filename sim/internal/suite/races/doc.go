@@ -13,7 +13,10 @@
 //     in the same helper join it.
 //
 // Other rounds stall goroutines instead of requests, and need no cluster. The files stall_*.go have their limits, trials,
-// rounds and control runs. The test binary carries out the stalls: see package guest.
+// rounds and control runs. The files clock_*.go do the same for faults of the clock, and round_kinds.go divides the rounds
+// among the three kinds. The test binary carries out the stalls and sets the clock: see package guest.
+//
+// The rounds of a few short tests share processes (repeat.go).
 //
 // All of that are tasks of one loop.Loop. Replay runs the schedule of a saved Race again, and others near it. RunReal
 // runs a schedule on real envtest.
