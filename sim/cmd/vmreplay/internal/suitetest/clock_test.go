@@ -35,9 +35,7 @@ func TestFaultsOfTheClockAreFoundSavedAndFixed(t *testing.T) {
 	if want := "clock: second ends after reading in the test #1"; !strings.Contains(saved, want) {
 		t.Errorf("want the point %q in\n%s", want, saved)
 	}
-	show := vmreplayTest(t, dir, id)
-	show.Args[1] = "show"
-	show.expect(exitFailed, `a second ends just after`)
+	vmreplay(t, dir, "show", id).expect(exitFailed, `a second ends just after`)
 
 	source := contentOf(t, filepath.Join(dir, pkg, "ledger_test.go"))
 	edit := func(old, fixed string) {
@@ -55,7 +53,7 @@ func TestFaultsOfTheClockAreFoundSavedAndFixed(t *testing.T) {
 func TestASecondMayEndBetweenTwoTimestampsOfTheServer(t *testing.T) {
 	vmreplayTest(t, suiteFixture, "--budget=48", "./testdata/stamps").expect(exitFailed,
 		`^1\. "A timestamp is that of the object before" fails .*\n +Trigger +the test starts \S+ before the end of a second`,
-		`(\d+) of \d+ clock faults`, `^covered +100%`, `1 new finding`)
+		`\d+ of \d+ clock faults`, `^covered +100%`, `1 new finding`)
 }
 
 func TestADateKeepsItsFraction(t *testing.T) {
