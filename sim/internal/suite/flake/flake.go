@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"path"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -12,7 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
@@ -96,7 +94,8 @@ func (s *search) search(ctx context.Context) (*races.SuiteReport, error) {
 		return nil, err
 	}
 	o := s.options.Search
-	o.Run, o.Goal = s.run, &races.ReportedFailure{Tests: append(slices.Clone(at.needed), s.name), Matches: s.matches}
+	o.Run = s.run
+	o.Goal = s.goal(append(slices.Clone(at.needed), s.name))
 	reports, err := races.Search(ctx, []*races.BuiltSuite{s.suite}, o)
 	if err != nil || !slices.ContainsFunc(reports[0].Broken, func(f races.Failed) bool { return f.Test.Name == s.name }) {
 		return reports[0], err
@@ -109,27 +108,4 @@ func (s *search) search(ctx context.Context) (*races.SuiteReport, error) {
 		reports, err = races.Search(ctx, []*races.BuiltSuite{s.suite}, o)
 	}
 	return reports[0], err
-}
-
-// matches reports whether a failure of the test is the log's.
-func (s *search) matches(f *wire.FailedAssertion) bool {
-	if f.DataRace != nil {
-		takesAnyFailure := s.choice.DataRaces == nil && len(s.assertions) == 0
-		return s.choice.HasDataRace(f.DataRace) || takesAnyFailure
-	}
-	if s.choice.DataRaces != nil && len(s.assertions) == 0 {
-		return false
-	}
-	var places []testlog.LogPlace
-	for _, frame := range append([]wire.StackLine{f.Place}, f.Stack...) {
-		if frame.File != "" {
-			places = append(places, testlog.LogPlace{File: path.Join(s.choice.Module, frame.File), Line: frame.Line})
-		}
-	}
-	if f.IsCrash || f.IsHang() { // the log has the frames of deferred functions too, or those of all goroutines
-		places = nil
-	}
-	timesOutToo := s.choice.TimedOut && places == nil && !f.IsCrash
-	return len(s.assertions) == 0 || timesOutToo ||
-		slices.ContainsFunc(s.assertions, func(a *testlog.Assertion) bool { return a.Matches(f.Message, places) })
 }

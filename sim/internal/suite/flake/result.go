@@ -102,6 +102,9 @@ func (s *search) announce() {
 	switch {
 	case c.DataRaces != nil:
 		s.note("failure", "a data race", c.RacingAccesses()...)
+	case c.Loose.HasMessage():
+		s.note("failure", briefGist(bugreport.Redact(c.Loose.Messages[0].Text)))
+		s.note("note", "the report names no failing line, so the search is for its message anywhere in the test")
 	case a.Lines == nil && a.Text == "":
 		s.note("note", "the log names no line of this checkout, so any failure of the test counts")
 	case a.Lines == nil:
@@ -142,6 +145,10 @@ func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrup
 
 	result, next := render.Section{Label: "result", Role: render.Outcome}, ""
 	r.Outcome.Verdict, result.Text, next = s.judge(found, failures, r.Outcome.Finding, took.Round(100*time.Millisecond))
+	timeout := timeoutIn(found)
+	if timeout != nil {
+		result.Details = explainTimeout(timeout)
+	}
 	r.Verdict = verdict.NewRecord()
 	r.Verdict.Set(verdict.Item{Kind: searchKind(r.Outcome), Name: cmp.Or(r.Outcome.Finding, s.name)}, r.Outcome.Verdict.result(), result.Text)
 	for _, f := range failures {
@@ -156,7 +163,8 @@ func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrup
 			r.Summary.Sections = append(r.Summary.Sections, render.Section{Label: "server", Text: version.String()})
 		}
 	}
-	if found.Rounds > 0 && r.Outcome.Finding == "" {
+	hasNoRace := r.Outcome.Finding == "" || timeout != nil
+	if found.Rounds > 0 && hasNoRace {
 		text := render.Plural(found.Rounds, "schedule")
 		if trials := findings.DescribeTrials(r.Reports[0].Suite); trials != "" {
 			text += ", with " + trials
@@ -168,6 +176,20 @@ func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrup
 		findings.AddCoverage(r.Summary, r.Reports[0], took)
 	}
 	return r
+}
+
+// timeoutIn returns the finding that needs a slow operation, or nil. A search has one only if no race gives the log's failure.
+func timeoutIn(found *races.SuiteReport) *races.Race {
+	for _, race := range found.Races {
+		if race.IsTimeout {
+			return race
+		}
+	}
+	return nil
+}
+
+func explainTimeout(timeout *races.Race) []string {
+	return append(slices.Clone(timeout.Trigger), "either the limit is too short for the machine that ran the test, or the operation is really that slow")
 }
 
 func (s *search) isReported(f races.Failed) bool {
@@ -187,6 +209,9 @@ func (s *search) judge(found *races.SuiteReport, failures []races.Failed, id str
 	switch isSearched := slices.Contains(found.Searched, s.name) && found.Stuck < found.Rounds; {
 	case id != "" && slices.ContainsFunc(found.Broken, s.isReported):
 		return FailsWithoutFaults, fmt.Sprintf("reproduced in %v: the test fails as in the log without any fault", took), "vmreplay show " + id + " prints every step"
+	case timeoutIn(found) != nil:
+		return Reproduced, fmt.Sprintf("reproduced in %v, but only with an operation that is slower than the test's limit", took),
+			"raise the limit, or find out why the operation is slow; vmreplay show " + id + " prints every step"
 	case id != "":
 		return Reproduced, fmt.Sprintf("reproduced in %v", took), "vmreplay show " + id + " prints every step"
 	case slices.ContainsFunc(found.Broken, s.isReported):
@@ -205,6 +230,9 @@ func (s *search) judge(found *races.SuiteReport, failures []races.Failed, id str
 		return NoVerdict, "not searched: no run with faults has finished the test", longer
 	case found.Stuck > 0:
 		return NoVerdict, "not reproduced, but a run with faults got stuck, so a fault may make the code spin", longer
+	case len(failures) > 0 && s.choice.Loose.HasMessage():
+		return OtherFailure, fmt.Sprintf("not reproduced in %v: found only a failure without the text at %s", took, s.choice.Loose.Messages[0].At),
+			"if that text is not the test's message, pass only the test's name; otherwise " + longer
 	case len(failures) > 0:
 		return OtherFailure, fmt.Sprintf("not reproduced in %v: found only another failure", took), longer
 	}

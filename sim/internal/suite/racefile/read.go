@@ -136,6 +136,7 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 		r.texts("waits", &race.Waits),
 		r.texts("evidence", &race.Evidence),
 		r.in.Bool("unfinished", "the search ended before the analysis did", &race.IsUnfinished),
+		r.in.Bool("timeout", "the failure needs an operation that is slower than the test's limit", &race.IsTimeout),
 		r.seed("searchSeed", &race.SearchSeed),
 		r.in.OneOf("advice", "the controller's conduct, if no test objects to it", &race.Advice, races.AdviceKinds...),
 		r.in.AnyText("otherSpecs", "digests of the names of the suite's other specs", (*string)(&race.OtherSpecs)),

@@ -64,6 +64,7 @@ type observed struct {
 	Waits      []text        `yaml:"waits,omitempty"`
 	Evidence   []text        `yaml:"evidence,omitempty"`
 	Unfinished bool          `yaml:"unfinished,omitempty"`
+	Timeout    bool          `yaml:"timeout,omitempty"`
 	SearchSeed uint64        `yaml:"searchSeed,omitempty"`
 	Advice     string        `yaml:"advice,omitempty"`
 	OtherSpecs races.SpecSet `yaml:"otherSpecs,omitempty"`
@@ -125,6 +126,7 @@ func observe(r *races.Race, moduleDir string) observed {
 		In: r.Test.Kind, Declared: clean(r.Test.Place), Trigger: each(r.Trigger, clean), Message: clean(Brief(r.Failure.Message)),
 		At: line(r.Failure.Place), Stack: each(r.Failure.Stack, line), Cause: line(r.Cause), Evidence: each(r.Evidence, clean), Unfinished: r.IsUnfinished,
 		SearchSeed: r.SearchSeed,
+		Timeout:    r.IsTimeout,
 		Advice:     r.Advice,
 		OtherSpecs: r.OtherSpecs,
 		Waits:      each(r.Waits, clean),

@@ -121,7 +121,7 @@ func (a *analysis) failsAgain(t *suite.TestRun) bool {
 // fails reports whether a schedule gives the suspect's failure. The first question about a schedule costs a run.
 func (a *analysis) fails(s Schedule) bool {
 	test := a.testIn(a.run(s))
-	return a.failsAgain(test) && keepsDeadlock(a, s, test)
+	return a.failsAgain(test) && a.keepsGoal(test) && keepsDeadlock(a, s, test)
 }
 
 // adopt makes a schedule that fails the smallest one.

@@ -12,6 +12,9 @@ func (r *Race) ClassText() string {
 	if r.Advice != "" {
 		return "advice"
 	}
+	if r.IsTimeout {
+		return "timeout"
+	}
 	hasRequest := slices.ContainsFunc(r.Schedule.Faults(), func(f engine.Fault) bool { return !suite.IsStall(f) })
 	if r.Class == ControllerBug && !hasRequest {
 		return "bug of the code"

@@ -18,6 +18,8 @@
 //
 // The rounds of a few short tests share processes (repeat.go).
 //
+// Only the search for a reported timeout may make one operation slower than the test's limit: see slow.go.
+//
 // All of that are tasks of one loop.Loop. Replay runs the schedule of a saved Race again, and others near it. RunReal
 // runs a schedule on real envtest.
 //

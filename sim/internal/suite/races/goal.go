@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -15,6 +16,11 @@ type ReportedFailure struct {
 	Tests []string
 	// Matches reports whether a failure of the test is the reported one.
 	Matches func(*wire.FailedAssertion) bool
+	// ShowsTimeout reports whether the report has the message of a matching failure in which the test has run out of time.
+	// If it is nil, the search makes no operation slower than the test's limits.
+	ShowsTimeout func(*wire.FailedAssertion) bool
+	// IsAtLine, if set, reports whether a stack has the reported line.
+	IsAtLine func([]wire.StackLine) bool
 }
 
 func (g *ReportedFailure) test() string { return g.Tests[len(g.Tests)-1] }
@@ -22,6 +28,16 @@ func (g *ReportedFailure) test() string { return g.Tests[len(g.Tests)-1] }
 // IsMetBy reports whether a test's failure is the reported one. g may be nil.
 func (g *ReportedFailure) IsMetBy(t wire.Test, f *wire.FailedAssertion) bool {
 	return g != nil && IsWithin(t, g.test()) && g.Matches(f)
+}
+
+func (g *ReportedFailure) isAtLine(stack []wire.StackLine) bool {
+	return g.IsAtLine != nil && g.IsAtLine(stack)
+}
+
+// keepsGoal reports whether a failure at the suspect's line is still the reported one, if the suspect's is. A report may
+// identify its failure by the message, which a smaller schedule can change.
+func (a *analysis) keepsGoal(test *suite.TestRun) bool {
+	return !a.search.meetsGoal(a.suspect) || a.search.options.Goal.IsMetBy(test.Test, test.Failure)
 }
 
 // IsWithin reports whether a test has a name, or is a subtest of the Go test with that name. A report may name only the parent.

@@ -40,6 +40,8 @@ type Race struct {
 	First, Runs int
 	// IsUnfinished reports that the search has ended before the schedule was shrunk and the class was decided.
 	IsUnfinished bool
+	// IsTimeout reports that the only fault is an operation that is slower than the test's limit.
+	IsTimeout bool
 	// SearchSeed is the seed with which the test of an unfinished race passes, or 0.
 	SearchSeed uint64
 	// Advice, if set, is one of AdviceKinds. Failure is then a controller's conduct, to which Test does not object.

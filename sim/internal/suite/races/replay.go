@@ -140,6 +140,9 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 		return r.lacking(missing)
 	}
 	r.Unapplied = saved.Unapplied(result)
+	if r.Race.IsTimeout {
+		return s.judgeTimeout(t, r)
+	}
 	if saved.HasClockFaults() {
 		surveyed := s.analysisOf(t, saved, result).surveyed(saved.withoutFaults())
 		if !isConclusive(surveyed, saved) || surveyed.Tests == nil {

@@ -206,6 +206,7 @@ func (s *search) prepare(t *loop.T) bool {
 	}
 	if g := s.options.Goal; g != nil {
 		s.rivals = s.surveyRivals(t, r)
+		s.spawnSlowSearch(t, r)
 		s.rounds.company = g.company(r.Order, s.Suite.Seed)
 		return s.rounds.isSubject(g.test())
 	}

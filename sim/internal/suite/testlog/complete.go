@@ -42,6 +42,7 @@ func (l *TestLog) Complete(checkout *Modules) {
 		l.Failures = mentions()
 	}
 	l.Failures = withoutRepeats(l.Failures)
+	l.addLooseText(checkout)
 }
 
 // withoutRepeats merges the failures of a test that the report's author names again, as in a title and in a summary.

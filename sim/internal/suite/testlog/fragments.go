@@ -12,6 +12,8 @@ import (
 type fragments struct {
 	// lines may mention a test.
 	lines []reportLine
+	// text may have a pasted message.
+	text []reportLine
 	// unconfirmed holds the messages and panics that no verdict belongs to.
 	unconfirmed []*LoggedFailure
 	// specOfV1 is the first failed spec of Ginkgo v1, or nil.
@@ -49,6 +51,9 @@ type reportLine struct {
 	text string
 	// isAlone reports that the file has no other line.
 	isAlone bool
+	// indent is the width of the indentation, and isFenced reports that the line is in a code block.
+	indent   int
+	isFenced bool
 }
 
 // maxReportLines bounds the lines of one file's prose, and those of its code blocks. People name a test early.
@@ -67,6 +72,7 @@ func (d *document) add(line reportLine) {
 		d.hasBlocks = true
 		d.inBlock = !d.inBlock
 	case d.inBlock && len(d.code) < maxReportLines:
+		line.isFenced = true
 		d.code = append(d.code, line)
 	case !d.inBlock && len(d.prose) < maxReportLines:
 		d.prose = append(d.prose, line)
@@ -89,6 +95,20 @@ func (d *document) authorsLines(hasTests bool) []reportLine {
 		return d.prose[:1]
 	}
 	return nil
+}
+
+// looseLines returns the lines among which a person may have pasted a message, in their order.
+func (d *document) looseLines(hasTests bool) []reportLine {
+	if hasTests && !d.hasBlocks {
+		return nil
+	}
+	return slices.SortedFunc(slices.Values(slices.Concat(d.prose, d.code)), func(a, b reportLine) int { return a.at.Line - b.at.Line })
+}
+
+// indentOf returns the width of a line's indentation.
+func indentOf(line string) int {
+	indentation := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
+	return len(indentation) + strings.Count(indentation, "\t")*(codeIndent-1)
 }
 
 // keepUnconfirmed keeps the messages that still lack a verdict at the end of a code block, a file or a failed package.

@@ -34,6 +34,10 @@ func (f *LoggedFailure) Reading() string {
 	switch {
 	case f.DataRaces != nil:
 		return "a report of the race detector in " + f.Origin.File
+	case f.Loose.hasCertainMessage():
+		return fmt.Sprintf("a test's name at %s, and a pasted message at %s", f.Origin, f.Loose.Messages[0].At)
+	case f.Loose.HasMessage():
+		return fmt.Sprintf("a test's name at %s, and what may be its message at %s", f.Origin, f.Loose.Messages[0].At)
 	case f.Basis == NameAndMessage:
 		return fmt.Sprintf("a test's name at %s, and its %s at %s", f.mention.at, what, f.Origin)
 	case f.Basis == LineOnly:
@@ -47,7 +51,7 @@ func (f *LoggedFailure) Reading() string {
 // IsUncertain reports whether the evidence of a failed test is so weak that an operator's lines or objects outweigh it.
 // That holds for a mere name, and for a mere base name with a line, which may be from the reporter's own test.
 func (l *TestLog) IsUncertain() bool {
-	if len(l.Failures) == 0 {
+	if len(l.Failures) == 0 || l.Failures[0].Loose.hasCertainMessage() {
 		return false
 	}
 	f := l.Failures[0]
@@ -75,7 +79,8 @@ func (l *TestLog) explains(line bugreport.LogLine) bool {
 	isMarked := markedName(line.Text) != ""
 	return slices.ContainsFunc(l.Failures, func(f *LoggedFailure) bool {
 		mayHaveOutput := f.Basis < NameOnly || markedName(f.mention.text) != ""
-		if isMarked {
+		mayBePasted := f.Loose.HasMessage() && f.Loose.isAboutTest
+		if isMarked || mayBePasted {
 			return true
 		}
 		if mayHaveOutput && l.fragments.inOneBlock(line.Origin, f.Origin) {

@@ -38,6 +38,8 @@ type LoggedFailure struct {
 	Declared LogPlace
 	// Messages has one entry for each line. Those of a Go test include what it has only logged, since both look the same.
 	Messages []*Message
+	// Loose is the report's own text, if no failure has a message. It may be nil.
+	Loose *LooseText
 	// DataRaces holds the reports of the race detector, with the paths of the log.
 	DataRaces []*wire.DataRace
 	// TimedOut reports that the time limit of the spec or of go test has ended the test.

@@ -44,7 +44,7 @@ func (s *stream) read(line string) {
 	}
 	text := strings.TrimSpace(line)
 	if s.pkg == "" { // the other streams have only a runner's output
-		s.document.add(reportLine{at: s.at, text: text})
+		s.document.add(reportLine{at: s.at, text: text, indent: indentOf(line)})
 	}
 	switch {
 	case strings.HasPrefix(text, "```"):
@@ -92,6 +92,7 @@ func (l *TestLog) addText(name string, text io.Reader) error {
 	plain.specs.endHeading()
 	plain.keepUnconfirmed("")
 	l.fragments.lines = append(l.fragments.lines, plain.document.authorsLines(l.HasTests)...)
+	l.fragments.text = append(l.fragments.text, plain.document.looseLines(l.HasTests)...)
 	return err
 }
 
