@@ -79,8 +79,12 @@ func (l *TestLog) explains(line bugreport.LogLine) bool {
 	isMarked := markedName(line.Text) != ""
 	return slices.ContainsFunc(l.Failures, func(f *LoggedFailure) bool {
 		mayHaveOutput := f.Basis < NameOnly || markedName(f.mention.text) != ""
-		mayBePasted := f.Loose.HasMessage() && f.Loose.isAboutTest
-		if isMarked || mayBePasted {
+		if isMarked {
+			return true
+		}
+		belongsToTest := f.Loose.HasMessage() && f.Loose.isAboutTest
+		isBesideName := f.Loose.HasMessage() && line.Origin == f.mention.at
+		if belongsToTest || isBesideName {
 			return true
 		}
 		if mayHaveOutput && l.fragments.inOneBlock(line.Origin, f.Origin) {

@@ -11,7 +11,7 @@ func TestReproduceATimeoutFromAPastedMessage(t *testing.T) {
 	report := filepath.Join(checkout, "fixtures/examples/reports/timeout.txt")
 	reproduce := func() string {
 		output, _ := inGoroutines("reproduce", report).expect(exitFailed, `^input +a test's name at \S+, and a pasted message`,
-			`^result +reproduced in \S+ but only with an operation`, `a goroutine stalls for 2\.1s`, `the limit is too short`)
+			`^result +reproduced in \S+ but only with an operation`, `a goroutine stalls for 2s`, `the limit is too short`)
 		return regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(output)[1]
 	}
 	id := reproduce()
