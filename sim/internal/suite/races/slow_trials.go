@@ -142,7 +142,7 @@ func slowGoroutines(places []wire.SurveyedPlace, add func(point string, rank slo
 		if inCodeUnderTest(p.Stack) {
 			rank = inOwnCode
 		}
-		for _, n := range slices.Compact([]int{p.Visits[len(p.Visits)-1], p.Visits[0]}) {
+		for _, n := range slices.Compact([]int{p.Visits[len(p.Visits)-1].N, p.Visits[0].N}) {
 			add(wire.SyncPoint{Name: p.Name, N: n}.String(), rank)
 		}
 	}
