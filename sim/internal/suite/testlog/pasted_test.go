@@ -79,7 +79,7 @@ func TestWhatCountsAsAPastedMessage(t *testing.T) {
 		"TestEmptyCart says that the cart still has 3 items, on Mondays.": pasted + "1",
 		"# TestEmptyCart" + fenced("context deadline exceeded"):           guessed + "3",
 		"TestEmptyCart\n\n\tcontext deadline exceeded":                    guessed + "3",
-		"TestEmptyCart fails with `connection reset by peer`.":           guessed + "1",
+		"TestEmptyCart fails with `connection reset by peer`.":            guessed + "1",
 
 		"TestEmptyCart\nIt often times out while it waits for the cart.":  none,
 		"TestEmptyCart\nIt fails while the cart is being emptied.":        none,
