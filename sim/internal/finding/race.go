@@ -21,7 +21,7 @@ type RaceDetails struct {
 	FailsAt string `json:"failsAt,omitempty"`
 	// OtherTests fail for the same cause.
 	OtherTests []string `json:"otherTests,omitempty"`
-	// AlsoFailsAt holds the other lines that have failed with one of the Culprits, and therefore had no analysis of their own.
+	// AlsoFailsAt holds the other lines that have failed for the same cause, if the race has Culprits.
 	AlsoFailsAt []string `json:"alsoFailsAt,omitempty"`
 	// Culprits name what a fix would change, such as a variable. People see races with a common culprit as one finding.
 	Culprits []string `json:"culprits,omitempty"`

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // A backlog holds the failures of a suite that wait for their analysis. One round may have dozens, most of which repeat
@@ -251,7 +252,7 @@ func (s *search) add(a *analysis, race *Race) {
 	if i >= 0 && isScheduleToShow {
 		old := s.Races[i]
 		race.Runs, race.Also = race.Runs+old.Runs, slices.DeleteFunc(append(old.Also, old.Test.Name), func(name string) bool { return name == race.Test.Name })
-		race.AlsoAt = old.AlsoAt
+		race.AlsoAt = slices.DeleteFunc(old.AlsoAt, func(place wire.StackLine) bool { return place == race.Failure.Place })
 		s.Races, i = slices.Delete(s.Races, i, i+1), -1
 	}
 	known := race
@@ -261,7 +262,7 @@ func (s *search) add(a *analysis, race *Race) {
 	site := siteOf(race.Test, &race.Failure)
 	s.explained[site] = cmp.Or(s.explained[site], known)
 	if known != race {
-		known.addFailureOf(race.Test.Name)
+		known.addFailure(race.Test.Name, race.Failure.Place)
 		return
 	}
 	s.Races = append(s.Races, race)

@@ -5,18 +5,19 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // This file spares the analysis of a failure whose round already shows the culprit of a known race. Twenty subtests may read
 // their own writes from one cache, and all of them fail in the round in which that cache is late.
 
-// evidentCulprits returns the culprits that a failure of a round shows without a control run, or nil. Only watch events
+// evidentCulprits returns the culprits that a failure of a round shows without a control run, or nil. Only watches
 // are late, and the test fails at a stale read or right after the conflict that the read causes.
 func evidentCulprits(t *suite.TestRun) []string {
 	faulted := filter(t.Operations, hasFault)
-	hasOnlyLateEvents := len(faulted) == len(t.Faults) && holdsForAll(faulted, isEvent)
+	hasOnlyLateWatches := len(faulted) == len(t.Faults) && holdsForAll(faulted, feedsCache)
 	read, event := staleRead(t, t.Operations)
-	if !hasOnlyLateEvents || read == nil || failsInPoll(t) {
+	if !hasOnlyLateWatches || read == nil || failsInPoll(t) {
 		return nil
 	}
 	const longestRetry = time.Second
@@ -50,22 +51,21 @@ func (s *search) joinKnownRace(found *suspect) bool {
 		return false
 	}
 	known := s.Races[i]
-	known.addFailureOf(found.test.Name)
-	place := found.test.Failure.Place
-	isListed := place == known.Failure.Place || slices.Contains(known.AlsoAt, place)
-	if place.File != "" && !isListed {
-		known.AlsoAt = append(known.AlsoAt, place)
-	}
+	known.addFailure(found.test.Name, found.test.Failure.Place)
 	if site := siteOf(found.test.Test, found.test.Failure); s.explained[site] == nil {
 		s.explained[site] = known
 	}
 	return true
 }
 
-// addFailureOf counts one more failure with the race's cause.
-func (r *Race) addFailureOf(test string) {
+// addFailure counts one more failure with the race's cause.
+func (r *Race) addFailure(test string, place wire.StackLine) {
 	r.Runs++
 	if test != r.Test.Name && !slices.Contains(r.Also, test) {
 		r.Also = append(r.Also, test)
+	}
+	isListed := place == r.Failure.Place || slices.Contains(r.AlsoAt, place)
+	if r.Culprits != nil && place.File != "" && !isListed {
+		r.AlsoAt = append(r.AlsoAt, place)
 	}
 }

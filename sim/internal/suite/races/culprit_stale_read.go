@@ -38,23 +38,24 @@ func explainStaleRead(a *analysis, r *Race) bool {
 // the tests of one file share their client, so one client without a cache cures all their reads of that kind.
 func culpritsOfStaleRead(test *suite.TestRun, read, event *suite.Operation) []string {
 	culprits := []string{fmt.Sprintf("cached read of %s at %s", read.Object.Kind, read.Stack[0])}
-	if w := writerOf(test.Operations, event); w != nil && w.ByTest() {
+	if w := missedWrite(test.Operations, read, event); w != nil && w.ByTest() {
 		outermost := read.Stack[len(read.Stack)-1]
 		culprits = append(culprits, fmt.Sprintf("cached reads of the test's own writes of %s in %s", read.Object.Kind, outermost.File))
 	}
 	return culprits
 }
 
-// staleRead returns a test's first read from a cache that lacks a late event of the object, and that event. A read does not
-// count if its line polls until the event has come, unless the read causes a conflict and there is no other. run has the
-// operations of the earlier tests too.
+// staleRead returns a test's first read from a cache that lacks a late event of the object, and that event, or the late
+// watch request that would have brought it. A read does not count if its line polls until the event has come, unless the read
+// causes a conflict and there is no other. run has the operations of the earlier tests too.
 func staleRead(test *suite.TestRun, run []*suite.Operation) (read, event *suite.Operation) {
-	late := filter(run, func(o *suite.Operation) bool { return o.IsEvent() && hasFault(o) })
+	late := filter(run, func(o *suite.Operation) bool { return feedsCache(o) && hasFault(o) })
 	missedBy := func(read *suite.Operation) *suite.Operation {
 		return first(late, func(e *suite.Operation) bool {
 			isUndelivered := e.At == 0 || e.At > read.At
 			isPending := e.Raised <= read.At && isUndelivered
-			return isPending && overlaps(e.Object, read.Object)
+			hidesChange := e.IsEvent() || missedWrite(run, read, e) != nil
+			return isPending && hidesChange && overlaps(e.Object, read.Object)
 		})
 	}
 	reads := filter(test.Operations, func(o *suite.Operation) bool { return o.ByTest() && o.Point.Verb == suite.VerbRead && len(o.Stack) > 0 })
@@ -73,6 +74,19 @@ func staleRead(test *suite.TestRun, run []*suite.Operation) (read, event *suite.
 		}
 	}
 	return nil, nil
+}
+
+// feedsCache matches the operations whose delay makes a cache stale.
+func feedsCache(o *suite.Operation) bool { return o.IsEvent() || o.Point.Verb == "watch" }
+
+// missedWrite returns the write that a late event or watch request hides from a read, or nil.
+func missedWrite(run []*suite.Operation, read, late *suite.Operation) *suite.Operation {
+	if late.IsEvent() {
+		return writerOf(run, late)
+	}
+	return last(run, func(w *suite.Operation) bool {
+		return changesState(w) && w.At >= late.Raised && w.At <= read.At && overlaps(w.Object, read.Object)
+	})
 }
 
 // causesConflict reports whether the test's next operation after a read is a write to that object which gets a conflict.

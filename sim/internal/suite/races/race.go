@@ -32,7 +32,7 @@ type Race struct {
 	Culprits []string
 	// Also names the other tests that have failed for the same cause.
 	Also []string
-	// AlsoAt holds the other lines that have failed with one of the Culprits, and therefore had no analysis of their own.
+	// AlsoAt holds the other lines that have failed for the same cause, if the race has Culprits.
 	AlsoAt []wire.StackLine
 	// OtherSpecs holds the specs that the suite had besides those of Schedule. None of them is one of those under a new name.
 	OtherSpecs SpecSet

@@ -21,8 +21,10 @@ func TestOneMapLoopIsOneFinding(t *testing.T) {
 }
 
 func TestAnAssertionAfterAWaitIsARaceOfTheTest(t *testing.T) {
-	r := vmreplayTest(t, suiteFixture, lookalikeSuite, "-run=Specs", "-ginkgo.label-filter=early", "--budget=4").searched(exitFailed)
-	expectPlanted(t, r, "early in a cache: test", "early: test")
+	for focus, want := range map[string]string{"with a client": "early: test", "with a cache": "early in a cache: test"} {
+		search := vmreplayTest(t, suiteFixture, lookalikeSuite, "-run=Specs", "-ginkgo.label-filter=early", "-ginkgo.focus="+focus, "--budget=4")
+		expectPlanted(t, search.searched(exitFailed), want)
+	}
 }
 
 func TestSpecsWithOneStaleCacheAreOneFinding(t *testing.T) {
