@@ -31,7 +31,7 @@ const (
 	// freshRounds is how many rounds have their own processes in any case. A shorter search would not make up for the check.
 	freshRounds = 8
 	// A process has as many rounds as cost startsPerProcess starts of the binary, but between minRepeats and maxRepeated.
-	startsPerProcess, minRepeats, maxRepeated = 4, 3, 16
+	startsPerProcess, minRepeats, maxRepeated = 8, 3, 16
 )
 
 // repeaterFor returns the zero value if the tests of a reference run are too costly to gain from repetitions, or if the

@@ -60,7 +60,17 @@ func (all *rounds) kindOf(number int) roundKind {
 	return ofRequests
 }
 
-// left estimates SuiteReport.RoundsLeft. The test with the most trials of a kind decides how many rounds that kind needs.
+// roundsLeft returns SuiteReport.RoundsLeft. Rounds are dealt ahead of their runs, so some trials may be dealt and untried.
+func (s *search) roundsLeft() int {
+	left := s.rounds.left()
+	hasUntried := s.Tried < s.Trials || s.StallsTried < s.StallTrials || s.ClocksTried < s.ClockTrials
+	if hasUntried && s.options.Shards == 0 {
+		left += s.rounds.dealt - s.Rounds
+	}
+	return left
+}
+
+// left estimates how many rounds the trials need that have not been dealt. The test with the most trials of a kind decides how many rounds that kind needs.
 func (all *rounds) left() int {
 	var requests, stalls, clock, days int
 	for _, s := range all.subjects {

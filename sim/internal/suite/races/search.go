@@ -372,7 +372,7 @@ func (s *search) countTrials(kind roundKind, count int) {
 // conclude completes the report when all tasks have ended.
 func (s *search) conclude() *SuiteReport {
 	listUnsettled(s)
-	s.RoundsLeft = s.rounds.left()
+	s.RoundsLeft = s.roundsLeft()
 	isExplained := func(f Failed) bool { return s.explained[siteOf(f.Test, &f.Failure)] != nil }
 	s.Unsettled = slices.DeleteFunc(s.Unsettled, isExplained)
 	s.Unrepeatable = slices.DeleteFunc(s.Unrepeatable, isExplained)
