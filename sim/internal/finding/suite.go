@@ -33,9 +33,6 @@ type SuiteDetails struct {
 	Notes    []Note `json:"notes,omitempty"`
 }
 
-// Planned counts the trials of all kinds.
-func (s *SuiteDetails) Planned() int { return s.Trials + s.StallTrials + s.ClockTrials }
-
 // A Note is a result of a suite that is not a finding.
 type Note struct {
 	Kind string `json:"kind"`

@@ -32,9 +32,12 @@ func CoverageOf(reports ...*finding.Report) (c Coverage) {
 	return c
 }
 
+// PlannedTrials counts the trials of all kinds.
+func PlannedTrials(s *finding.SuiteDetails) int { return s.Trials + s.StallTrials + s.ClockTrials }
+
 func (c *Coverage) add(r *finding.Report) {
 	s := r.Suite
-	planned := s.Planned()
+	planned := PlannedTrials(s)
 	tried := min(s.Tried, s.Trials) + min(s.StallsTried, s.StallTrials) + min(s.ClocksTried, s.ClockTrials)
 	c.planned += planned
 	c.tried += tried

@@ -126,7 +126,7 @@ func extent(r *finding.Report) string {
 func (out *SearchText) hasNothingToVary() bool {
 	unvaried := 0
 	for _, r := range out.Reports {
-		if r.Suite.Tests+r.Suite.Planned() > 0 {
+		if r.Suite.Tests+findings.PlannedTrials(r.Suite) > 0 {
 			return false
 		}
 		unvaried += r.Suite.Unvaried
