@@ -77,10 +77,8 @@ func addSummary(t *suite.TestRun, s *wire.SyncSummary, module suite.Module) {
 	for i := range s.Places {
 		place := &s.Places[i]
 		module.LocatePlace(&place.SyncPlace)
-		for k := range place.Conflicts {
-			rival := &place.Conflicts[k].Rival
-			rival.File = module.Relative(rival.File)
-		}
+		locateRivals(place.Conflicts, module)
+		locateRivals(place.Midways, module)
 	}
 	for i := range s.Readings {
 		module.LocatePlace(&s.Readings[i].SyncPlace)
@@ -91,5 +89,11 @@ func addSummary(t *suite.TestRun, s *wire.SyncSummary, module suite.Module) {
 	t.Sync = s
 	if t.FailedAttempt != nil {
 		t.FailedAttempt.Sync = s
+	}
+}
+
+func locateRivals(conflicts []wire.Conflict, module suite.Module) {
+	for i, c := range conflicts {
+		conflicts[i].Rival.File = module.Relative(c.Rival.File)
 	}
 }

@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"slices"
 	"unsafe"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -11,6 +12,8 @@ const (
 	maxObjects = 50_000
 	// maxRivals bounds the lines with which one place has conflicts.
 	maxRivals = 8
+	// maxMidways bounds wire.SurveyedPlace.Midways.
+	maxMidways = 4
 )
 
 // conflicts finds the operations of a test that use one lock or channel without an order between them. The methods of a
@@ -21,6 +24,8 @@ type conflicts struct {
 	users map[uintptr]*objectUsers
 	// now is the epoch of the operation that observe has seen last.
 	now epoch
+	// callStart is the first visit within the call of a library that the last visit belongs to, or else that last visit.
+	callStart visit
 }
 
 type objectUsers struct {
@@ -54,8 +59,15 @@ func (c *conflicts) observe(verb wire.SyncVerb, object unsafe.Pointer) {
 	c.now = c.order.observe(verb, uintptr(object))
 }
 
-// goroutine returns wire.StallSpot.Goroutine for the operation that observe has seen last.
-func (c *conflicts) goroutine() int { return c.now.index }
+// spotOf takes each visit, after observe has seen its operation.
+func (c *conflicts) spotOf(v visit) wire.StallSpot {
+	start := c.callStart
+	isInSameCall := start.goroutine == v.goroutine && !v.use.IsOwn && start.use != v.use && start.use.Line == v.use.Line
+	if !isInSameCall {
+		c.callStart = v
+	}
+	return wire.StallSpot{N: v.n, At: v.at, Goroutine: c.now.index}
+}
 
 // touch takes the visit of the operation that observe has seen last.
 func (c *conflicts) touch(v visit, object unsafe.Pointer) {
@@ -63,7 +75,8 @@ func (c *conflicts) touch(v visit, object unsafe.Pointer) {
 		return
 	}
 	users := c.users[uintptr(object)]
-	if users.latest.goroutine != v.goroutine {
+	isMidway := users.latest.goroutine == v.goroutine
+	if !isMidway {
 		users.other = users.latest
 	}
 	users.latest = orderedVisit{v, c.now}
@@ -71,13 +84,18 @@ func (c *conflicts) touch(v visit, object unsafe.Pointer) {
 	if first.use == nil || commute(first.use.Verb, v.use.Verb) || c.order.precedesCaller(first.epoch) {
 		return
 	}
-	first.use.addConflict(wire.Conflict{
+	conflict := wire.Conflict{
 		StallSpot:      wire.StallSpot{N: first.n, At: first.at, Goroutine: first.epoch.index},
 		Gap:            v.at - first.at,
 		Rival:          v.use.Line,
 		RivalIsOwn:     len(v.use.Stack) > 0,
 		RivalGoroutine: c.now.index,
-	})
+		RivalPoint:     wire.SyncPoint{Name: c.callStart.use.Name, N: c.callStart.n},
+	}
+	first.use.addConflict(conflict)
+	if isMidway && conflict.Gap == 0 {
+		first.use.addMidway(conflict, v.use.id)
+	}
 }
 
 // commute reports whether the order of two operations on one object seldom matters. Two selects mostly share only a
@@ -100,5 +118,12 @@ func (use *placeUse) addConflict(c wire.Conflict) {
 		use.conflicts[same[1]] = c
 	case len(use.conflicts) < 2*maxRivals:
 		use.conflicts = append(use.conflicts, c)
+	}
+}
+
+func (use *placeUse) addMidway(c wire.Conflict, rivalPlace int) {
+	if len(use.midways) < maxMidways && !slices.Contains(use.midwayPlaces, rivalPlace) {
+		use.midways = append(use.midways, c)
+		use.midwayPlaces = append(use.midwayPlaces, rivalPlace)
 	}
 }

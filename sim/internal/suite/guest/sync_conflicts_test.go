@@ -92,6 +92,9 @@ func TestAPairOfLinesKeepsItsFirstAndLastConflict(t *testing.T) {
 		s.does(testGoroutine, wire.SyncLock, lock, 2)
 	}
 	expectEqual(t, "conflicts", s.pairs(), [][3]int{{1, 1, 2}, {1, 5, 2}, {2, 2, 1}, {2, 8, 1}})
+	midways := s.record.byID[1].midways
+	expectEqual(t, "places between whose steps the worker could come", len(midways), 1)
+	expectEqual(t, "the later of those steps", midways[0].RivalPoint.N, 2)
 }
 
 func TestSignalsOfAWaitGroupDoNotConflict(t *testing.T) {

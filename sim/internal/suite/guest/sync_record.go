@@ -38,6 +38,9 @@ type placeUse struct {
 	count     int
 	visits    []wire.StallSpot
 	conflicts []wire.Conflict
+	// midwayPlaces holds the ID of the rival's place for each of midways.
+	midways      []wire.Conflict
+	midwayPlaces []int
 }
 
 // A visit is one operation.
@@ -67,7 +70,7 @@ func (r *syncRecord) visit(p *place, now time.Duration) visit {
 	*use.named++
 	v := visit{use, *use.named, goroutine(), now}
 	if r.conflicts != nil {
-		spot := wire.StallSpot{N: v.n, At: now, Goroutine: r.conflicts.goroutine()}
+		spot := r.conflicts.spotOf(v)
 		use.visits = append(use.visits[:min(len(use.visits), keptVisits)], spot)
 	}
 	if p.OnTest && p.Verb != wire.SyncStart {
@@ -86,7 +89,7 @@ func (r *syncRecord) summary(start int64) *wire.SyncSummary {
 	}
 	s.Readings = r.clock.readings()
 	for _, use := range r.uses {
-		s.Places = append(s.Places, wire.SurveyedPlace{SyncPlace: use.SyncPlace, Count: use.count, Visits: use.visits, Conflicts: use.conflicts})
+		s.Places = append(s.Places, wire.SurveyedPlace{SyncPlace: use.SyncPlace, Count: use.count, Visits: use.visits, Conflicts: use.conflicts, Midways: use.midways})
 	}
 	return s
 }

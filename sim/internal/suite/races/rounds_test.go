@@ -81,9 +81,9 @@ func TestStallsThatOtherTestsHaveHadComeLast(t *testing.T) {
 	own := stallTrial{PlannedStall: wire.PlannedStall{Delay: time.Minute}, aim: stallAim{visit: 1}, rank: 5}
 	all := newStallRounds()
 	for range coveringTests {
-		expectEqual(t, "stall of an early test", all.deal(&stallSurvey{untried: []stallTrial{shared, own}}).Stalls[0], shared.PlannedStall)
+		expectEqual(t, "stall of an early test", all.deal(&stallSurvey{untried: []stallTrial{shared, own}})[0].Delay, shared.Delay)
 	}
 	late := &stallSurvey{untried: []stallTrial{shared, own}}
-	expectEqual(t, "first stall of a later test", all.deal(late).Stalls[0], own.PlannedStall)
-	expectEqual(t, "its second stall", all.deal(late).Stalls[0], shared.PlannedStall)
+	expectEqual(t, "first stall of a later test", all.deal(late)[0].Delay, own.Delay)
+	expectEqual(t, "its second stall", all.deal(late)[0].Delay, shared.Delay)
 }

@@ -58,9 +58,9 @@ func (all *rounds) withStalls(r round) round {
 			r.plan.Stalls[s.name] = s.stalls.randomPlan(random)
 			continue
 		}
-		plan := all.stalls.deal(s.stalls)
-		r.plan.Stalls[s.name] = plan
-		r.covers[s.name] = len(plan.Stalls)
+		pack := all.stalls.deal(s.stalls)
+		r.plan.Stalls[s.name] = planOf(pack)
+		r.covers[s.name] = len(pack)
 	}
 	if isRandom { // the seed decides each select
 		r.seed += uint64(r.number)
@@ -70,27 +70,36 @@ func (all *rounds) withStalls(r round) round {
 }
 
 // deal takes a test's next trial, and with it the most promising ones that fit beside it.
-func (all *stallRounds) deal(s *stallSurvey) wire.StallPlan {
+func (all *stallRounds) deal(s *stallSurvey) (pack []stallTrial) {
 	scores := map[stallAim]int{}
 	for _, t := range s.untried {
 		scores[t.aim] = all.score(t)
 	}
 	slices.SortStableFunc(s.untried, func(a, b stallTrial) int { return scores[a.aim] - scores[b.aim] })
-	plan := wire.StallPlan{OnlyStalls: true}
-	var pack, left []stallTrial
+	var left []stallTrial
 	for _, t := range s.untried {
 		if !s.fits(t, pack) {
 			left = append(left, t)
 			continue
 		}
 		pack = append(pack, t)
-		plan.Stalls = append(plan.Stalls, t.PlannedStall)
 		all.uses[t.aim.line]++
 		all.tests[t.aim]++
 	}
 	s.untried = left
 	s.dealt += len(pack)
 	s.rounds++
+	return pack
+}
+
+func planOf(pack []stallTrial) wire.StallPlan {
+	plan := wire.StallPlan{OnlyStalls: true}
+	for _, t := range pack {
+		plan.Stalls = append(plan.Stalls, t.PlannedStall)
+		if t.aim.hasPartner {
+			plan.Stalls = append(plan.Stalls, t.partner)
+		}
+	}
 	return plan
 }
 

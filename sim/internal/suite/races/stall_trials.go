@@ -12,7 +12,9 @@ import (
 // A stallTrial is one stall that a round gives to one test, usually together with others.
 type stallTrial struct {
 	wire.PlannedStall
-	aim stallAim
+	// partner, if set, holds the rival until the stall has ended, so that the stalled goroutine comes between two of its steps.
+	partner wire.PlannedStall
+	aim     stallAim
 	// rank puts the trials that find most before the others.
 	rank int
 	// at is the time of the visit in the reference run, and goroutine its wire.StallSpot.Goroutine. rival is the goroutine
@@ -32,8 +34,9 @@ type stallAim struct {
 	// verb is empty for a place in a library, so that all places within one call are one.
 	verb wire.SyncVerb
 	// visit is 0 for the first visit that suits the aim, and counts further ones. length is 0 for the usual length.
-	visit  int
-	length time.Duration
+	visit      int
+	length     time.Duration
+	hasPartner bool
 }
 
 // A stallSurvey holds what the reference run shows of one test's goroutines.
@@ -61,7 +64,7 @@ func stallSurveyOf(test *suite.TestRun, r *suite.SuiteResult) *stallSurvey {
 	var candidates []stallTrial
 	for i := range places {
 		p := &places[i]
-		candidates = slices.Concat(candidates, s.reversals(p), s.visits(p))
+		candidates = append(candidates, slices.Concat(s.reversals(p), s.insertions(p), s.visits(p))...)
 		for n := range p.Count {
 			s.weight += p.Weight(n + 1)
 		}
@@ -74,12 +77,13 @@ func stallSurveyOf(test *suite.TestRun, r *suite.SuiteResult) *stallSurvey {
 func distinctTrials(candidates []stallTrial) []stallTrial {
 	slices.SortStableFunc(candidates, func(a, b stallTrial) int { return a.rank - b.rank })
 	hasAim := map[stallAim]bool{}
-	hasStall := map[wire.PlannedStall]bool{}
+	hasStall := map[[2]wire.PlannedStall]bool{}
 	return slices.DeleteFunc(candidates, func(t stallTrial) bool {
-		isCovered := hasAim[t.aim] || hasStall[t.PlannedStall]
+		stalls := [2]wire.PlannedStall{t.PlannedStall, t.partner}
+		isCovered := hasAim[t.aim] || hasStall[stalls]
 		hasAim[t.aim] = true
 		if !isCovered {
-			hasStall[t.PlannedStall] = true
+			hasStall[stalls] = true
 		}
 		return isCovered
 	})
@@ -130,6 +134,25 @@ func (s *stallSurvey) reversals(p *wire.SurveyedPlace) (all []stallTrial) {
 		if t.rank <= rankOwnCall && t.aim.visit == 0 {
 			all = append(all, s.otherLengths(t, p)...)
 		}
+	}
+	return all
+}
+
+// insertions returns the trials that move an operation of the user's between two steps of its rival. A single stall cannot,
+// because the rival makes all its steps at one instant.
+func (s *stallSurvey) insertions(p *wire.SurveyedPlace) (all []stallTrial) {
+	for i, c := range p.Midways {
+		if rankOfConflict(p, c) > rankOwnSide {
+			continue
+		}
+		t := s.trialAt(p, c.StallSpot, rankOwnCall)
+		t.Delay = briefStall
+		t.partner = wire.PlannedStall{SyncPoint: c.RivalPoint, Delay: 2 * briefStall}
+		t.rival = c.RivalGoroutine
+		t.aim.rival = c.Rival
+		t.aim.visit = i
+		t.aim.hasPartner = true
+		all = append(all, t)
 	}
 	return all
 }

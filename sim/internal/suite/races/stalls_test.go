@@ -125,6 +125,18 @@ func TestAStallOutlastsTheGapOfItsConflict(t *testing.T) {
 	}
 }
 
+func TestAnOperationAlsoMovesBetweenTwoStepsOfItsRival(t *testing.T) {
+	conflict := conflictOf(0, 1, 0)
+	conflict.RivalPoint = wire.SyncPoint{Name: "rival", N: 2}
+	place := lockPlace("own", true)
+	place.Midways = []wire.Conflict{conflict}
+	s := searchAfter(surveyedTest("TestA", place))
+	expectEqual(t, "stalls of the first round", s.rounds.next().plan.Stalls["TestA"].Stalls, []wire.PlannedStall{
+		{SyncPoint: wire.SyncPoint{Name: "own", N: 1}, Delay: briefStall},
+		{SyncPoint: conflict.RivalPoint, Delay: 2 * briefStall},
+	})
+}
+
 func TestAllLocksOfOneCallAreOneTrial(t *testing.T) {
 	call := wire.StackLine{File: "reconciler.go", Line: 7}
 	var places []wire.SurveyedPlace

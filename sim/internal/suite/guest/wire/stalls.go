@@ -115,6 +115,9 @@ type SurveyedPlace struct {
 	Visits []StallSpot
 	// Conflicts holds the first and the last conflict with each of some lines.
 	Conflicts []Conflict `json:",omitempty"`
+	// Midways holds the first few conflicts in which the rival goes on to another use at the same instant, each with
+	// another place. The visit could come between those two uses.
+	Midways []Conflict `json:",omitempty"`
 }
 
 // A StallSpot is one visit of a SurveyedPlace.
@@ -135,6 +138,9 @@ type Conflict struct {
 	Rival          StackLine
 	RivalIsOwn     bool `json:",omitempty"`
 	RivalGoroutine int
+	// RivalPoint is the point of the later use. In a library it is the first point of the call, where the rival holds none
+	// of that library's locks yet.
+	RivalPoint SyncPoint
 }
 
 // A SyncVisit is one operation at a place.
