@@ -52,6 +52,7 @@ var realFixtures = []realFixture{
 	},
 	{folder: "testdata/races", env: []string{"FIXED=all"}},
 	{folder: "testdata/scale", env: []string{"SPECS=10", "OBJECTS=10"}},
+	{folder: "testdata/stamps", args: []string{"-ginkgo.skip=the object before"}}, // that spec has a race, which the real clock decides
 	{
 		folder: "testdata/troubles", sample: "JobThatCycles",
 		env: []string{"REPORT_FILE=" + scratchFolder + "/report", "CONTAINER_LOG=" + scratchFolder + "/containers"},

@@ -15,9 +15,8 @@ type batch []round
 
 // A batcher collects rounds until they fill a process.
 type batcher struct {
-	// size is 0 if each round has its own process. seed is that of the suite.
+	// size is 0 if each round has its own process.
 	size int
-	seed uint64
 	// open holds the batches that have room, oldest first.
 	open []batch
 }
@@ -27,7 +26,7 @@ const maxBatchWait = 3 * maxRepeated
 
 // add takes a round, and returns the batches that are to run now.
 func (b *batcher) add(r round) (due []batch) {
-	i := slices.IndexFunc(b.open, func(open batch) bool { return b.mayShare(open[0], r) })
+	i := slices.IndexFunc(b.open, func(open batch) bool { return mayShare(open[0], r) })
 	switch {
 	case b.size == 0 || r.needsOwnProcess:
 		due = append(due, batch{r})
@@ -48,10 +47,10 @@ func (b *batcher) add(r round) (due []batch) {
 	return due
 }
 
-// mayShare keeps trials away from other seeds, which would move the points that they aim at.
-func (b *batcher) mayShare(first, next round) bool {
-	hasOwnSeeds := func(r round) bool { return r.seed != b.seed || r.plan.Goroutines != 0 }
-	return hasOwnSeeds(first) == hasOwnSeeds(next) && slices.Equal(first.plan.Tests, next.plan.Tests)
+// mayShare keeps trials away from another order of goroutines, which would move the points that they aim at.
+func mayShare(first, next round) bool {
+	hasTrials := func(r round) bool { return len(r.covers) > 0 }
+	return hasTrials(first) == hasTrials(next) && slices.Equal(first.plan.Tests, next.plan.Tests)
 }
 
 // caseOfBatch returns the run of some rounds.
@@ -89,19 +88,17 @@ func (s *search) examineBatch(t *loop.T, rounds batch, result loop.CaseResult) {
 	for passed < len(rounds) && hasPassed(repetitionOf(r, passed)) {
 		passed++
 	}
-	needsFreshRuns := s.hasNewAdvice(r)
-	if passed < len(rounds) {
-		failsAgain := s.runAfresh(t, rounds[passed], repetitionOf(r, passed))
-		// A failure that does not repeat may depend on chance, and only a fresh process gives a round its own seeds.
-		needsFreshRuns = needsFreshRuns || !failsAgain
-	}
+	isSuspect := s.hasNewAdvice(r)
 	for n, of := range rounds[:passed] {
-		if needsFreshRuns {
-			s.runAfresh(t, of, repetitionOf(r, n))
+		if isSuspect {
+			s.runAfresh(t, withFaultsOf(of, repetitionOf(r, n)))
 		} else {
 			s.Rounds++
 			s.examine(t, of, repetitionOf(r, n))
 		}
+	}
+	if passed < len(rounds) {
+		s.confirmRepetition(t, withFaultsOf(rounds[passed], repetitionOf(r, passed)))
 	}
 	if rest := rounds[min(passed+1, len(rounds)):]; len(rest) > 0 {
 		s.awaitAnalysts(t)
@@ -128,10 +125,8 @@ func (s *search) hasNewAdvice(r *suite.SuiteResult) (isNew bool) {
 	return isNew
 }
 
-// runAfresh runs a round in a process of its own, with the faults that its repetition has had, because a rule serves only
-// one run. It reports whether the round does not pass there.
-func (s *search) runAfresh(t *loop.T, of round, repetition *suite.SuiteResult) (fails bool) {
-	s.awaitAnalysts(t)
+// withFaultsOf returns a round with the faults that its repetition has had, because a rule serves only one run.
+func withFaultsOf(of round, repetition *suite.SuiteResult) round {
 	plan := *of.plan
 	plan.Rules = maps.Clone(plan.Rules)
 	plan.Stalls = maps.Clone(plan.Stalls)
@@ -142,8 +137,36 @@ func (s *search) runAfresh(t *loop.T, of round, repetition *suite.SuiteResult) (
 		plan.Faults[test.Name] = test.Faults
 	}
 	of.plan = &plan
+	return of
+}
+
+// runAfresh runs a round in a process of its own, and reports whether it passes there.
+func (s *search) runAfresh(t *loop.T, of round) (passes bool) {
+	s.awaitAnalysts(t)
 	result := t.One(s.caseOfRound(t, of))
 	s.examineBatch(t, batch{of}, result)
 	r := resultOf(t, result)
-	return r == nil || !r.HasVerdict() || !hasPassed(repetitionOf(r, 0))
+	return r != nil && r.HasVerdict() && hasPassed(repetitionOf(r, 0))
+}
+
+// confirmingSeeds is how many further seeds may give a fresh process the chance that a failed repetition has had.
+const confirmingSeeds = 6
+
+// confirmRepetition follows up a repetition that has not passed. Each repetition draws other names and orders, so the same
+// faults get other seeds if they pass in a fresh process.
+func (s *search) confirmRepetition(t *loop.T, of round) {
+	passes := s.runAfresh(t, of)
+	for n := uint64(1); passes && n <= confirmingSeeds; n++ {
+		again := of
+		again.seed = of.seed + n
+		again.plan = &suite.FaultPlan{Goroutines: of.plan.Goroutines, Faults: of.plan.Faults}
+		again.plan.Tests = of.plan.Tests
+		again.covers = nil
+		r := resultOf(t, t.One(s.caseOfRound(t, again)))
+		if r == nil {
+			return
+		}
+		s.examine(t, again, r)
+		passes = r.HasVerdict() && hasPassed(repetitionOf(r, 0))
+	}
 }

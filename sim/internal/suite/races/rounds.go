@@ -74,12 +74,23 @@ func (all *rounds) next() round {
 	}
 	switch r.kind {
 	case ofStalls:
-		return all.withStalls(r)
+		r = all.withStalls(r)
 	case ofClock:
 		return all.withClock(r)
 	default:
-		return all.withRequestFaults(r, company)
+		r = all.withRequestFaults(r, company)
 	}
+	if len(r.covers) > 0 && all.reseedsTrials(r.number) {
+		r.seed = all.seed + uint64(r.number)
+	}
+	return r
+}
+
+// reseedsTrials reports whether the trials of a round get a seed of their own. A race may also need a certain order of
+// generated names or UIDs, and with one seed all trials would miss it together. The seed must not shuffle any specs.
+func (all *rounds) reseedsTrials(number int) bool {
+	shufflesSpecs := all.hasSpecs && len(all.subjects) > 1
+	return number > requestRounds && !shufflesSpecs && all.anySubject((*subject).hasRequests)
 }
 
 // freshShare is the factor by which rounds with other tests become rarer if the other rounds run in batches.

@@ -118,7 +118,7 @@ func (s *search) explore(t *loop.T) {
 
 // batchesOfTurn deals rounds until the turn or the budget ends, or until a check is due.
 func (s *search) batchesOfTurn(yield func(batch) bool) {
-	collector := batcher{seed: s.Suite.Seed}
+	var collector batcher
 	if s.repeater.isChecked {
 		collector.size = s.repeater.size
 	}

@@ -24,7 +24,7 @@ type trial struct {
 
 // The ranks of trials.
 const (
-	rankBroad  = iota // all operations of one side, one watch, or the first attempt at each line that writes
+	rankBroad  = iota // all operations of one side, one watch, the first attempt at each line that writes, or a conflict with the test
 	rankPlace         // all operations of one name
 	rankSecond        // another type of fault at a place that has had one
 )
@@ -35,14 +35,15 @@ type survey struct {
 	// operations are those that can take a fault, without their changes.
 	operations []*suite.Operation
 	// failable are those among them that have changed something, and that the search may fail.
-	failable []*suite.Operation
+	failable  []*suite.Operation
+	conflicts []objectConflict
 }
 
 // maxRepeats is how many operations of one name a survey keeps. Further ones are polls, or the passes of a loop.
 const maxRepeats = 24
 
 func surveyOf(t *suite.TestRun, withErrors bool) *survey {
-	s := &survey{limits: limitsOf(t.Waits)}
+	s := &survey{limits: limitsOf(t.Waits), conflicts: objectConflictsOf(t.Operations)}
 	for _, o := range t.Operations {
 		if o.Point.Verb == suite.VerbRead || o.Point.N > maxRepeats {
 			continue
@@ -68,6 +69,7 @@ func (s *survey) trials() (all []trial) {
 	s.varySpeeds(add)
 	s.failWrites(add)
 	s.delayEach(add)
+	s.reverseWrites(add)
 	return all
 }
 
