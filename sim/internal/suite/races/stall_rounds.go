@@ -3,7 +3,6 @@ package races
 import (
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"time"
 
@@ -23,8 +22,6 @@ func newStallRounds() stallRounds {
 	return stallRounds{uses: map[wire.StackLine]int{}, tests: map[stallAim]int{}}
 }
 
-var design = os.Getenv("VMREPLAY_DESIGN") // EXPERIMENT
-
 const (
 	// noiseInterval says which of the rounds with stalls have random ones while trials are left.
 	noiseInterval = 4
@@ -43,7 +40,6 @@ func (all *rounds) withStalls(r round) round {
 	all.stalls.dealt++
 	r.plan.Stalls = map[string]wire.StallPlan{}
 	isRandom := all.stalls.dealt%noiseInterval == 0 || !all.anySubject((*subject).hasStallTrials)
-	isRandom = isRandom || design == "random" // EXPERIMENT
 	wanted := (*subject).hasStallTrials
 	if isRandom {
 		wanted = (*subject).canStall
@@ -108,7 +104,7 @@ func (s *stallSurvey) fits(t stallTrial, pack []stallTrial) bool {
 	if len(pack) == 0 {
 		return true
 	}
-	if len(pack) == maxPacked || design == "single" { // EXPERIMENT
+	if len(pack) == maxPacked {
 		return false
 	}
 	total := t.Delay
