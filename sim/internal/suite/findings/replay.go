@@ -1,6 +1,7 @@
 package findings
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -114,7 +115,10 @@ func raceNow(r races.Replayed) *races.Race {
 	race := *r.Race
 	race.Schedule = r.Schedule
 	if r.Outcome == nearby.FailsNearby && len(r.Schedule.Faults()) > 0 {
-		race.Trigger = cause.DescribeFaults(r.Schedule.Faults())
+		race.Trigger = nil
+		for _, f := range r.Schedule.Faults() {
+			race.Trigger = append(race.Trigger, cmp.Or(races.DescribeClockPoint(f), cause.DescribeFault(f)))
+		}
 	}
 	if !slices.EqualFunc(r.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {
 		race.Sides = nil

@@ -27,16 +27,18 @@ func TestATestStartsItsLeadBeforeTheNextBoundary(t *testing.T) {
 }
 
 func TestOnlyReadingsThatTheUserSeesHaveAPlace(t *testing.T) {
+	newFakeRuntime()
 	for name, c := range map[string]struct {
 		functions []string
 		want      bool
 	}{
 		"a direct call":    {[]string{"time.Now"}, true},
 		"a duration":       {[]string{"time.Now", "time.Since"}, true},
-		"a wrapper":        {[]string{"time.Now", "example.com/meta.Now"}, true},
+		"a wrapper":        {[]string{"time.Now", "example.com/library.Now"}, true},
+		"a subtest":        {[]string{"time.Now", "testing.(*T).Run"}, false},
 		"a deadline":       {[]string{"time.Now", "context.WithTimeout"}, false},
 		"the local zone":   {[]string{"time.LoadLocationFromTZData", "time.Time.Format"}, false},
-		"a logger":         {[]string{"time.Now", "example.com/log.now", "example.com/log.write", "example.com/log.Info"}, false},
+		"a logger":         {[]string{"time.Now", "example.com/library.now", "example.com/library.write", "example.com/library.Info"}, false},
 		"a wait of Gomega": {[]string{"time.Now", "github.com/onsi/gomega/internal.match"}, false},
 	} {
 		stack := []runtime.Frame{{Function: "runtime.reportReading"}}

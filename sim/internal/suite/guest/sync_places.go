@@ -99,11 +99,12 @@ func siteIn(stack []runtime.Frame, verb wire.SyncVerb) (site int, isPlace bool) 
 // of a clock. A logger has more, and its readings decide nothing.
 const maxClockWrappers = 2
 
-// isReadingOfUser is false for a reading that the program never sees, such as that of context.WithTimeout.
+// isReadingOfUser is false for a reading that the program never sees, such as that of context.WithTimeout or t.Run.
 func isReadingOfUser(stack []runtime.Frame, site int) bool {
 	returnsReading := slices.Contains([]string{"time.Now", "time.Since", "time.Until"}, stack[max(site-1, 0)].Function)
 	near := stack[site:min(site+maxClockWrappers+1, len(stack))]
-	return returnsReading && slices.ContainsFunc(near, isWrittenByUser) && !runsTests(stack[site])
+	isOfProgram := isOwn(stack[site]) || isOutsideStandardLibrary(packageOf(stack[site]))
+	return returnsReading && isOfProgram && slices.ContainsFunc(near, isWrittenByUser) && !runsTests(stack[site])
 }
 
 // lastDecidingFrame returns the index of the outermost frame that siteIn has looked at.

@@ -94,9 +94,9 @@ func (s *search) file(t *loop.T, found *suspect) {
 	s.analysts++
 	t.Spawn(loop.NewSuspect, func(t *loop.T) {
 		defer func() { s.analysts-- }()
-		for len(s.readySuspects()) > 0 && !stop.Hurried(t.Context()) {
+		for len(readySuspects(s)) > 0 && !stop.Hurried(t.Context()) {
 			next := s.takeSuspect()
-			hasJoined := s.joinKnownRace(next)
+			hasJoined := joinKnownRace(s, next)
 			if hasJoined {
 				continue
 			}
@@ -128,9 +128,9 @@ func (s *search) meetsGoal(found *suspect) bool {
 func (s *search) takeSuspect() *suspect {
 	i := slices.IndexFunc(s.waiting, s.meetsGoal)
 	if i < 0 {
-		candidates := slices.DeleteFunc(s.readySuspects(), func(found *suspect) bool { return !s.isUrgent(found) })
+		candidates := slices.DeleteFunc(readySuspects(s), func(found *suspect) bool { return !s.isUrgent(found) })
 		if len(candidates) == 0 {
-			candidates = s.readySuspects()
+			candidates = readySuspects(s)
 		}
 		i = slices.Index(s.waiting, slices.MinFunc(candidates, func(a, b *suspect) int {
 			return cmp.Or(s.familiarity(a)-s.familiarity(b), s.analysed[a.symptom]-s.analysed[b.symptom], len(a.test.Faults)-len(b.test.Faults))

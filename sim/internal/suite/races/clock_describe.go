@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -35,7 +36,7 @@ func DescribeClockFault(f wire.AppliedClockFault) string {
 func explainClock(a *analysis, r *Race) {
 	failure := a.failing.Failure
 	r.ID = a.search.Suite.identify(r, blame{lines: []wire.StackLine{failure.Place}, detail: wire.ClockProcess})
-	f, test := a.lastClockFault()
+	f, test := lastClockFault(a)
 	r.Cause = failure.Place
 	if reading := cmp.Or(readingOfTest(f), f.Before); reading != nil {
 		r.Cause = reading.Line
@@ -48,4 +49,19 @@ func explainClock(a *analysis, r *Race) {
 	if len(r.Sides) < 2 {
 		r.Sides = append(r.Sides, failedAssertion(r))
 	}
+}
+
+// DescribeClockPoint describes an entry of a schedule without the help of a run. It returns "" for other faults than the clock's.
+func DescribeClockPoint(f engine.Fault) string {
+	point, isOfClock := wire.ParseClockPoint(f.Point)
+	reading := fmt.Sprintf("%s #%d", point.Reading.Name, point.Reading.N)
+	switch {
+	case !isOfClock:
+		return ""
+	case point.Event == wire.StandsStill:
+		return "the clock stands still before the " + reading
+	case point.Reading == wire.TestStart:
+		return DescribeClockFault(wire.AppliedClockFault{ClockFault: wire.ClockFault{ClockPoint: point, Length: f.Delay}})
+	}
+	return fmt.Sprintf("a %s ends just after the %s", periodOf(point.Event), reading)
 }

@@ -11,21 +11,26 @@ import (
 // HasClockFaults reports whether the schedule changes what the clock shows.
 func (s Schedule) HasClockFaults() bool { return slices.ContainsFunc(s.Faults(), suite.IsOfClock) }
 
-// withBoundary makes every boundary of the schedule one of another period.
-func (s Schedule) withBoundary(event wire.ClockEvent) Schedule {
+// withBoundaries changes the point of every boundary of the schedule.
+func (s Schedule) withBoundaries(change func(*wire.ClockPoint)) Schedule {
 	faults := s.placedFaults()
 	for i, f := range faults {
 		point, isOfClock := wire.ParseClockPoint(f.Point)
 		if isOfClock && point.Event.Period() > 0 {
-			point.Event = event
+			change(&point)
 			faults[i].Point = point.String()
 		}
 	}
 	return s.withOnly(faults)
 }
 
+// withBoundary makes every boundary of the schedule one of another period.
+func (s Schedule) withBoundary(event wire.ClockEvent) Schedule {
+	return s.withBoundaries(func(p *wire.ClockPoint) { p.Event = event })
+}
+
 // lastClockFault returns the last fault of the clock in the smallest failing run, with the name of its test.
-func (a *analysis) lastClockFault() (f wire.AppliedClockFault, test string) {
+func lastClockFault(a *analysis) (f wire.AppliedClockFault, test string) {
 	for _, t := range a.result.Tests {
 		if len(t.Clock) > 0 {
 			f = t.Clock[len(t.Clock)-1]
@@ -36,8 +41,8 @@ func (a *analysis) lastClockFault() (f wire.AppliedClockFault, test string) {
 }
 
 // shortenPeriod replaces the end of a day by that of a second or a minute, if the failure needs no more.
-func (a *analysis) shortenPeriod() {
-	f, _ := a.lastClockFault()
+func shortenPeriod(a *analysis) {
+	f, _ := lastClockFault(a)
 	for _, event := range []wire.ClockEvent{wire.SecondEnds, wire.MinuteEnds} {
 		if event.Period() >= f.Event.Period() {
 			return
@@ -50,23 +55,37 @@ func (a *analysis) shortenPeriod() {
 }
 
 // judgeClock says whose race a failure is whose schedule has faults of the clock.
-//
-// To aim a boundary, the clock jumps ahead before the test, which a real one does not. A control run therefore has the same
-// jump and the same timing, but its boundary passes as the test starts.
 func judgeClock(a *analysis) verdict {
-	f, _ := a.lastClockFault()
+	f, _ := lastClockFault(a)
 	evidence := "the test passes if the two readings differ, as they nearly always do on Linux; the clocks of macOS and Windows are coarser"
 	if f.Event.Period() > 0 {
-		control := a.testIn(a.runChanged(a.schedule, func(c *suite.Invocation) { c.Plan.SkipsBoundaries = true }))
-		if !a.getsFurther(control) {
-			return verdict{excuse: fmt.Sprintf("it fails even if the %s ends before the test starts, so it may only mind that the search sets the clock ahead", periodOf(f.Event))}
-		}
-		evidence = fmt.Sprintf("the test passes with the same timing if the %s ends before it starts", periodOf(f.Event))
+		evidence = evidenceOfBoundary(a, f.Event)
+	}
+	if evidence == "" {
+		return verdict{excuse: fmt.Sprintf("it fails even if the %s ends before the test starts, so it minds only that the search sets the clock ahead", periodOf(f.Event))}
 	}
 	if readingOfTest(f) == nil {
 		return verdict{class: Undecided, evidence: []string{evidence}}
 	}
 	return verdict{class: TestRace, evidence: []string{evidence, "the test reads the real clock itself: use a fake clock, or allow for the difference"}}
+}
+
+// evidenceOfBoundary returns what the control runs show about a boundary, or "" if the failure does not need it.
+//
+// To aim a boundary, the clock jumps ahead before the test, which a real one does not. The control runs therefore have the
+// same jump, but their boundary passes as the test starts. The first keeps the short wait after the reading.
+func evidenceOfBoundary(a *analysis, event wire.ClockEvent) string {
+	skipBoundaries := func(c *suite.Invocation) { c.Plan.SkipsBoundaries = true }
+	sameTiming := a.testIn(a.runChanged(a.schedule, skipBoundaries))
+	if a.getsFurther(sameTiming) {
+		return fmt.Sprintf("the test passes with the same timing if the %s ends before it starts", periodOf(event))
+	}
+	unaimed := a.schedule.withBoundaries(func(p *wire.ClockPoint) { p.Reading = wire.TestStart })
+	withoutWait := a.testIn(a.runChanged(unaimed, skipBoundaries))
+	if a.getsFurther(withoutWait) {
+		return "the test needs no boundary to fail: a few milliseconds after that reading suffice"
+	}
+	return ""
 }
 
 // readingOfTest returns the first of the two readings beside a fault that is in a test file, or nil.

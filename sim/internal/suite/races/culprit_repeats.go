@@ -40,12 +40,12 @@ func (s *search) awaitsCulprit(found *suspect) bool {
 }
 
 // readySuspects returns the waiting suspects that an analyst may take. The analyst that the others wait for takes them later.
-func (s *search) readySuspects() []*suspect {
+func readySuspects(s *search) []*suspect {
 	return slices.DeleteFunc(slices.Clone(s.waiting), s.awaitsCulprit)
 }
 
 // joinKnownRace adds a suspect to the race with its evident culprit, and reports whether there is such a race.
-func (s *search) joinKnownRace(found *suspect) bool {
+func joinKnownRace(s *search, found *suspect) bool {
 	i := slices.IndexFunc(s.Races, func(r *Race) bool { return r.Class == TestRace && shareCulprit(r.Culprits, found.culprits) })
 	if i < 0 || s.meetsGoal(found) || found.passesLater() {
 		return false

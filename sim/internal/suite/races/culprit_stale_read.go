@@ -35,12 +35,14 @@ func explainStaleRead(a *analysis, r *Race) bool {
 }
 
 // culpritsOfStaleRead names the line of a read. If the test has missed its own write, the result also names the test's file:
-// the tests of one file share their client, so one client without a cache cures all their reads of that kind.
+// the tests of one file share their client, so one client without a cache cures all their reads of that kind, and all
+// their reads through that line.
 func culpritsOfStaleRead(test *suite.TestRun, read, event *suite.Operation) []string {
 	culprits := []string{fmt.Sprintf("cached read of %s at %s", read.Object.Kind, read.Stack[0])}
 	if w := missedWrite(test.Operations, read, event); w != nil && w.ByTest() {
 		outermost := read.Stack[len(read.Stack)-1]
 		culprits = append(culprits, fmt.Sprintf("cached reads of the test's own writes of %s in %s", read.Object.Kind, outermost.File))
+		culprits = append(culprits, fmt.Sprintf("cached reads of the test's own writes at %s for %s", read.Stack[0], outermost.File))
 	}
 	return culprits
 }

@@ -14,6 +14,7 @@ import (
 // A repeated test may see what an earlier repetition has left. So a repetition can only pass: any other outcome makes its
 // round run again in a fresh process, and only that run counts.
 type repeater struct {
+	search *search
 	// size is the most rounds in one process. It is 0 if each round has its own.
 	size int
 	// isChecked reports that a run without faults has shown that the tests can be repeated.
@@ -34,10 +35,14 @@ const (
 	startsPerProcess, minRepeats, maxRepeated = 8, 3, 16
 )
 
-// repeaterFor returns the zero value if the tests of a reference run are too costly to gain from repetitions, or if the
-// repetitions could not be told apart.
-func repeaterFor(subjects []*subject, reference *suite.SuiteResult) repeater {
-	p := repeater{operations: map[string]int{}}
+// newRepeater gives each round its own process if the tests of a reference run are too costly to gain from repetitions, or
+// if the repetitions could not be told apart.
+func newRepeater(of *search, reference *suite.SuiteResult) *repeater {
+	p := &repeater{search: of, operations: map[string]int{}}
+	if of.Suite.DetectsDataRaces() { // the detector reports a race only once in a process
+		return p
+	}
+	subjects := of.rounds.subjects
 	starts := map[string]int{}
 	for _, t := range reference.Tests {
 		starts[t.Name]++
@@ -45,7 +50,7 @@ func repeaterFor(subjects []*subject, reference *suite.SuiteResult) repeater {
 	cost, specs := 1, 0
 	for _, s := range subjects {
 		if starts[s.name] > 1 {
-			return repeater{}
+			return p
 		}
 		test := reference.Test(s.name)
 		if test.Kind == wire.Spec {
@@ -59,7 +64,7 @@ func repeaterFor(subjects []*subject, reference *suite.SuiteResult) repeater {
 	p.size = min(startsPerProcess*int(loop.SuiteStart)/cost, maxRepeated)
 	isMixed := p.repeatsSpecs && specs < len(subjects) // Ginkgo refuses to run twice
 	if isMixed || p.size < minRepeats {
-		return repeater{}
+		p.size = 0
 	}
 	return p
 }
@@ -68,15 +73,14 @@ func (p *repeater) isCheckDue(dealt int) bool {
 	return p.size > 0 && !p.isChecked && dealt >= freshRounds
 }
 
-// checkRepeats repeats the tests without faults. Rounds may share a process if each repetition passes, and does about as
+// check repeats the tests without faults. Rounds may share a process if each repetition passes, and does about as
 // much as the reference run.
-func (s *search) checkRepeats(t *loop.T) {
-	p := &s.repeater
+func (p *repeater) check(t *loop.T) {
 	plain := make([]round, minRepeats)
 	for i := range plain {
-		plain[i] = round{seed: s.Suite.Seed, plan: &suite.FaultPlan{KeepsPassed: true}}
+		plain[i] = round{seed: p.search.Suite.Seed, plan: &suite.FaultPlan{KeepsPassed: true}}
 	}
-	r := resultOf(t, t.One(s.caseOfBatch(t, plain)))
+	r := resultOf(t, t.One(p.caseOf(t, plain)))
 	p.isChecked = r != nil && r.Passed()
 	for n := 0; n < minRepeats && p.isChecked; n++ {
 		p.isChecked = p.resemblesReference(repetitionOf(r, n))
@@ -84,7 +88,7 @@ func (s *search) checkRepeats(t *loop.T) {
 	if !p.isChecked {
 		p.size = 0
 	}
-	s.rounds.sharesProcesses = p.isChecked
+	p.search.rounds.sharesProcesses = p.isChecked
 }
 
 func (p *repeater) resemblesReference(repetition *suite.SuiteResult) bool {

@@ -53,27 +53,67 @@ func mayShare(first, next round) bool {
 	return hasTrials(first) == hasTrials(next) && slices.Equal(first.plan.Tests, next.plan.Tests)
 }
 
-// caseOfBatch returns the run of some rounds.
-func (s *search) caseOfBatch(t *loop.T, rounds batch) loop.Case {
+// batchesOfTurn deals rounds until the turn or the budget ends, or until a check is due.
+func (p *repeater) batchesOfTurn(yield func(batch) bool) {
+	s := p.search
+	var collector batcher
+	if p.isChecked {
+		collector.size = p.size
+	}
+	isCheckDue := func() bool { return s.rounds.isShortlistDue() || p.isCheckDue(s.rounds.dealt) }
+	for processes := 0; processes < s.roundsPerTurn && s.hasBudget() && !isCheckDue(); {
+		r := s.rounds.next()
+		r = p.withRivals(r)
+		if s.options.Shards > 0 && (r.number-1)%s.options.Shards != s.options.Shard-1 {
+			continue
+		}
+		for _, due := range collector.add(r) {
+			processes++
+			if !yield(due) {
+				return
+			}
+		}
+	}
+	for _, open := range collector.open {
+		if !yield(open) {
+			return
+		}
+	}
+}
+
+// withRivals lets parallel tests join a round. They would move the readings at which a fault of the clock aims.
+func (p *repeater) withRivals(r round) round {
+	if r.kind == ofClock {
+		return r
+	}
+	own := len(r.plan.Tests)
+	p.search.rivals.join(r)
+	r.needsOwnProcess = r.needsOwnProcess || len(r.plan.Tests) > own
+	return r
+}
+
+// caseOf returns the run of some rounds.
+func (p *repeater) caseOf(t *loop.T, rounds batch) loop.Case {
 	first := rounds[0]
 	if len(rounds) == 1 {
-		return s.caseOfRound(t, first)
+		return p.search.caseOfRound(t, first)
 	}
 	plan := *first.plan
-	plan.RepeatsSpecs = s.repeater.repeatsSpecs
+	plan.RepeatsSpecs = p.repeatsSpecs
 	if plan.Tests == nil {
-		plan.Tests = s.repeater.tests
+		plan.Tests = p.tests
 	}
 	for _, later := range rounds[1:] {
 		plan.Later = append(plan.Later, later.plan)
 	}
 	first.plan = &plan
-	return s.caseOfRound(t, first)
+	return p.search.caseOfRound(t, first)
 }
 
-// examineBatch counts and examines the rounds of a run. A run ends at a repetition that does not pass, so the rounds after
+// examine counts and examines the rounds of a run. A run ends at a repetition that does not pass, so the rounds after
 // that one get another process.
-func (s *search) examineBatch(t *loop.T, rounds batch, result loop.CaseResult) {
+func (p *repeater) examine(t *loop.T, rounds batch, result loop.CaseResult) {
+	s := p.search
 	r := resultOf(t, result)
 	if r == nil {
 		return
@@ -88,21 +128,21 @@ func (s *search) examineBatch(t *loop.T, rounds batch, result loop.CaseResult) {
 	for passed < len(rounds) && hasPassed(repetitionOf(r, passed)) {
 		passed++
 	}
-	isSuspect := s.hasNewAdvice(r)
+	isSuspect := p.hasNewAdvice(r)
 	for n, of := range rounds[:passed] {
 		if isSuspect {
-			s.runAfresh(t, withFaultsOf(of, repetitionOf(r, n)))
+			p.runAfresh(t, withFaultsOf(of, repetitionOf(r, n)))
 		} else {
 			s.Rounds++
 			s.examine(t, of, repetitionOf(r, n))
 		}
 	}
 	if passed < len(rounds) {
-		s.confirmRepetition(t, withFaultsOf(rounds[passed], repetitionOf(r, passed)))
+		p.confirmRepetition(t, withFaultsOf(rounds[passed], repetitionOf(r, passed)))
 	}
 	if rest := rounds[min(passed+1, len(rounds)):]; len(rest) > 0 {
 		s.awaitAnalysts(t)
-		s.examineBatch(t, rest, t.One(s.caseOfBatch(t, rest)))
+		p.examine(t, rest, t.One(p.caseOf(t, rest)))
 	}
 }
 
@@ -114,11 +154,11 @@ func hasPassed(repetition *suite.SuiteResult) bool {
 
 // hasNewAdvice reports whether a run with repetitions has advice that no fresh run has been asked about. It is true only
 // once for each piece of advice.
-func (s *search) hasNewAdvice(r *suite.SuiteResult) (isNew bool) {
-	for _, c := range cautionsOf(r, s.Suite.Module) {
+func (p *repeater) hasNewAdvice(r *suite.SuiteResult) (isNew bool) {
+	for _, c := range cautionsOf(r, p.search.Suite.Module) {
 		isSame := func(known Caution) bool { return known.Kind == c.Kind && known.Place == c.Place }
-		if !slices.ContainsFunc(s.Advice, isSame) && !slices.ContainsFunc(s.repeater.followedUp, isSame) {
-			s.repeater.followedUp = append(s.repeater.followedUp, c)
+		if !slices.ContainsFunc(p.search.Advice, isSame) && !slices.ContainsFunc(p.followedUp, isSame) {
+			p.followedUp = append(p.followedUp, c)
 			isNew = true
 		}
 	}
@@ -141,10 +181,10 @@ func withFaultsOf(of round, repetition *suite.SuiteResult) round {
 }
 
 // runAfresh runs a round in a process of its own, and reports whether it passes there.
-func (s *search) runAfresh(t *loop.T, of round) (passes bool) {
-	s.awaitAnalysts(t)
-	result := t.One(s.caseOfRound(t, of))
-	s.examineBatch(t, batch{of}, result)
+func (p *repeater) runAfresh(t *loop.T, of round) (passes bool) {
+	p.search.awaitAnalysts(t)
+	result := t.One(p.search.caseOfRound(t, of))
+	p.examine(t, batch{of}, result)
 	r := resultOf(t, result)
 	return r != nil && r.HasVerdict() && hasPassed(repetitionOf(r, 0))
 }
@@ -154,19 +194,19 @@ const confirmingSeeds = 6
 
 // confirmRepetition follows up a repetition that has not passed. Each repetition draws other names and orders, so the same
 // faults get other seeds if they pass in a fresh process.
-func (s *search) confirmRepetition(t *loop.T, of round) {
-	passes := s.runAfresh(t, of)
+func (p *repeater) confirmRepetition(t *loop.T, of round) {
+	passes := p.runAfresh(t, of)
 	for n := uint64(1); passes && n <= confirmingSeeds; n++ {
 		again := of
 		again.seed = of.seed + n
 		again.plan = &suite.FaultPlan{Goroutines: of.plan.Goroutines, Faults: of.plan.Faults}
 		again.plan.Tests = of.plan.Tests
 		again.covers = nil
-		r := resultOf(t, t.One(s.caseOfRound(t, again)))
+		r := resultOf(t, t.One(p.search.caseOfRound(t, again)))
 		if r == nil {
 			return
 		}
-		s.examine(t, again, r)
+		p.search.examine(t, again, r)
 		passes = r.HasVerdict() && hasPassed(repetitionOf(r, 0))
 	}
 }

@@ -141,7 +141,7 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 	}
 	r.Unapplied = saved.Unapplied(result)
 	if r.Race.IsTimeout {
-		return s.judgeTimeout(t, r)
+		return judgeTimeout(t, s, r)
 	}
 	if saved.HasClockFaults() {
 		surveyed := s.analysisOf(t, saved, result).surveyed(saved.withoutFaults())

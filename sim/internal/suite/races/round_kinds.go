@@ -61,7 +61,7 @@ func (all *rounds) kindOf(number int) roundKind {
 }
 
 // roundsLeft returns SuiteReport.RoundsLeft. Rounds are dealt ahead of their runs, so some trials may be dealt and untried.
-func (s *search) roundsLeft() int {
+func roundsLeft(s *search) int {
 	left := s.rounds.left()
 	hasUntried := s.Tried < s.Trials || s.StallsTried < s.StallTrials || s.ClocksTried < s.ClockTrials
 	if hasUntried && s.options.Shards == 0 {
@@ -70,22 +70,43 @@ func (s *search) roundsLeft() int {
 	return left
 }
 
-// left estimates how many rounds the trials need that have not been dealt. The test with the most trials of a kind decides how many rounds that kind needs.
+// left estimates how many rounds the trials need that have not been dealt. The test with the most trials of a kind decides
+// how many rounds that kind needs.
 func (all *rounds) left() int {
 	var requests, stalls, clock, days int
+	clockOfParents := map[string]int{}
 	for _, s := range all.subjects {
 		requests = max(requests, len(s.untried))
-		clock = max(clock, len(s.clock))
-		days += countDays(s.clock)
-		if s.hasStallTrials() {
-			stalls = max(stalls, s.stalls.roundsLeft())
+		ownDays := countDays(s.clock)
+		days += ownDays
+		clockOfParents[s.name] = len(s.clock) - ownDays
+		if len(s.parents) > 0 { // a subtest waits for its parent's trials
+			clockOfParents[s.name] += clockOfParents[s.parents[len(s.parents)-1]]
 		}
+		clock = max(clock, clockOfParents[s.name])
+		stalls = max(stalls, s.stallRoundsLeft())
 	}
-	clock = max(clock, days)
-	stalls = stalls * noiseInterval / (noiseInterval - 1)
-	withTrials := (requests + stalls + clock) * chanceInterval / (chanceInterval - 1)
-	if !all.anySubject((*subject).hasRequests) {
-		return withTrials
+	clock += days
+	withTrials := divideUp((requests+stalls+clock)*chanceInterval, chanceInterval-1)
+	if all.anySubject((*subject).hasRequests) { // random faults of requests keep their share
+		return max(withTrials, requests+2*stalls, requests+4*clock)
 	}
-	return max(withTrials, requests+2*stalls, requests+4*clock) // random faults of requests keep their share
+	if all.anySubject((*subject).canStall) {
+		return max(withTrials, 4*clock)
+	}
+	return withTrials
 }
+
+// stallRoundsLeft counts the rounds with random stalls too, and those that spare a parallel test.
+func (s *subject) stallRoundsLeft() int {
+	if !s.hasStallTrials() {
+		return 0
+	}
+	rounds := divideUp(s.stalls.roundsLeft()*noiseInterval, noiseInterval-1)
+	if s.parallelTest != "" {
+		return 2 * rounds
+	}
+	return rounds
+}
+
+func divideUp(a, b int) int { return (a + b - 1) / b }

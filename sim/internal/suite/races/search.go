@@ -57,7 +57,7 @@ type search struct {
 	rounds        rounds
 	roundsPerTurn int
 	rivals        parallelCompany
-	repeater      repeater
+	repeater      *repeater
 	// cost is that of all rounds so far, and maxOperations is as in suite.FaultPlan.
 	cost, maxOperations int
 	// fatal names the tests that hang or crash without faults. The rounds leave them out.
@@ -97,61 +97,23 @@ func (s *search) explore(t *loop.T) {
 			s.checkShortlist(t)
 		}
 		if s.repeater.isCheckDue(s.rounds.dealt) {
-			s.checkRepeats(t)
+			s.repeater.check(t)
 		}
 		var asked []batch
 		cases := func(yield func(loop.Case) bool) {
-			for b := range s.batchesOfTurn {
+			for b := range s.repeater.batchesOfTurn {
 				asked = append(asked, b)
-				if !yield(s.caseOfBatch(t, b)) {
+				if !yield(s.repeater.caseOf(t, b)) {
 					return
 				}
 			}
 		}
 		for _, result := range t.Each(cases) {
-			s.examineBatch(t, asked[0], result)
+			s.repeater.examine(t, asked[0], result)
 			asked = asked[1:]
 			s.awaitAnalysts(t)
 		}
 	}
-}
-
-// batchesOfTurn deals rounds until the turn or the budget ends, or until a check is due.
-func (s *search) batchesOfTurn(yield func(batch) bool) {
-	var collector batcher
-	if s.repeater.isChecked {
-		collector.size = s.repeater.size
-	}
-	isCheckDue := func() bool { return s.rounds.isShortlistDue() || s.repeater.isCheckDue(s.rounds.dealt) }
-	for processes := 0; processes < s.roundsPerTurn && s.hasBudget() && !isCheckDue(); {
-		r := s.rounds.next()
-		r = s.withRivals(r)
-		if s.options.Shards > 0 && (r.number-1)%s.options.Shards != s.options.Shard-1 {
-			continue
-		}
-		for _, due := range collector.add(r) {
-			processes++
-			if !yield(due) {
-				return
-			}
-		}
-	}
-	for _, open := range collector.open {
-		if !yield(open) {
-			return
-		}
-	}
-}
-
-// withRivals lets parallel tests join a round. They would move the readings at which a fault of the clock aims.
-func (s *search) withRivals(r round) round {
-	if r.kind == ofClock {
-		return r
-	}
-	own := len(r.plan.Tests)
-	s.rivals.join(r)
-	r.needsOwnProcess = r.needsOwnProcess || len(r.plan.Tests) > own
-	return r
 }
 
 func (s *search) hasBudget() bool { return s.options.Budget == 0 || s.rounds.dealt < s.options.Budget }
@@ -201,12 +163,10 @@ func (s *search) prepare(t *loop.T) bool {
 		s.NoVerdict = fmt.Sprintf("the run without faults has ended before %q started: check that TestMain calls m.Run", missing[0].Name)
 		return false
 	}
-	if !s.Suite.DetectsDataRaces() { // the detector reports a race only once in a process
-		s.repeater = repeaterFor(s.rounds.subjects, r)
-	}
+	s.repeater = newRepeater(s, r)
 	if g := s.options.Goal; g != nil {
 		s.rivals = s.surveyRivals(t, r)
-		s.spawnSlowSearch(t, r)
+		spawnSlowSearch(t, s, r)
 		s.rounds.company = g.company(r.Order, s.Suite.Seed)
 		return s.rounds.isSubject(g.test())
 	}
@@ -372,7 +332,7 @@ func (s *search) countTrials(kind roundKind, count int) {
 // conclude completes the report when all tasks have ended.
 func (s *search) conclude() *SuiteReport {
 	listUnsettled(s)
-	s.RoundsLeft = s.roundsLeft()
+	s.RoundsLeft = roundsLeft(s)
 	isExplained := func(f Failed) bool { return s.explained[siteOf(f.Test, &f.Failure)] != nil }
 	s.Unsettled = slices.DeleteFunc(s.Unsettled, isExplained)
 	s.Unrepeatable = slices.DeleteFunc(s.Unrepeatable, isExplained)

@@ -29,7 +29,7 @@ func (a *analysis) removeTestsAndFaults() bool {
 	})
 	a.resetSeeds()
 	dropIdleTests(a)
-	a.shortenPeriod()
+	shortenPeriod(a)
 	return true
 }
 

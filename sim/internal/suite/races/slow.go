@@ -13,7 +13,7 @@ import (
 // A slowSearch looks for one operation that gives a reported timeout if it is slower than the test's limit. Every wait
 // times out if something is slow enough, so such a failure is only a fallback for a search that finds no race.
 type slowSearch struct {
-	*search
+	search *search
 	trials []slowTrial
 }
 
@@ -28,7 +28,7 @@ const (
 )
 
 // spawnSlowSearch starts that search beside the rounds, if the goal can be a timeout.
-func (s *search) spawnSlowSearch(t *loop.T, reference *suite.SuiteResult) {
+func spawnSlowSearch(t *loop.T, s *search, reference *suite.SuiteResult) {
 	if s.options.Goal.ShowsTimeout == nil || !s.rounds.isSubject(s.options.Goal.test()) {
 		return
 	}
@@ -40,7 +40,7 @@ func (s *search) spawnSlowSearch(t *loop.T, reference *suite.SuiteResult) {
 func (s *slowSearch) explore(t *loop.T) {
 	due := fairRounds
 	for i, trial := range s.trials {
-		isDue := t.Await(func() bool { return s.Rounds >= due && !s.isBehind() })
+		isDue := t.Await(func() bool { return s.search.Rounds >= due && !s.search.isBehind() })
 		isEager := i < eagerTrials
 		if t.Stopped() || s.hasShorterFailure() {
 			return
@@ -61,28 +61,28 @@ func (s *slowSearch) explore(t *loop.T) {
 
 // isCovered reports whether the rounds have made all their trials, and all failures have been analysed.
 func (s *slowSearch) isCovered() bool {
-	hasTriedAll := s.Tried >= s.Trials && s.StallsTried >= s.StallTrials && s.ClocksTried >= s.ClockTrials
-	return hasTriedAll && s.analysts == 0
+	hasTriedAll := s.search.Tried >= s.search.Trials && s.search.StallsTried >= s.search.StallTrials && s.search.ClocksTried >= s.search.ClockTrials
+	return hasTriedAll && s.search.analysts == 0
 }
 
 // hasShorterFailure reports whether the reported failure has occurred without a slow operation, and has no excuse.
 func (s *slowSearch) hasShorterFailure() bool {
-	isReported := func(r *Race) bool { return s.options.Goal.IsMetBy(r.Test, &r.Failure) }
-	return slices.ContainsFunc(s.Races, isReported) || slices.ContainsFunc(slices.Concat(s.waiting, s.interrupted), s.meetsGoal)
+	isReported := func(r *Race) bool { return s.search.options.Goal.IsMetBy(r.Test, &r.Failure) }
+	return slices.ContainsFunc(s.search.Races, isReported) || slices.ContainsFunc(slices.Concat(s.search.waiting, s.search.interrupted), s.search.meetsGoal)
 }
 
 // fallBackOn reports a timeout when the rounds have covered their trials or have ended, unless they show the same failure.
 func (s *slowSearch) fallBackOn(t *loop.T, race *Race) {
 	t.Await(s.isCovered)
-	enough := s.Rounds + randomRounds
-	t.Await(func() bool { return s.Rounds >= enough && s.analysts == 0 })
+	enough := s.search.Rounds + randomRounds
+	t.Await(func() bool { return s.search.Rounds >= enough && s.search.analysts == 0 })
 	if s.hasShorterFailure() {
 		return
 	}
-	s.Races = append(s.Races, race)
-	s.explained[siteOf(race.Test, &race.Failure)] = race
-	if s.options.Found != nil {
-		s.options.Found(s.Suite, race)
+	s.search.Races = append(s.search.Races, race)
+	s.search.explained[siteOf(race.Test, &race.Failure)] = race
+	if s.search.options.Found != nil {
+		s.search.options.Found(s.search.Suite, race)
 	}
 	t.Stop()
 }
@@ -90,8 +90,8 @@ func (s *slowSearch) fallBackOn(t *loop.T, race *Race) {
 // try returns the timeout that a trial gives, or nil. If a much shorter delay suffices, the failure is a race, and goes to
 // the analysts.
 func (s *slowSearch) try(t *loop.T, trial slowTrial) *Race {
-	of := round{number: max(s.Rounds, 1), seed: s.Suite.Seed, plan: trial.plan(s.rounds.tests)}
-	r := withFailedAttempts(s.run(t, s.Suite.Case(of.seed, of.plan)))
+	of := round{number: max(s.search.Rounds, 1), seed: s.search.Suite.Seed, plan: trial.plan(s.search.rounds.tests)}
+	r := withFailedAttempts(s.search.run(t, s.search.Suite.Case(of.seed, of.plan)))
 	if r == nil || !r.HasVerdict() {
 		return nil
 	}
@@ -114,8 +114,8 @@ func (s *slowSearch) try(t *loop.T, trial slowTrial) *Race {
 		return timeoutOf(a)
 	}
 	shorter := newSuspect(round{number: of.number, seed: a.schedule.Seed, plan: a.schedule.Plan()}, a.result, a.failing, false)
-	s.file(t, shorter)
-	t.Await(func() bool { return s.analysts == 0 })
+	s.search.file(t, shorter)
+	t.Await(func() bool { return s.search.analysts == 0 })
 	return nil
 }
 
@@ -124,7 +124,7 @@ func (s *slowSearch) timesOutAsReported(test *suite.TestRun) bool {
 	if f == nil || f.IsCrash || f.IsHang() || f.DataRace != nil {
 		return false
 	}
-	return s.options.Goal.IsMetBy(test.Test, f) && s.options.Goal.ShowsTimeout(f)
+	return s.search.options.Goal.IsMetBy(test.Test, f) && s.search.options.Goal.ShowsTimeout(f)
 }
 
 // waitedFor returns the time from the start of a run's only delay to the failure of a test, or 0 if there is no delay.

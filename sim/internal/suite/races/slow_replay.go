@@ -10,7 +10,7 @@ import (
 // judgeTimeout completes the replay of a timeout whose saved schedule passes. The saved delay only just suffices, so any
 // edit might let it pass, and the test must also tolerate a quarter more. Longer delays, or the same delay at other
 // operations, would make a correct test time out.
-func (s *search) judgeTimeout(t *loop.T, r Replayed) Replayed {
+func judgeTimeout(t *loop.T, s *search, r Replayed) Replayed {
 	if len(r.Unapplied) > 0 {
 		r.Outcome = nearby.Untested
 		return r

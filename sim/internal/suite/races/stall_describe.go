@@ -34,16 +34,17 @@ func goroutineAt(p *wire.SyncPlace) string {
 	return "a goroutine"
 }
 
+// isIncidental reports whether a place is a lock of a library such as one for metrics or logs. Such a lock is merely where a
+// goroutine can be held, so a finding names the call instead, and not the lock's next user.
+func isIncidental(p *wire.SyncPlace) bool { return p.IsForeign && p.Verb == wire.SyncLock }
+
 // actionAt says what happens at a place. It has the line only if that is a library's, which no stack shows.
-//
-// The locks of a library for metrics or logs are merely where a goroutine can be held, so the text names the call instead.
 func actionAt(p *wire.SyncPlace) string {
 	action, line := syncActions[p.Verb], p.Site
-	isIncidental := p.IsForeign && p.Verb == wire.SyncLock
-	if isIncidental {
+	if isIncidental(p) {
 		action, line = "calls a library", p.Line
 	}
-	isOnStack := isIncidental && len(p.Stack) > 0
+	isOnStack := isIncidental(p) && len(p.Stack) > 0
 	if p.IsOwn || isOnStack || p.Verb == wire.ReadsClock {
 		return action
 	}
@@ -78,7 +79,7 @@ func explainStalls(a *analysis, r *Race) {
 	late := sideOfVisit(test, &stall.SyncVisit)
 	assertion := failedAssertion(r)
 	switch {
-	case stall.Overtaker != nil:
+	case stall.Overtaker != nil && !isIncidental(&stall.SyncPlace):
 		r.Sides = []Contender{sideOfVisit(test, stall.Overtaker), late}
 	case a.failing.End < stall.At+stall.Delay:
 		r.Sides = []Contender{assertion, late}

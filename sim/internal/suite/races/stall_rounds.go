@@ -1,7 +1,6 @@
 package races
 
 import (
-	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -72,20 +71,27 @@ func (all *stallRounds) deal(s *stallSurvey) (pack []stallTrial) {
 		scores[t.aim] = all.score(t)
 	}
 	slices.SortStableFunc(s.untried, func(a, b stallTrial) int { return scores[a.aim] - scores[b.aim] })
-	var left []stallTrial
-	for _, t := range s.untried {
-		if !s.fits(t, pack) {
-			left = append(left, t)
-			continue
-		}
-		pack = append(pack, t)
+	pack, s.untried = s.nextPack(s.untried)
+	for _, t := range pack {
 		all.uses[t.aim.line]++
 		all.tests[t.aim]++
 	}
-	s.untried = left
-	s.dealt += len(pack)
-	s.rounds++
 	return pack
+}
+
+// nextPack divides trials into the first ones that fit into one round, and the others.
+func (s *stallSurvey) nextPack(trials []stallTrial) (pack, left []stallTrial) {
+	for i, t := range trials {
+		switch {
+		case len(pack) == maxPacked:
+			return pack, append(left, trials[i:]...)
+		case s.fits(t, pack):
+			pack = append(pack, t)
+		default:
+			left = append(left, t)
+		}
+	}
+	return pack, left
 }
 
 func planOf(pack []stallTrial) wire.StallPlan {
@@ -103,9 +109,6 @@ func planOf(pack []stallTrial) wire.StallPlan {
 func (s *stallSurvey) fits(t stallTrial, pack []stallTrial) bool {
 	if len(pack) == 0 {
 		return true
-	}
-	if len(pack) == maxPacked {
-		return false
 	}
 	total := t.Delay
 	for _, other := range pack {
@@ -140,8 +143,10 @@ func (all *stallRounds) score(t stallTrial) int {
 	return score
 }
 
-// roundsLeft estimates how many rounds with trials the untried ones need.
-func (s *stallSurvey) roundsLeft() int {
-	perRound := float64(s.dealt+maxPacked/2) / float64(s.rounds+1)
-	return int(math.Ceil(float64(len(s.untried)) / perRound))
+// roundsLeft returns about how many rounds with trials the untried ones need.
+func (s *stallSurvey) roundsLeft() (rounds int) {
+	for left := s.untried; len(left) > 0; rounds++ {
+		_, left = s.nextPack(left)
+	}
+	return rounds
 }

@@ -45,8 +45,6 @@ type stallSurvey struct {
 	untried []stallTrial
 	// weight is the sum of wire.SyncPlace.Weight over the visits.
 	weight float64
-	// dealt counts the trials that rounds have got, and rounds those rounds.
-	dealt, rounds int
 }
 
 // stallSurveyOf returns nil for a test that has only one goroutine, since no stall reorders anything there.

@@ -35,7 +35,7 @@ func listUnsettled(s *search) {
 // withoutRepeats adds the suspects with a known culprit to their races, and returns the other suspects.
 func withoutRepeats(s *search, all []*suspect) (others []*suspect) {
 	for _, found := range all {
-		hasJoined := s.joinKnownRace(found)
+		hasJoined := joinKnownRace(s, found)
 		if !hasJoined {
 			others = append(others, found)
 		}

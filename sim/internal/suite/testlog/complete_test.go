@@ -160,6 +160,7 @@ func TestNamesAndLinesInIssues(t *testing.T) {
 		{"A cart [It] is paid in full is flaky", paid + "only"},
 		{"Red: `A cart [It] was paid in full`", "names are:\n  \"A cart is paid in full\""},
 		{"It is red (see TestRun/a_(b)).", "shop: TestRun/a_(b) | only"},
+		{"See `TestRun/is_`Ready`_now`", "shop: TestRun/is_`Ready`_now | only"},
 		{"# TestEmptyCart" + block("example.com/m/mall: TestEmptyCart"), "mall: TestEmptyCart | only"},
 		{"# TestRun" + block("FAIL\texample.com/m/shop\t1.0s"), "shop: TestRun | only"},
 		{"=== RUN   TestEmptyCart\n--- PASS: TestEmptyCart (0.00s)", "0 failures"},

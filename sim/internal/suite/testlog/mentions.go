@@ -165,8 +165,8 @@ func markedName(text string) string {
 	return strings.TrimSpace(nodeMark.ReplaceAllString(text, ""))
 }
 
-// goTestName matches a possible Go test, with the package before it and its subtests.
-var goTestName = regexp.MustCompile("(?:([\\w.-]+/[\\w./-]+)(?:: | |\\.))?\\b(Test\\w+)(/[^\\s`]+)?")
+// goTestName matches a possible Go test, with the package before it and its subtests. Those may quote a word in backticks.
+var goTestName = regexp.MustCompile("(?:([\\w.-]+/[\\w./-]+)(?:: | |\\.))?\\b(Test\\w+)(/(?:[^\\s`]|`\\w+`)+)?")
 
 // goTestsIn returns the Go tests that a line names. A name that is the whole file counts even if the checkout lacks it,
 // so that the error lists the nearest names.

@@ -22,7 +22,8 @@ func TestFaultsOfTheClockAreFoundSavedAndFixed(t *testing.T) {
 		`"TestSameMinute" fails +race of the test .*\n +Trigger +a minute ends just after`,
 		`"TestSameDay" fails +race of the test .*\n +Trigger +a day ends just after`,
 		`"TestEntriesAscend" fails +undecided race .*\n +Trigger +the clock shows the same time`,
-		`4 new findings`)
+		`the test needs no boundary to fail`,
+		`5 new findings`)
 	again, _ := vmreplayTest(t, dir, "--budget=40", "--jobs=1", pkg).expect(exitFailed)
 	if again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)
@@ -42,7 +43,7 @@ func TestFaultsOfTheClockAreFoundSavedAndFixed(t *testing.T) {
 		write(t, dir, map[string]string{pkg + "/ledger_test.go": strings.Replace(source, old, fixed, 1)})
 	}
 	edit("\twant :=", "\ttime.Sleep(200 * time.Millisecond)\n\twant :=")
-	vmreplayTest(t, dir, "--simulate", pkg).expect(exitFailed, `1 finding failed again`)
+	vmreplayTest(t, dir, "--simulate", pkg).expect(exitFailed, `Trigger +a second ends just after the reading in the test #1`, `1 finding failed again`)
 	edit("got != want {", "got < want {")
 	vmreplayTest(t, dir, "--simulate", pkg).expect(exitOK, id+` no longer fails: the saved schedule passes, and \d+ similar`)
 

@@ -6,9 +6,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A followingGate is an engine whose time of day follows that of the test binary, as it would on one machine.
+// A followingGate is a gate whose time of day follows that of the test binary, as it would on one machine.
 type followingGate struct {
-	*engine.Engine
+	engine.Gate
 	// ahead is RunSetting.ClockAhead.
 	ahead *time.Duration
 }
@@ -16,7 +16,7 @@ type followingGate struct {
 // Wall implements engine.Clock.
 func (g followingGate) Wall() time.Time {
 	if g.ahead == nil {
-		return g.Engine.Wall()
+		return g.Gate.Wall()
 	}
-	return g.Engine.Wall().Add(*g.ahead)
+	return g.Gate.Wall().Add(*g.ahead)
 }

@@ -97,7 +97,7 @@ func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, no
 		e.tap.Attach(e.engine)
 	}
 	e.engine.Advance(now)
-	gate := followingGate{Engine: e.engine, ahead: in.ClockAhead}
+	gate := followingGate{Gate: e.engine, ahead: in.ClockAhead}
 	e.server.start(envtest.WithEtcdFlags(args, s.EtcdArgs), gate, seed, len(in.Fakes.Names) > 0)
 	e.StartAPIServer(s, kubernetes)
 	if in.Plan != nil {
