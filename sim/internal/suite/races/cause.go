@@ -17,25 +17,28 @@ func (a *analysis) race(v verdict) *Race {
 	versions := a.result.AllKubernetes()
 	r.Kubernetes = versions[len(versions)-1].Version // the failing test is the last of its run
 	r.Waits = f.Deadlock.Clauses()
-	if a.schedule.HasClockFaults() {
+	switch d := decisiveDeadlock(f, a.schedule); {
+	case a.schedule.HasClockFaults():
 		explainClock(a, r)
-		return r
-	}
-	if d := decisiveDeadlock(f, a.schedule); d != nil && v.hasty == nil {
+	case d != nil && v.hasty == nil:
 		explainDeadlock(a, r, d)
-		return r
-	}
-	if a.schedule.hasOnlyStalls() && len(a.stalls()) > 0 && v.hasty == nil {
+	case a.schedule.hasOnlyStalls() && len(a.stalls()) > 0 && v.hasty == nil:
 		explainStalls(a, r)
-		return r
+	default:
+		explainRequests(a, r, v)
 	}
+	return r
+}
+
+// explainRequests completes the race of a schedule with late or failed requests, or without any fault.
+func explainRequests(a *analysis, r *Race, v verdict) {
 	all := a.operations()
 	faulted := cmp.Or(first(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
 		first(all, func(o *suite.Operation) bool { return hasFault(o) && !o.ByTest() }), first(all, hasFault))
 	assertion := failedAssertion(r)
 	failing, passing := a.storyIn(a.result), a.storyIn(a.run(a.plain(a.schedule)))
 	surplus := surplusCreate(failing, passing)
-	f = forIdentity(f)
+	f := forIdentity(a.failing.Failure)
 	var blamed blame
 	switch {
 	case v.hasty != nil && v.rival == nil && hasFault(v.hasty) && slices.Contains(all, v.hasty):
@@ -76,7 +79,6 @@ func (a *analysis) race(v verdict) *Race {
 		r.Evidence = append(r.Evidence, "only in a passing run, "+sideOf(all, omitted).String())
 	}
 	r.ID = a.search.Suite.identify(r, blamed)
-	return r
 }
 
 // overlaps reports whether two operations may concern the same object.
