@@ -25,6 +25,10 @@ type RaceDetails struct {
 	AlsoFailsAt []string `json:"alsoFailsAt,omitempty"`
 	// Culprits name what a fix would change, such as a variable. People see races with a common culprit as one finding.
 	Culprits []string `json:"culprits,omitempty"`
+	// Rule is set for the finding of a probe, such as "stuck deletion". Test has then not failed, and FailsAt is the line to look at.
+	Rule string `json:"rule,omitempty"`
+	// IsAdvice reports that a probe has found it and that it is not saved, so it fails no command.
+	IsAdvice bool `json:"advice,omitempty"`
 	// BadLuck measures how unlikely the faults are, in seconds of delay.
 	BadLuck float64 `json:"badLuck"`
 	// YAML is the content of the finding's file, with which another machine can replay it.
@@ -50,6 +54,7 @@ func (f *Finding) completeRace(view *render.Description) {
 	view.Class = cmp.Or(f.Race.Label, f.Cause.Check)
 	view.BadLuck = f.Race.BadLuck
 	view.Faults = 0
+	view.IsAdvice = f.Race.IsAdvice
 	view.Elsewhere = f.Replay
 	if f.Account.Search != "" {
 		view.Elsewhere = f.Account.Search + "; vmreplay test --replay " + f.ID
@@ -112,3 +117,6 @@ func (r *RaceDetails) with(o *RaceDetails) *RaceDetails {
 	both.AlsoFailsAt = slices.DeleteFunc(union(r.AlsoFailsAt, o.AlsoFailsAt), func(place string) bool { return place == r.FailsAt })
 	return &both
 }
+
+// IsAdvice reports whether a finding fails no command until the user saves it.
+func IsAdvice(f *Finding) bool { return f.Race != nil && f.Race.IsAdvice }

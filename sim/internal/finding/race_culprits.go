@@ -33,7 +33,7 @@ func haveOneFix(a, b *Finding) bool {
 	if a.Race == nil || b.Race == nil {
 		return false
 	}
-	if a.Race.Class != b.Race.Class || (a.Known == nil) != (b.Known == nil) || a.Doubt != b.Doubt {
+	if a.Race.Class != b.Race.Class || (a.Known == nil) != (b.Known == nil) || a.Doubt != b.Doubt || IsAdvice(a) != IsAdvice(b) {
 		return false
 	}
 	return slices.ContainsFunc(a.Race.Culprits, func(culprit string) bool { return slices.Contains(b.Race.Culprits, culprit) })

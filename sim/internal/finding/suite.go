@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"maps"
 	"slices"
 )
 
@@ -23,6 +24,13 @@ type SuiteDetails struct {
 	// ClockTrials and ClocksTried count the same for the faults of the clock.
 	ClockTrials int `json:"clockTrials,omitempty"`
 	ClocksTried int `json:"clocksTried,omitempty"`
+	// Probes counts the probes that cover each reading line once, and ProbesTried those of them that have run. FurtherProbes
+	// counts the other probes that have run.
+	Probes        int `json:"probes,omitempty"`
+	ProbesTried   int `json:"probesTried,omitempty"`
+	FurtherProbes int `json:"furtherProbes,omitempty"`
+	// NotProbed counts the runs among all those that have not tested their probe, by the reason.
+	NotProbed map[string]int `json:"notProbed,omitempty"`
 	// RoundsLeft estimates how many more rounds the untried trials need, in all shards together.
 	RoundsLeft int `json:"roundsLeft,omitempty"`
 	// Seconds is the wall time of the search, or of its slowest shard. It is set only if rounds are left, and if a time limit
@@ -72,6 +80,10 @@ func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 	sum.StallsTried = s.StallsTried + o.StallsTried
 	sum.ClockTrials = max(s.ClockTrials, o.ClockTrials)
 	sum.ClocksTried = s.ClocksTried + o.ClocksTried
+	sum.Probes = max(s.Probes, o.Probes)
+	sum.ProbesTried = s.ProbesTried + o.ProbesTried
+	sum.FurtherProbes = s.FurtherProbes + o.FurtherProbes
+	sum.NotProbed = sumOfCounts(s.NotProbed, o.NotProbed)
 	sum.RoundsLeft = max(s.RoundsLeft, o.RoundsLeft)
 	sum.Seconds = max(s.Seconds, o.Seconds)
 	sum.Unvaried = max(s.Unvaried, o.Unvaried)
@@ -80,6 +92,18 @@ func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 		if !slices.Contains(sum.Notes, n) {
 			sum.Notes = append(sum.Notes, n)
 		}
+	}
+	return sum
+}
+
+// sumOfCounts returns nil if both maps are empty.
+func sumOfCounts(a, b map[string]int) map[string]int {
+	if len(b) == 0 {
+		return a
+	}
+	sum := maps.Clone(b)
+	for key, count := range a {
+		sum[key] += count
 	}
 	return sum
 }

@@ -19,6 +19,7 @@
 // Searching:
 //
 //   - races searches the tests of a suite for schedules that make them fail.
+//   - probes chooses the probes of that search, and judges their runs.
 //   - racefile stores the findings of that search, and shows their runs.
 //   - findings collects them into reports, and replays the saved ones.
 //   - testlog reads the failed tests from the log of a CI job.

@@ -80,6 +80,8 @@ type SuiteResult struct {
 	DataRaces []DetectedRace `json:"-"`
 	// DetectorOffset is how much of the detector's log DataRaces covers.
 	DetectorOffset int64 `json:"-"`
+	// Probe is nil unless the FaultPlan has one.
+	Probe *ProbeRun `json:"-"`
 	// ControlPasses holds the tests of Invocation.Control that have passed.
 	ControlPasses []wire.Test `json:"-"`
 }

@@ -8,6 +8,7 @@ var testEvents = &patch.Patch{
 	Necessity: patch.Required,
 	Edits: []patch.SourceEdit{
 		patch.Func("testing/testing.go", "tRunner").Statement("fn(t)").Before(`t.announce(testRuns)`),
+		patch.Func("testing/testing.go", "tRunner").Statement("fn(t)").After(`t.announceReturn()`),
 		patch.Func("testing/testing.go", "tRunner").Statement("t.report()").Before(`t.announce(testEnds)`),
 		patch.Func("testing/testing.go", "T.Run").
 			Replace(`shouldFailFast()`, `shouldFailFast() || vmreplaySkips != nil && vmreplaySkips(testName)`),

@@ -7,7 +7,7 @@ import (
 
 var ginkgoSpecs = &patch.Patch{
 	Name:       "ginkgo-specs",
-	Purpose:    "reports which specs are going to run, which one runs and how it has ended, and lets a search or a shard choose the specs",
+	Purpose:    "reports which specs are going to run, which one runs and how it has ended, and lets a search or a shard choose the specs, and a probe stop one",
 	Necessity:  patch.AddsCapability,
 	Capability: capability.Specs,
 	Audience:   patch.OnlySuites,
@@ -16,6 +16,11 @@ var ginkgoSpecs = &patch.Patch{
 		patch.Func("internal/suite.go", "Suite.runNode").Prepend(`suite.vmreplayReport("")`),
 		patch.Func("internal/suite.go", "Suite.processCurrentSpecReport").
 			Prepend(`suite.vmreplayReport(suite.currentSpecReport.State.String())`),
+		// This statement lies between the body of a spec and its first clean-up node.
+		patch.Func("internal/group.go", "group.attemptSpec").Statement("afterNodeWasRun :=").After(`
+			if vmreplayOnBodyEnd != nil && g.suite.currentSpecReport.State == types.SpecStatePassed {
+				vmreplayOnBodyEnd()
+			}`),
 		patch.Func("internal/suite.go", "Suite.runSpecs").Prepend(`
 			specs = suite.vmreplayDivide(specs)
 			suite.vmreplayPlan(specs)`),
@@ -52,6 +57,8 @@ import (
 var vmreplayOnSpec func(nodeType, text, place, state string)
 
 var vmreplayOnSharing func()
+
+var vmreplayOnBodyEnd func()
 
 var vmreplayOnFlake func()
 

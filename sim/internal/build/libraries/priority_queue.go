@@ -8,7 +8,7 @@ import (
 // priorityQueue wraps a queue as workQueue does. That queue exists since release 0.20, and is the default since 0.23.
 var priorityQueue = &patch.Patch{
 	Name:       "priority-queue",
-	Purpose:    "reports the operations of controller-runtime's priority queues",
+	Purpose:    "reports the operations of controller-runtime's priority queues, and lets a probe enqueue their keys again",
 	Necessity:  patch.AddsCapability,
 	Capability: capability.QueueTracing,
 	Module:     controllerRuntime,
@@ -22,6 +22,8 @@ var priorityQueue = &patch.Patch{
 import "time"
 
 var vmreplayOnQueue func(name string) func(op string, item interface{}, delay time.Duration)
+
+var vmreplayOnKey func(queue, key interface{}, enqueue func())
 
 type vmreplayQueue[T comparable] struct {
 	*priorityqueue[T]
@@ -77,6 +79,9 @@ func (q *vmreplayQueue[T]) GetWithPriority() (T, int, bool) {
 	item, priority, shutdown := q.priorityqueue.GetWithPriority()
 	if !shutdown {
 		q.note("get", item, 0)
+	}
+	if !shutdown && vmreplayOnKey != nil {
+		vmreplayOnKey(q, item, func() { q.Add(item) })
 	}
 	return item, priority, shutdown
 }

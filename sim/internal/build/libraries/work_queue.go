@@ -11,7 +11,7 @@ import (
 // the rate limiter itself, so that it can report the delay. See traceQueues in package lockstep.
 var workQueue = &patch.Patch{
 	Name:       "work-queue",
-	Purpose:    "reports the operations of client-go's rate-limiting queues",
+	Purpose:    "reports the operations of client-go's rate-limiting queues, and lets a probe enqueue their keys again",
 	Necessity:  patch.AddsCapability,
 	Capability: capability.QueueTracing,
 	Module:     "k8s.io/client-go",
@@ -78,6 +78,8 @@ import "time"
 
 var vmreplayOnQueue func(name string) func(op string, item interface{}, delay time.Duration)
 
+var vmreplayOnKey func(queue, key interface{}, enqueue func())
+
 type vmreplayQueue[T comparable] struct {
 	QUEUE
 	limiter LIMITER
@@ -121,6 +123,9 @@ func (q *vmreplayQueue[T]) Get() (T, bool) {
 	item, shutdown := INNER.Get()
 	if !shutdown {
 		q.note("get", item, 0)
+	}
+	if !shutdown && vmreplayOnKey != nil {
+		vmreplayOnKey(q, item, func() { q.Add(item) })
 	}
 	return item, shutdown
 }

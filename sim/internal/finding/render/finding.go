@@ -47,6 +47,8 @@ type Description struct {
 	Known bool
 	// Doubt names what the simulation lacks to judge the finding, or is empty. Remedy says how to settle the doubt.
 	Doubt, Remedy string
+	// IsAdvice reports that the finding fails nothing until the user saves it.
+	IsAdvice bool
 	// Inconclusive reports that this is not a bug, but a run that hung or was nondeterministic.
 	Inconclusive bool
 
@@ -76,8 +78,8 @@ func Inconclusive(scenario, status, detail string, trigger []string) *Descriptio
 	}
 }
 
-// Fails reports whether the finding fails a search: it is neither known nor doubtful.
-func (f *Description) Fails() bool { return !f.Known && f.Doubt == "" }
+// Fails reports whether the finding fails a search: it is neither known, doubtful nor advice.
+func (f *Description) Fails() bool { return !f.Known && f.Doubt == "" && !f.IsAdvice }
 
 // When returns the trigger as a clause: "when the create fails".
 func (f *Description) When() string { return "when " + strings.Join(f.trigger(), ", and ") }
@@ -106,6 +108,8 @@ func (f *Description) standing() string {
 		return strings.TrimSuffix("known, "+RankOf(f), ", ")
 	case f.Doubt != "":
 		return "doubtful"
+	case f.IsAdvice:
+		return "advice"
 	}
 	return RankOf(f)
 }

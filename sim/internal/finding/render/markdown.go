@@ -97,6 +97,8 @@ func (s *Summary) WriteMarkdownAs(w io.Writer, l Layout) error {
 		switch f := &s.Findings[i]; {
 		case f.Known:
 			known = append(known, f.item("known"))
+		case f.IsAdvice:
+			doubtful = append(doubtful, f.item("advice"))
 		case !f.Fails():
 			doubtful = append(doubtful, f.item("doubtful")+f.markdownDoubt())
 		default:

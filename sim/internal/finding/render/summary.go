@@ -142,11 +142,21 @@ func (s *Summary) Counts() (fresh, known, doubtful int) {
 			fresh++
 		case f.Known:
 			known++
-		default:
+		case !f.IsAdvice:
 			doubtful++
 		}
 	}
 	return fresh, known, doubtful
+}
+
+// CountAdvice returns the number of findings that Counts leaves out, because they are advice.
+func (s *Summary) CountAdvice() (advice int) {
+	for i := range s.Findings {
+		if f := &s.Findings[i]; f.IsAdvice && !f.Known {
+			advice++
+		}
+	}
+	return advice
 }
 
 // Headline says in one line what was found, and in how many runs.
@@ -158,6 +168,9 @@ func (s *Summary) Headline() string {
 	}
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
+	}
+	if advice := s.CountAdvice(); advice > 0 {
+		text += fmt.Sprintf(", %d as advice", advice)
 	}
 	if slices.ContainsFunc(s.Searches, func(s SearchSummary) bool { return len(s.Inconclusive) > 0 }) {
 		text += ", but some runs were inconclusive"

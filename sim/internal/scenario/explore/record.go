@@ -83,12 +83,12 @@ func Fails(reports []*finding.Report, gate consequence.Level) bool {
 	})
 }
 
-// fails reports whether a finding of a report is new, not doubtful, and bad enough for a gate.
+// fails reports whether a finding of a report is new, neither doubtful nor advice, and bad enough for a gate.
 func fails(r *finding.Report, f *finding.Finding, gate consequence.Level) bool {
 	reaches := f.Graded().Reaches(gate)
 	if gate == consequence.Regression {
 		isUpgradeHazard := r.Scenario == ids.UpgradeScenario && f.Graded().Reaches(consequence.WrongStatus)
 		reaches = finding.IsGuarded(f) || isUpgradeHazard
 	}
-	return f.Known == nil && f.Doubt == "" && reaches
+	return f.Known == nil && f.Doubt == "" && !finding.IsAdvice(f) && reaches
 }

@@ -9,7 +9,7 @@ import "github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 // hasEnough reports whether the tests that the run was made for have ended.
 func (d *driver) hasEnough() bool {
 	isControlOver := d.Control != nil && len(d.progress.awaited) == 0
-	return isControlOver || d.recorder.IsDone()
+	return isControlOver || d.recorder.IsDone() || d.probe.isOver()
 }
 
 // isCleaningUp reports whether the run goes on only for the suite's clean-up.

@@ -32,6 +32,7 @@ type driver struct {
 	*suite.Invocation
 	progress progress
 	recorder *recorder.RunRecorder // nil unless the case has a FaultPlan
+	probe    *probeLink            // nil unless that plan has a probe
 	// outer answers what belongs to no environment: events, and requests that leave the simulation or find no server.
 	outer        *engine.Engine
 	environments []*environment.SimulatedEnvironment // in the order of their starts
@@ -69,6 +70,7 @@ func newDriver(c *suite.Invocation, roles map[string]lockstep.Role, entries jour
 		d.silenceLimit = max(maxSilence, c.Plan.Timeout+checkInterval)
 		d.recorder = recorder.New(c.Plan, c.Module)
 	}
+	d.probe = linkProbe(d)
 	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}
 	d.runner = runnerOf(c.Args)
 	if d.runner != nil {
@@ -170,6 +172,7 @@ func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 	case a.Source == lockstep.SourceRecovered && d.NoCluster: // unit tests provoke panics on purpose
 	case a.Source == lockstep.SourceRecovered:
 		d.progress.recovered(a.Text, a.Callers)
+		d.probe.recovered(a, now)
 		if !onTestGoroutine(a.Callers) && d.Plan != nil && d.Plan.KeepsPanics {
 			d.trace(a)
 		}
@@ -179,6 +182,7 @@ func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 		d.recorder.Read(a.Op, a.Text, a.Worker, now)
 		d.trace(a) // for the order of the read among the steps of its instant
 	default:
+		d.probe.queued(a, now)
 		d.trace(a)
 	}
 }
@@ -221,6 +225,8 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 		}
 	case e.Failure != nil:
 		d.recorder.Fail(e.Test, e.Failure, d.outer.Elapsed())
+	case e.Stop != nil:
+		return d.probe.answer(*e.Stop)
 	case e.Order != nil:
 		d.recorder.BeginSpecs(e.Test, e.Order)
 	case e.Server != nil:
@@ -255,5 +261,6 @@ func (d *driver) result() *suite.SuiteResult {
 	if d.recorder != nil {
 		d.recorder.AddTo(r)
 	}
+	d.probe.addTo(r)
 	return r
 }

@@ -100,6 +100,7 @@ func (l *SuiteCollector) addRace(r *races.Race) {
 	case l.fileOf(r.ID) != nil: // the ID names the saved schedule, which may pass
 		f.Replay = ReplayCommand(cached)
 	}
+	f.Race.IsAdvice = r.Schedule.Probe != nil && f.File == "" && l.fileOf(r.ID) == nil
 	if r.IsUnfinished && err == nil {
 		f.Notes = append(f.Notes, "the replay finishes the analysis")
 	}

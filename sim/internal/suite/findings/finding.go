@@ -31,6 +31,9 @@ func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
 	if r.Advice != "" { // no test fails
 		stated.Account.Effect = []string{Gist(message, maxMessage)}
 	}
+	if r.Schedule.Probe != nil {
+		stated.Account.Effect = []string{Gist(message, maxMessage)}
+	}
 	if c := r.Cause; c.File != "" {
 		stated.Code = cause.Suspects{{What: "the cause", At: positions(c)}}
 		stated.Account.Source = render.Quote(userfile.Relative(s.Module.Absolute(c.File)), c.Line, c.Function)
@@ -57,6 +60,7 @@ func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
 	f.Race = &finding.RaceDetails{
 		Class: string(r.Class), Test: r.Test.Name, OtherTests: slices.Sorted(slices.Values(r.Also)), BadLuck: r.Schedule.BadLuck().Seconds(), YAML: racefile.Of(s, r).Text(),
 	}
+	f.Race.Rule = string(r.Verdict.Rule)
 	if label := r.ClassText(); label != r.Class.Text() {
 		f.Race.Label = label
 	}
@@ -104,6 +108,10 @@ func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
 	s.StallsTried = found.StallsTried
 	s.ClockTrials = found.ClockTrials
 	s.ClocksTried = found.ClocksTried
+	s.Probes = found.Probes.Planned
+	s.ProbesTried = found.Probes.Tried
+	s.FurtherProbes = found.Probes.Further
+	s.NotProbed = found.Probes.NotProbed
 	s.RoundsLeft = found.RoundsLeft
 	s.Unvaried = len(found.Unvaried)
 }
@@ -145,6 +153,9 @@ func TitleOf(r *races.Race) string {
 	if r.Advice != "" {
 		return r.Advice + " in " + name
 	}
+	if r.Schedule.Probe != nil {
+		return cmp.Or(r.Verdict.Title, string(r.Verdict.Rule)+" in "+name)
+	}
 	if r.Failure.DataRace != nil {
 		return name + " has a data race"
 	}
@@ -171,7 +182,7 @@ func AtPlace(place wire.StackLine) string {
 func conductOf(r *races.Race) (lines []string) {
 	for i, side := range r.Sides {
 		switch {
-		case len(r.Sides) == 1:
+		case len(r.Sides) == 1, i == 0 && r.Schedule.Probe != nil:
 			lines = append(lines, side.String())
 		case i == 0:
 			lines = append(lines, "first "+side.String())
@@ -180,6 +191,9 @@ func conductOf(r *races.Race) (lines []string) {
 		}
 	}
 	lines = append(lines, r.Waits...)
+	if r.Verdict.Fix != "" {
+		lines = append(lines, r.Verdict.Fix)
+	}
 	if len(r.Evidence) > 0 {
 		lines = append(lines, "control runs: "+strings.Join(r.Evidence, "; "))
 	}

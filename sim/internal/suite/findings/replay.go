@@ -148,6 +148,9 @@ func (l *SuiteCollector) unlessSaving(hint string) string {
 
 // attempts says what a replay that passes has tried.
 func attempts(r races.Replayed) string {
+	if r.Race.Schedule.Probe != nil {
+		return cmp.Or(r.NotProbed, "the probe finds nothing wrong")
+	}
 	text := r.Describe("race")
 	if r.Other != nil {
 		text += "; one fails" + AtPlace(r.Other.Place) + " for another cause, so search again"

@@ -20,13 +20,14 @@ import (
 
 // An apiServer is the front of one simulated kube-apiserver. It checks certificates, and passes requests to the engine.
 type apiServer struct {
-	address string // wire.Server.Address
-	engine  http.RoundTripper
-	actors  actors
-	loops   *loops
-	origins *origins // nil in a plain run
-	server  *http.Server
-	serving *x509.Certificate
+	address    string // wire.Server.Address
+	engine     http.RoundTripper
+	actors     actors
+	loops      *loops
+	origins    *origins    // nil in a plain run
+	probeStops *probeStops // nil unless the run has a probe
+	server     *http.Server
+	serving    *x509.Certificate
 	// clientCAs verify the certificates of users.
 	clientCAs *x509.CertPool
 	// clients caches shortcut by TLS configuration.
@@ -142,6 +143,7 @@ func (l *labeller) RoundTrip(original *http.Request) (*http.Response, error) {
 	r.Header = make(http.Header, len(original.Header)+4)
 	maps.Copy(r.Header, original.Header)
 	actor := l.server.actors.current()
+	l.server.probeStops.beforeRequest(original, actor)
 	r.Header[wire.HeaderActor] = []string{actor}
 	if l.server.origins != nil {
 		r.Header[wire.HeaderOrigin] = []string{l.server.origins.current()}

@@ -111,7 +111,7 @@ func (c *controlPlane) start(path string, address url.URL, args []string) (stop 
 		return nil, err
 	}
 	stopping := &wire.Server{Cluster: storage.cluster, Address: address.Host, Change: wire.APIServerStops}
-	s := &apiServer{address: address.Host, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins}
+	s := &apiServer{address: address.Host, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins, probeStops: c.host.probeStops}
 	if err := s.listen(flags); err != nil {
 		return nil, err
 	}

@@ -198,6 +198,8 @@ type host struct {
 	journal  *journal
 	workload *workload
 	crds     crdFolder
+	// probeStops is nil unless the run has a probe.
+	probeStops *probeStops
 	// planner is nil if the run belongs to a search.
 	planner   *planner
 	shortcuts *shortcuts

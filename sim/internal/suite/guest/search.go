@@ -38,6 +38,9 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 		h.crds = crdFolder(s.Folder)
 		crdsAsProtobuf = true
 	}
+	if s.Probe != nil {
+		h.probeStops = installProbeStops(h)
+	}
 	installCrashes(h)
 	installReconcileErrors(h)
 	installFailures(func(call failedCall, f *wire.FailedAssertion) {

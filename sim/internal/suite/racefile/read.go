@@ -37,6 +37,9 @@ func read(fsys fs.FS, name string) (*RaceFile, error) {
 		if s := f.Race.Schedule; len(s.Entries) > 0 && len(s.Faults()) == 0 && f.Race.Test.Kind == "" { // such a file would test nothing
 			r.Errorf(r.Pos(r.Root), `expected a "schedule" or the section "observed", found neither: the file may be cut off, so restore it or search again`)
 		}
+		if err := checkProbe(&f.Race); err != nil {
+			r.Errorf(r.Pos(r.Root), "%v", err)
+		}
 	}
 	if err := scope.Finish(name); err != nil {
 		return nil, err
@@ -97,6 +100,7 @@ func (r reader) file(f *RaceFile) syntax.Mapping {
 				r.in.Errorf(r.in.Pos(n), "tests: expected at least the test that fails, found none")
 			}
 		}).Needed(),
+		r.probe(s),
 		r.in.Mapping("observed", "what the search has seen", r.observed(&f.Race, &f.causeText)),
 	)}
 }
@@ -118,6 +122,9 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 	return syntax.Mapping{What: "the observation", Fields: syntax.Fields{
 		r.in.OneOf("in", "the kind of test that fails", (*string)(&race.Test.Kind), string(wire.GoTest), string(wire.Spec)),
 		r.in.Text("declared", "the file and line of the spec", &race.Test.Place),
+		r.rule(&race.Verdict.Rule),
+		r.in.AnyText("title", "what the probe has shown", &race.Verdict.Title),
+		r.in.AnyText("fix", "what to change", &race.Verdict.Fix),
 		r.texts("trigger", &race.Trigger),
 		r.in.AnyText("message", "the suite's message", &race.Failure.Message),
 		r.frame("at", func(f wire.StackLine) { race.Failure.Place = f }),

@@ -245,7 +245,7 @@ func (c *collector) addStep(t *engine.Trace, s engine.Step) {
 	byFake := s.Point.Process != wire.ActorTest && s.Point.Process != wire.ActorController
 	isLateReply := s.Point.Verb == engine.VerbAnswer && c.repliesLate[replyKey(s.Point, s.Raised)]
 	isChangeByFake := byFake && len(s.Changes) > 0
-	needsOwnRow := isChangeByFake || isLateReply
+	needsOwnRow := isChangeByFake || isLateReply || s.Point.Process == wire.ProbeProcess
 	if row := c.place(stepKey{s.Point, s.At}); row != nil {
 		row.Step = s
 		if _, isLate := row.Operation.Fault.Effect.(fault.LateReply); isLate {

@@ -63,7 +63,10 @@ func NewView(s *races.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View
 	}
 	v.unfolded, v.notes = rowsOf(r, v.Test)
 	if race.Advice != "" {
-		v.markAdvice()
+		v.markConduct("advice: " + race.Advice)
+	}
+	if race.Schedule.Probe != nil && r.Probe.IsViolated {
+		v.markConduct("probe: " + string(race.Verdict.Rule))
 	}
 	if v.FailsAsFound() {
 		v.markSides()
@@ -72,11 +75,11 @@ func NewView(s *races.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View
 	return v, nil
 }
 
-// markAdvice corrects the end of the test, whose failure only stands in for the controller's conduct.
-func (v *View) markAdvice() {
+// markConduct corrects the end of the test, whose failure only stands in for the controller's conduct.
+func (v *View) markConduct(outcome string) {
 	for _, r := range v.unfolded {
 		if r.Test == v.Test && r.isFailure() {
-			r.Outcome = "advice: " + v.race.Advice
+			r.Outcome = outcome
 		}
 	}
 }

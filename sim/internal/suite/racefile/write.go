@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -42,6 +43,7 @@ type document struct {
 	Seed       uint64          `yaml:"seed"`
 	Goroutines uint64          `yaml:"goroutines,omitempty"`
 	Tests      []scheduled     `yaml:"tests"`
+	Probe      *probe          `yaml:"probe,omitempty"`
 	Observed   observed        `yaml:"observed"`
 }
 
@@ -53,6 +55,9 @@ type scheduled struct {
 type observed struct {
 	In         wire.TestKind `yaml:"in,omitempty"`
 	Declared   text          `yaml:"declared,omitempty"`
+	Rule       probes.Rule   `yaml:"rule,omitempty"`
+	Title      text          `yaml:"title,omitempty"`
+	Fix        text          `yaml:"fix,omitempty"`
 	Trigger    []text        `yaml:"trigger,omitempty"`
 	Message    text          `yaml:"message,omitempty"`
 	At         text          `yaml:"at,omitempty"`
@@ -101,6 +106,7 @@ func (f *RaceFile) Text() string {
 	if f.omitsVersion {
 		d.Kubernetes = ""
 	}
+	d.Probe = probeOf(r.Schedule.Probe)
 	d.Observed.Source = text(f.causeText)
 	for _, e := range r.Schedule.Entries {
 		d.Tests = append(d.Tests, scheduled{text(e.Name), e.Faults})
@@ -128,6 +134,9 @@ func observe(r *races.Race, moduleDir string) observed {
 		SearchSeed: r.SearchSeed,
 		Timeout:    r.IsTimeout,
 		Advice:     r.Advice,
+		Rule:       r.Verdict.Rule,
+		Title:      clean(r.Verdict.Title),
+		Fix:        clean(r.Verdict.Fix),
 		OtherSpecs: r.OtherSpecs,
 		Waits:      each(r.Waits, clean),
 		DataRace:   accessesOf(r.Failure.DataRace, line),

@@ -16,7 +16,7 @@ func MissingForSearch(r *suite.SuiteResult) capability.MissingSet {
 // MissingForReplay returns the missing capabilities of a run's binary without which the run does not test the schedule.
 func (s Schedule) MissingForReplay(r *suite.SuiteResult) capability.MissingSet {
 	needed := []capability.Capability{capability.Specs, capability.SpecFailures}
-	if s.hasErrors() {
+	if s.hasErrors() || s.Probe != nil {
 		needed = append(needed, capability.QueueTracing)
 	}
 	if test := r.Test(s.Last().Name); test == nil || test.Failure == nil {

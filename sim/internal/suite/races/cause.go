@@ -72,10 +72,10 @@ func explainRequests(a *analysis, r *Race, v verdict) {
 	blamed.isController = v.class == ControllerBug
 	// Several triggers may lead to one wrong write, and not each of them decides the class.
 	if omitted := omittedWrite(failing, passing); surplus != nil && v.class != TestRace {
-		blamed = blame{lines: lineAndCaller(surplus.Stack), isController: true, detail: "duplicate"}
+		blamed = blame{lines: suite.LineAndCaller(surplus.Stack), isController: true, detail: "duplicate"}
 		r.Evidence = append(r.Evidence, "once too often, "+sideOf(all, surplus).String())
 	} else if omitted != nil && v.class == Undecided && !v.endsRight {
-		blamed = blame{lines: lineAndCaller(omitted.Stack), isController: true}
+		blamed = blame{lines: suite.LineAndCaller(omitted.Stack), isController: true}
 		r.Evidence = append(r.Evidence, "only in a passing run, "+sideOf(all, omitted).String())
 	}
 	r.ID = a.search.Suite.identify(r, blamed)

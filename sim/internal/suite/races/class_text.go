@@ -12,6 +12,9 @@ func (r *Race) ClassText() string {
 	if r.Advice != "" {
 		return "advice"
 	}
+	if r.Schedule.Probe != nil {
+		return r.Class.Text()
+	}
 	if r.IsTimeout {
 		return "timeout"
 	}

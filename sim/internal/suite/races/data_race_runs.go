@@ -14,10 +14,14 @@ import (
 // DetectsDataRaces reports whether the binary was built with the race detector.
 func (s *BuiltSuite) DetectsDataRaces() bool { return slices.Contains(s.BuildFlags, "-race") }
 
-// RunnerFor returns the runner for the schedules of a race. If that is a data race or advice, it fails their last test.
+// RunnerFor returns the runner for the schedules of a race. If that is a data race, advice or the finding of a probe, it
+// fails their last test.
 func (s *BuiltSuite) RunnerFor(race *Race, run CaseRunner) CaseRunner {
 	if race.Advice != "" {
 		return seekingAdvice(run, s, race)
+	}
+	if race.Schedule.Probe != nil {
+		return seekingViolation(run, s, race)
 	}
 	saved := race.Failure.DataRace
 	if saved == nil {

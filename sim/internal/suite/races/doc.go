@@ -16,6 +16,8 @@
 // rounds and control runs. The files clock_*.go do the same for faults of the clock, and round_kinds.go divides the rounds
 // among the three kinds. The test binary carries out the stalls and sets the clock: see package guest.
 //
+// Probes have a share of their own beside the rounds (probe_*.go). Package probes chooses and judges them.
+//
 // The rounds of a few short tests share processes (repeat.go).
 //
 // Only the search for a reported timeout may make one operation slower than the test's limit: see slow.go.

@@ -32,9 +32,9 @@ func blameFor(o *suite.Operation) blame {
 		return blameInTest(o.Stack)
 	}
 	if !o.IsWrite() {
-		return blame{lines: lineAndCaller(o.Stack)[:min(len(o.Stack), 1)], detail: o.Object.Kind}
+		return blame{lines: suite.LineAndCaller(o.Stack)[:min(len(o.Stack), 1)], detail: o.Object.Kind}
 	}
-	return blame{lines: lineAndCaller(o.Stack)}
+	return blame{lines: suite.LineAndCaller(o.Stack)}
 }
 
 func blameInTest(stack []wire.StackLine) blame {
@@ -43,7 +43,7 @@ func blameInTest(stack []wire.StackLine) blame {
 		return b
 	}
 	// The specs of a package are function literals in its initializer.
-	if function := topFunction(stack[0]); function != "init" && function != topFunction(stack[len(stack)-1]) {
+	if function := suite.TopFunction(stack[0]); function != "init" && function != suite.TopFunction(stack[len(stack)-1]) {
 		b.helper = function
 	}
 	return b
@@ -67,12 +67,6 @@ func (s *BuiltSuite) identify(r *Race, b blame) string {
 		file = filepath.Base(file)
 	}
 	return ids.OfMistake(class, file, what+b.detail)
-}
-
-// topFunction returns the declared function that contains a line.
-func topFunction(f wire.StackLine) string {
-	name, _, _ := strings.Cut(f.Function, ".func")
-	return name
 }
 
 // textOf returns a line, and how many equal lines precede it in its file.

@@ -80,7 +80,7 @@ func failedRead(t *suite.TestRun) *suite.Operation {
 		return nil
 	}
 	isAround := func(f wire.StackLine) bool {
-		return f.File == o.Stack[0].File && topFunction(f) == topFunction(o.Stack[0])
+		return f.File == o.Stack[0].File && suite.TopFunction(f) == suite.TopFunction(o.Stack[0])
 	}
 	if slices.ContainsFunc(t.Failure.Stack, isAround) {
 		return o

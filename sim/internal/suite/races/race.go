@@ -46,6 +46,8 @@ type Race struct {
 	SearchSeed uint64
 	// Advice, if set, is one of AdviceKinds. Failure is then a controller's conduct, to which Test does not object.
 	Advice string
+	// Verdict is set if Schedule has a probe. Failure is then what the probe has shown, to which Test does not object either.
+	Verdict ProbeVerdict
 }
 
 // A RaceClass says whose race it is. The values are stored in files.
@@ -83,26 +85,10 @@ type Contender struct {
 // String returns the text with the line and its caller.
 func (s Contender) String() string {
 	text, joint := s.Text, " at "
-	for _, f := range lineAndCaller(s.Stack) {
+	for _, f := range suite.LineAndCaller(s.Stack) {
 		text, joint = text+joint+f.String(), ", called at "
 	}
 	return text
-}
-
-// lineAndCaller returns the frames of a stack that tell most: the innermost, and its first caller in another file or else in
-// another function, because many requests go through one wrapper. A test's interceptor in a controller's client is left out.
-func lineAndCaller(stack []wire.StackLine) []wire.StackLine {
-	for len(stack) > 1 && stack[0].InTestFile() && !stack[len(stack)-1].InTestFile() {
-		stack = stack[1:]
-	}
-	i := slices.IndexFunc(stack, func(f wire.StackLine) bool { return f.File != stack[0].File })
-	if i < 0 {
-		i = slices.IndexFunc(stack, func(f wire.StackLine) bool { return topFunction(f) != topFunction(stack[0]) })
-	}
-	if i < 0 {
-		return stack[:min(len(stack), 1)]
-	}
-	return []wire.StackLine{stack[0], stack[i]}
 }
 
 // Compare puts bugs of the controller first, and then the races that need the least bad luck.
@@ -147,6 +133,8 @@ type SuiteReport struct {
 	StallTrials, StallsTried int
 	// ClockTrials and ClocksTried count the same for the faults of the clock.
 	ClockTrials, ClocksTried int
+	// Probes is what has become of the probes.
+	Probes ProbeCounts
 	// RoundsLeft estimates how many more rounds the untried trials need, in all shards together.
 	RoundsLeft int
 	// Unvaried names the passing tests in which the search has nothing to vary: no request, no second goroutine and no

@@ -16,6 +16,8 @@ type Schedule struct {
 	Seed, Goroutines uint64
 	// Entries are the only tests that run, with the Go tests around them. The last one is the test that fails.
 	Entries []FaultedTest
+	// Probe, if set, stops the last test, whatever its field Test says.
+	Probe *wire.Probe
 }
 
 // A FaultedTest is a Go test or a spec with its faults.
@@ -40,6 +42,10 @@ func (s Schedule) Plan() *suite.FaultPlan {
 	p := &suite.FaultPlan{Goroutines: s.Goroutines, Faults: map[string]fault.Schedule{}, Until: s.Last().Name, KeepsPassed: true}
 	for _, e := range s.Entries {
 		p.Tests, p.Faults[e.Name] = append(p.Tests, e.Name), append(p.Faults[e.Name], e.Faults...)
+	}
+	if s.Probe != nil {
+		p.Probe = new(*s.Probe)
+		p.Probe.Test = s.Last().Name
 	}
 	if s.hasStalls() { // the verdict needs the timers of the test that fails, even if the stall is in another
 		p.Stalls = map[string]wire.StallPlan{s.Last().Name: {}}
@@ -92,7 +98,7 @@ func (s Schedule) withEntries(entries ...[]FaultedTest) Schedule {
 
 // reseeded returns the nth other draw of the schedule's random choices.
 func (s Schedule) reseeded(n uint64) Schedule {
-	return Schedule{Seed: s.Seed + n, Goroutines: s.Goroutines * (n + 1), Entries: s.Entries}
+	return Schedule{Seed: s.Seed + n, Goroutines: s.Goroutines * (n + 1), Entries: s.Entries, Probe: s.Probe}
 }
 
 // withFaults replaces the faults of entry i.

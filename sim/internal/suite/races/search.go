@@ -171,6 +171,7 @@ func (s *search) prepare(t *loop.T) bool {
 		return s.rounds.isSubject(g.test())
 	}
 	checkUnits(t, s)
+	spawnProbes(t, s, r)
 	return len(s.rounds.subjects) > 0
 }
 

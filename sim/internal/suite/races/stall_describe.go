@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -48,7 +49,7 @@ func actionAt(p *wire.SyncPlace) string {
 	if p.IsOwn || isOnStack || p.Verb == wire.ReadsClock {
 		return action
 	}
-	return fmt.Sprintf("%s in %s (%s:%d)", action, topFunction(line), path.Base(line.File), line.Line)
+	return fmt.Sprintf("%s in %s (%s:%d)", action, suite.TopFunction(line), path.Base(line.File), line.Line)
 }
 
 func describeStall(s wire.AppliedStall) string {

@@ -75,6 +75,9 @@ func (out *SearchText) sections() (all []render.Section) {
 		if r.Suite.Command != "" {
 			all = append(all, render.Section{Label: "searched", Text: r.Path + ": " + extent(r)})
 		}
+		if text := describeProbes(r.Suite); text != "" {
+			all = append(all, render.Section{Label: "probed", Text: r.Path + ": " + text})
+		}
 	}
 	all = append(all, out.Coverage().Sections()...)
 	return append(all, render.Section{Label: "done", Text: out.headline()})
@@ -171,6 +174,9 @@ func (out *SearchText) headline() string {
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
 	}
+	if advice := out.Summary.CountAdvice(); advice > 0 {
+		text += "; " + render.Plural(advice, "finding") + " of probes as advice, which fails nothing until it is saved"
+	}
 	if unsettled := out.notes(findings.NoteUnsettled); unsettled != nil && out.Verdict.Passed() { // any may be a bug
 		text += "; the search ended before it had analysed " + render.Plural(len(unsettled), "failure")
 	}
@@ -203,7 +209,7 @@ func (out *SearchText) needsMoreTrials() bool {
 func (out *SearchText) next() []string {
 	all := out.Summary.Findings
 	if out.needsMoreTrials() {
-		return out.Coverage().Advice()
+		return append(nextForAdvice(all), out.Coverage().Advice()...)
 	}
 	if len(all) == 0 || !all[0].Fails() || out.Judging.AcceptsAll || all[0].Replay != findings.ReplayCommand(all[0].ID) {
 		return nil

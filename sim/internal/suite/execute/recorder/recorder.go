@@ -17,6 +17,9 @@ import (
 // A RunRecorder carries out a FaultPlan. It records the operations of each test, and chooses their faults.
 type RunRecorder struct {
 	*suite.FaultPlan
+	// OnWrite, if set, is told of every change of an object, also outside the tests.
+	OnWrite func(suite.ObjectWrite)
+
 	module suite.Module
 	tests  []*suite.TestRun
 	// tracker assigns each operation to a test, and names it.

@@ -130,6 +130,7 @@ func (t *ClusterTap) Executed(step *engine.Step) {
 		step.Exchange.Body = nil
 		step.Exchange.Answer = nil
 	}
+	t.reportWrites(step)
 	if o := t.pending[step.Point]; o != nil {
 		delete(t.pending, step.Point)
 		o.At = step.At

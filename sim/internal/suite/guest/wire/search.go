@@ -39,6 +39,8 @@ type SearchSettings struct {
 	SkipsBoundaries bool `json:",omitempty"`
 	// MapOrder is set in the control runs that look for a loop whose order decides a failure.
 	MapOrder *FixedMapOrder `json:",omitempty"`
+	// Probe, if set, ends the run with a probe. Tests must not be nil.
+	Probe *Probe `json:",omitempty"`
 	// Folder is where the runs of one binary share work.
 	Folder string
 	// Confined is for a suite that the user has not chosen to run. The run ends if the suite asks for an existing cluster, and

@@ -81,6 +81,7 @@ type GuestEvent struct {
 	Loop     *HotKey          `json:",omitempty"`
 	End      *End             `json:",omitempty"`
 	Failure  *FailedAssertion `json:",omitempty"`
+	Stop     *ProbeStop       `json:",omitempty"`
 	// Order holds the texts of all specs, whatever the filters select, in Ginkgo's order. An Ordered container is one group.
 	Order [][]string `json:",omitempty"`
 	// Await is a path of BinarySettings.Runner. The call fails for as long as a request for that path would come too early.

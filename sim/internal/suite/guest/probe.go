@@ -1,0 +1,96 @@
+package guest
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+//go:linkname onSpecBodyEnd github.com/onsi/ginkgo/v2/internal.vmreplayOnBodyEnd
+var onSpecBodyEnd func()
+
+//go:linkname onTestReturn testing.vmreplayReturn
+var onTestReturn func()
+
+// A keyHook is told of each key that a queue hands out.
+type keyHook = func(queue, key any, enqueue func())
+
+//go:linkname onWorkQueueKey k8s.io/client-go/util/workqueue.vmreplayOnKey
+var onWorkQueueKey keyHook
+
+//go:linkname onPriorityQueueKey sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue.vmreplayOnKey
+var onPriorityQueueKey keyHook
+
+// A probeStops holds a test at the places at which a probe may begin, and carries out the host's orders there.
+type probeStops struct {
+	host *host
+	// keys holds a function for each key that a queue has handed out, which enqueues that key.
+	keys    []func()
+	isKnown map[[2]any]bool
+}
+
+func installProbeStops(h *host) *probeStops {
+	p := &probeStops{host: h, isKnown: map[[2]any]bool{}}
+	onWorkQueueKey = p.remember
+	onPriorityQueueKey = p.remember
+	onSpecBodyEnd = func() { p.stop(true) }
+	onTestReturn = onSpecBodyEnd
+	return p
+}
+
+func (p *probeStops) remember(queue, key any, enqueue func()) {
+	enterSimulator()
+	defer leaveSimulator()
+	id := [2]any{queue, key}
+	if goroutine() != 0 && !p.isKnown[id] {
+		p.isKnown[id] = true
+		p.keys = append(p.keys, enqueue)
+	}
+}
+
+// beforeRequest stops at a write from a test's own goroutine. Any other goroutine would not hold the test. p may be nil.
+func (p *probeStops) beforeRequest(r *http.Request, actor string) {
+	isWriteOfTest := actor == wire.ActorTest && r.Method != http.MethodGet
+	if p != nil && isWriteOfTest && slices.ContainsFunc(callers(), runsTest) {
+		p.stop(false)
+	}
+}
+
+func (p *probeStops) stop(atEnd bool) {
+	enterSimulator()
+	defer leaveSimulator()
+	test := p.host.scopes.current()
+	if goroutine() == 0 || test == nil {
+		return
+	}
+	stop := wire.ProbeStop{Test: test.Name, AtEnd: atEnd}
+	for {
+		order := p.ask(stop)
+		if order == (wire.ProbeOrder{}) {
+			return
+		}
+		if order.Enqueue {
+			for _, enqueue := range p.keys {
+				go asSuite(enqueue) // the queue of a stopped controller may block
+			}
+		}
+		p.host.hangs.restart()
+		time.Sleep(order.Sleep)
+		stop.Continues = true
+	}
+}
+
+// ask returns the zero order if the run has ended.
+func (p *probeStops) ask(stop wire.ProbeStop) (order wire.ProbeOrder) {
+	text, _ := json.Marshal(wire.GuestEvent{Stop: &stop}) // plain values always encode
+	answer, err := p.host.Call(context.Background(), wire.Process, "", string(text))
+	if err == nil {
+		_ = json.Unmarshal(answer, &order) // a run that only cleans up gets an empty answer
+	}
+	return order
+}

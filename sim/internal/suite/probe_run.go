@@ -1,0 +1,68 @@
+package suite
+
+import (
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A ProbeRun is the record of a run with a probe. All its lists are in the order of time, and cover the whole run.
+type ProbeRun struct {
+	// Steps holds the steps that have ended.
+	Steps  []ProbeStepRun
+	Writes []ObjectWrite
+	Queues []QueueOperation
+	Panics []ProbePanic
+	// IsComplete reports that the probe has taken all its steps. Otherwise Obstacle may say what has stopped it.
+	IsComplete bool
+	Obstacle   string
+	// IsViolated reports that the failure of the probe's test stands in for a violation of a rule. The run itself never sets it.
+	IsViolated bool
+}
+
+// A ProbeStepRun is a step that a probe has taken.
+type ProbeStepRun struct {
+	Step       wire.ProbeStep
+	Start, End time.Duration
+	// After is the point of the test's last write before the stop, as in wire.Probe.
+	After string
+	// Target is the object of wire.StepDelete or wire.StepRecreate.
+	Target engine.Ref
+}
+
+// An ObjectWrite is a change of one object.
+type ObjectWrite struct {
+	engine.Change
+	At time.Duration
+	// Actor is wire.ActorTest, wire.ActorController, wire.ProbeProcess, or the process of a fake.
+	Actor string
+	// Worker and Stack are as in Operation.
+	Worker string
+	Stack  []wire.StackLine
+	// Cluster counts the environments of the run, from 0.
+	Cluster int
+	// InSetUp reports that no test was running.
+	InSetUp bool
+}
+
+// A QueueOperation is an operation of a work queue.
+type QueueOperation struct {
+	At time.Duration
+	// Op is an operation of package lockstep, such as QueueGet.
+	Queue, Op, Key string
+	// Delay is set for a delayed add.
+	Delay time.Duration
+	// CancelsDelay reports a get from a priority queue, which holds each key only once.
+	CancelsDelay bool
+}
+
+// Worker returns the name of the key's reconciles, as in Operation.
+func (o QueueOperation) Worker() string { return o.Queue + " " + o.Key }
+
+// A ProbePanic is a panic that a library has recovered outside the goroutines of tests.
+type ProbePanic struct {
+	At    time.Duration
+	Value string
+	Stack []wire.StackLine
+}

@@ -1,0 +1,109 @@
+package probes
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+)
+
+// A fieldChange is a new value of one field. A value is empty if the field is absent.
+type fieldChange struct{ path, before, after string }
+
+func (c fieldChange) String() string {
+	const maxValue = 60
+	return fmt.Sprintf("%s from %.*s to %.*s", c.path, maxValue, cmp.Or(c.before, "nothing"), maxValue, cmp.Or(c.after, "nothing"))
+}
+
+// bookkeeping holds the fields that the API server changes with every write.
+var bookkeeping = []string{"metadata.resourceVersion", "metadata.generation", "metadata.managedFields"}
+
+// timestamp matches the start of a time in RFC 3339, or as Go prints it, also within a message.
+var timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.]*`)
+
+// changedFields returns what a write means, sorted by path. A creation or a deletion is one change without a path. It
+// returns nil if the write has only changed times, or the order of a list.
+func changedFields(w suite.ObjectWrite) (changes []fieldChange) {
+	if w.Type != engine.Modified {
+		return []fieldChange{{after: w.Type}}
+	}
+	before := map[string]string{}
+	after := map[string]string{}
+	flatten("", w.Before.Content(), before)
+	flatten("", w.After.Content(), after)
+	paths := slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after)))
+	slices.Sort(paths)
+	for _, path := range slices.Compact(paths) {
+		if before[path] != after[path] {
+			changes = append(changes, fieldChange{path, before[path], after[path]})
+		}
+	}
+	if onlyReorders(changes) {
+		return nil
+	}
+	return changes
+}
+
+// flatten adds the leaves of a value to fields. It names a condition by its type.
+func flatten(path string, value any, fields map[string]string) {
+	if slices.Contains(bookkeeping, path) {
+		return
+	}
+	switch value := value.(type) {
+	case map[string]any:
+		for name, field := range value {
+			flatten(strings.TrimPrefix(path+"."+name, "."), field, fields)
+		}
+	case []any:
+		for i, item := range value {
+			index := strconv.Itoa(i)
+			fieldsOfItem, _ := item.(map[string]any)
+			if name, hasType := fieldsOfItem["type"].(string); hasType && strings.HasSuffix(path, ".conditions") {
+				index = name
+			}
+			flatten(path+"["+index+"]", item, fields)
+		}
+	case string:
+		fields[path] = strconv.Quote(timestamp.ReplaceAllString(value, "TIME"))
+	case nil:
+	default:
+		fields[path] = fmt.Sprint(value)
+	}
+}
+
+// onlyReorders reports whether some changes just move values among the items of lists.
+func onlyReorders(changes []fieldChange) bool {
+	var before, after []string
+	for _, c := range changes {
+		field := listIndex.ReplaceAllString(c.path, "[]")
+		if c.before != "" {
+			before = append(before, field+c.before)
+		}
+		if c.after != "" {
+			after = append(after, field+c.after)
+		}
+	}
+	slices.Sort(before)
+	slices.Sort(after)
+	return slices.Equal(before, after)
+}
+
+var listIndex = regexp.MustCompile(`\[\d+\]`)
+
+// describeChanges returns the first change and the number of the others, after a colon. It returns "" for a creation or a deletion.
+func describeChanges(changes []fieldChange) string {
+	if changes[0].path == "" {
+		return ""
+	}
+	text := ": " + changes[0].String()
+	if len(changes) > 1 {
+		text += fmt.Sprintf(", and %d more", len(changes)-1)
+	}
+	return text
+}

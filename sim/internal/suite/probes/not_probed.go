@@ -1,0 +1,43 @@
+package probes
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// An Excuse says why a run has not tested its probe, as a clause that can follow "because".
+type Excuse string
+
+// The values of Excuse.
+const (
+	// Probed means that the run needs no excuse.
+	Probed       Excuse = ""
+	FailsAlone   Excuse = "the test does not pass alone"
+	failsLater   Excuse = "the test fails while it waits"
+	gotStuck     Excuse = "the run got stuck"
+	isRefused    Excuse = "the object is missing, protected or cannot be recreated"
+	endsEarly    Excuse = "the test ends before the probe does"
+	noController Excuse = "no controller runs when the test stops"
+)
+
+// WhyNotProbed says whether a run has tested the probe of a test.
+func WhyNotProbed(r *suite.SuiteResult, test string) Excuse {
+	run := r.Test(test)
+	switch {
+	case !r.HasVerdict():
+		return gotStuck
+	case run == nil || run.State == wire.Skipped:
+		return FailsAlone
+	case run.Failure != nil && len(r.Probe.Steps) == 0:
+		return FailsAlone
+	case run.Failure != nil:
+		return failsLater
+	case r.Probe.Obstacle != "":
+		return isRefused
+	case !r.Probe.IsComplete:
+		return endsEarly
+	case !newHistory(r).hasAnsweredEnqueue():
+		return noController
+	}
+	return Probed
+}

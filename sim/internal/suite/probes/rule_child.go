@@ -1,0 +1,36 @@
+package probes
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// unwatchedChild returns nil unless a late write creates the child that the probe has deleted. The child may have a generated name.
+func unwatchedChild(h *history, late *lateWrite) *Violation {
+	isAfterTarget := h.hasBegun(wire.StepDelete, late.enqueue.Start) && !h.hasBegun(wire.StepDeleteRest, late.enqueue.Start)
+	if !isAfterTarget || late.Type != engine.Added {
+		return nil
+	}
+	child := late.objects.Newest(h.step(wire.StepDelete).Target)
+	if child == nil || !child.IsChild() || !child.IsGone() || child.Kind != late.Ref.Kind {
+		return nil
+	}
+	lines := suite.LineAndCaller(late.Stack)
+	if child.Ref != late.Ref && !slices.Equal(lines, suite.LineAndCaller(child.Creation.Stack)) {
+		return nil
+	}
+	return &Violation{
+		Rule:    UnwatchedChild,
+		Object:  late.Ref,
+		Title:   "a deleted " + child.Kind + " does not come back",
+		Effect:  fmt.Sprintf("%s is still missing after %v, and nothing has enqueued the key %s", named(child.Ref), waited(child.Last.At, late), late.key.key),
+		Conduct: []Observation{h.observeWrite("only when the probe enqueues the key, ", late.ObjectWrite, "")},
+		Fix:     missingWatch(h, late, child.Kind, "a deletion"),
+		Lines:   lines,
+		Culprit: watchOf(late, child.Kind),
+	}
+}

@@ -1,0 +1,58 @@
+package probes
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+)
+
+// namesakeWritesIn applies the rule NamesakeWrite. A reconcile may adopt, release or delete an old child.
+func namesakeWritesIn(h *history) []Violation {
+	recreation := h.step(wire.StepRecreate)
+	if recreation == nil {
+		return nil
+	}
+	predecessor := h.objectsBefore(recreation.Start).Newest(recreation.Target)
+	namesake := h.objectsBefore(h.end()).Newest(recreation.Target)
+	for _, w := range h.writesBetween(recreation.Start, h.end()) {
+		if w.Actor != wire.ActorController || w.Type != engine.Modified || !belongsOnlyTo(w, predecessor, namesake) {
+			continue
+		}
+		changes := slices.DeleteFunc(changedFields(w), func(c fieldChange) bool { return strings.HasPrefix(c.path, "metadata.") })
+		key := h.keyBefore(w.Worker, w.At)
+		isForNamesake := key.key == namesake.Key() && key.lastReconcile > recreation.Start
+		if len(changes) == 0 || !isForNamesake || namesake.Key() == w.Ref.Key() && readsItFirst(h, w, key) {
+			continue
+		}
+		return []Violation{{
+			Rule:    NamesakeWrite,
+			At:      w.At,
+			After:   recreation.After,
+			Object:  w.Ref,
+			Title:   "a recreated " + namesake.Kind + " changes a " + w.Ref.Kind + " of its predecessor",
+			Effect:  named(w.Ref) + " still belongs to the deleted " + named(predecessor.Ref) + ", and the garbage collector is about to delete it",
+			Conduct: []Observation{h.observeWrite("for the new "+namesake.Kind+", ", w, describeChanges(changes))},
+			Fix:     "compare the UID in the owner reference of the " + w.Ref.Kind + ", as metav1.IsControlledBy does, and not only the name",
+			Lines:   suite.LineAndCaller(w.Stack),
+		}}
+	}
+	return nil
+}
+
+// belongsOnlyTo reports whether the object of a write keeps its old owner, and does not get the new one.
+func belongsOnlyTo(w suite.ObjectWrite, predecessor, namesake *world.Object) bool {
+	owners := jsonobj.OwnerUIDs(w.After.Content())
+	return slices.Contains(owners, predecessor.UID) && !slices.Contains(owners, namesake.UID)
+}
+
+// readsItFirst reports whether the reconcile of a write is that of the written object. A child often has the name of its
+// owner, and a controller of its own.
+func readsItFirst(h *history, w suite.ObjectWrite, key keyState) bool {
+	reads := h.readsOf(w.Worker, key.lastReconcile, w.At)
+	return len(reads) > 0 && reads[0].Object == w.Ref
+}

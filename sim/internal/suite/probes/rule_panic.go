@@ -1,0 +1,47 @@
+package probes
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// panicsIn applies the rule Panic to the first panic since the probe has deleted its target. A strict mock panics at any
+// reconcile that its test does not expect, so the rule ignores a panic in a file of tests, and one that an enqueue suffices for.
+func panicsIn(h *history) []Violation {
+	deletion := h.step(wire.StepDelete)
+	if deletion == nil {
+		return nil
+	}
+	all := slices.Clone(h.Panics)
+	for _, test := range h.result.EndedBy {
+		if f := test.Failure; f.IsCrash {
+			all = append(all, suite.ProbePanic{At: max(test.End, deletion.Start), Value: f.Message, Stack: f.Stack})
+		}
+	}
+	var known []wire.StackLine
+	for _, p := range all {
+		line := cmp.Or(p.Stack...)
+		if p.At < deletion.Start {
+			known = append(known, line)
+		}
+		if len(p.Stack) == 0 || line.InTestFile() || slices.Contains(known, line) {
+			continue
+		}
+		value, _, _ := strings.Cut(strings.TrimSpace(p.Value), "\n")
+		return []Violation{{
+			Rule:    Panic,
+			At:      p.At,
+			After:   deletion.After,
+			Title:   "the controller panics after a " + deletion.Target.Kind + " is deleted",
+			Effect:  value,
+			Conduct: []Observation{{Text: "the controller panics", Stack: p.Stack}},
+			Fix:     "add a branch for the object that is missing before this line uses it",
+			Lines:   p.Stack[:1],
+		}}
+	}
+	return nil
+}

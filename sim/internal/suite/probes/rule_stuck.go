@@ -1,0 +1,143 @@
+package probes
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+)
+
+// stuckDeletionsIn applies the rule StuckDeletion at the end of a probe that has deleted all objects of the test. By then no
+// object of the test is left that a finalizer could rightly wait for.
+func stuckDeletionsIn(h *history) []Violation {
+	if h.step(wire.StepOutlast) == nil || !h.hasAnsweredEnqueue() {
+		return nil
+	}
+	objects := h.objectsBefore(h.end())
+	if waitsForAbsentComponent(h, objects) {
+		return nil
+	}
+	// The owners of a stuck object may wait for that object, so the newest one is likeliest to be the cause.
+	for _, o := range slices.Backward(objects.Where((*world.Object).IsTerminating)) {
+		finalizer := finalizerOfController(o)
+		if finalizer == "" {
+			continue
+		}
+		v := explainStuck(h, objects, o, finalizer)
+		if v == nil {
+			return nil
+		}
+		v.Rule = StuckDeletion
+		v.At = h.end()
+		v.After = h.step(wire.StepOutlast).After
+		v.Object = o.Ref
+		v.Effect = fmt.Sprintf("%s still has the finalizer %s after %v, although every key was enqueued again",
+			named(o.Ref), finalizer, (h.end() - o.Deletion.At).Round(time.Second))
+		return []Violation{*v}
+	}
+	return nil
+}
+
+// finalizerOfController returns a finalizer that a controller has added and must remove, or "". Kubernetes removes its own,
+// such as kubernetes.io/pvc-protection, whoever has added them.
+func finalizerOfController(o *world.Object) string {
+	for _, name := range o.Finalizers() {
+		if o.Adding(name).Actor == wire.ActorController && !strings.HasPrefix(name, "kubernetes.io/") && strings.ContainsAny(name, "./") {
+			return name
+		}
+	}
+	return ""
+}
+
+// waitsForAbsentComponent reports whether a deletion may wait for something that envtest lacks. That is so if an object
+// stays for another reason than a controller's finalizer, such as a finalizer of the test or a pod that no kubelet ends.
+// It is also so if a controller has created an object during the clean-up, such as a Job that never runs.
+func waitsForAbsentComponent(h *history, objects *world.Ledger) bool {
+	return slices.ContainsFunc(objects.All(), func(o *world.Object) bool {
+		if o.IsGone() || o.Number == 0 {
+			return false
+		}
+		if o.IsTerminating() {
+			isOfTest := func(name string) bool {
+				return o.Adding(name).Actor == wire.ActorTest && !strings.HasPrefix(name, "kubernetes.io/")
+			}
+			return finalizerOfController(o) == "" || slices.ContainsFunc(o.Finalizers(), isOfTest)
+		}
+		isForTerminatingOwner := slices.ContainsFunc(objects.Owners(o), func(owner *world.Object) bool {
+			return owner.IsTerminating() && owner.Deletion.At < o.Creation.At
+		})
+		isTask := o.Kind == "Job" || o.Kind == "Pod"
+		return o.IsChild() && (isForTerminatingOwner || isTask && h.hasBegun(wire.StepDelete, o.Creation.At))
+	})
+}
+
+// explainStuck returns nil unless the run shows the branch that is missing. A controller that reads a stuck object and finds
+// all that it needs may keep its finalizer on purpose, as for a paused object.
+func explainStuck(h *history, objects *world.Ledger, o *world.Object, finalizer string) *Violation {
+	adding := o.Adding(finalizer)
+	worker := adding.Worker
+	if reads := readsOfLastReconcile(h, o); len(reads) > 0 {
+		return explainMissingRead(objects, o, reads)
+	}
+	if worker == "" || !isReconciled(h, worker, o.Deletion.At) || isAddressed(h, o) {
+		return nil
+	}
+	return &Violation{
+		Title:   "the deletion of a " + o.Kind + " never finishes, because the controller has stopped reading it",
+		Conduct: []Observation{h.observeWrite("", adding, " to add the finalizer")},
+		Fix:     "keep reconciling the " + o.Kind + " until its finalizer is gone, or remove the finalizer before the controller lets go of it",
+		Lines:   suite.LineAndCaller(adding.Stack),
+	}
+}
+
+// readsOfLastReconcile returns the reads of the last reconcile of an object's own key that has begun with a read of that object.
+func readsOfLastReconcile(h *history, o *world.Object) []testOperation {
+	for _, get := range slices.Backward(h.queuesBetween(o.Deletion.At, h.end())) {
+		if get.Op != lockstep.QueueGet || get.Queue != h.keyBefore(o.Adding(finalizerOfController(o)).Worker, h.end()).queue {
+			continue
+		}
+		reads := h.readsOf(get.Worker(), get.At, h.end())
+		if len(reads) > 0 && covers(reads[0].Object, o.Ref) && !h.keyBefore(get.Worker(), h.end()).isRunning {
+			return reads
+		}
+	}
+	return nil
+}
+
+// explainMissingRead returns nil unless a reconcile gives up where it finds that another object is gone.
+func explainMissingRead(objects *world.Ledger, o *world.Object, reads []testOperation) *Violation {
+	for _, read := range slices.Backward(reads) {
+		if read.Object.Name != "" && covers(read.Object, o.Ref) { // many reconciles end with a write of the status
+			continue
+		}
+		needed := objects.Newest(read.Object)
+		if needed == nil || !needed.IsGone() || needed.Deletion.Actor == wire.ActorController {
+			return nil
+		}
+		return &Violation{
+			Title:   "the deletion of a " + o.Kind + " never finishes once its " + needed.Kind + " is gone",
+			Conduct: []Observation{observeRead(read, ", finds none, and keeps the finalizer")},
+			Fix:     "add a branch for a " + needed.Kind + " that is not found while the " + o.Kind + " is being deleted",
+			Lines:   suite.LineAndCaller(read.Stack),
+		}
+	}
+	return nil
+}
+
+// isReconciled reports whether a queue has handed out a worker's key since some time.
+func isReconciled(h *history, worker string, since time.Duration) bool {
+	return h.keyBefore(worker, h.end()).lastReconcile > since
+}
+
+// isAddressed reports whether any reconcile has read or written a terminating object, or may have read it through a lister.
+func isAddressed(h *history, o *world.Object) bool {
+	isRequest := func(op testOperation) bool { return op.Worker != "" && !op.IsEvent() && covers(op.Object, o.Ref) }
+	isDelivery := func(op testOperation) bool { return op.IsEvent() && op.Object == o.Ref }
+	since := h.operationsBetween(o.Deletion.At, h.end())
+	return slices.ContainsFunc(since, isRequest) || slices.ContainsFunc(since, isDelivery)
+}

@@ -1,0 +1,118 @@
+package probes
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
+)
+
+// A missedChange is an object that someone has changed after the last reconcile of a key, with the read that sees the change.
+type missedChange struct {
+	*world.Object
+	// read has no Operation if the controller reads through a lister, which no run records.
+	read testOperation
+}
+
+var (
+	pastOfChanges   = map[string]string{engine.Added: "created", engine.Modified: "changed", engine.Deleted: "deleted"}
+	eventsOfChanges = map[string]string{engine.Added: "a creation", engine.Modified: "this update", engine.Deleted: "a deletion"}
+)
+
+// lostWakeUp returns nil unless a change that the controller has missed explains a late write. Without such a change, the
+// write may follow from the time, or from a fake of the test.
+func lostWakeUp(h *history, late *lateWrite) *Violation {
+	if h.hasBegun(wire.StepDeleteRest, late.enqueue.Start) && !releases(late) { // nobody needs the status of a world that is going away
+		return nil
+	}
+	missed := slices.DeleteFunc(missedChanges(h, late), func(m missedChange) bool { return standsInForController(late.objects, m.Object) })
+	if len(missed) == 0 {
+		return nil
+	}
+	m := missed[0]
+	v := &Violation{
+		Rule:   LostWakeUp,
+		Object: late.Ref,
+		Title:  fmt.Sprintf("nothing wakes the controller when a %s is %s", m.Kind, pastOfChanges[m.Last.Type]),
+		Effect: fmt.Sprintf("%v after %s is %s, nothing has enqueued the key %s, which has work to do",
+			waited(m.Last.At, late), named(m.Ref), pastOfChanges[m.Last.Type], late.key.key),
+		Fix:     missingWatch(h, late, m.Kind, eventsOfChanges[m.Last.Type]),
+		Lines:   suite.LineAndCaller(late.Stack),
+		Culprit: watchOf(late, m.Kind),
+	}
+	const only = "only when the probe enqueues the key, "
+	if m.read.Operation == nil {
+		v.Conduct = []Observation{h.observeWrite(only, late.ObjectWrite, describeChanges(late.changes))}
+		return v
+	}
+	read := observeRead(m.read, "")
+	read.Text = only + read.Text
+	v.Conduct = []Observation{read, h.observeWrite("", late.ObjectWrite, describeChanges(late.changes))}
+	v.Lines = suite.LineAndCaller(m.read.Stack)
+	return v
+}
+
+// releases reports whether a late write removes a finalizer, or deletes an object.
+func releases(late *lateWrite) bool {
+	return late.Type == engine.Deleted || slices.ContainsFunc(late.changes, func(c fieldChange) bool {
+		return strings.HasPrefix(c.path, "metadata.finalizers[") && c.after == ""
+	})
+}
+
+// missedChanges returns the changes that the reconcile of a late write has been the first of its key to see. Those of the
+// objects that it reads by name come first, because a list may have had a selector.
+func missedChanges(h *history, late *lateWrite) []missedChange {
+	const eventLatency = 2 * time.Millisecond
+	changed := late.objects.Where(func(o *world.Object) bool {
+		isOwnWrite := o.Last.Actor == wire.ActorController && h.keyBefore(o.Last.Worker, late.enqueue.Start).queue == late.key.queue
+		return o.Last.At > late.key.lastReconcile-eventLatency && !isOwnWrite && changedFields(o.Last) != nil
+	})
+	slices.SortStableFunc(changed, func(a, b *world.Object) int { return int((b.Last.At - a.Last.At) / time.Microsecond) })
+	var byName, byList []missedChange
+	reads := h.readsOf(late.Worker, late.enqueue.Start, late.At+1)
+	for _, o := range changed {
+		for _, read := range reads {
+			switch {
+			case !covers(read.Object, o.Ref):
+			case read.Object.Name == "":
+				byList = append(byList, missedChange{o, read})
+			default:
+				byName = append(byName, missedChange{o, read})
+			}
+		}
+	}
+	missed := slices.Concat(byName, byList)
+	usesCache := slices.ContainsFunc(reads, func(o testOperation) bool { return o.Point.Verb == suite.VerbRead })
+	if len(missed) == 0 && !usesCache {
+		return inInformers(h, late, changed)
+	}
+	return missed
+}
+
+// inInformers returns the changed objects that an informer has learned of, and that a lister may therefore have returned.
+func inInformers(h *history, late *lateWrite, changed []*world.Object) (missed []missedChange) {
+	for _, o := range changed {
+		isDelivery := func(event testOperation) bool {
+			return event.IsEvent() && event.Point.Process == wire.ActorController && event.Object == o.Ref
+		}
+		if slices.ContainsFunc(h.operationsBetween(o.Last.At, late.enqueue.Start), isDelivery) {
+			missed = append(missed, missedChange{Object: o})
+		}
+	}
+	return missed
+}
+
+// standsInForController reports whether the test plays a controller that envtest lacks, as when it writes the pods of a
+// StatefulSet that the operator has created. In a cluster, the missing controller would then write the status of that
+// StatefulSet, and so wake the key.
+func standsInForController(objects *world.Ledger, o *world.Object) bool {
+	isByController := o.Last.Actor == wire.ActorController
+	return !isByController && slices.ContainsFunc(objects.Owners(o), func(owner *world.Object) bool {
+		return owner.IsChild() && !objects.IsCustom(owner.Kind)
+	})
+}

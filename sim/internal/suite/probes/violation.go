@@ -1,0 +1,87 @@
+package probes
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A Rule names something that no level-triggered controller does. The values are stored in files.
+type Rule string
+
+// The values of Rule.
+const (
+	// LostWakeUp means that a settled state changes when its key is enqueued.
+	LostWakeUp Rule = "lost wake-up"
+	// UnwatchedChild means that a deleted child returns only after that.
+	UnwatchedChild Rule = "unwatched child"
+	// StuckDeletion means that a controller never removes its finalizer.
+	StuckDeletion Rule = "stuck deletion"
+	// NamesakeWrite means that the reconcile of a recreated object changes a child of its predecessor.
+	NamesakeWrite Rule = "write by a namesake"
+	// Panic means that a controller panics.
+	Panic Rule = "panic"
+)
+
+// Rules lists the values of Rule.
+var Rules = []Rule{LostWakeUp, UnwatchedChild, StuckDeletion, NamesakeWrite, Panic}
+
+// A Violation is what one rule has seen in one run.
+type Violation struct {
+	Rule Rule
+	// At is when the run has shown the violation.
+	At time.Duration
+	// After is as in wire.Probe, for the stop that has shown the violation. IsBeforeDeletion reports that the probe had not
+	// deleted anything by then.
+	After            string
+	IsBeforeDeletion bool
+	// Object is the object that is written late, written wrongly or never removed. It is empty for a panic.
+	Object engine.Ref
+	// Title names the object and what goes wrong, Effect what the run has shown, and Fix what to change.
+	Title, Effect, Fix string
+	// Conduct is what the controller does, in order.
+	Conduct []Observation
+	// Lines identify the mistake, the innermost first. The first one is the line to look at.
+	Lines []wire.StackLine
+	// Culprit, if set, names what a fix would change. Violations with one culprit have one fix.
+	Culprit string
+}
+
+// An Observation is something that the controller does.
+type Observation struct {
+	// Text is a clause such as "the controller reads Secret tls".
+	Text  string
+	Stack []wire.StackLine
+	// Test and Point find the operation in the run. They are empty for something that is no operation.
+	Test, Point string
+}
+
+// Judge returns the violations in the run of a probe, in the order of time.
+func Judge(r *suite.SuiteResult) []Violation {
+	if r.Probe == nil || len(r.Probe.Steps) == 0 {
+		return nil
+	}
+	h := newHistory(r)
+	if panics := panicsIn(h); len(panics) > 0 { // a controller that panics breaks the other rules too
+		return panics
+	}
+	all := slices.Concat(lateWritesIn(h), namesakeWritesIn(h), stuckDeletionsIn(h))
+	all = slices.DeleteFunc(all, func(v Violation) bool { return len(v.Lines) == 0 || v.Lines[0].InTestFile() })
+	slices.SortStableFunc(all, func(a, b Violation) int { return int((a.At - b.At) / time.Microsecond) })
+	return all
+}
+
+// named returns an object as a finding names it. Namespaces are mostly random.
+func named(ref engine.Ref) string { return strings.TrimSpace(ref.Kind + " " + ref.Name) }
+
+// controllerOf returns the controller with a work queue, for use in a sentence.
+func controllerOf(queue string) string {
+	if queue == "" {
+		return "the controller"
+	}
+	return `the controller "` + queue + `"`
+}
