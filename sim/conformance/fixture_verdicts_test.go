@@ -50,6 +50,7 @@ var realFixtures = []realFixture{
 		alone:   []string{"TestGleakSeesNoLeakInFreshProcess"},
 		leftOut: map[string]string{"TestServiceNameWithLeadingDigitIsInvalid": "it needs Kubernetes 1.35 or earlier"},
 	},
+	{folder: "testdata/probes"},
 	{folder: "testdata/races", env: []string{"FIXED=all"}},
 	{folder: "testdata/scale", env: []string{"SPECS=10", "OBJECTS=10"}},
 	{folder: "testdata/stamps", args: []string{"-ginkgo.skip=the object before"}}, // that spec has a race, which the real clock decides

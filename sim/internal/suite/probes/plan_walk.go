@@ -176,9 +176,21 @@ func (w *walk) addDeletions() {
 		w.add(probe, role, features)
 		if o.IsOfTest() {
 			probe.Action = wire.ProbeRecreate
-			w.add(probe, "another "+role, w.featuresOf(o, "another "+role))
+			w.add(probe, "another "+role, w.featuresOfNamesake(o, "another "+role))
 		}
 	}
+}
+
+// featuresOfNamesake adds the lines that use an object's children, because a namesake meets those children.
+func (w *walk) featuresOfNamesake(o *world.Object, prefix string) []string {
+	features := w.featuresOf(o, prefix)
+	for _, child := range w.objects.Where((*world.Object).MayBeDeleted) {
+		if slices.Contains(w.objects.Owners(child), o) {
+			features = append(features, w.featuresOf(child, prefix)...)
+		}
+	}
+	slices.Sort(features)
+	return slices.Compact(features)
 }
 
 func (w *walk) add(probe wire.Probe, role string, features []string) {
