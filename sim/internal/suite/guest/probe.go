@@ -38,7 +38,7 @@ func installProbeStops(h *host) *probeStops {
 	p := &probeStops{host: h, isKnown: map[[2]any]bool{}}
 	onWorkQueueKey = p.remember
 	onPriorityQueueKey = p.remember
-	onSpecBodyEnd = func() { p.stop(true) }
+	onSpecBodyEnd = func() { p.stop(wire.ProbeStop{AtEnd: true}) }
 	onTestReturn = onSpecBodyEnd
 	return p
 }
@@ -57,18 +57,25 @@ func (p *probeStops) remember(queue, key any, enqueue func()) {
 func (p *probeStops) beforeRequest(r *http.Request, actor string) {
 	isWriteOfTest := actor == wire.ActorTest && r.Method != http.MethodGet
 	if p != nil && isWriteOfTest && slices.ContainsFunc(callers(), runsTest) {
-		p.stop(false)
+		p.stop(wire.ProbeStop{})
 	}
 }
 
-func (p *probeStops) stop(atEnd bool) {
+// beforeFailure stops at a failed assertion on a test's own goroutine. p may be nil.
+func (p *probeStops) beforeFailure() {
+	if p != nil && slices.ContainsFunc(callers(), runsTest) {
+		p.stop(wire.ProbeStop{AtEnd: true, Fails: true})
+	}
+}
+
+func (p *probeStops) stop(stop wire.ProbeStop) {
 	enterSimulator()
 	defer leaveSimulator()
 	test := p.host.scopes.current()
 	if goroutine() == 0 || test == nil {
 		return
 	}
-	stop := wire.ProbeStop{Test: test.Name, AtEnd: atEnd}
+	stop.Test = test.Name
 	for {
 		order := p.ask(stop)
 		if order == (wire.ProbeOrder{}) {

@@ -44,6 +44,7 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	installCrashes(h)
 	installReconcileErrors(h)
 	installFailures(func(call failedCall, f *wire.FailedAssertion) {
+		h.probeStops.beforeFailure()
 		enterSimulator()
 		defer leaveSimulator()
 		unnested(func() { // the assertion may be inside synctest.Test

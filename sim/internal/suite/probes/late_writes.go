@@ -92,9 +92,9 @@ func wasUnsettled(h *history, enqueue suite.ProbeStepRun) bool {
 func missingWatch(h *history, late *lateWrite, kind, what string) string {
 	controller := controllerOf(late.key.queue)
 	if !hasEverWoken(h, late, kind) {
-		return fmt.Sprintf("no event of a %s has enqueued a key of %s: watch that kind, as Owns and Watches do, or requeue the key", kind, controller)
+		return fmt.Sprintf("no event of %s has enqueued a key of %s: watch that kind, as Owns and Watches do, or requeue the key", one(kind), controller)
 	}
-	return fmt.Sprintf("other events of a %s have enqueued keys of %s: check that the predicate and the handler of that watch pass %s", kind, controller, what)
+	return fmt.Sprintf("other events of %s have enqueued keys of %s: check that the predicate and the handler of that watch pass %s", one(kind), controller, what)
 }
 
 // hasEverWoken reports whether a key has entered the queue of a late write in the instant of a watch event of some kind.

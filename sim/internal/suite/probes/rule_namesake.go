@@ -34,7 +34,7 @@ func namesakeWritesIn(h *history) []Violation {
 			At:      w.At,
 			After:   recreation.After,
 			Object:  w.Ref,
-			Title:   "a recreated " + namesake.Kind + " changes a " + w.Ref.Kind + " of its predecessor",
+			Title:   "a recreated " + namesake.Kind + " changes " + one(w.Ref.Kind) + " of its predecessor",
 			Effect:  named(w.Ref) + " still belongs to the deleted " + named(predecessor.Ref) + ", and the garbage collector is about to delete it",
 			Conduct: []Observation{h.observeWrite("for the new "+namesake.Kind+", ", w, describeChanges(changes))},
 			Fix:     "compare the UID in the owner reference of the " + w.Ref.Kind + ", as metav1.IsControlledBy does, and not only the name",

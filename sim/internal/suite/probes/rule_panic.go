@@ -36,7 +36,7 @@ func panicsIn(h *history) []Violation {
 			Rule:    Panic,
 			At:      p.At,
 			After:   deletion.After,
-			Title:   "the controller panics after a " + deletion.Target.Kind + " is deleted",
+			Title:   "the controller panics after " + one(deletion.Target.Kind) + " is deleted",
 			Effect:  value,
 			Conduct: []Observation{{Text: "the controller panics", Stack: p.Stack}},
 			Fix:     "add a branch for the object that is missing before this line uses it",

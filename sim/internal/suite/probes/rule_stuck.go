@@ -88,7 +88,7 @@ func explainStuck(h *history, objects *world.Ledger, o *world.Object, finalizer 
 		return nil
 	}
 	return &Violation{
-		Title:   "the deletion of a " + o.Kind + " never finishes, because the controller has stopped reading it",
+		Title:   "the deletion of " + one(o.Kind) + " never finishes, because the controller has stopped reading it",
 		Conduct: []Observation{h.observeWrite("", adding, " to add the finalizer")},
 		Fix:     "keep reconciling the " + o.Kind + " until its finalizer is gone, or remove the finalizer before the controller lets go of it",
 		Lines:   suite.LineAndCaller(adding.Stack),
@@ -120,9 +120,9 @@ func explainMissingRead(objects *world.Ledger, o *world.Object, reads []testOper
 			return nil
 		}
 		return &Violation{
-			Title:   "the deletion of a " + o.Kind + " never finishes once its " + needed.Kind + " is gone",
+			Title:   "the deletion of " + one(o.Kind) + " never finishes once its " + needed.Kind + " is gone",
 			Conduct: []Observation{observeRead(read, ", finds none, and keeps the finalizer")},
-			Fix:     "add a branch for a " + needed.Kind + " that is not found while the " + o.Kind + " is being deleted",
+			Fix:     "add a branch for " + one(needed.Kind) + " that is not found while the " + o.Kind + " is being deleted",
 			Lines:   suite.LineAndCaller(read.Stack),
 		}
 	}

@@ -38,7 +38,7 @@ func lostWakeUp(h *history, late *lateWrite) *Violation {
 	v := &Violation{
 		Rule:   LostWakeUp,
 		Object: late.Ref,
-		Title:  fmt.Sprintf("nothing wakes the controller when a %s is %s", m.Kind, pastOfChanges[m.Last.Type]),
+		Title:  fmt.Sprintf("nothing wakes the controller when %s is %s", one(m.Kind), pastOfChanges[m.Last.Type]),
 		Effect: fmt.Sprintf("%v after %s is %s, nothing has enqueued the key %s, which has work to do",
 			waited(m.Last.At, late), named(m.Ref), pastOfChanges[m.Last.Type], late.key.key),
 		Fix:     missingWatch(h, late, m.Kind, eventsOfChanges[m.Last.Type]),

@@ -85,3 +85,11 @@ func controllerOf(queue string) string {
 	}
 	return `the controller "` + queue + `"`
 }
+
+// one returns a kind with its indefinite article.
+func one(kind string) string {
+	if strings.IndexAny(kind, "AEIO") == 0 {
+		return "an " + kind
+	}
+	return "a " + kind
+}

@@ -78,7 +78,8 @@ func describeStop(test *suite.TestRun, after string) string {
 	write := test.Operations[i]
 	text := "after its " + write.Point.Verb + " of " + objectOf(write)
 	if len(write.Stack) > 0 {
-		text += " at " + write.Stack[0].String()
+		inTest := max(slices.IndexFunc(write.Stack, wire.StackLine.InTestFile), 0) // many writes go through one helper
+		text += " at " + write.Stack[inTest].String()
 	}
 	return text
 }

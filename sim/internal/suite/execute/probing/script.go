@@ -118,14 +118,15 @@ func (s *Script) Next(stop wire.ProbeStop, writes []string, now time.Duration) w
 
 // arrive chooses the steps of a new stop.
 func (s *Script) arrive(stop wire.ProbeStop, writes []string) {
-	s.isFinal = stop.AtEnd || slices.Contains(writes, s.probe.After)
+	s.isFinal = !stop.Fails && (stop.AtEnd || slices.Contains(writes, s.probe.After))
+	isPaced := s.probe.IsPaced || s.probe.Action == wire.ProbeSurvey
 	if len(writes) > 0 {
 		s.after = writes[len(writes)-1]
 	}
 	switch {
-	case s.isFinal:
+	case s.isFinal, stop.Fails && isPaced:
 		s.steps = s.probe.Action.Steps()
-	case len(writes) == 0 || s.stops == maxEarlierStops:
+	case stop.Fails || len(writes) == 0 || s.stops == maxEarlierStops:
 	case s.probe.Action == wire.ProbeSurvey:
 		s.stops++
 		s.steps = s.probe.Action.Steps()

@@ -99,10 +99,13 @@ func (a ProbeAction) Steps() (steps []ProbeStep) {
 	return steps
 }
 
-// A ProbeStop says that a test is about to write, or has come to the end of its body. The answer is a ProbeOrder.
+// A ProbeStop says that a test is about to write, has come to the end of its body, or is about to fail. The answer is a ProbeOrder.
 type ProbeStop struct {
 	Test  string
 	AtEnd bool `json:",omitempty"`
+	// Fails is set together with AtEnd. A paced test may fail because it has waited in vain for the very write that a lost
+	// wake-up holds back, so the probe takes its steps before that failure is reported.
+	Fails bool `json:",omitempty"`
 	// Continues reports that the test has carried out an order at this stop.
 	Continues bool `json:",omitempty"`
 }
