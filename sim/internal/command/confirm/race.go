@@ -42,10 +42,11 @@ func Race(ctx context.Context, o *Options, s *races.BuiltSuite, race *races.Race
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limit, untriableError{fmt.Errorf("the real runs did not end within %v: give a longer --for", o.Limit)})
 	defer cancel()
 	var outcome Confirmation
-	t, err := o.newTrial(ctx, s, race)
-	if err == nil {
-		err = t.decide(&outcome)
+	decide := o.confirmFailure
+	if race.Schedule.Probe != nil {
+		decide = o.confirmProbe
 	}
+	err := decide(ctx, s, race, &outcome)
 	if err := outcome.endWith(err); err != nil {
 		return nil, err
 	}
@@ -54,6 +55,15 @@ func Race(ctx context.Context, o *Options, s *races.BuiltSuite, race *races.Race
 		outcome.Server = strings.TrimSpace(strings.TrimPrefix(string(version), "Kubernetes"))
 	}
 	return &outcome, nil
+}
+
+// confirmFailure fills in the outcome for a finding in which a test fails.
+func (o *Options) confirmFailure(ctx context.Context, s *races.BuiltSuite, race *races.Race, outcome *Confirmation) error {
+	t, err := o.newTrial(ctx, s, race)
+	if err != nil {
+		return err
+	}
+	return t.decide(outcome)
 }
 
 // endWith turns an error that says why a finding cannot be tried into that verdict. It returns any other error.

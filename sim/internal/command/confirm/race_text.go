@@ -112,6 +112,10 @@ func stepsOf(r *races.RealResult) (lines []string) {
 			text = fmt.Sprintf("  %s  %s  %s", report.Step.Point, report.Step.Object, report.Step.Outcome)
 		case report.Applied != "":
 			text = "  fault at " + report.Applied
+		case report.Probe != nil:
+			text = describeProbeEvent(report.Probe)
+		case report.Panic != nil:
+			text = "  panic at " + report.Panic.Place.String()
 		}
 		lines = append(lines, fmt.Sprintf("%8.3fs  %s", report.At.Seconds(), text))
 	}

@@ -7,7 +7,7 @@
 // declared by the patches of package build.
 //
 // One goroutine of a bubble runs at a time, until it blocks. The state in this package therefore needs no locks, as long
-// as each hook ignores callers from outside the bubble. The exception is real.go, which serves vmreplay confirm without a bubble.
+// as each hook ignores callers from outside the bubble. The exceptions are real*.go, which serve vmreplay confirm without a bubble.
 package guest
 
 import (

@@ -28,6 +28,8 @@ type realRun struct {
 	// workers holds the keys that goroutines have taken from work queues, by the IDs of the goroutines.
 	workers sync.Map
 	tests   realTests
+	// probe is nil unless the run has a probe.
+	probe *realProbe
 }
 
 // runOnRealEnvtest runs the tests as an ordinary binary would, with the faults of wire.EnvReal.
@@ -54,7 +56,11 @@ func runOnRealEnvtest(initialize, main func()) error {
 	installSelection(&wire.SearchSettings{Tests: s.Tests}, func([][]string) {})
 	installProgress(func(p wire.TestProgress) { r.injector.Observe(r.tests.observe(p)) })
 	installFailures(func(call failedCall, f *wire.FailedAssertion) { r.injector.Fail(call.testFor(r.tests.current()), f) })
+	if s.Probe != nil {
+		r.probe = installRealProbe(r)
+	}
 	initialize()
+	r.probe.observePanics()
 	testing.Init()
 	for name, value := range s.Defaults {
 		setDefault(name, value)
@@ -107,6 +113,7 @@ func (r *realRun) route(t *http.Transport, request *http.Request) http.RoundTrip
 		origin.Reconciles = true
 		origin.Key = keyText(key)
 	}
+	r.probe.beforeRequest(request, origin.Actor, stack)
 	return r.injector.Transport(t, etcd, origin)
 }
 

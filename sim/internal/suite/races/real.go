@@ -32,6 +32,8 @@ type RealCase struct {
 	Tests  []string
 	Faults []wire.Fault
 	Kinds  map[string]string
+	// Probe, if set, is as in wire.Real. The last test then counts as passed when the probe is over.
+	Probe *wire.Probe
 	// Namesakes counts the tests that run under the last name, as the entries of a table may. Any of them can fail.
 	Namesakes int
 }
@@ -95,7 +97,7 @@ func (c *RealCase) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 	}
 	parallel := c.Suite.ParallelLimit()
 	defaults := map[string]string{"ginkgo.seed": strconv.FormatInt(int64(c.Seed), 10), "ginkgo.no-color": "true", "test.parallel": strconv.Itoa(parallel)}
-	settings, err := json.Marshal(wire.Real{Tests: c.Tests, Defaults: defaults, Parallel: parallel, Faults: c.Faults, Kinds: c.Kinds})
+	settings, err := json.Marshal(wire.Real{Tests: c.Tests, Defaults: defaults, Parallel: parallel, Faults: c.Faults, Kinds: c.Kinds, Probe: c.Probe})
 	if err != nil {
 		return nil, err
 	}

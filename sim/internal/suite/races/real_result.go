@@ -31,7 +31,7 @@ func (r *RealResult) hasVerdict() bool {
 	return r.State == wire.Passed || r.State == wire.Failed || r.State == wire.Skipped
 }
 
-// read takes reports until a test of some name has failed, or all of them or the binary have ended.
+// read takes reports until a test of some name has failed, or all of them, their probe or the binary have ended.
 func (r *RealResult) read(reports io.Reader, test string, namesakes int, module suite.Module) {
 	var ended wire.TestState
 	for decoder := json.NewDecoder(reports); !r.hasVerdict(); {
@@ -42,9 +42,14 @@ func (r *RealResult) read(reports io.Reader, test string, namesakes int, module 
 		if f := report.Failure; f != nil {
 			module.Locate(f)
 		}
+		if report.Panic != nil {
+			module.Locate(report.Panic)
+		}
 		r.Reports = append(r.Reports, report)
 		switch {
 		case report.Test != test:
+		case report.Probe != nil && report.Probe.IsOver:
+			r.State = wire.Passed
 		case report.Failure != nil:
 			r.State, r.Failure = wire.Failed, report.Failure
 		case report.State == wire.Failed:

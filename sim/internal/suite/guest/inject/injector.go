@@ -2,6 +2,8 @@
 // envtest. It only connects HTTP to the rules that the simulation uses too: package naming gives each operation its
 // point, and package apifault provides the refusals, the concurrent write and the frames of a watch.
 //
+// The files probe*.go stop a test and take the steps of a probe, with real requests and short real waits.
+//
 // Like package guest, it is compiled as a part of the patched standard library. It may import only that library, those two
 // packages and wire.
 package inject
@@ -11,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -18,10 +21,13 @@ import (
 // An Injector chooses the fault of each operation, and reports what happens in each test. It is safe for concurrent use.
 type Injector struct {
 	settings *wire.Real
+	// ledger is nil unless the run has a probe. Its lock comes before mu.
+	ledger *ledger
 
 	mu      sync.Mutex
 	report  func(wire.RealEvent)
 	tracker *naming.TestTracker[testData]
+	probe   probeState
 }
 
 type testData struct {
@@ -40,7 +46,11 @@ type operation struct {
 
 // New returns an Injector that makes one call of report at a time.
 func New(s *wire.Real, report func(wire.RealEvent)) *Injector {
-	return &Injector{settings: s, report: report, tracker: naming.NewTracker[testData](s.Parallel)}
+	in := &Injector{settings: s, report: report, tracker: naming.NewTracker[testData](s.Parallel)}
+	if s.Probe != nil {
+		in.ledger = &ledger{report: in.tellOfProbe, counts: map[string]int{}}
+	}
+	return in
 }
 
 // Observe takes the new state of a test.
@@ -82,6 +92,10 @@ func (in *Injector) raise(m naming.APIMessage) *operation {
 		return &operation{APIMessage: m}
 	}
 	o := &operation{APIMessage: m, test: test, point: point.String()}
+	isProbed := in.settings.Probe != nil && in.settings.Probe.Test == test.Name
+	if isProbed && m.Actor == wire.ActorTest && apifault.IsWrite(m.Verb) {
+		in.probe.writes = append(in.probe.writes, o.point)
+	}
 	mayFail := naming.MayFail(m.Verb, m.Object.Kind, &m.Origin)
 	for _, f := range in.settings.Faults {
 		if f.Test != test.Name || f.Point != o.point {

@@ -38,6 +38,7 @@ func IsForwarded(r *http.Request) bool { return r.Context().Value(forwardedKey{}
 func (t *transport) RoundTrip(original *http.Request) (*http.Response, error) {
 	r := original.WithContext(context.WithValue(original.Context(), forwardedKey{}, true))
 	to := targetOf(r.URL.Path)
+	t.learnCredentials(r, to)
 	query := r.URL.Query()
 	kind := t.settings.Kinds[to.resource]
 	if !naming.HasOperations(kind) {
@@ -122,8 +123,12 @@ func (t *transport) write(o *operation, r *http.Request) (*http.Response, error)
 		return response, err
 	}
 	body, err := buffer(&response.Body)
-	if err != nil || response.StatusCode >= http.StatusMultipleChoices || o.Detail != "" || r.URL.Query().Has("dryRun") {
+	if err != nil || response.StatusCode >= http.StatusMultipleChoices || r.URL.Query().Has("dryRun") {
 		return response, err
+	}
+	defer t.follow(o, r, response.StatusCode, body) // last, because it may wait for a read
+	if o.Detail != "" {
+		return response, nil
 	}
 	m := metadataOf(body)
 	isDeleted := o.Verb == "delete" || m.isBeingDeleted

@@ -19,6 +19,8 @@ type Real struct {
 	Parallel int
 	// Kinds maps resources such as "deployments.apps" to their kinds in points. Requests for other resources get no fault.
 	Kinds map[string]string
+	// Probe is nil unless the run is for the finding of a probe.
+	Probe *Probe `json:",omitempty"`
 }
 
 // A Fault is what happens to the operation at a point of a test. The fields are named after those of a schedule.
@@ -43,8 +45,11 @@ type RealEvent struct {
 	Step    *RealStep        `json:",omitempty"`
 	// Applied is the point of a fault that has taken effect.
 	Applied string `json:",omitempty"`
-	// Obstacle says why a fault could not take effect at its point.
-	Obstacle string `json:",omitempty"`
+	// Obstacle says why a fault could not take effect at its point, or why a probe cannot go on.
+	Obstacle string          `json:",omitempty"`
+	Probe    *RealProbeEvent `json:",omitempty"`
+	// Panic is the place of a panic that a library has recovered during a probe. It has no message.
+	Panic *FailedAssertion `json:",omitempty"`
 }
 
 // A RealStep is a request that has returned to its sender, or a watch event that has been delivered.
