@@ -55,7 +55,10 @@ func runOnRealEnvtest(initialize, main func()) error {
 	onPriorityQueue = onWorkQueue
 	installSelection(&wire.SearchSettings{Tests: s.Tests}, func([][]string) {})
 	installProgress(func(p wire.TestProgress) { r.injector.Observe(r.tests.observe(p)) })
-	installFailures(func(call failedCall, f *wire.FailedAssertion) { r.injector.Fail(call.testFor(r.tests.current()), f) })
+	installFailures(func(call failedCall, f *wire.FailedAssertion) {
+		r.probe.beforeFailure()
+		r.injector.Fail(call.testFor(r.tests.current()), f)
+	})
 	if s.Probe != nil {
 		r.probe = installRealProbe(r)
 	}

@@ -28,7 +28,7 @@ func installRealProbe(r *realRun) *realProbe {
 	p := &realProbe{run: r}
 	onWorkQueueKey = func(queue, key any, enqueue func()) { p.keys.Store([2]any{queue, key}, enqueue) }
 	onPriorityQueueKey = onWorkQueueKey
-	onSpecBodyEnd = func() { p.stop(true) }
+	onSpecBodyEnd = func() { p.stop(wire.ProbeStop{AtEnd: true}) }
 	onTestReturn = onSpecBodyEnd
 	return p
 }
@@ -50,11 +50,21 @@ func (p *realProbe) observePanics() {
 func (p *realProbe) beforeRequest(r *http.Request, actor string, stack []runtime.Frame) {
 	isWriteOfTest := actor == wire.ActorTest && r.Method != http.MethodGet
 	if p != nil && isWriteOfTest && slices.ContainsFunc(stack, runsTest) {
-		p.stop(false)
+		p.stop(wire.ProbeStop{})
 	}
 }
 
-func (p *realProbe) stop(atEnd bool) { p.run.injector.Stop(p.run.tests.current(), atEnd, p) }
+// beforeFailure stops at a failed assertion on a test's own goroutine. p may be nil.
+func (p *realProbe) beforeFailure() {
+	if p != nil && slices.ContainsFunc(callers(), runsTest) {
+		p.stop(wire.ProbeStop{AtEnd: true, Fails: true})
+	}
+}
+
+func (p *realProbe) stop(stop wire.ProbeStop) {
+	stop.Test = p.run.tests.current()
+	p.run.injector.Stop(stop, p)
+}
 
 func (p *realProbe) EnqueueAll() {
 	for _, enqueue := range p.keys.Range {

@@ -26,10 +26,9 @@ type probeState struct {
 	stopped *naming.TestScope[testData]
 }
 
-// Stop takes a test that is about to write, or has come to the end of its body. It returns when that test may go on.
-// name is as wire.GuestEvent.Test.
-func (in *Injector) Stop(name string, atEnd bool, queues Queues) {
-	isFinal, isPaced := in.arrive(name, atEnd)
+// Stop takes a stop of any test, and returns when that test may go on. The field Test is as wire.GuestEvent.Test.
+func (in *Injector) Stop(stop wire.ProbeStop, queues Queues) {
+	isFinal, isPaced := in.arrive(stop)
 	s := &script{Injector: in, queues: queues}
 	switch {
 	case isFinal:
@@ -40,14 +39,15 @@ func (in *Injector) Stop(name string, atEnd bool, queues Queues) {
 }
 
 // arrive chooses what happens at a stop.
-func (in *Injector) arrive(name string, atEnd bool) (isFinal, isPaced bool) {
+func (in *Injector) arrive(stop wire.ProbeStop) (isFinal, isPaced bool) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	probe := in.settings.Probe
-	test := in.tracker.Named(name)
+	test := in.tracker.Named(stop.Test)
 	switch {
 	case test == nil || test.Name != probe.Test || in.probe.stopped != nil:
-	case atEnd || slices.Contains(in.probe.writes, probe.After):
+	case stop.Fails && !probe.IsPaced:
+	case stop.AtEnd || slices.Contains(in.probe.writes, probe.After):
 		in.probe.stopped = test
 		isFinal = true
 	case probe.IsPaced && len(in.probe.writes) > 0 && in.probe.earlierStops < maxEarlierStops:
