@@ -147,6 +147,17 @@ func (h *history) readsOf(worker string, from, to time.Duration) (reads []testOp
 	return reads
 }
 
+// deliveryOf returns when a controller's informer has first learned of a write, or 0.
+func (h *history) deliveryOf(w suite.ObjectWrite) time.Duration {
+	for _, o := range h.operationsBetween(w.At, w.At+time.Second) {
+		isOfWrite := w.After == nil || o.Version == w.After.Version()
+		if o.IsEvent() && o.Point.Process == wire.ActorController && o.Object == w.Ref && isOfWrite {
+			return o.At
+		}
+	}
+	return 0
+}
+
 func isRead(o *suite.Operation) bool {
 	return o.Point.Verb == suite.VerbRead || o.Point.Verb == "get" || o.Point.Verb == "list"
 }

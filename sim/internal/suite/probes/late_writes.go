@@ -92,7 +92,7 @@ func wasUnsettled(h *history, enqueue suite.ProbeStepRun) bool {
 func missingWatch(h *history, late *lateWrite, kind, what string) string {
 	controller := controllerOf(late.key.queue)
 	if !hasEverWoken(h, late, kind) {
-		return fmt.Sprintf("no event of %s has enqueued a key of %s: watch that kind, as Owns and Watches do, or requeue the key", one(kind), controller)
+		return fmt.Sprintf("no event of %s has enqueued a key of %s: add a watch of that kind that passes %s, as Owns and Watches do", one(kind), controller, what)
 	}
 	return fmt.Sprintf("other events of %s have enqueued keys of %s: check that the predicate and the handler of that watch pass %s", one(kind), controller, what)
 }

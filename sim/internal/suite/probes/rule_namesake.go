@@ -25,21 +25,30 @@ func namesakeWritesIn(h *history) []Violation {
 		}
 		changes := slices.DeleteFunc(changedFields(w), func(c fieldChange) bool { return strings.HasPrefix(c.path, "metadata.") })
 		key := h.keyBefore(w.Worker, w.At)
-		isForNamesake := key.key == namesake.Key() && key.lastReconcile > recreation.Start
-		if len(changes) == 0 || !isForNamesake || namesake.Key() == w.Ref.Key() && readsItFirst(h, w, key) {
+		reads := h.readsOf(w.Worker, key.lastReconcile, w.At)
+		// A child often has the name of its owner, and a controller of its own, which reads that child first.
+		isForChild := len(reads) > 0 && reads[0].Object == w.Ref
+		isForNamesake := key.key == namesake.Key() && key.lastReconcile > recreation.Start && !isForChild
+		if len(changes) == 0 || !isForNamesake {
 			continue
 		}
-		return []Violation{{
+		v := Violation{
 			Rule:    NamesakeWrite,
 			At:      w.At,
 			After:   recreation.After,
 			Object:  w.Ref,
 			Title:   "a recreated " + namesake.Kind + " changes " + one(w.Ref.Kind) + " of its predecessor",
 			Effect:  named(w.Ref) + " still belongs to the deleted " + named(predecessor.Ref) + ", and the garbage collector is about to delete it",
-			Conduct: []Observation{h.observeWrite("for the new "+namesake.Kind+", ", w, describeChanges(changes))},
+			Conduct: []Observation{h.observeWrite("", w, describeChanges(changes))},
 			Fix:     "compare the UID in the owner reference of the " + w.Ref.Kind + ", as metav1.IsControlledBy does, and not only the name",
 			Lines:   suite.LineAndCaller(w.Stack),
-		}}
+		}
+		// All writes to the children that one line has found are one mistake.
+		if i := slices.IndexFunc(reads, func(o testOperation) bool { return covers(o.Object, w.Ref) }); i >= 0 {
+			v.Conduct = slices.Insert(v.Conduct, 0, observeRead(reads[i], " for the new "+namesake.Kind))
+			v.Lines = suite.LineAndCaller(reads[i].Stack)
+		}
+		return []Violation{v}
 	}
 	return nil
 }
@@ -48,11 +57,4 @@ func namesakeWritesIn(h *history) []Violation {
 func belongsOnlyTo(w suite.ObjectWrite, predecessor, namesake *world.Object) bool {
 	owners := jsonobj.OwnerUIDs(w.After.Content())
 	return slices.Contains(owners, predecessor.UID) && !slices.Contains(owners, namesake.UID)
-}
-
-// readsItFirst reports whether the reconcile of a write is that of the written object. A child often has the name of its
-// owner, and a controller of its own.
-func readsItFirst(h *history, w suite.ObjectWrite, key keyState) bool {
-	reads := h.readsOf(w.Worker, key.lastReconcile, w.At)
-	return len(reads) > 0 && reads[0].Object == w.Ref
 }

@@ -1,10 +1,10 @@
 package probes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -67,12 +67,14 @@ func releases(late *lateWrite) bool {
 // missedChanges returns the changes that the reconcile of a late write has been the first of its key to see. Those of the
 // objects that it reads by name come first, because a list may have had a selector.
 func missedChanges(h *history, late *lateWrite) []missedChange {
-	const eventLatency = 2 * time.Millisecond
 	changed := late.objects.Where(func(o *world.Object) bool {
-		isOwnWrite := o.Last.Actor == wire.ActorController && h.keyBefore(o.Last.Worker, late.enqueue.Start).queue == late.key.queue
-		return o.Last.At > late.key.lastReconcile-eventLatency && !isOwnWrite && changedFields(o.Last) != nil
+		if max(o.Last.At, h.deliveryOf(o.Last)) <= late.key.lastReconcile {
+			return false
+		}
+		isOwnWrite := o.Last.Worker != "" && h.keyBefore(o.Last.Worker, late.enqueue.Start).queue == late.key.queue
+		return !isOwnWrite && changedFields(o.Last) != nil
 	})
-	slices.SortStableFunc(changed, func(a, b *world.Object) int { return int((b.Last.At - a.Last.At) / time.Microsecond) })
+	slices.SortStableFunc(changed, func(a, b *world.Object) int { return cmp.Compare(b.Last.At, a.Last.At) })
 	var byName, byList []missedChange
 	reads := h.readsOf(late.Worker, late.enqueue.Start, late.At+1)
 	for _, o := range changed {
@@ -88,19 +90,11 @@ func missedChanges(h *history, late *lateWrite) []missedChange {
 	}
 	missed := slices.Concat(byName, byList)
 	usesCache := slices.ContainsFunc(reads, func(o testOperation) bool { return o.Point.Verb == suite.VerbRead })
-	if len(missed) == 0 && !usesCache {
-		return inInformers(h, late, changed)
+	if len(missed) > 0 || usesCache {
+		return missed
 	}
-	return missed
-}
-
-// inInformers returns the changed objects that an informer has learned of, and that a lister may therefore have returned.
-func inInformers(h *history, late *lateWrite, changed []*world.Object) (missed []missedChange) {
-	for _, o := range changed {
-		isDelivery := func(event testOperation) bool {
-			return event.IsEvent() && event.Point.Process == wire.ActorController && event.Object == o.Ref
-		}
-		if slices.ContainsFunc(h.operationsBetween(o.Last.At, late.enqueue.Start), isDelivery) {
+	for _, o := range changed { // a lister may have returned any object that an informer has learned of
+		if h.deliveryOf(o.Last) > 0 {
 			missed = append(missed, missedChange{Object: o})
 		}
 	}

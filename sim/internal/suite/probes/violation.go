@@ -1,6 +1,7 @@
 package probes
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -71,7 +72,7 @@ func Judge(r *suite.SuiteResult) []Violation {
 	}
 	all := slices.Concat(lateWritesIn(h), namesakeWritesIn(h), stuckDeletionsIn(h))
 	all = slices.DeleteFunc(all, func(v Violation) bool { return len(v.Lines) == 0 || v.Lines[0].InTestFile() })
-	slices.SortStableFunc(all, func(a, b Violation) int { return int((a.At - b.At) / time.Microsecond) })
+	slices.SortStableFunc(all, func(a, b Violation) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
 
