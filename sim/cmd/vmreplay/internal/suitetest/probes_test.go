@@ -1,0 +1,71 @@
+package suitetest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const (
+	probesPackage = "./testdata/probes"
+	probesBudget  = "--budget=24"
+)
+
+// lineOfMistake returns the line of the probes' fixture that ends with the name of a mistake.
+func lineOfMistake(t *testing.T, file, mistake string) string {
+	lines := strings.Split(contentOf(t, filepath.Join(suiteFixture, probesPackage, file)), "\n")
+	i := slices.IndexFunc(lines, func(line string) bool { return strings.HasSuffix(line, "// "+mistake) })
+	return fmt.Sprintf(`testdata/probes/%s:%d\b`, file, i+1)
+}
+
+func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
+	text, _ := vmreplayTest(t, suiteFixture, probesBudget, probesPackage).expect(exitOK,
+		`a deleted Secret does not come back`, lineOfMistake(t, "tenants.go", "child"),
+		`nothing wakes the controller when a ConfigMap is deleted`, lineOfMistake(t, "tenants.go", "wake"),
+		`nothing wakes the controller when a Secret is changed`, lineOfMistake(t, "mirror.go", "queue"),
+		`the deletion of a ServiceAccount never finishes once its Secret is gone`, lineOfMistake(t, "tenants.go", "stuck"),
+		`a recreated ServiceAccount changes a ConfigMap of its predecessor`, lineOfMistake(t, "tenants.go", "namesake"),
+		`the controller panics after a LimitRange is deleted`, lineOfMistake(t, "tenants.go", "panic"),
+		`6 findings of probes as advice`)
+	again, _ := vmreplayTest(t, suiteFixture, probesBudget, "--jobs=1", probesPackage).expect(exitOK)
+	if again != text {
+		t.Errorf("two searches differ:\n%s%s", text, again)
+	}
+}
+
+func TestProbesAreSilentAboutCorrectControllers(t *testing.T) {
+	text, _ := vmreplayTest(t, suiteFixture, probesBudget, probesPackage).with("FIXED=all").expect(exitOK, `^probed +\S+ [1-9]\d* of \d+ probes`)
+	if strings.Contains(text, "advice") {
+		t.Errorf("want no advice, got\n%s", text)
+	}
+}
+
+func TestTheFindingOfAProbeIsSavedOrSilenced(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(suiteFixture)); err != nil {
+		t.Fatal(err)
+	}
+	search := func(args ...string) testRun {
+		return vmreplayTest(t, dir, append(args, "--budget=6", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets credentials$")...)
+	}
+	text, _ := search().expect(exitOK, `1 finding of probes as advice`)
+	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
+	vmreplay(t, dir, "show", id).expect(exitFailed, `Secret shop-own is deleted`, `probe: unwatched child`)
+
+	search("--update-baseline").expect(exitOK)
+	text, _ = search().expect(exitOK, `1 known`)
+	if strings.Contains(text, "as advice") {
+		t.Errorf("want the baseline to silence the advice, got\n%s", text)
+	}
+	if err := os.Remove(filepath.Join(dir, "vmreplay.baseline.yaml")); err != nil {
+		t.Fatal(err)
+	}
+
+	vmreplayTest(t, dir, "--replay", id, "--save").expect(exitFailed, `a deleted Secret does not come back`)
+	vmreplayTest(t, dir, probesPackage).expect(exitFailed, `a deleted Secret does not come back`, `1 finding failed again`)
+	vmreplayTest(t, dir, probesPackage).with("FIXED=child").expect(exitOK, id+` no longer fails`)
+}
