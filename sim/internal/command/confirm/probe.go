@@ -77,8 +77,11 @@ func (t *probeTrial) decide(o *Confirmation) error {
 			return nil
 		}
 		why := whyIncomplete(r)
-		isComplete = isComplete || why == ""
-		o.Evidence = append(o.Evidence, name+": "+cmp.Or(why, t.expected.describeAbsence(r)))
+		if why == "" {
+			isComplete = true
+			why = t.expected.describeAbsence(r)
+		}
+		o.Evidence = append(o.Evidence, name+": "+why)
 	}
 	switch {
 	case !isComplete:

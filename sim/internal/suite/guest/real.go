@@ -120,12 +120,14 @@ func (r *realRun) route(t *http.Transport, request *http.Request) http.RoundTrip
 	return r.injector.Transport(t, etcd, origin)
 }
 
-func (r *realRun) observeQueue(op string, key any, _ time.Duration) {
+func (r *realRun) observeQueue(op string, key any, delay time.Duration) {
 	switch op {
 	case lockstep.QueueGet:
 		r.workers.Store(printedGoroutine(), key)
 	case lockstep.QueueDone:
 		r.workers.Delete(printedGoroutine())
+	case lockstep.QueueAddAfter, lockstep.QueueRateLimited:
+		r.probe.noteRequeue(delay)
 	}
 }
 

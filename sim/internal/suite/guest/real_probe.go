@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"time"
 	_ "unsafe" // for go:linkname
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -21,6 +22,9 @@ type realProbe struct {
 	run *realRun
 	// keys maps each queue and key to a function that enqueues that key.
 	keys sync.Map
+
+	mu          sync.Mutex
+	requeuesEnd time.Time
 }
 
 // installRealProbe must be called before the packages of the suite are initialized, and observePanics after that.
@@ -77,4 +81,22 @@ func (p *realProbe) IsReconciling() bool {
 		return true
 	}
 	return false
+}
+
+// noteRequeue takes a delayed add of any key. p may be nil.
+func (p *realProbe) noteRequeue(delay time.Duration) {
+	if p == nil || delay > wire.ShortRequeue {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if due := time.Now().Add(delay); due.After(p.requeuesEnd) {
+		p.requeuesEnd = due
+	}
+}
+
+func (p *realProbe) RequeuesEnd() time.Time {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.requeuesEnd
 }

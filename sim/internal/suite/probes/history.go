@@ -107,6 +107,7 @@ type keyState struct {
 // keyBefore returns the state of a worker's key just before a time.
 func (h *history) keyBefore(worker string, at time.Duration) (state keyState) {
 	var isWaiting bool
+	// due is when the delayed add of the key happens, or 0. A queue keeps only the earliest of several.
 	var due time.Duration
 	for _, o := range h.queuesBetween(0, at) {
 		if o.Worker() != worker {
@@ -114,6 +115,10 @@ func (h *history) keyBefore(worker string, at time.Duration) (state keyState) {
 		}
 		state.queue = o.Queue
 		state.key = o.Key
+		if due > 0 && due <= o.At+timerSlack {
+			due = 0
+			isWaiting = true
+		}
 		switch o.Op {
 		case lockstep.QueueGet:
 			state.lastReconcile = o.At
@@ -126,11 +131,13 @@ func (h *history) keyBefore(worker string, at time.Duration) (state keyState) {
 			state.isRunning = false
 		case lockstep.QueueAdd:
 			isWaiting = true
-		default:
-			due = max(due, o.At+o.Delay)
+		case lockstep.QueueAddAfter, lockstep.QueueRateLimited:
+			if due == 0 || o.At+o.Delay < due {
+				due = o.At + o.Delay
+			}
 		}
 	}
-	state.isBusy = state.isRunning || isWaiting || due > state.lastReconcile+timerSlack
+	state.isBusy = state.isRunning || isWaiting || due > 0
 	return state
 }
 

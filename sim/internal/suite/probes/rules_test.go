@@ -59,6 +59,14 @@ func TestUnwatchedChild(t *testing.T) {
 			r.deleteTarget(secret)
 			r.check(all(r.writes(secret, fields{})), nil)
 		}, ""},
+		{"the queue has dropped the later of two requeues", func(r *record) {
+			r.reconcile(r.writes(secret, fields{}), func() { r.queue(lockstep.QueueAddAfter, time.Minute) })
+			r.reconcile(func() { r.queue(lockstep.QueueAddAfter, time.Hour) })
+			r.now += time.Minute
+			r.reconcile()
+			r.deleteTarget(secret)
+			r.check(all(r.writes(secret, fields{})), nil)
+		}, "unwatched child at site.go:20"},
 		{"every reconcile creates an object", func(r *record) {
 			r.reconcile(r.writes(secret, fields{}))
 			r.deleteTarget(secret)

@@ -1,6 +1,10 @@
 package probing
 
-import "time"
+import (
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
 
 // moment is the shortest pause of a probe.
 const moment = time.Millisecond
@@ -31,10 +35,13 @@ type activity struct {
 	running map[string]bool
 	// futile counts the reconciles since the last change.
 	reconciles, futile int
+	// requeuesEnd is when the last short requeue is due, and hasAwaitedRequeues reports that this wait has allowed for it.
+	requeuesEnd        time.Duration
+	hasAwaitedRequeues bool
 }
 
 func (a *activity) restart(now time.Duration) {
-	*a = activity{began: now, lastChange: now, running: a.running}
+	*a = activity{began: now, lastChange: now, running: a.running, requeuesEnd: a.requeuesEnd}
 }
 
 func (a *activity) changed(now time.Duration) {
@@ -49,6 +56,22 @@ func (a *activity) begins(worker string) {
 }
 
 func (a *activity) ends(worker string) { delete(a.running, worker) }
+
+func (a *activity) requeues(now, delay time.Duration) {
+	if delay <= wire.ShortRequeue {
+		a.requeuesEnd = max(a.requeuesEnd, now+delay)
+	}
+}
+
+// pace is pause for wire.StepPace. It waits for requeues only once, because a controller that polls always has one pending.
+func (a *activity) pace(now time.Duration) time.Duration {
+	pause := a.pause(settling, now)
+	if pause > 0 || a.hasAwaitedRequeues || a.requeuesEnd <= now {
+		return pause
+	}
+	a.hasAwaitedRequeues = true
+	return a.requeuesEnd - now + settling.quiet
+}
 
 // pause returns how long to sleep before the next look, or 0 if the wait is over.
 func (a *activity) pause(p patience, now time.Duration) time.Duration {

@@ -82,6 +82,8 @@ func (s *Script) Queued(o suite.QueueOperation) {
 		s.activity.begins(o.Worker())
 	case lockstep.QueueDone:
 		s.activity.ends(o.Worker())
+	case lockstep.QueueAddAfter, lockstep.QueueRateLimited:
+		s.activity.requeues(o.At, o.Delay)
 	}
 }
 
@@ -132,7 +134,7 @@ func (s *Script) arrive(stop wire.ProbeStop, writes []string) {
 		s.steps = s.probe.Action.Steps()
 	case s.probe.IsPaced:
 		s.stops++
-		s.steps = []wire.ProbeStep{wire.StepSettle}
+		s.steps = []wire.ProbeStep{wire.StepPace}
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 type revision map[string]any
@@ -101,6 +102,17 @@ func TestOnlyAPacedTestWaitsBeforeItsStop(t *testing.T) {
 		s.stop(wire.ProbeStop{}, "first", "second")
 		if !s.script.Run().IsComplete {
 			t.Errorf("paced %v: want a complete probe after the second write, got %+v", isPaced, s.script.Run())
+		}
+	}
+}
+
+func TestAPacedTestWaitsForAShortRequeue(t *testing.T) {
+	for delay, isAwaited := range map[time.Duration]bool{5 * time.Second: true, time.Minute: false} {
+		s := newStage(wire.Probe{Action: wire.ProbeEnqueue, After: "second", IsPaced: true})
+		s.script.Queued(suite.QueueOperation{Op: lockstep.QueueAddAfter, Delay: delay})
+		waited := s.stop(wire.ProbeStop{}, "first")
+		if (waited > delay) != isAwaited {
+			t.Errorf("the test has waited %v beside a requeue after %v", waited, delay)
 		}
 	}
 }

@@ -33,6 +33,8 @@ func (s *Script) proceed(now time.Duration) time.Duration {
 	switch s.current.Step {
 	case wire.StepSettle:
 		return s.activity.pause(settling, now)
+	case wire.StepPace:
+		return s.activity.pace(now)
 	case wire.StepLinger:
 		return s.activity.pause(lingering, now)
 	case wire.StepAwaitDeletion:

@@ -2,6 +2,7 @@ package inject
 
 import (
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -12,6 +13,8 @@ type Queues interface {
 	// EnqueueAll enqueues every key that a queue has handed out.
 	EnqueueAll()
 	IsReconciling() bool
+	// RequeuesEnd returns when the last requeue with a delay of at most wire.ShortRequeue is due.
+	RequeuesEnd() time.Time
 }
 
 // maxEarlierStops bounds the stops of a paced test, as in the simulation.
@@ -34,7 +37,7 @@ func (in *Injector) Stop(stop wire.ProbeStop, queues Queues) {
 	case isFinal:
 		s.run()
 	case isPaced:
-		s.wait(pacing)
+		s.pace()
 	}
 }
 

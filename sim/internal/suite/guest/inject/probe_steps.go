@@ -86,6 +86,14 @@ func (s *script) wait(p patience) {
 	}
 }
 
+// pace implements wire.StepPace.
+func (s *script) pace() {
+	s.wait(pacing)
+	if left := time.Until(s.queues.RequeuesEnd()); left > 0 {
+		time.Sleep(left + pacing.quiet)
+	}
+}
+
 func (s *script) deleteTarget() error {
 	wanted := s.settings.Probe.Target
 	target, isFound := s.ledger.chooseTarget(wanted)

@@ -52,6 +52,9 @@ const (
 	// and for the controllers' own timers.
 	StepSettle ProbeStep = "settle"
 	StepLinger ProbeStep = "linger"
+	// StepPace comes before a write of a paced test. It is a StepSettle that also waits once for the requeues that are due
+	// within ShortRequeue, because their reconciles would see the write without any event.
+	StepPace ProbeStep = "pace"
 	// StepEnqueue enqueues every key, and the rules judge the writes that follow.
 	StepEnqueue ProbeStep = "enqueue"
 	// StepEnqueueAgain does the same, to show which writes every reconcile makes.
@@ -68,14 +71,16 @@ const (
 	StepOutlast ProbeStep = "outlast"
 )
 
+// ShortRequeue is the longest delay of a requeue for which StepPace waits.
+const ShortRequeue = 10 * time.Second
+
 // Steps returns what the probe does at a stop.
 func (a ProbeAction) Steps() (steps []ProbeStep) {
 	add := func(more ...ProbeStep) { steps = append(steps, more...) }
 	check := []ProbeStep{StepEnqueue, StepSettle, StepEnqueueAgain, StepSettle}
 	switch a {
 	case ProbeSurvey:
-		add(StepSettle)
-		add(check...)
+		add(StepSettle, StepEnqueue, StepSettle, StepEnqueueAgain, StepPace)
 	case ProbeEnqueue:
 		add(StepLinger)
 		add(check...)
