@@ -60,7 +60,7 @@ var shares = [classes]float64{
 	Faults:    6,  // 40 % beside Histories alone
 	Upgrades:  8,  // a few long runs, which must end within the time limit
 	Histories: 9,  // only once Fields and Actions have no case: see competes
-	Probes:    3,  // a third beside the rounds of a suite, which are Faults
+	Probes:    6,  // as much as the rounds of a suite, which are Faults: the planned probes are few, and end early
 	Filler:    1,  // any planned work is likelier to find a bug
 }
 

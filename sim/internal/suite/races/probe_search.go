@@ -20,7 +20,7 @@ type ProbeCounts struct {
 
 // A prober is the task that runs the probes of one suite.
 //
-// The loop gives the probes their share of the time. They also cost at most half as much as the rounds, by estimates from
+// The loop gives the probes their share of the time. They also cost at most as much as the rounds, by estimates from
 // the reference run. So the probes of a search follow from its number of rounds, and --budget repeats them.
 type prober struct {
 	search *search
@@ -43,7 +43,7 @@ type numberedProbe struct {
 
 const (
 	// furtherWeight makes a further probe count as that many, because it finds less than a novel one.
-	furtherWeight = 3
+	furtherWeight = 6
 	// probesPerTurn is how many probes a suite asks for at a time.
 	probesPerTurn = 16
 )
@@ -55,10 +55,7 @@ func spawnProbes(t *loop.T, s *search, r *suite.SuiteResult) {
 	}
 	plan := probes.Plan(r)
 	p := &prober{search: s, roundCost: loop.CostOf(loop.SuiteStart, r.Operations), doubts: map[string]int{}}
-	p.startCost = p.roundCost
-	for _, test := range r.Tests {
-		p.startCost -= len(slices.DeleteFunc(slices.Clone(test.Operations), isCachedRead))
-	}
+	p.startCost = loop.CostOf(loop.SuiteStart, operationsOfSetUp(r))
 	for i, planned := range slices.Concat(plan.Novel, plan.Further) {
 		p.left = append(p.left, numberedProbe{Planned: planned, number: i + 1, isNovel: i < len(plan.Novel)})
 	}
@@ -68,7 +65,15 @@ func spawnProbes(t *loop.T, s *search, r *suite.SuiteResult) {
 	}
 }
 
-func isCachedRead(o *suite.Operation) bool { return o.Point.Verb == suite.VerbRead }
+// operationsOfSetUp counts the operations that a run has whichever tests it selects.
+func operationsOfSetUp(r *suite.SuiteResult) (count int) {
+	for _, test := range r.Tests {
+		if test.Kind == wire.SuiteNode {
+			count += len(test.Operations)
+		}
+	}
+	return count
+}
 
 func (p *prober) run(t *loop.T) {
 	for len(p.left) > 0 && !t.Stopped() {
@@ -102,7 +107,7 @@ func (p *prober) canAfford() bool {
 	if rounds == 0 {
 		rounds = max(p.search.Rounds, 1)
 	}
-	return p.dealtCost < rounds*p.roundCost/2
+	return p.dealtCost < rounds*p.roundCost
 }
 
 // deal takes the next probes of one sort, and returns those of this shard.
