@@ -37,6 +37,6 @@ func nextForAdvice(all []render.Description) []string {
 	}
 	return []string{
 		fmt.Sprintf("vmreplay show %s prints the steps of finding %d", all[i].ID, all[i].Number),
-		all[i].Replay + " --save makes it a regression test; if the behaviour is intended, --update-baseline silences it",
+		all[i].Replay + " --save makes it a regression test; if the behaviour is intended, search with --baseline FILE --update-baseline",
 	}
 }

@@ -25,7 +25,7 @@ func lineOfMistake(t *testing.T, file, mistake string) string {
 func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
 	text, _ := vmreplayTest(t, suiteFixture, probesBudget, probesPackage).expect(exitOK,
 		`a deleted Secret does not come back`, lineOfMistake(t, "tenants.go", "child"),
-		`nothing wakes the controller when a ConfigMap is deleted`, lineOfMistake(t, "tenants.go", "wake"),
+		`nothing wakes the controller when a ConfigMap is created`, lineOfMistake(t, "tenants.go", "wake"),
 		`nothing wakes the controller when a Secret is changed`, lineOfMistake(t, "mirror.go", "queue"),
 		`the deletion of a ServiceAccount never finishes once its Secret is gone`, lineOfMistake(t, "tenants.go", "stuck"),
 		`a recreated ServiceAccount changes a ConfigMap of its predecessor`, lineOfMistake(t, "tenants.go", "namesake"),
@@ -56,13 +56,10 @@ func TestTheFindingOfAProbeIsSavedOrSilenced(t *testing.T) {
 	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
 	vmreplay(t, dir, "show", id).expect(exitFailed, `Secret shop-own is deleted`, `probe: unwatched child`)
 
-	search("--update-baseline").expect(exitOK)
-	text, _ = search().expect(exitOK, `1 known`)
+	search("--baseline=known.yaml", "--update-baseline").expect(exitOK)
+	text, _ = search("--baseline=known.yaml").expect(exitOK, `1 known`)
 	if strings.Contains(text, "as advice") {
 		t.Errorf("want the baseline to silence the advice, got\n%s", text)
-	}
-	if err := os.Remove(filepath.Join(dir, "vmreplay.baseline.yaml")); err != nil {
-		t.Fatal(err)
 	}
 
 	vmreplayTest(t, dir, "--replay", id, "--save").expect(exitFailed, `a deleted Secret does not come back`)
