@@ -12,12 +12,12 @@ import (
 const maxAnnotation = 4096
 
 // Annotations writes GitHub workflow commands: an error for each unexpected run, and a notice for
-// each expected run that shows a doubtful finding or has remarks from the baseline file of known
-// findings. Each of these messages ends with the replay command. The warnings of expected runs follow.
+// each expected run that shows a doubtful finding or advice, or has remarks from the baseline file of
+// known findings. Each of these messages ends with the replay command. The warnings of expected runs follow.
 func Annotations(w io.Writer, rs []Result) error {
 	var b strings.Builder
 	for _, r := range rs {
-		level, lines := "notice", slices.Concat(r.Doubt, r.Baseline)
+		level, lines := "notice", slices.Concat(r.Doubt, r.adviceLines(), r.Baseline)
 		if !r.AsExpected() {
 			level, lines = "error", slices.Concat(lines, explanations(r), scheduleText(r))
 		} else if len(lines) == 0 {

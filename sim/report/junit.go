@@ -55,8 +55,8 @@ type junitFault struct {
 }
 
 // JUnit writes a test suite for each controller and a test case for each scenario and variant. An
-// unexpected verdict is a failure; a nondeterministic or hung run is an error; a doubtful finding is
-// a skipped case. Names do not depend on outcomes, so cases can be matched across reports.
+// unexpected verdict is a failure; a nondeterministic or hung run is an error; a doubtful finding or
+// advice is a skipped case. Names do not depend on outcomes, so cases can be matched across reports.
 func JUnit(w io.Writer, rs []Result) error {
 	all := junitSuites{Name: "vmreplay"}
 	index := map[string]int{}
@@ -107,6 +107,9 @@ func newJUnitCase(r Result) junitCase {
 	if r.AsExpected() {
 		if len(r.Doubt) > 0 {
 			c.Skipped = &junitFault{Message: oneLine(strings.Join(r.Doubt, "; ")), Type: "doubtful", Body: junitBody(r)}
+		}
+		if r.Advice != "" {
+			c.Skipped = &junitFault{Message: oneLine(r.Advice), Type: "advice", Body: junitBody(r)}
 		}
 		return c
 	}

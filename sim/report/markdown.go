@@ -27,6 +27,7 @@ func Markdown(w io.Writer, rs []Result) error {
 	b.WriteString(strings.Join(sections, ""))
 	markdownRemarks(&baseline, "Warnings", rs, func(r *Result) []string { return warningLines(r.Warnings) })
 	markdownRemarks(&baseline, "Doubtful findings", rs, func(r *Result) []string { return r.Doubt })
+	markdownRemarks(&baseline, "Advice", rs, (*Result).adviceLines)
 	markdownRemarks(&baseline, "Baseline", rs, func(r *Result) []string { return r.Baseline })
 	if err := MarkdownMatrix(&matrix, rs); err != nil {
 		return err

@@ -85,6 +85,8 @@ type Result struct {
 	Baseline []string `json:"baseline,omitempty"`
 	// Doubt says, for the run of a doubtful finding, what the finding needs and how to settle the doubt.
 	Doubt []string `json:"doubt,omitempty"`
+	// Advice is set for the run of a finding that fails nothing until it is saved. It says so, and names the finding.
+	Advice string `json:"advice,omitempty"`
 	// Warnings name the checks and stubs that tested nothing, and the inputs that the simulation ignores.
 	Warnings []Warning `json:"warnings,omitempty"`
 }
@@ -134,4 +136,11 @@ func countUnexpected(rs []Result) int {
 		}
 	}
 	return n
+}
+
+func (r *Result) adviceLines() []string {
+	if r.Advice == "" {
+		return nil
+	}
+	return []string{r.Advice}
 }

@@ -16,7 +16,7 @@ type searchView struct {
 	// Searched is the noun for what Scenarios counts.
 	Searched string
 	// Each finding is in exactly one of these lists.
-	New, Known, Doubtful, Inconclusive []*findingView
+	New, Advice, Known, Doubtful, Inconclusive []*findingView
 	// Covered is nil if the search has no coverage.
 	Covered *coverageView
 	// Others are the runs that show no finding.
@@ -61,6 +61,8 @@ func newSearchView(s *overview.PageSearch, runs []Run, entries []entry) (v *sear
 			list = &v.Doubtful
 		case f.Known:
 			list = &v.Known
+		case f.IsAdvice:
+			list = &v.Advice
 		}
 		*list = append(*list, view)
 		if i := slices.IndexFunc(runs, func(r Run) bool { return f.ID != "" && r.Cause == f.ID }); i >= 0 {

@@ -22,6 +22,9 @@ func searchPage(t *testing.T, text string) string {
 	}
 	doubtful, known := bug, bug
 	doubtful.ID, doubtful.Doubt, known.ID, known.Known = "doubtful", text, "known", true
+	advice := bug
+	advice.ID = "advice"
+	advice.IsAdvice = true
 	runs := sample(text)
 	runs[1].Cause, runs[1].Record.Steps[0].Fault = bug.ID, text
 	runs[1].Record.Checks[0].At = 2
@@ -30,7 +33,7 @@ func searchPage(t *testing.T, text string) string {
 	}}}}
 	var b bytes.Buffer
 	err := Write(&b, runs, Options{Search: &overview.PageSearch{
-		Findings: []overview.PageFinding{doubtful, known, bug}, Stopped: text, Remarks: texts, NotExercised: texts, Guesses: texts, Baseline: texts, Next: texts,
+		Findings: []overview.PageFinding{doubtful, known, advice, bug}, Stopped: text, Remarks: texts, NotExercised: texts, Guesses: texts, Baseline: texts, Next: texts,
 		Coverage: &overview.PageCoverage{
 			Controllers: []overview.PageController{{Name: text}}, Kinds: []overview.PageKind{{Name: text, State: text}},
 			Files: []overview.PageFile{{Name: text, Text: text}}, Blockers: []overview.PageBlocker{{File: text, Source: text, Outcome: text, Needs: text}},
@@ -49,13 +52,13 @@ func TestSearchPageOpensOnItsFindings(t *testing.T) {
 		got = append(got, m[1]+m[2])
 	}
 	want := []string{
-		"findings", "finding-new", "compared", "sequence", "known", "finding-known", "doubtful", "finding-doubtful",
+		"findings", "finding-new", "compared", "sequence", "advice", "finding-advice", "known", "finding-known", "doubtful", "finding-doubtful",
 		"coverage", "source-0", "not-exercised", "blockers", "guesses", "baseline", "remarks", "next", "runs", "viewer",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("the parts of the page (-want +got):\n%s", diff)
 	}
-	if !strings.Contains(page, "1 new finding</strong>, 1 known, 1 doubtful") {
+	if !strings.Contains(page, "1 new finding</strong>, 1 known, 1 doubtful, 1 as advice") {
 		t.Error("the headline does not count the findings apart")
 	}
 }

@@ -36,6 +36,8 @@ type PageFinding struct {
 	// Doubt names what the simulation lacks to judge the finding, or is empty. Remedy says how to settle the doubt.
 	Doubt, Remedy       string
 	Known, Inconclusive bool
+	// IsAdvice reports that the finding fails nothing until the user saves it.
+	IsAdvice bool
 	// Check is the name of the check that fails.
 	Check                         string
 	Trigger, Effect, Cause, Notes []string

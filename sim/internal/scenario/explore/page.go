@@ -62,6 +62,10 @@ func (r *SessionResult) overviewFinding(f render.Description) overview.PageFindi
 		Doubt: f.Doubt, Remedy: f.Remedy, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
 		Trigger: f.Trigger, Effect: f.EffectLines(), Cause: f.Cause, Notes: f.Notes, Replay: f.Replay, Also: f.Also, Details: f.Details,
 	}
+	if f.IsAdvice && !f.Known {
+		out.IsAdvice = true
+		out.Rank = "advice"
+	}
 	if f.Source != nil {
 		out.Source = widen(f.Source)
 	}
