@@ -29,8 +29,8 @@ type SuiteDetails struct {
 	Probes        int `json:"probes,omitempty"`
 	ProbesTried   int `json:"probesTried,omitempty"`
 	FurtherProbes int `json:"furtherProbes,omitempty"`
-	// NotProbed counts the runs among all those that have not tested their probe, by the reason.
-	NotProbed map[string]int `json:"notProbed,omitempty"`
+	// NotProbed holds the test of each run that has not tested its probe, by the reason.
+	NotProbed map[string][]string `json:"notProbed,omitempty"`
 	// RoundsLeft estimates how many more rounds the untried trials need, in all shards together.
 	RoundsLeft int `json:"roundsLeft,omitempty"`
 	// Seconds is the wall time of the search, or of its slowest shard. It is set only if rounds are left, and if a time limit
@@ -83,7 +83,7 @@ func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 	sum.Probes = max(s.Probes, o.Probes)
 	sum.ProbesTried = s.ProbesTried + o.ProbesTried
 	sum.FurtherProbes = s.FurtherProbes + o.FurtherProbes
-	sum.NotProbed = sumOfCounts(s.NotProbed, o.NotProbed)
+	sum.NotProbed = mergedLists(s.NotProbed, o.NotProbed)
 	sum.RoundsLeft = max(s.RoundsLeft, o.RoundsLeft)
 	sum.Seconds = max(s.Seconds, o.Seconds)
 	sum.Unvaried = max(s.Unvaried, o.Unvaried)
@@ -96,14 +96,14 @@ func (s *SuiteDetails) with(o *SuiteDetails) *SuiteDetails {
 	return sum
 }
 
-// sumOfCounts returns nil if both maps are empty.
-func sumOfCounts(a, b map[string]int) map[string]int {
+// mergedLists joins the lists of two maps by their keys. It returns nil if both maps are empty.
+func mergedLists(a, b map[string][]string) map[string][]string {
 	if len(b) == 0 {
 		return a
 	}
-	sum := maps.Clone(b)
-	for key, count := range a {
-		sum[key] += count
+	merged := maps.Clone(b)
+	for key, list := range a {
+		merged[key] = slices.Concat(list, b[key])
 	}
-	return sum
+	return merged
 }

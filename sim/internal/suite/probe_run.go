@@ -14,11 +14,14 @@ type ProbeRun struct {
 	Writes []ObjectWrite
 	Queues []QueueOperation
 	Panics []ProbePanic
+	// HasBegun reports that the first step has begun, and IsAbandoned that the test has exceeded its time limit during a step.
+	HasBegun, IsAbandoned bool
 	// IsComplete reports that the probe has taken all its steps. Otherwise Obstacle may say what has stopped it.
 	IsComplete bool
 	Obstacle   string
-	// IsViolated reports that the failure of the probe's test stands in for a violation of a rule. The run itself never sets it.
-	IsViolated bool
+	// Violating is set if the failure of the probe's test stands in for a violation of a rule. It holds the result as it was
+	// before that failure was entered. The run itself never sets it.
+	Violating *SuiteResult
 }
 
 // A ProbeStepRun is a step that a probe has taken.

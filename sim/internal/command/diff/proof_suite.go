@@ -55,7 +55,7 @@ func (c *WorkingChange) proveSuiteFinding(ctx context.Context, proof *Proof, arg
 	}
 	t.Message = suiteExplanations[t.Outcome]
 	if base.Outcome == nearby.FailsNearby {
-		t.Remarks = append(t.Remarks, "on the base, "+base.Describe("race"))
+		t.Remarks = append(t.Remarks, "on the base, "+findings.DescribeNearby(base))
 	}
 	for _, remark := range here.Remarks() {
 		t.Remarks = append(t.Remarks, "here, "+remark)

@@ -28,10 +28,7 @@ func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
 		ID: r.ID, Cause: cause.Cause{Check: r.Class.Text()},
 		Account: render.Account{Title: TitleOf(r), Effect: []string{failureOf(r.Test, &r.Failure), Gist(racefile.Brief(message), maxMessage)}, Conduct: conductOf(r)},
 	}
-	if r.Advice != "" { // no test fails
-		stated.Account.Effect = []string{Gist(message, maxMessage)}
-	}
-	if r.Schedule.Probe != nil {
+	if r.Advice != "" || r.Schedule.Probe != nil { // no test fails
 		stated.Account.Effect = []string{Gist(message, maxMessage)}
 	}
 	if c := r.Cause; c.File != "" {

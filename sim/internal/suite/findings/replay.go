@@ -73,6 +73,10 @@ func (l *SuiteCollector) AddReplayed(s *races.BuiltSuite, f *racefile.RaceFile, 
 	case nearby.Absent:
 		l.note(NoteUntested, result, "%s", absence(s, f, r))
 	case nearby.Untested:
+		if r.NotProbed != "" {
+			l.note(NoteUntested, result, "%s has tested nothing: %s; search again, and delete %s if the search finds nothing", id, r.NotProbed, userfile.Relative(f.Path))
+			return
+		}
 		l.note(NoteUntested, result, "%s has tested nothing: %s; then delete %s", id, attempts(r), userfile.Relative(f.Path))
 	case nearby.FailsAnyway:
 		l.noteFailure(NoteBroken, result, races.Failed{Test: r.Race.Test, Failure: *r.Failure}, " in the replay of "+id+", even without its faults")
@@ -88,9 +92,9 @@ func (l *SuiteCollector) AddReplayed(s *races.BuiltSuite, f *racefile.RaceFile, 
 			found.Replay = ReplayCommand(userfile.Relative(f.Path))
 		}
 		if r.Outcome == nearby.FailsNearby {
-			found.Notes = append(found.Notes, r.Describe("race")+l.unlessSaving("; --replay with --save keeps it"))
+			found.Notes = append(found.Notes, DescribeNearby(r)+l.unlessSaving("; --replay with --save keeps it"))
 		}
-		if quoted := found.Account.Source; quoted != nil && f.HasCauseMoved() {
+		if quoted := found.Account.Source; quoted != nil && r.Violation == nil && f.HasCauseMoved() {
 			quoted.Lines, found.Notes = nil, append(found.Notes, render.OutdatedSource)
 		}
 		l.add(found, failingRun{s, race})
@@ -126,6 +130,12 @@ func raceNow(r races.Replayed) *races.Race {
 			race.Sides = append(race.Sides, races.Contender{Text: side.Text, Stack: side.Stack})
 		}
 	}
+	if now := r.Violation; now != nil {
+		race.Trigger = now.Trigger
+		race.Sides = now.Sides
+		race.Verdict = now.Verdict
+		race.Cause = now.Cause
+	}
 	race.SetFailure(r.Failure)
 	return &race
 }
@@ -146,10 +156,18 @@ func (l *SuiteCollector) unlessSaving(hint string) string {
 	return hint
 }
 
+// DescribeNearby says how a replay has failed although its saved schedule passes.
+func DescribeNearby(r races.Replayed) string {
+	if p := r.Schedule.Probe; p != nil {
+		return "the saved probe passes, but the same mistake shows with another " + p.Target.Kind
+	}
+	return r.Describe("race")
+}
+
 // attempts says what a replay that passes has tried.
 func attempts(r races.Replayed) string {
 	if r.Race.Schedule.Probe != nil {
-		return cmp.Or(r.NotProbed, "the probe finds nothing wrong")
+		return "the probe finds nothing wrong"
 	}
 	text := r.Describe("race")
 	if r.Other != nil {

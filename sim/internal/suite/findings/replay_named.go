@@ -71,7 +71,7 @@ func (r *NamedReplay) Remarks() (lines []string) {
 	}
 	id := r.Current.Race.ID
 	if r.Outcome == nearby.FailsNearby {
-		lines = append(lines, id+": "+r.Describe("race")+": "+strings.Join(r.Current.Race.Trigger, "; "))
+		lines = append(lines, id+": "+DescribeNearby(r.Replayed)+": "+strings.Join(r.Current.Race.Trigger, "; "))
 	}
 	if r.Failure != nil && r.Current.Accepted != "" {
 		lines = append(lines, id+" is accepted: "+r.Current.Accepted)

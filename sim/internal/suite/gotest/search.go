@@ -101,7 +101,11 @@ func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*race
 	began := time.Now()
 	announce := func(s *races.BuiltSuite, r *races.Race) {
 		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
-		console.Say(o.Stderr, fmt.Sprintf("%.0fs: found %s, %s: %s%s", time.Since(began).Seconds(), r.ID, r.ClassText(), findings.TitleOf(r), findings.AtPlace(r.Failure.Place)))
+		class := r.ClassText()
+		if r.Schedule.Probe != nil {
+			class = "by a probe"
+		}
+		console.Say(o.Stderr, fmt.Sprintf("%.0fs: found %s, %s: %s%s", time.Since(began).Seconds(), r.ID, class, findings.TitleOf(r), findings.AtPlace(r.Failure.Place)))
 	}
 	return races.Search(ctx, built, races.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Found: announce})
 }

@@ -92,14 +92,16 @@ func wasUnsettled(h *history, enqueue suite.ProbeStepRun) bool {
 func missingWatch(h *history, late *lateWrite, kind, what string) string {
 	controller := controllerOf(late.key.queue)
 	if !hasEverWoken(h, late, kind) {
-		return fmt.Sprintf("no event of %s has enqueued a key of %s: add a watch of that kind that passes %s, as Owns and Watches do", one(kind), controller, what)
+		return fmt.Sprintf("no event of %s has enqueued a key of %s: add a watch of that kind, or let the existing one pass %s", one(kind), controller, what)
 	}
 	return fmt.Sprintf("other events of %s have enqueued keys of %s: check that the predicate and the handler of that watch pass %s", one(kind), controller, what)
 }
 
 // hasEverWoken reports whether a key has entered the queue of a late write in the instant of a watch event of some kind.
 func hasEverWoken(h *history, late *lateWrite, kind string) bool {
-	enters := func(o suite.QueueOperation) bool { return o.Queue == late.key.queue && o.Op == lockstep.QueueAdd }
+	enters := func(o suite.QueueOperation) bool { // a handler may add its keys with a delay
+		return o.Queue == late.key.queue && o.Op != lockstep.QueueGet && o.Op != lockstep.QueueDone
+	}
 	return slices.ContainsFunc(h.operationsBetween(0, late.enqueue.Start), func(o testOperation) bool {
 		return o.IsEvent() && o.Object.Kind == kind && slices.ContainsFunc(h.queuesBetween(o.At, o.At+1), enters)
 	})

@@ -28,9 +28,9 @@ func WhyNotProbed(r *suite.SuiteResult, test string) Excuse {
 		return gotStuck
 	case run == nil || run.State == wire.Skipped:
 		return FailsAlone
-	case run.Failure != nil && len(r.Probe.Steps) == 0:
+	case run.Failure != nil && !r.Probe.HasBegun:
 		return FailsAlone
-	case run.Failure != nil:
+	case run.Failure != nil || r.Probe.IsAbandoned:
 		return failsLater
 	case r.Probe.Obstacle != "":
 		return isRefused

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
@@ -47,7 +49,8 @@ func stuckDeletionsIn(h *history) []Violation {
 // such as kubernetes.io/pvc-protection, whoever has added them.
 func finalizerOfController(o *world.Object) string {
 	for _, name := range o.Finalizers() {
-		if o.Adding(name).Actor == wire.ActorController && !strings.HasPrefix(name, "kubernetes.io/") && strings.ContainsAny(name, "./") {
+		isOfKubernetes := strings.HasPrefix(name, "kubernetes.io/") || name == metav1.FinalizerOrphanDependents || name == metav1.FinalizerDeleteDependents
+		if o.Adding(name).Actor == wire.ActorController && !isOfKubernetes {
 			return name
 		}
 	}
@@ -119,6 +122,9 @@ func explainMissingRead(objects *world.Ledger, o *world.Object, reads []testOper
 		if needed == nil || !needed.IsGone() || needed.Deletion.Actor == wire.ActorController {
 			return nil
 		}
+		if lacksItsController(objects, needed.Kind) {
+			return nil
+		}
 		return &Violation{
 			Title:   "the deletion of " + one(o.Kind) + " never finishes once its " + needed.Kind + " is gone",
 			Conduct: []Observation{observeRead(read, ", finds none, and keeps the finalizer")},
@@ -127,6 +133,12 @@ func explainMissingRead(objects *world.Ledger, o *world.Object, reads []testOper
 		}
 	}
 	return nil
+}
+
+// lacksItsController reports whether a kind is a custom resource that no controller of the run has written. In a cluster, the
+// controller of that kind may hold an object with a finalizer until its dependents are gone.
+func lacksItsController(objects *world.Ledger, kind string) bool {
+	return objects.IsCustom(kind) && !objects.IsWrittenByController(kind)
 }
 
 // isReconciled reports whether a queue has handed out a worker's key since some time.

@@ -30,18 +30,25 @@ func lostWakeUp(h *history, late *lateWrite) *Violation {
 	if h.hasBegun(wire.StepDeleteRest, late.enqueue.Start) && !releases(late) { // nobody needs the status of a world that is going away
 		return nil
 	}
+	if onlyRewords(late.changes) || correctsRecreation(h, late) {
+		return nil
+	}
 	missed := slices.DeleteFunc(missedChanges(h, late), func(m missedChange) bool { return standsInForController(late.objects, m.Object) })
 	if len(missed) == 0 {
 		return nil
 	}
 	m := missed[0]
+	change := m.Last.Type
+	if !m.IsGone() && m.Creation.At > late.key.lastReconcile { // the controller has missed the creation too
+		change = engine.Added
+	}
 	v := &Violation{
 		Rule:   LostWakeUp,
 		Object: late.Ref,
-		Title:  fmt.Sprintf("nothing wakes the controller when %s is %s", one(m.Kind), pastOfChanges[m.Last.Type]),
+		Title:  fmt.Sprintf("nothing wakes the controller when %s is %s", one(m.Kind), pastOfChanges[change]),
 		Effect: fmt.Sprintf("%v after %s is %s, nothing has enqueued the key %s, which has work to do",
-			waited(m.Last.At, late), named(m.Ref), pastOfChanges[m.Last.Type], late.key.key),
-		Fix:     missingWatch(h, late, m.Kind, eventsOfChanges[m.Last.Type]),
+			waited(m.Last.At, late), named(m.Ref), pastOfChanges[change], late.key.key),
+		Fix:     missingWatch(h, late, m.Kind, eventsOfChanges[change]),
 		Lines:   suite.LineAndCaller(late.Stack),
 		Culprit: watchOf(late, m.Kind),
 	}
@@ -55,6 +62,23 @@ func lostWakeUp(h *history, late *lateWrite) *Violation {
 	v.Conduct = []Observation{read, h.observeWrite("", late.ObjectWrite, describeChanges(late.changes))}
 	v.Lines = suite.LineAndCaller(m.read.Stack)
 	return v
+}
+
+// onlyRewords reports whether some changes leave every condition at its status, and change only its explanation.
+func onlyRewords(changes []fieldChange) bool {
+	return !slices.ContainsFunc(changes, func(c fieldChange) bool {
+		isExplanation := strings.HasSuffix(c.path, "].message") || strings.HasSuffix(c.path, "].reason")
+		return !isExplanation || !strings.Contains(c.path, ".conditions[")
+	})
+}
+
+// correctsRecreation reports whether a late write changes only the spec of the object that the probe has recreated. The probe
+// repeats an old request of the test, whereas the object's real creator would have written the current values.
+func correctsRecreation(h *history, late *lateWrite) bool {
+	if !h.hasBegun(wire.StepRecreate, late.enqueue.Start) || h.step(wire.StepRecreate).Target != late.Ref {
+		return false
+	}
+	return !slices.ContainsFunc(late.changes, func(c fieldChange) bool { return !strings.HasPrefix(c.path, "spec.") })
 }
 
 // releases reports whether a late write removes a finalizer, or deletes an object.

@@ -91,7 +91,30 @@ func TestLostWakeUp(t *testing.T) {
 			r.check(all(r.reads(config), r.writes(site, fields{"status": after})), nil)
 		}
 	}
+	ready := func(status, reason string) map[string]any {
+		return map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": status, "reason": reason, "message": reason}}}
+	}
+	// recreated creates config again. The enqueue then changes some of its fields.
+	recreated := func(changed fields) func(*record) {
+		return func(r *record) {
+			r.write(config, fields{})
+			r.reconcile(r.reads(config))
+			r.deleteTarget(config)
+			r.step(wire.StepRecreate, config, r.writes(config, fields{}))
+			r.check(all(r.reads(config), r.writes(config, changed)), nil)
+		}
+	}
 	checkJudgements(t, []judged{
+		{"a condition changes its status", missed(ready("False", "NoTheme"), ready("True", "Running")), "lost wake-up"},
+		{"a condition changes only its explanation", missed(ready("False", "NoTheme"), ready("False", "BadTheme")), ""},
+		{"a recreated object gets its status", recreated(fields{"status": "used"}), "lost wake-up at site.go:10: nothing wakes the controller when a ConfigMap is created"},
+		{"the probe has recreated an outdated spec", recreated(fields{"spec": map[string]any{"priority": 2}}), ""},
+		{"the controller has missed a creation and an update", func(r *record) {
+			r.reconcile(r.reads(config))
+			r.write(config, fields{})
+			r.write(config, fields{"data": "dark"})
+			r.check(all(r.reads(config), r.writes(site, fields{"status": "dark"})), nil)
+		}, "lost wake-up at site.go:10: nothing wakes the controller when a ConfigMap is created"},
 		{"the enqueue reads a change", missed("light", "dark"), "lost wake-up at site.go:10: nothing wakes the controller when a ConfigMap is changed"},
 		{"only a time changes", missed("since 2026-05-01T10:00:00Z", "since 2026-05-01T10:02:00Z"), ""},
 		{"only an order changes", missed([]any{"a", "b"}, []any{"b", "a"}), ""},
@@ -125,12 +148,32 @@ func TestStuckDeletion(t *testing.T) {
 		r.check(reads, reads)
 		r.step(wire.StepOutlast, engine.Ref{})
 	}
+	defineSecrets := func(r *record) {
+		r.write(engine.Ref{Kind: "CustomResourceDefinition", Name: "secrets"}, fields{"spec": map[string]any{"names": map[string]any{"kind": secret.Kind}}})
+	}
 	checkJudgements(t, []judged{
+		{"the missing object is a custom resource whose controller does not run", func(r *record) {
+			defineSecrets(r)
+			r.write(secret, fields{})
+			r.reconcile(r.writes(site, held))
+			outlast(r, r.reads(secret))
+		}, ""},
+		{"the missing object is a custom resource whose controller runs", func(r *record) {
+			defineSecrets(r)
+			r.write(secret, fields{})
+			r.reconcile(r.writes(site, held), r.writes(secret, fields{"status": "ready"}))
+			outlast(r, r.reads(secret))
+		}, "stuck deletion at site.go:10"},
 		{"the clean-up needs an object that is gone", func(r *record) {
 			r.write(secret, fields{})
 			r.reconcile(r.writes(site, held))
 			outlast(r, r.reads(secret))
 		}, "stuck deletion at site.go:10: the deletion of a Site never finishes once its Secret is gone; add a branch for a Secret that is not found"},
+		{"the finalizer has no domain", func(r *record) {
+			r.write(secret, fields{})
+			r.reconcile(r.writes(site, fields{"finalizers": []any{"backup"}}))
+			outlast(r, r.reads(secret))
+		}, "stuck deletion"},
 		{"the controller finds all that it needs", func(r *record) {
 			r.write(secret, fields{})
 			r.reconcile(r.writes(site, held))
@@ -203,7 +246,7 @@ func TestARunThatHasNotTestedItsProbeSaysWhy(t *testing.T) {
 		endsEarly:    func(r *record) { r.Probe.IsComplete = false },
 		noController: func(r *record) { r.step(wire.StepEnqueueAgain, engine.Ref{}) },
 		failsLater: func(r *record) {
-			r.check(nil, nil)
+			r.Probe.HasBegun = true // the first step has not ended
 			r.test.Failure = &wire.FailedAssertion{}
 		},
 	} {

@@ -62,6 +62,8 @@ func checkProbe(race *races.Race) error {
 		return errors.New(`expected a "rule" in the section "observed" of a probe, found none` + remedy)
 	case p.Action != wire.ProbeEnqueue && p.Target.Kind == "":
 		return fmt.Errorf(`probe: expected the "kind" of the object to %s, found none`+remedy, p.Action)
+	case p.Action == wire.ProbeEnqueue && p.Target != (wire.ProbeTarget{}):
+		return errors.New(`probe: expected no "kind" and no "number" for the action enqueue, which deletes nothing, found one of those` + remedy)
 	case race.IsUnfinished || race.Advice != "" || race.Failure.DataRace != nil:
 		return errors.New(`expected a probe without "unfinished", "advice" and "dataRace", found one of those` + remedy)
 	}

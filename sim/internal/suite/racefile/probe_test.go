@@ -35,6 +35,7 @@ func TestAProbeThatWouldTestNothingIsRefused(t *testing.T) {
 		{"rule: unwatched child", "rule: slow", "stuck deletion"},
 		{"  kind: Secret\n", "", `expected the "kind" of the object to delete`},
 		{"action: delete", "action: survey", "recreate"},
+		{"action: delete", "action: enqueue", `expected no "kind"`},
 		{"number: 2", "number: -1", "number"},
 	} {
 		write(t, "copy.yaml", strings.Replace(content, c.old, c.edited, 1))

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
@@ -40,8 +41,11 @@ func (v *View) Print(w io.Writer, o timeline.Options) error {
 		if text := r.Fault(); text != "" {
 			remarks[i] = append(remarks[i], "! fault: "+text)
 		}
+		if r.Point.Process == wire.ProbeProcess {
+			remarks[i] = append(remarks[i], "! probe")
+		}
 		if r.Side != 0 {
-			remarks[i] = append(remarks[i], fmt.Sprintf("! race: (%d of %d) %s", r.Side, len(v.race.Sides), v.race.Sides[r.Side-1]))
+			remarks[i] = append(remarks[i], fmt.Sprintf("! %s: (%d of %d) %s", v.labelOfSides(), r.Side, len(v.race.Sides), v.race.Sides[r.Side-1]))
 		}
 		if text := r.remark(); text != "" {
 			remarks[i] = append(remarks[i], text)
@@ -52,6 +56,13 @@ func (v *View) Print(w io.Writer, o timeline.Options) error {
 	}
 	t.Notes = withoutRepeats(t.Notes)
 	return timeline.PrintWithRemarks(w, t, o, remarks)
+}
+
+func (v *View) labelOfSides() string {
+	if v.race.Schedule.Probe != nil {
+		return "cause"
+	}
+	return "race"
 }
 
 // withoutRepeats keeps one of the equal notes between two steps, which folded reconciles leave behind.

@@ -65,11 +65,14 @@ func NewView(s *races.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View
 	if race.Advice != "" {
 		v.markConduct("advice: " + race.Advice)
 	}
-	if race.Schedule.Probe != nil && r.Probe.IsViolated {
+	if race.Schedule.Probe != nil && r.Probe.Violating != nil {
 		v.markConduct("probe: " + string(race.Verdict.Rule))
 	}
 	if v.FailsAsFound() {
 		v.markSides()
+	}
+	if race.Schedule.Probe != nil {
+		v.leaveOutOtherQueues()
 	}
 	v.Rows = fold(v.unfolded)
 	return v, nil
@@ -82,6 +85,17 @@ func (v *View) markConduct(outcome string) {
 			r.Outcome = outcome
 		}
 	}
+}
+
+// leaveOutOtherQueues keeps only the work queue of the controller that a probe blames. A probe enqueues every key several
+// times, so the other queues would fill most of the timeline.
+func (v *View) leaveOutOtherQueues() {
+	i := slices.IndexFunc(v.unfolded, func(r *Row) bool { return r.Side != 0 && r.queue() != "" })
+	if i < 0 {
+		return
+	}
+	blamed := v.unfolded[i].queue()
+	v.notes = slices.DeleteFunc(v.notes, func(n note) bool { return n.Source != "log" && n.Source != blamed })
 }
 
 // Repeat runs the schedule until it has run n times, and a failing one at least twice. If a run differs, Result says so.

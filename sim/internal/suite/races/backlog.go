@@ -207,7 +207,7 @@ func (s *search) analyse(t *loop.T, a *analysis) {
 	}
 	v := a.judge()
 	isForgiven := found.passesLater() && !s.meetsGoal(found)
-	mayRepeatKnownRace := len(s.Races) > 0 && !s.meetsGoal(found)
+	mayRepeatKnownRace := slices.ContainsFunc(s.Races, isOfFailingTest) && !s.meetsGoal(found)
 	needsWholeAnalysis := a.schedule.hasErrors() || isForgiven || mayRepeatKnownRace
 	switch {
 	case a.isCutShort && needsWholeAnalysis:

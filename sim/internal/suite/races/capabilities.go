@@ -51,7 +51,7 @@ func effectOfMissing(s *search, c capability.Capability) string {
 	if s.options.Goal != nil { // such a search fails no write, and any race with the reported failure answers it
 		return ""
 	}
-	hasRaces := len(s.Races) > 0
+	hasRaces := slices.ContainsFunc(s.Races, isOfFailingTest)
 	hasExcusedError := slices.ContainsFunc(s.Excused, func(f Failed) bool { return f.NeedsError })
 	hasJudgedFailure := hasRaces || hasExcusedError
 	switch {

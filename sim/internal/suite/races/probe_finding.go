@@ -16,6 +16,9 @@ type ProbeVerdict struct {
 	Title, Fix string
 }
 
+// isOfFailingTest reports whether a finding is not that of a probe, which is only advice.
+func isOfFailingTest(r *Race) bool { return r.Schedule.Probe == nil }
+
 // identifyViolation returns the ID of a violation. Like that of a race, it digests the text of lines and not their numbers.
 func (s *BuiltSuite) identifyViolation(v probes.Violation) string {
 	what := string(v.Rule)
@@ -26,10 +29,10 @@ func (s *BuiltSuite) identifyViolation(v probes.Violation) string {
 }
 
 // raceOfViolation returns the finding for a violation in r, the run of a schedule.
-func raceOfViolation(s *search, schedule Schedule, r *suite.SuiteResult, v probes.Violation) *Race {
+func raceOfViolation(s *BuiltSuite, schedule Schedule, r *suite.SuiteResult, v probes.Violation) *Race {
 	race := &Race{
-		ID: s.Suite.identifyViolation(v), Class: ControllerBug, Schedule: schedule, Runs: 1,
-		Test: r.Test(schedule.Last().Name).Test, Kubernetes: s.Kubernetes[len(s.Kubernetes)-1].Version,
+		ID: s.identifyViolation(v), Class: ControllerBug, Schedule: schedule, Runs: 1,
+		Test:    r.Test(schedule.Last().Name).Test,
 		Failure: *failureOfViolation(v), Cause: v.Lines[0], Verdict: ProbeVerdict{Rule: v.Rule, Title: v.Title, Fix: v.Fix},
 		Trigger: triggerOfProbe(schedule, r, v), OtherSpecs: otherSpecs(r.Order, schedule),
 	}

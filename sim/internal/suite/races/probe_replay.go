@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -14,7 +15,7 @@ import (
 // ViolationIn returns the violation in the run of a race's probe that stands for that race, or nil.
 //
 // Any violation of the same rule counts, because a fix that does not work may have changed the lines that the ID digests. So
-// does a panic, which keeps the other rules from being applied.
+// does a panic after the deletion, which keeps the other rules from being applied.
 func (s *BuiltSuite) ViolationIn(r *suite.SuiteResult, race *Race) *probes.Violation {
 	all := probes.Judge(r)
 	hasID := func(v probes.Violation) bool { return s.identifyViolation(v) == race.ID }
@@ -43,7 +44,7 @@ func seekingViolation(run CaseRunner, s *BuiltSuite, race *Race) CaseRunner {
 			return r, nil
 		}
 		if v := s.ViolationIn(r, race); v != nil {
-			r.Probe.IsViolated = true
+			r.Probe.Violating = withCopyOf(r, test)
 			test.State = wire.Failed
 			test.Failure = failureOfViolation(*v)
 			test.End = v.At
@@ -56,22 +57,79 @@ func seekingViolation(run CaseRunner, s *BuiltSuite, race *Race) CaseRunner {
 	}
 }
 
+// withCopyOf returns a copy of a result that later changes of one test do not affect.
+func withCopyOf(r *suite.SuiteResult, test *suite.TestRun) *suite.SuiteResult {
+	kept := *test
+	kept.Operations = slices.Clone(test.Operations)
+	replace := func(tests []*suite.TestRun) []*suite.TestRun {
+		tests = slices.Clone(tests)
+		if i := slices.Index(tests, test); i >= 0 {
+			tests[i] = &kept
+		}
+		return tests
+	}
+	result := *r
+	result.Tests = replace(r.Tests)
+	result.EndedBy = replace(r.EndedBy)
+	return &result
+}
+
+// violatedBy returns the finding that a result of seekingViolation shows, or nil if the run violates nothing.
+func violatedBy(s *BuiltSuite, saved *Race, schedule Schedule, result *suite.SuiteResult) *Race {
+	if result.Probe == nil || result.Probe.Violating == nil {
+		return nil
+	}
+	run := result.Probe.Violating
+	return raceOfViolation(s, schedule, run, *s.ViolationIn(run, saved))
+}
+
+// violating returns the replay of a probe that shows a finding.
+func (r Replayed) violating(outcome nearby.ReplayStatus, found *Race) Replayed {
+	r.Violation = found
+	return r.failing(outcome, found.Schedule, &found.Failure)
+}
+
 // judgeSavedProbe completes the replay of a probe. result comes from seekingViolation.
-func judgeSavedProbe(r Replayed, result *suite.SuiteResult) Replayed {
+func (s *search) judgeSavedProbe(t *loop.T, r Replayed, result *suite.SuiteResult) Replayed {
 	saved := r.Race.Schedule
 	name := saved.Last().Name
 	failure := result.Test(name).Failure
 	why := probes.WhyNotProbed(result, name)
+	found := violatedBy(s.Suite, r.Race, saved, result)
 	switch {
-	case result.Probe.IsViolated:
-		return r.failing(nearby.Fails, saved, failure)
+	case found != nil:
+		return r.violating(nearby.Fails, found)
 	case why == probes.FailsAlone:
 		return r.failing(nearby.FailsAnyway, saved, failure)
 	case why != probes.Probed:
 		r.Outcome = nearby.Untested
 		r.NotProbed = cmp.Or(result.Probe.Obstacle, string(why))
+	case saved.Probe.Action == wire.ProbeEnqueue && len(result.Probe.Panics) > 0: // a reconcile that panics makes no late write
+		r.Outcome = nearby.Untested
+		r.NotProbed = "the controller panics"
 	default:
-		r.Outcome = nearby.Passes
+		return s.judgeOtherTargets(t, r, probes.OtherTargets(result))
 	}
+	return r
+}
+
+// judgeOtherTargets completes the replay of a probe that has found nothing wrong. The saved number means another object
+// once the code creates its objects in another order, so the probe is repeated for the other objects of the kind. Those
+// may have mistakes of their own, so only the saved ID counts.
+func (s *search) judgeOtherTargets(t *loop.T, r Replayed, targets []wire.ProbeTarget) Replayed {
+	for _, target := range targets {
+		similar := r.Race.Schedule
+		similar.Probe = new(*similar.Probe)
+		similar.Probe.Target = target
+		result := s.run(t, s.Suite.Case(similar.Seed, similar.Plan()))
+		if result == nil {
+			return r
+		}
+		found := violatedBy(s.Suite, r.Race, similar, result)
+		if found != nil && found.ID == r.Race.ID {
+			return r.violating(nearby.FailsNearby, found)
+		}
+	}
+	r.Outcome = nearby.Passes
 	return r
 }

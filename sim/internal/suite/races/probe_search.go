@@ -14,8 +14,8 @@ import (
 type ProbeCounts struct {
 	// Planned counts probes.Schedule.Novel, and Tried those of them that have run. Further counts the others that have run.
 	Planned, Tried, Further int
-	// NotProbed counts the runs that have not tested their probe, by the reason.
-	NotProbed map[string]int
+	// NotProbed holds the test of each run that has not tested its probe, by the reason.
+	NotProbed map[string][]string
 }
 
 // A prober is the task that runs the probes of one suite.
@@ -152,9 +152,9 @@ func (p *prober) examine(t *loop.T, probe numberedProbe, r *suite.SuiteResult) {
 	suspicions := probes.Judge(r)
 	if why := probes.WhyNotProbed(r, probe.Test); why != probes.Probed && len(suspicions) == 0 {
 		if counts.NotProbed == nil {
-			counts.NotProbed = map[string]int{}
+			counts.NotProbed = map[string][]string{}
 		}
-		counts.NotProbed[string(why)]++
+		counts.NotProbed[string(why)] = append(counts.NotProbed[string(why)], probe.Test)
 	}
 	isSeen := map[string]bool{}
 	for _, v := range suspicions {
@@ -195,9 +195,10 @@ func (p *prober) settle(t *loop.T, probe numberedProbe, v probes.Violation, id s
 			p.doubts[id]++
 			return
 		}
-		race = raceOfViolation(s, attempt, r, again[i])
+		race = raceOfViolation(s.Suite, attempt, r, again[i])
 	}
 	race.First = probe.number
+	race.Kubernetes = s.Kubernetes[len(s.Kubernetes)-1].Version
 	s.Races = append(s.Races, race)
 	if s.options.Found != nil {
 		s.options.Found(s.Suite, race)

@@ -27,6 +27,8 @@ type Replayed struct {
 	Missing MissingTest
 	// Lacks holds the missing capabilities that the replay would need.
 	Lacks capability.MissingSet
+	// Violation is the finding that the replay of a probe shows. Its object, lines and rule may differ from the saved ones.
+	Violation *Race
 	// NotProbed says why the probe of the schedule has tested nothing, for the outcome Untested.
 	NotProbed string
 	// NeedsDetector reports that the race is a data race, and that the binary was built without -race.
@@ -130,7 +132,7 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 		return r
 	}
 	if saved.Probe != nil {
-		return judgeSavedProbe(r, result)
+		return s.judgeSavedProbe(t, r, result)
 	}
 	s.maxOperations = maxGrowth*result.Operations + extraOperations
 	if failure := result.Test(saved.Last().Name).Failure; failure != nil {

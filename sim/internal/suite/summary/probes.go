@@ -15,16 +15,18 @@ func describeProbes(s *finding.SuiteDetails) string {
 	if s.Probes == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("%d of %s", s.ProbesTried, render.Plural(s.Probes, "probe"))
+	text := fmt.Sprintf("ran %d of %s", s.ProbesTried, render.Plural(s.Probes, "probe"))
 	if s.FurtherProbes > 0 {
 		text += fmt.Sprintf(", and %d more in other tests", s.FurtherProbes)
 	}
 	var reasons []string
 	for _, reason := range slices.Sorted(maps.Keys(s.NotProbed)) {
-		reasons = append(reasons, fmt.Sprintf("%d because %s", s.NotProbed[reason], reason))
+		if tests := s.NotProbed[reason]; len(tests) > 0 {
+			reasons = append(reasons, fmt.Sprintf("%d because %s, as in %q", len(tests), reason, slices.Min(tests)))
+		}
 	}
 	if len(reasons) > 0 {
-		text += "; not probed: " + strings.Join(reasons, ", ")
+		text += "; not probed: " + strings.Join(reasons, "; ")
 	}
 	return text
 }

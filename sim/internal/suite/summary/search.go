@@ -175,7 +175,7 @@ func (out *SearchText) headline() string {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
 	}
 	if advice := out.Summary.CountAdvice(); advice > 0 {
-		text += "; " + render.Plural(advice, "finding") + " of probes as advice; advice fails nothing until it is saved"
+		text += fmt.Sprintf(", %d as advice; advice fails nothing until it is saved", advice)
 	}
 	if unsettled := out.notes(findings.NoteUnsettled); unsettled != nil && out.Verdict.Passed() { // any may be a bug
 		text += "; the search ended before it had analysed " + render.Plural(len(unsettled), "failure")

@@ -30,7 +30,7 @@ func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
 		`the deletion of a ServiceAccount never finishes once its Secret is gone`, lineOfMistake(t, "tenants.go", "stuck"),
 		`a recreated ServiceAccount changes a ConfigMap of its predecessor`, lineOfMistake(t, "tenants.go", "namesake"),
 		`the controller panics after a LimitRange is deleted`, lineOfMistake(t, "tenants.go", "panic"),
-		`6 findings of probes as advice`)
+		`6 as advice`)
 	again, _ := vmreplayTest(t, suiteFixture, probesBudget, "--jobs=1", probesPackage).expect(exitOK)
 	if again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)
@@ -38,7 +38,7 @@ func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
 }
 
 func TestProbesAreSilentAboutCorrectControllers(t *testing.T) {
-	text, _ := vmreplayTest(t, suiteFixture, probesBudget, probesPackage).with("FIXED=all").expect(exitOK, `^probed +\S+ [1-9]\d* of \d+ probes`)
+	text, _ := vmreplayTest(t, suiteFixture, probesBudget, probesPackage).with("FIXED=all").expect(exitOK, `^probed +\S+ ran [1-9]\d* of \d+ probes`)
 	if strings.Contains(text, "advice") {
 		t.Errorf("want no advice, got\n%s", text)
 	}
@@ -52,7 +52,7 @@ func TestTheFindingOfAProbeIsSavedOrSilenced(t *testing.T) {
 	search := func(args ...string) testRun {
 		return vmreplayTest(t, dir, append(args, "--budget=6", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets credentials$")...)
 	}
-	text, _ := search().expect(exitOK, `1 finding of probes as advice`)
+	text, _ := search().expect(exitOK, `1 as advice`)
 	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
 	vmreplay(t, dir, "show", id).expect(exitFailed, `Secret shop-own is deleted`, `probe: unwatched child`)
 
@@ -65,4 +65,21 @@ func TestTheFindingOfAProbeIsSavedOrSilenced(t *testing.T) {
 	vmreplayTest(t, dir, "--replay", id, "--save").expect(exitFailed, `a deleted Secret does not come back`)
 	vmreplayTest(t, dir, probesPackage).expect(exitFailed, `a deleted Secret does not come back`, `1 finding failed again`)
 	vmreplayTest(t, dir, probesPackage).with("FIXED=child").expect(exitOK, id+` no longer fails`)
+}
+
+func TestASavedProbeFollowsItsObjectWhenTheTestCreatesAnotherFirst(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(suiteFixture)); err != nil {
+		t.Fatal(err)
+	}
+	vmreplayTest(t, dir, "--budget=6", "--save", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets credentials$").expect(exitFailed)
+
+	path := filepath.Join(dir, probesPackage, "tenants_test.go")
+	const spec = `It("gets credentials", func() {`
+	edited := strings.Replace(contentOf(t, path), spec, spec+"\nExpect(k8s.Create(ctx, &corev1.Secret{ObjectMeta: name})).To(Succeed())", 1)
+	if err := os.WriteFile(path, []byte(edited), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	vmreplayTest(t, dir, probesPackage).expect(exitFailed, `a deleted Secret does not come back`, `Secret shop-own is deleted`, `the same mistake shows with another Secret`)
+	vmreplayTest(t, dir, probesPackage).with("FIXED=child").expect(exitOK, `no longer fails`)
 }

@@ -96,6 +96,7 @@ func (s *Script) Next(stop wire.ProbeStop, writes []string, now time.Duration) w
 		return wire.ProbeOrder{}
 	}
 	if !stop.Continues && len(s.steps) > 0 { // Ginkgo has abandoned the node, and cleans up
+		s.run.IsAbandoned = true
 		s.giveUp("the test has exceeded its time limit during the probe")
 		return wire.ProbeOrder{}
 	}
@@ -142,6 +143,7 @@ func (s *Script) arrive(stop wire.ProbeStop, writes []string) {
 func (s *Script) advance(now time.Duration) wire.ProbeOrder {
 	if s.current == nil {
 		s.current = &suite.ProbeStepRun{Step: s.steps[0], Start: now, After: s.after}
+		s.run.HasBegun = true
 		s.activity.restart(now)
 		return s.begin()
 	}

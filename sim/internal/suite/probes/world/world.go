@@ -22,6 +22,8 @@ type Ledger struct {
 	counts map[string]int
 	// customKinds says for the kind of each CRD whether that CRD was created during a test.
 	customKinds map[string]bool
+	// writtenKinds holds the kinds of which a controller has written any object.
+	writtenKinds map[string]bool
 }
 
 // An Object is one object, from its creation to its deletion.
@@ -42,7 +44,13 @@ type Object struct {
 
 // New returns a ledger without objects.
 func New() *Ledger {
-	return &Ledger{byUID: map[string]*Object{}, newest: map[engine.Ref]*Object{}, counts: map[string]int{}, customKinds: map[string]bool{}}
+	return &Ledger{
+		byUID:        map[string]*Object{},
+		newest:       map[engine.Ref]*Object{},
+		counts:       map[string]int{},
+		customKinds:  map[string]bool{},
+		writtenKinds: map[string]bool{},
+	}
 }
 
 // IsIncidental reports whether a kind changes without any effect on what controllers converge to.
@@ -54,11 +62,14 @@ func (l *Ledger) Apply(w suite.ObjectWrite) {
 	if w.Type == engine.Added {
 		l.add(w, content)
 	}
-	o := l.byUID[UIDOf(content)]
+	o := l.byUID[uidOf(content)]
 	if o == nil {
 		return
 	}
 	o.Last = w
+	if w.Actor == wire.ActorController {
+		l.writtenKinds[o.Kind] = true
+	}
 	for _, name := range o.Finalizers() {
 		if _, isKnown := o.finalizers[name]; !isKnown {
 			o.finalizers[name] = w
@@ -74,7 +85,7 @@ func (l *Ledger) Apply(w suite.ObjectWrite) {
 }
 
 func (l *Ledger) add(w suite.ObjectWrite, content map[string]any) {
-	o := &Object{Ref: w.Ref, UID: UIDOf(content), Creation: w, finalizers: map[string]suite.ObjectWrite{}}
+	o := &Object{Ref: w.Ref, UID: uidOf(content), Creation: w, finalizers: map[string]suite.ObjectWrite{}}
 	if !w.InSetUp {
 		l.counts[o.Kind]++
 		o.Number = l.counts[o.Kind]
@@ -87,8 +98,8 @@ func (l *Ledger) add(w suite.ObjectWrite, content map[string]any) {
 	l.newest[o.Ref] = o
 }
 
-// UIDOf returns the UID in the content of an object.
-func UIDOf(content map[string]any) string { return jsonobj.String(content, "metadata", "uid") }
+// uidOf returns the UID in the content of an object.
+func uidOf(content map[string]any) string { return jsonobj.String(content, "metadata", "uid") }
 
 // Newest returns the latest object that has had a name, or nil. It may be gone.
 func (l *Ledger) Newest(ref engine.Ref) *Object { return l.newest[ref] }
@@ -136,6 +147,9 @@ func (l *Ledger) IsCustom(kind string) bool {
 	_, isCustom := l.customKinds[kind]
 	return isCustom
 }
+
+// IsWrittenByController reports whether a controller has created, changed or deleted any object of a kind.
+func (l *Ledger) IsWrittenByController(kind string) bool { return l.writtenKinds[kind] }
 
 // Content returns the latest content, which is shared.
 func (o *Object) Content() map[string]any { return cmp.Or(o.Last.After, o.Last.Before).Content() }
