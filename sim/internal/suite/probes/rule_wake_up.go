@@ -27,7 +27,7 @@ var (
 // lostWakeUp returns nil unless a change that the controller has missed explains a late write. Without such a change, the
 // write may follow from the time, or from a fake of the test.
 func lostWakeUp(h *history, late *lateWrite) *Violation {
-	if h.hasBegun(wire.StepDeleteRest, late.enqueue.Start) && !releases(late) { // nobody needs the status of a world that is going away
+	if h.hasBegun(wire.StepDeleteRest, late.enqueue.Start) && !finalizes(h, late) { // nobody needs the rest of a world that is going away
 		return nil
 	}
 	if onlyRewords(late.changes) || correctsRecreation(h, late) {
@@ -81,9 +81,15 @@ func correctsRecreation(h *history, late *lateWrite) bool {
 	return !slices.ContainsFunc(late.changes, func(c fieldChange) bool { return !strings.HasPrefix(c.path, "spec.") })
 }
 
-// releases reports whether a late write removes a finalizer, or deletes an object.
-func releases(late *lateWrite) bool {
-	return late.Type == engine.Deleted || slices.ContainsFunc(late.changes, func(c fieldChange) bool {
+// finalizes reports whether a late write removes a finalizer, or deletes an object in a reconcile that has read a terminating one.
+func finalizes(h *history, late *lateWrite) bool {
+	if late.Type == engine.Deleted {
+		return slices.ContainsFunc(h.readsOf(late.Worker, late.enqueue.Start, late.At+1), func(read testOperation) bool {
+			o := late.objects.Newest(read.Object)
+			return o != nil && o.IsTerminating()
+		})
+	}
+	return slices.ContainsFunc(late.changes, func(c fieldChange) bool {
 		return strings.HasPrefix(c.path, "metadata.finalizers[") && c.after == ""
 	})
 }

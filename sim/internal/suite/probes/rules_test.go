@@ -104,7 +104,20 @@ func TestLostWakeUp(t *testing.T) {
 			r.check(all(r.reads(config), r.writes(config, changed)), nil)
 		}
 	}
+	// tornDown deletes config, and makes some change to site. The enqueue then deletes secret.
+	tornDown := func(changed fields) func(*record) {
+		return func(r *record) {
+			r.write(config, fields{})
+			r.write(secret, fields{})
+			r.write(site, changed)
+			r.reconcile(r.reads(config))
+			r.step(wire.StepDeleteRest, engine.Ref{}, r.writes(config, nil))
+			r.check(all(r.reads(config), r.writes(secret, nil)), nil)
+		}
+	}
 	checkJudgements(t, []judged{
+		{"the clean-up of a terminating object waits", tornDown(fields{"deletionTimestamp": "now"}), "lost wake-up"},
+		{"an object is left over among the deleted ones", tornDown(fields{}), ""},
 		{"a condition changes its status", missed(ready("False", "NoTheme"), ready("True", "Running")), "lost wake-up"},
 		{"a condition changes only its explanation", missed(ready("False", "NoTheme"), ready("False", "BadTheme")), ""},
 		{"a recreated object gets its status", recreated(fields{"status": "used"}), "lost wake-up at site.go:10: nothing wakes the controller when a ConfigMap is created"},
