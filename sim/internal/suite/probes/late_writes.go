@@ -36,7 +36,7 @@ func lateWritesIn(h *history) (all []Violation) {
 		if v == nil {
 			v = lostWakeUp(h, late)
 		}
-		if v != nil {
+		if v != nil && !isUnwatchedSecret(h, late, v) {
 			v.At = late.At
 			v.After = step.After
 			v.IsBeforeDeletion = !h.hasBegun(wire.StepDelete, step.Start)

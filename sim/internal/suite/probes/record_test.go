@@ -12,9 +12,10 @@ import (
 )
 
 var (
-	site   = engine.Ref{Kind: "Site", Namespace: "web", Name: "shop"}
-	secret = engine.Ref{Kind: "Secret", Namespace: "web", Name: "tls"}
-	config = engine.Ref{Kind: "ConfigMap", Namespace: "web", Name: "theme"}
+	site    = engine.Ref{Kind: "Site", Namespace: "web", Name: "shop"}
+	secret  = engine.Ref{Kind: "Secret", Namespace: "web", Name: "tls"}
+	service = engine.Ref{Kind: "Service", Namespace: "web", Name: "shop"}
+	config  = engine.Ref{Kind: "ConfigMap", Namespace: "web", Name: "theme"}
 )
 
 // The recorded controller reads at one line, and writes at another.
@@ -135,6 +136,13 @@ func (r *record) reconcile(more ...func()) {
 	r.queue(lockstep.QueueDone, 0)
 	r.actor = actor
 	r.worker = ""
+}
+
+// wake records a watch event of an object that enqueues the key, and the reconcile that follows.
+func (r *record) wake(ref engine.Ref) {
+	event := r.operation(engine.VerbDeliver, ref, 0)
+	r.Probe.Queues = append(r.Probe.Queues, suite.QueueOperation{At: event.At, Queue: "sites", Op: lockstep.QueueAdd, Key: "web/shop"})
+	r.reconcile()
 }
 
 func (r *record) reads(ref engine.Ref) func() { return func() { r.read(ref) } }

@@ -34,3 +34,9 @@ func unwatchedChild(h *history, late *lateWrite) *Violation {
 		Culprit: watchOf(late, child.Kind),
 	}
 }
+
+// isUnwatchedSecret reports whether a violation is about a child Secret of a controller that does not watch Secrets. Such a watch
+// needs the right to list all Secrets, and caches their contents, so many operators leave it out on purpose.
+func isUnwatchedSecret(h *history, late *lateWrite, v *Violation) bool {
+	return v.Rule == UnwatchedChild && v.Object.Kind == "Secret" && !hasEverWoken(h, late, v.Object.Kind)
+}

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// panicsIn applies the rule Panic to the first panic since the probe has deleted its target. A strict mock panics at any
+// panicsIn applies the rule Panic to the first panic since the target of the probe is gone. A strict mock panics at any
 // reconcile that its test does not expect, so the rule ignores a panic in a file of tests, and one that an enqueue suffices for.
 func panicsIn(h *history) []Violation {
 	deletion := h.step(wire.StepDelete)
@@ -28,7 +30,7 @@ func panicsIn(h *history) []Violation {
 		if p.At < deletion.Start {
 			known = append(known, line)
 		}
-		if len(p.Stack) == 0 || line.InTestFile() || slices.Contains(known, line) {
+		if len(p.Stack) == 0 || line.InTestFile() || slices.Contains(known, line) || !isRemoved(h, deletion, p.At) {
 			continue
 		}
 		value, _, _ := strings.Cut(strings.TrimSpace(p.Value), "\n")
@@ -44,4 +46,12 @@ func panicsIn(h *history) []Violation {
 		}}
 	}
 	return nil
+}
+
+// isRemoved reports whether the target of a deletion is gone at some time. While a finalizer holds the target, a panic cannot
+// follow from its absence. The clean-up may then need something that only another test sets up, such as registered metrics.
+func isRemoved(h *history, deletion *suite.ProbeStepRun, at time.Duration) bool {
+	return slices.ContainsFunc(h.writesBetween(deletion.Start, at+1), func(w suite.ObjectWrite) bool {
+		return w.Ref == deletion.Target && w.Type == engine.Deleted
+	})
 }

@@ -38,6 +38,9 @@ func lostWakeUp(h *history, late *lateWrite) *Violation {
 		return nil
 	}
 	m := missed[0]
+	if onlyChanges("status", late.changes) && !hasEverWoken(h, late, m.Kind) { // few authors add a watch only for a fresher status
+		return nil
+	}
 	change := m.Last.Type
 	if !m.IsGone() && m.Creation.At > late.key.lastReconcile { // the controller has missed the creation too
 		change = engine.Added
@@ -78,7 +81,12 @@ func correctsRecreation(h *history, late *lateWrite) bool {
 	if !h.hasBegun(wire.StepRecreate, late.enqueue.Start) || h.step(wire.StepRecreate).Target != late.Ref {
 		return false
 	}
-	return !slices.ContainsFunc(late.changes, func(c fieldChange) bool { return !strings.HasPrefix(c.path, "spec.") })
+	return onlyChanges("spec", late.changes)
+}
+
+// onlyChanges reports whether all changes are within one top-level field.
+func onlyChanges(field string, changes []fieldChange) bool {
+	return !slices.ContainsFunc(changes, func(c fieldChange) bool { return c.path != field && !strings.HasPrefix(c.path, field+".") })
 }
 
 // finalizes reports whether a late write removes a finalizer, or deletes an object in a reconcile that has read a terminating one.

@@ -44,39 +44,50 @@ func checkJudgements(t *testing.T, cases []judged) {
 func TestUnwatchedChild(t *testing.T) {
 	checkJudgements(t, []judged{
 		{"the child returns only after the enqueue", func(r *record) {
-			r.reconcile(r.writes(secret, r.ownedBy(site)))
+			r.reconcile(r.writes(service, r.ownedBy(site)))
+			r.deleteTarget(service)
+			r.check(all(r.writes(service, r.ownedBy(site))), nil)
+		}, `unwatched child at site.go:20: a deleted Service does not come back; no event of a Service has enqueued a key of the controller "sites"`},
+		{"the controller does not watch Secrets", func(r *record) {
+			r.reconcile(r.writes(secret, fields{}))
 			r.deleteTarget(secret)
-			r.check(all(r.writes(secret, r.ownedBy(site))), nil)
-		}, `unwatched child at site.go:20: a deleted Secret does not come back; no event of a Secret has enqueued a key of the controller "sites"`},
+			r.check(all(r.reads(secret), r.writes(secret, fields{})), nil)
+		}, ""},
+		{"the watch of Secrets drops a deletion", func(r *record) {
+			r.reconcile(r.writes(secret, fields{}))
+			r.wake(secret)
+			r.deleteTarget(secret)
+			r.check(all(r.writes(secret, fields{})), nil)
+		}, "unwatched child at site.go:20: a deleted Secret does not come back; other events of a Secret have enqueued keys"},
 		{"a watch restores the child", func(r *record) {
-			r.reconcile(r.writes(secret, fields{}))
-			r.deleteTarget(secret)
-			r.reconcile(r.writes(secret, fields{}))
+			r.reconcile(r.writes(service, fields{}))
+			r.deleteTarget(service)
+			r.reconcile(r.writes(service, fields{}))
 			r.check(nil, nil)
 		}, ""},
 		{"a requeue is pending", func(r *record) {
-			r.reconcile(r.writes(secret, fields{}), func() { r.queue(lockstep.QueueAddAfter, time.Hour) })
-			r.deleteTarget(secret)
-			r.check(all(r.writes(secret, fields{})), nil)
+			r.reconcile(r.writes(service, fields{}), func() { r.queue(lockstep.QueueAddAfter, time.Hour) })
+			r.deleteTarget(service)
+			r.check(all(r.writes(service, fields{})), nil)
 		}, ""},
 		{"the queue has dropped the later of two requeues", func(r *record) {
-			r.reconcile(r.writes(secret, fields{}), func() { r.queue(lockstep.QueueAddAfter, time.Minute) })
+			r.reconcile(r.writes(service, fields{}), func() { r.queue(lockstep.QueueAddAfter, time.Minute) })
 			r.reconcile(func() { r.queue(lockstep.QueueAddAfter, time.Hour) })
 			r.now += time.Minute
 			r.reconcile()
-			r.deleteTarget(secret)
-			r.check(all(r.writes(secret, fields{})), nil)
+			r.deleteTarget(service)
+			r.check(all(r.writes(service, fields{})), nil)
 		}, "unwatched child at site.go:20"},
 		{"every reconcile creates an object", func(r *record) {
-			r.reconcile(r.writes(secret, fields{}))
-			r.deleteTarget(secret)
-			r.check(all(r.writes(secret, fields{})), all(r.writes(engine.Ref{Kind: "Secret", Name: "another"}, fields{})))
+			r.reconcile(r.writes(service, fields{}))
+			r.deleteTarget(service)
+			r.check(all(r.writes(service, fields{})), all(r.writes(engine.Ref{Kind: "Service", Name: "another"}, fields{})))
 		}, ""},
 		{"the controller is a fake of the test", func(r *record) {
 			r.file = "fake_test.go"
-			r.reconcile(r.writes(secret, fields{}))
-			r.deleteTarget(secret)
-			r.check(all(r.writes(secret, fields{})), nil)
+			r.reconcile(r.writes(service, fields{}))
+			r.deleteTarget(service)
+			r.check(all(r.writes(service, fields{})), nil)
 		}, ""},
 	})
 }
@@ -86,6 +97,7 @@ func TestLostWakeUp(t *testing.T) {
 	missed := func(before, after any) func(*record) {
 		return func(r *record) {
 			r.write(config, fields{})
+			r.wake(config)
 			r.reconcile(r.reads(config), r.writes(site, fields{"status": before}))
 			r.write(config, fields{"data": "dark"})
 			r.check(all(r.reads(config), r.writes(site, fields{"status": after})), nil)
@@ -98,7 +110,7 @@ func TestLostWakeUp(t *testing.T) {
 	recreated := func(changed fields) func(*record) {
 		return func(r *record) {
 			r.write(config, fields{})
-			r.reconcile(r.reads(config))
+			r.wake(config)
 			r.deleteTarget(config)
 			r.step(wire.StepRecreate, config, r.writes(config, fields{}))
 			r.check(all(r.reads(config), r.writes(config, changed)), nil)
@@ -126,27 +138,32 @@ func TestLostWakeUp(t *testing.T) {
 			r.reconcile(r.reads(config))
 			r.write(config, fields{})
 			r.write(config, fields{"data": "dark"})
-			r.check(all(r.reads(config), r.writes(site, fields{"status": "dark"})), nil)
+			r.check(all(r.reads(config), r.writes(site, fields{"theme": "dark"})), nil)
 		}, "lost wake-up at site.go:10: nothing wakes the controller when a ConfigMap is created"},
+		{"a kind without a watch affects only the status", func(r *record) {
+			r.reconcile(r.reads(config))
+			r.write(config, fields{})
+			r.check(all(r.reads(config), r.writes(site, fields{"status": "dark"})), nil)
+		}, ""},
 		{"the enqueue reads a change", missed("light", "dark"), "lost wake-up at site.go:10: nothing wakes the controller when a ConfigMap is changed"},
 		{"only a time changes", missed("since 2026-05-01T10:00:00Z", "since 2026-05-01T10:02:00Z"), ""},
 		{"only an order changes", missed([]any{"a", "b"}, []any{"b", "a"}), ""},
 		{"no change explains the write", func(r *record) {
 			r.write(config, fields{})
 			r.reconcile(r.reads(config))
-			r.check(all(r.reads(config), r.writes(site, fields{"status": "expired"})), nil)
+			r.check(all(r.reads(config), r.writes(site, fields{"theme": "expired"})), nil)
 		}, ""},
 		{"every reconcile changes the field", func(r *record) {
 			r.reconcile()
 			r.write(config, fields{})
-			r.check(all(r.reads(config), r.writes(site, fields{"status": 1})), all(r.writes(site, fields{"status": 2})))
+			r.check(all(r.reads(config), r.writes(site, fields{"count": 1})), all(r.writes(site, fields{"count": 2})))
 		}, ""},
 		{"the test plays the controller of a StatefulSet", func(r *record) {
 			set := engine.Ref{Kind: "StatefulSet", Namespace: "web", Name: "shop"}
 			pod := engine.Ref{Kind: "Pod", Namespace: "web", Name: "shop-0"}
 			r.reconcile(r.writes(set, fields{}))
 			r.write(pod, r.ownedBy(set))
-			r.check(all(r.reads(pod), r.writes(site, fields{"status": "ready"})), nil)
+			r.check(all(r.reads(pod), r.writes(site, fields{"leader": "shop-0"})), nil)
 		}, ""},
 	})
 }
@@ -238,6 +255,10 @@ func TestPanic(t *testing.T) {
 			r.deleteTarget(site)
 			panics(r, "site.go")
 		}, "panic at site.go:7: the controller panics after a Site is deleted"},
+		{"while a finalizer holds the object", func(r *record) {
+			r.step(wire.StepDelete, site, r.writes(site, fields{"deletionTimestamp": "now"}))
+			panics(r, "site.go")
+		}, ""},
 		{"in a strict mock", func(r *record) {
 			r.deleteTarget(site)
 			panics(r, "mock_test.go")

@@ -24,7 +24,7 @@ func lineOfMistake(t *testing.T, file, mistake string) string {
 
 func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
 	text, _ := vmreplayTest(t, suiteFixture, probesBudget, probesPackage).expect(exitOK,
-		`a deleted Secret does not come back`, lineOfMistake(t, "tenants.go", "child"),
+		`a deleted Service does not come back`, lineOfMistake(t, "tenants.go", "child"),
 		`nothing wakes the controller when a ConfigMap is created`, lineOfMistake(t, "tenants.go", "wake"),
 		`nothing wakes the controller when a Secret is changed`, lineOfMistake(t, "mirror.go", "queue"),
 		`the deletion of a ServiceAccount never finishes once its Secret is gone`, lineOfMistake(t, "tenants.go", "stuck"),
@@ -50,11 +50,11 @@ func TestTheFindingOfAProbeIsSavedOrSilenced(t *testing.T) {
 		t.Fatal(err)
 	}
 	search := func(args ...string) testRun {
-		return vmreplayTest(t, dir, append(args, "--budget=6", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets credentials$")...)
+		return vmreplayTest(t, dir, append(args, "--budget=6", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets an address$")...)
 	}
 	text, _ := search().expect(exitOK, `1 as advice`)
 	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
-	vmreplay(t, dir, "show", id).expect(exitFailed, `Secret shop-own is deleted`, `probe: unwatched child`)
+	vmreplay(t, dir, "show", id).expect(exitFailed, `Service shop-own is deleted`, `probe: unwatched child`)
 
 	search("--baseline=known.yaml", "--update-baseline").expect(exitOK)
 	text, _ = search("--baseline=known.yaml").expect(exitOK, `1 known`)
@@ -62,8 +62,8 @@ func TestTheFindingOfAProbeIsSavedOrSilenced(t *testing.T) {
 		t.Errorf("want the baseline to silence the advice, got\n%s", text)
 	}
 
-	vmreplayTest(t, dir, "--replay", id, "--save").expect(exitFailed, `a deleted Secret does not come back`)
-	vmreplayTest(t, dir, probesPackage).expect(exitFailed, `a deleted Secret does not come back`, `1 finding failed again`)
+	vmreplayTest(t, dir, "--replay", id, "--save").expect(exitFailed, `a deleted Service does not come back`)
+	vmreplayTest(t, dir, probesPackage).expect(exitFailed, `a deleted Service does not come back`, `1 finding failed again`)
 	vmreplayTest(t, dir, probesPackage).with("FIXED=child").expect(exitOK, id+` no longer fails`)
 }
 
@@ -72,14 +72,14 @@ func TestASavedProbeFollowsItsObjectWhenTheTestCreatesAnotherFirst(t *testing.T)
 	if err := os.CopyFS(dir, os.DirFS(suiteFixture)); err != nil {
 		t.Fatal(err)
 	}
-	vmreplayTest(t, dir, "--budget=6", "--save", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets credentials$").expect(exitFailed)
+	vmreplayTest(t, dir, "--budget=6", "--save", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets an address$").expect(exitFailed)
 
 	path := filepath.Join(dir, probesPackage, "tenants_test.go")
-	const spec = `It("gets credentials", func() {`
-	edited := strings.Replace(contentOf(t, path), spec, spec+"\nExpect(k8s.Create(ctx, &corev1.Secret{ObjectMeta: name})).To(Succeed())", 1)
+	const spec = `It("gets an address", func() {`
+	edited := strings.Replace(contentOf(t, path), spec, spec+"\nExpect(k8s.Create(ctx, &corev1.Service{ObjectMeta: name, Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone}})).To(Succeed())", 1)
 	if err := os.WriteFile(path, []byte(edited), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	vmreplayTest(t, dir, probesPackage).expect(exitFailed, `a deleted Secret does not come back`, `Secret shop-own is deleted`, `the same mistake shows with another Secret`)
+	vmreplayTest(t, dir, probesPackage).expect(exitFailed, `a deleted Service does not come back`, `Service shop-own is deleted`, `the same mistake shows with another Service`)
 	vmreplayTest(t, dir, probesPackage).with("FIXED=child").expect(exitOK, `no longer fails`)
 }
