@@ -38,7 +38,7 @@ func (s *staller) delayAt(v visit) time.Duration {
 		}
 	}
 	longest := min(s.noise.Longest, s.noise.Total)
-	if s.noise.Most == 0 || longest < timerResolution {
+	if s.noise.Most == 0 || longest < timerResolution || v.use.electsLeader {
 		return 0
 	}
 	draw := s.random.Float64()

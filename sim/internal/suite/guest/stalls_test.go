@@ -55,6 +55,21 @@ func TestNoiseRepeatsAndStaysWithinItsLimits(t *testing.T) {
 	}
 }
 
+func TestLeaderElectionGetsOnlyThePlannedStalls(t *testing.T) {
+	newFakeRuntime()
+	saved := wire.PlannedStall{SyncPoint: wire.SyncPoint{Name: "lock in Renew", N: 2}, Delay: time.Second}
+	noise := wire.StallNoise{Rate: 1000, Longest: time.Second, Total: time.Minute, Most: 4}
+	r := newRecord(wire.StallPlan{Stalls: []wire.PlannedStall{saved}, Noise: noise})
+	renewal := lockIn(1, "Renew")
+	renewal.electsLeader = true
+	var delays []time.Duration
+	for range 3 {
+		delays = append(delays, r.delayAt(r.visit(renewal, 0)))
+	}
+	expectEqual(t, "delays", delays, []time.Duration{0, time.Second, 0})
+	expectEqual(t, "another place stalls", r.delayAt(r.visit(lockIn(2, "Get"), 0)) > 0, true)
+}
+
 func TestTimersOfOnePlaceAreSummarized(t *testing.T) {
 	r := timerRecord{byID: map[int]*timerUse{}}
 	const start, timers = 100, 2 * keptTimers

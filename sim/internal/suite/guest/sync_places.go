@@ -28,6 +28,9 @@ type place struct {
 	id int
 	// key identifies the place in all runs of the binary.
 	key string
+	// electsLeader reports that the goroutine acquires or renews a Lease. A search never chooses such a place for a stall: a
+	// manager that loses its Lease stops on purpose, and only a real cluster would start it again.
+	electsLeader bool
 }
 
 // places finds the place of the calling goroutine's operation.
@@ -120,6 +123,10 @@ func runsTests(f runtime.Frame) bool {
 	return strings.HasPrefix(pkg, "github.com/onsi/ginkgo") || strings.HasPrefix(pkg, "github.com/onsi/gomega")
 }
 
+func runsElection(f runtime.Frame) bool {
+	return f.Function == "k8s.io/client-go/tools/leaderelection.(*LeaderElector).Run"
+}
+
 func onlySynchronizes(f runtime.Frame) bool {
 	switch packageOf(f) {
 	case "runtime", "sync", "time", "context":
@@ -151,6 +158,7 @@ func (all *places) describe(stack []runtime.Frame, use stackUse) *place {
 	if _, pc := creator(); !p.OnTest {
 		p.Creator = lineOfFrame(framesOf([]uintptr{pc})[0])
 	}
+	p.electsLeader = slices.ContainsFunc(stack, runsElection)
 	p.Line = countedLine(stack, own)
 	p.IsForeign = !p.IsOwn && !inFramework(stack[0]) && p.Line != p.Site
 	p.Name = naming.SyncName(&p.SyncPlace)

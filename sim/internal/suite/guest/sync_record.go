@@ -89,6 +89,9 @@ func (r *syncRecord) summary(start int64) *wire.SyncSummary {
 	}
 	s.Readings = r.clock.readings()
 	for _, use := range r.uses {
+		if use.electsLeader {
+			continue
+		}
 		s.Places = append(s.Places, wire.SurveyedPlace{SyncPlace: use.SyncPlace, Count: use.count, Visits: use.visits, Conflicts: use.conflicts, Midways: use.midways})
 	}
 	return s
