@@ -150,7 +150,7 @@ func (s *Summary) Counts() (fresh, known, doubtful int) {
 }
 
 // CountAdvice returns the number of findings that Counts leaves out, because they are advice.
-func (s *Summary) CountAdvice() (advice int) {
+func CountAdvice(s *Summary) (advice int) {
 	for i := range s.Findings {
 		if f := &s.Findings[i]; f.IsAdvice && !f.Known {
 			advice++
@@ -169,7 +169,7 @@ func (s *Summary) Headline() string {
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
 	}
-	if advice := s.CountAdvice(); advice > 0 {
+	if advice := CountAdvice(s); advice > 0 {
 		text += fmt.Sprintf(", %d as advice", advice)
 	}
 	if slices.ContainsFunc(s.Searches, func(s SearchSummary) bool { return len(s.Inconclusive) > 0 }) {

@@ -174,7 +174,7 @@ func (out *SearchText) headline() string {
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
 	}
-	if advice := out.Summary.CountAdvice(); advice > 0 {
+	if advice := render.CountAdvice(out.Summary); advice > 0 {
 		text += fmt.Sprintf(", %d as advice; advice fails nothing until it is saved", advice)
 	}
 	if unsettled := out.notes(findings.NoteUnsettled); unsettled != nil && out.Verdict.Passed() { // any may be a bug
