@@ -11,7 +11,7 @@ import (
 type ProbeRun struct {
 	// Steps holds the steps that have ended.
 	Steps  []ProbeStepRun
-	Writes []ObjectWrite
+	Writes []RecordedWrite
 	Queues []QueueOperation
 	Panics []ProbePanic
 	// HasBegun reports that the first step has begun, and IsAbandoned that the test has exceeded its time limit during a step.
@@ -28,14 +28,14 @@ type ProbeRun struct {
 type ProbeStepRun struct {
 	Step       wire.ProbeStep
 	Start, End time.Duration
-	// After is the point of the test's last write before the stop, as in wire.Probe.
+	// After is the point of the test's last write before the stop, as in wire.PlannedProbe.
 	After string
 	// Target is the object of wire.StepDelete or wire.StepRecreate.
 	Target engine.Ref
 }
 
-// An ObjectWrite is a change of one object.
-type ObjectWrite struct {
+// A RecordedWrite is a change of one object.
+type RecordedWrite struct {
 	engine.Change
 	At time.Duration
 	// Actor is wire.ActorTest, wire.ActorController, wire.ProbeProcess, or the process of a fake.

@@ -14,7 +14,7 @@ import (
 
 // A symptom is what a real run must show of a violation. The simulation has applied the filters of the rule already.
 type symptom struct {
-	rule probes.Rule
+	rule probes.ProbeRule
 	// kind is that of the violation's object, whose name may be random.
 	kind string
 	// enqueues counts the steps wire.StepEnqueue until the violation.
@@ -28,7 +28,7 @@ type symptom struct {
 // due to that enqueue.
 const shortestQuiet = time.Second
 
-func symptomOf(v *probes.Violation, simulated *suite.SuiteResult) symptom {
+func symptomOf(v *probes.RuleViolation, simulated *suite.SuiteResult) symptom {
 	s := symptom{rule: v.Rule, kind: v.Object.Kind, line: v.Lines[0], crashes: len(simulated.EndedBy) > 0}
 	for _, step := range simulated.Probe.Steps {
 		if step.Step == wire.StepEnqueue && step.Start <= v.At {

@@ -61,7 +61,7 @@ func TestProbeVerdicts(t *testing.T) {
 	crashing := func(t *probeTrial) { t.expected.crashes = true }
 	faked := func(t *probeTrial) { t.lacks = []string{"the finding has fakes"} }
 	for _, c := range []struct {
-		rule     probes.Rule
+		rule     probes.ProbeRule
 		run      string
 		change   func(*probeTrial)
 		want     RealVerdict

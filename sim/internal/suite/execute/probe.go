@@ -17,7 +17,7 @@ import (
 // A probeLink connects the script of a probe to the driver, and implements probing.Clusters.
 type probeLink struct {
 	driver *driver
-	script *probing.Script
+	script *probing.ProbeScript
 }
 
 // linkProbe returns nil if the run has no probe.

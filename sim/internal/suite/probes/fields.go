@@ -29,7 +29,7 @@ var timestamp = regexp.MustCompile(`\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d[\d.]*`)
 
 // changedFields returns what a write means, sorted by path. A creation or a deletion is one change without a path. It
 // returns nil if the write has only changed times, or the order of a list.
-func changedFields(w suite.ObjectWrite) (changes []fieldChange) {
+func changedFields(w suite.RecordedWrite) (changes []fieldChange) {
 	if w.Type != engine.Modified {
 		return []fieldChange{{after: w.Type}}
 	}

@@ -39,7 +39,7 @@ func newHistory(r *suite.SuiteResult) *history {
 }
 
 // objectsBefore returns the objects as they were just before a time.
-func (h *history) objectsBefore(at time.Duration) *world.Ledger {
+func (h *history) objectsBefore(at time.Duration) *world.Inventory {
 	objects := world.New()
 	for _, w := range h.writesBetween(0, at) {
 		objects.Apply(w)
@@ -48,8 +48,8 @@ func (h *history) objectsBefore(at time.Duration) *world.Ledger {
 }
 
 // writesBetween includes the time from, and excludes the time to. So do the other methods with two times.
-func (h *history) writesBetween(from, to time.Duration) []suite.ObjectWrite {
-	return between(h.Writes, from, to, func(w suite.ObjectWrite) time.Duration { return w.At })
+func (h *history) writesBetween(from, to time.Duration) []suite.RecordedWrite {
+	return between(h.Writes, from, to, func(w suite.RecordedWrite) time.Duration { return w.At })
 }
 
 func (h *history) operationsBetween(from, to time.Duration) []testOperation {
@@ -155,7 +155,7 @@ func (h *history) readsOf(worker string, from, to time.Duration) (reads []testOp
 }
 
 // deliveryOf returns when a controller's informer has first learned of a write, or 0.
-func (h *history) deliveryOf(w suite.ObjectWrite) time.Duration {
+func (h *history) deliveryOf(w suite.RecordedWrite) time.Duration {
 	for _, o := range h.operationsBetween(w.At, w.At+time.Second) {
 		isOfWrite := w.After == nil || o.Version == w.After.Version()
 		if o.IsEvent() && o.Point.Process == wire.ActorController && o.Object == w.Ref && isOfWrite {
@@ -178,19 +178,19 @@ func covers(read, object engine.Ref) bool {
 }
 
 // observeRead describes a read. suffix continues the clause.
-func observeRead(read testOperation, suffix string) Observation {
+func observeRead(read testOperation, suffix string) ObservedAct {
 	text := "the controller reads " + named(read.Object)
 	if read.Object.Name == "" {
 		text = "the controller lists " + read.Object.Kind
 	}
-	return Observation{Text: text + suffix, Stack: read.Stack, Test: read.test, Point: read.Point.String()}
+	return ObservedAct{Text: text + suffix, Stack: read.Stack, Test: read.test, Point: read.Point.String()}
 }
 
 var verbsOfChanges = map[string]string{engine.Added: "creates", engine.Modified: "changes", engine.Deleted: "deletes"}
 
 // observeWrite describes a write of a controller. prefix and suffix surround the clause.
-func (h *history) observeWrite(prefix string, w suite.ObjectWrite, suffix string) Observation {
-	seen := Observation{Text: prefix + "the controller " + verbsOfChanges[w.Type] + " " + named(w.Ref) + suffix, Stack: w.Stack}
+func (h *history) observeWrite(prefix string, w suite.RecordedWrite, suffix string) ObservedAct {
+	seen := ObservedAct{Text: prefix + "the controller " + verbsOfChanges[w.Type] + " " + named(w.Ref) + suffix, Stack: w.Stack}
 	for _, o := range h.operationsBetween(w.At, w.At+1) {
 		if o.Worker == w.Worker && o.IsWrite() {
 			seen.Test = o.test

@@ -13,16 +13,16 @@ import (
 
 // A lateWrite is a write that an idle controller has made only because the probe has enqueued its key.
 type lateWrite struct {
-	suite.ObjectWrite
+	suite.RecordedWrite
 	changes []fieldChange
 	// enqueue is the step, and key and objects are the state before that step.
 	enqueue suite.ProbeStepRun
 	key     keyState
-	objects *world.Ledger
+	objects *world.Inventory
 }
 
 // lateWritesIn applies the rules UnwatchedChild and LostWakeUp after each enqueue.
-func lateWritesIn(h *history) (all []Violation) {
+func lateWritesIn(h *history) (all []RuleViolation) {
 	for i, step := range h.Steps {
 		const stepsOfCheck = 4 // two enqueues, each with a wait
 		if step.Step != wire.StepEnqueue || i+stepsOfCheck > len(h.Steps) {
@@ -68,13 +68,13 @@ func firstLateWrite(h *history, enqueue suite.ProbeStepRun, again, end time.Dura
 		if key.isBusy || key.lastReconcile == 0 || wasUnsettled(h, enqueue) {
 			return nil
 		}
-		return &lateWrite{ObjectWrite: w, changes: changes, enqueue: enqueue, key: key, objects: h.objectsBefore(enqueue.Start)}
+		return &lateWrite{RecordedWrite: w, changes: changes, enqueue: enqueue, key: key, objects: h.objectsBefore(enqueue.Start)}
 	}
 	return nil
 }
 
 // placeOfChange is equal for two writes that change one field of one object, and for two creations by one line.
-func placeOfChange(w suite.ObjectWrite, c fieldChange) string {
+func placeOfChange(w suite.RecordedWrite, c fieldChange) string {
 	if c.path == "" {
 		return fmt.Sprint(w.Ref.Kind, w.Type, suite.LineAndCaller(w.Stack))
 	}
@@ -107,7 +107,7 @@ func hasEverWoken(h *history, late *lateWrite, kind string) bool {
 	})
 }
 
-// watchOf returns Violation.Culprit for a missing watch.
+// watchOf returns RuleViolation.Culprit for a missing watch.
 func watchOf(late *lateWrite, kind string) string {
 	if late.key.queue == "" { // several queues may lack a name
 		return ""

@@ -5,23 +5,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// An Excuse says why a run has not tested its probe, as a clause that can follow "because".
-type Excuse string
+// A NotProbedReason says why a run has not tested its probe, as a clause that can follow "because".
+type NotProbedReason string
 
-// The values of Excuse.
+// The values of NotProbedReason.
 const (
 	// Probed means that the run needs no excuse.
-	Probed       Excuse = ""
-	FailsAlone   Excuse = "the test does not pass alone"
-	failsLater   Excuse = "the test fails while it waits"
-	gotStuck     Excuse = "the run got stuck"
-	isRefused    Excuse = "the object is missing, protected or cannot be recreated"
-	endsEarly    Excuse = "the test ends before the probe does"
-	noController Excuse = "no controller runs when the test stops"
+	Probed       NotProbedReason = ""
+	FailsAlone   NotProbedReason = "the test does not pass alone"
+	failsLater   NotProbedReason = "the test fails while it waits"
+	gotStuck     NotProbedReason = "the run got stuck"
+	isRefused    NotProbedReason = "the object is missing, protected or cannot be recreated"
+	endsEarly    NotProbedReason = "the test ends before the probe does"
+	noController NotProbedReason = "no controller runs when the test stops"
 )
 
 // WhyNotProbed says whether a run has tested the probe of a test.
-func WhyNotProbed(r *suite.SuiteResult, test string) Excuse {
+func WhyNotProbed(r *suite.SuiteResult, test string) NotProbedReason {
 	run := r.Test(test)
 	switch {
 	case !r.HasVerdict():

@@ -10,7 +10,7 @@ import (
 
 // A Planned is a probe that is worth a run.
 type Planned struct {
-	wire.Probe
+	wire.PlannedProbe
 	// Tests names the tests of that run, in order: those around the probe's test, the earlier specs of its Ordered
 	// container, and the test itself.
 	Tests []string
@@ -23,8 +23,8 @@ type Planned struct {
 	features []string
 }
 
-// A Schedule holds the probes of a suite, the most promising first.
-type Schedule struct {
+// An Agenda holds the probes of a suite, the most promising first.
+type Agenda struct {
 	// Novel holds probes that each test something that no earlier one does, so a hundred similar specs cost one probe.
 	Novel []Planned
 	// Further holds the same for the other tests, whose worlds differ in ways that no line shows.
@@ -32,7 +32,7 @@ type Schedule struct {
 }
 
 // Plan returns the probes for the tests that have passed in a run without faults. That run must keep their operations.
-func Plan(r *suite.SuiteResult) (s Schedule) {
+func Plan(r *suite.SuiteResult) (s Agenda) {
 	var all []Planned
 	for _, test := range r.Tests {
 		if test.Kind != wire.SuiteNode && !test.HasSpecs && test.State == wire.Passed && test.FailedAttempt == nil && r.Test(test.Name) == test {
@@ -63,7 +63,7 @@ func Plan(r *suite.SuiteResult) (s Schedule) {
 			s.Further = append(s.Further, p)
 		}
 	}
-	return Schedule{Novel: inTurns(s.Novel), Further: inTurns(s.Further)}
+	return Agenda{Novel: inTurns(s.Novel), Further: inTurns(s.Further)}
 }
 
 // inTurns lets the roles take turns, so that a short search deletes every sort of object once.

@@ -64,7 +64,7 @@ func TestATestStopsBeforeItCleansUp(t *testing.T) {
 	}
 	for _, p := range plan {
 		if p.Action != wire.ProbeSurvey && p.After != creation {
-			t.Errorf("want a stop after %q, got %+v", creation, p.Probe)
+			t.Errorf("want a stop after %q, got %+v", creation, p.PlannedProbe)
 		}
 	}
 }

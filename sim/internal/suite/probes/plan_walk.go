@@ -20,7 +20,7 @@ const maxObjects = 300
 type walk struct {
 	// base holds what all probes of the test have in common.
 	base    Planned
-	objects *world.Ledger
+	objects *world.Inventory
 	// uses holds the lines at which reconciles have used each object since the last stop. The key of a list has no name.
 	// earlierUses holds those of earlier stops, which count for an object that no line has used since.
 	uses, earlierUses map[engine.Ref]map[use]bool
@@ -58,7 +58,7 @@ func candidatesOf(test *suite.TestRun, earlier []*suite.TestRun) []Planned {
 		w.stop()
 	}
 	if len(w.survey) > 0 {
-		w.add(wire.Probe{Action: wire.ProbeSurvey}, "every key", slices.Sorted(maps.Keys(w.survey)))
+		w.add(wire.PlannedProbe{Action: wire.ProbeSurvey}, "every key", slices.Sorted(maps.Keys(w.survey)))
 	}
 	slices.Reverse(w.found) // of two equal probes, the later one has the richer world
 	return w.found
@@ -91,7 +91,7 @@ func (w *walk) observe(o *suite.Operation) {
 		return
 	}
 	for _, c := range o.Changes {
-		w.objects.Apply(suite.ObjectWrite{Change: c, At: o.At, Actor: o.Actor, Worker: o.Worker, Stack: o.Stack})
+		w.objects.Apply(suite.RecordedWrite{Change: c, At: o.At, Actor: o.Actor, Worker: o.Worker, Stack: o.Stack})
 	}
 	if o.Worker == "" || o.ByTest() || o.IsEvent() || len(o.Stack) == 0 {
 		return
@@ -121,7 +121,7 @@ func (w *walk) stop() {
 
 // featuresOf returns a text for each line that has used an object lately. A key from another namespace is a feature of its
 // own, because the handler of a watch often assumes that the two namespaces are equal.
-func (w *walk) featuresOf(o *world.Object, prefix string) (features []string) {
+func (w *walk) featuresOf(o *world.TrackedObject, prefix string) (features []string) {
 	for _, ref := range []engine.Ref{o.Ref, {Kind: o.Kind, Namespace: o.Namespace}, {Kind: o.Kind}} {
 		uses := w.uses[ref]
 		if uses == nil {
@@ -136,7 +136,7 @@ func (w *walk) featuresOf(o *world.Object, prefix string) (features []string) {
 }
 
 // roleOf returns the same text for the objects that one line of a controller creates, and for all of one kind that tests create.
-func (w *walk) roleOf(o *world.Object) string {
+func (w *walk) roleOf(o *world.TrackedObject) string {
 	kind := o.Kind
 	if w.objects.IsDefinedByTest(kind) {
 		kind = "a kind of the test"
@@ -159,12 +159,12 @@ func (w *walk) addSurveyFeatures() {
 
 // addDeletions adds the probes of the newest object of each role, and of an older one if other lines or keys use it.
 func (w *walk) addDeletions() {
-	probe := wire.Probe{}
+	probe := wire.PlannedProbe{}
 	if w.lastWrite != nil {
 		probe.After = w.lastWrite.Point.String()
 	}
 	isAdded := map[string]bool{}
-	for _, o := range slices.Backward(w.objects.Where((*world.Object).MayBeDeleted)) {
+	for _, o := range slices.Backward(w.objects.Where((*world.TrackedObject).MayBeDeleted)) {
 		role := w.roleOf(o)
 		features := w.featuresOf(o, role)
 		if len(features) == 0 || isAdded[fmt.Sprint(features)] {
@@ -182,9 +182,9 @@ func (w *walk) addDeletions() {
 }
 
 // featuresOfNamesake adds the lines that use an object's children, because a namesake meets those children.
-func (w *walk) featuresOfNamesake(o *world.Object, prefix string) []string {
+func (w *walk) featuresOfNamesake(o *world.TrackedObject, prefix string) []string {
 	features := w.featuresOf(o, prefix)
-	for _, child := range w.objects.Where((*world.Object).MayBeDeleted) {
+	for _, child := range w.objects.Where((*world.TrackedObject).MayBeDeleted) {
 		if slices.Contains(w.objects.Owners(child), o) {
 			features = append(features, w.featuresOf(child, prefix)...)
 		}
@@ -193,10 +193,10 @@ func (w *walk) featuresOfNamesake(o *world.Object, prefix string) []string {
 	return slices.Compact(features)
 }
 
-func (w *walk) add(probe wire.Probe, role string, features []string) {
+func (w *walk) add(probe wire.PlannedProbe, role string, features []string) {
 	p := w.base
 	probe.Test = p.Test
-	p.Probe = probe
+	p.PlannedProbe = probe
 	p.role = role
 	p.features = features
 	w.found = append(w.found, p)

@@ -110,7 +110,7 @@ func (r *record) write(ref engine.Ref, changed fields) {
 	}
 	o := r.operation(verb, ref, lineOfWrite)
 	o.Changes = []engine.Change{change}
-	r.Probe.Writes = append(r.Probe.Writes, suite.ObjectWrite{Change: change, At: o.At, Actor: r.actor, Worker: r.worker, Stack: o.Stack})
+	r.Probe.Writes = append(r.Probe.Writes, suite.RecordedWrite{Change: change, At: o.At, Actor: r.actor, Worker: r.worker, Stack: o.Stack})
 }
 
 func (r *record) ownedBy(owner engine.Ref) fields {

@@ -10,7 +10,7 @@ import (
 )
 
 // unwatchedChild returns nil unless a late write creates the child that the probe has deleted. The child may have a generated name.
-func unwatchedChild(h *history, late *lateWrite) *Violation {
+func unwatchedChild(h *history, late *lateWrite) *RuleViolation {
 	isAfterTarget := h.hasBegun(wire.StepDelete, late.enqueue.Start) && !h.hasBegun(wire.StepDeleteRest, late.enqueue.Start)
 	if !isAfterTarget || late.Type != engine.Added {
 		return nil
@@ -23,12 +23,12 @@ func unwatchedChild(h *history, late *lateWrite) *Violation {
 	if child.Ref != late.Ref && !slices.Equal(lines, suite.LineAndCaller(child.Creation.Stack)) {
 		return nil
 	}
-	return &Violation{
+	return &RuleViolation{
 		Rule:    UnwatchedChild,
 		Object:  late.Ref,
 		Title:   "a deleted " + child.Kind + " does not come back",
 		Effect:  fmt.Sprintf("%s is still missing after %v, and nothing has enqueued the key %s", named(child.Ref), waited(child.Last.At, late), late.key.key),
-		Conduct: []Observation{h.observeWrite("only when the probe enqueues the key, ", late.ObjectWrite, "")},
+		Conduct: []ObservedAct{h.observeWrite("only when the probe enqueues the key, ", late.RecordedWrite, "")},
 		Fix:     missingWatch(h, late, child.Kind, "a deletion"),
 		Lines:   lines,
 		Culprit: watchOf(late, child.Kind),
@@ -37,6 +37,6 @@ func unwatchedChild(h *history, late *lateWrite) *Violation {
 
 // isUnwatchedSecret reports whether a violation is about a child Secret of a controller that does not watch Secrets. Such a watch
 // needs the right to list all Secrets, and caches their contents, so many operators leave it out on purpose.
-func isUnwatchedSecret(h *history, late *lateWrite, v *Violation) bool {
+func isUnwatchedSecret(h *history, late *lateWrite, v *RuleViolation) bool {
 	return v.Rule == UnwatchedChild && v.Object.Kind == "Secret" && !hasEverWoken(h, late, v.Object.Kind)
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // namesakeWritesIn applies the rule NamesakeWrite. A reconcile may adopt, release or delete an old child.
-func namesakeWritesIn(h *history) []Violation {
+func namesakeWritesIn(h *history) []RuleViolation {
 	recreation := h.step(wire.StepRecreate)
 	if recreation == nil {
 		return nil
@@ -32,14 +32,14 @@ func namesakeWritesIn(h *history) []Violation {
 		if len(changes) == 0 || !isForNamesake {
 			continue
 		}
-		v := Violation{
+		v := RuleViolation{
 			Rule:    NamesakeWrite,
 			At:      w.At,
 			After:   recreation.After,
 			Object:  w.Ref,
 			Title:   "a recreated " + namesake.Kind + " changes " + one(w.Ref.Kind) + " of its predecessor",
 			Effect:  named(w.Ref) + " still belongs to the deleted " + named(predecessor.Ref) + ", and the garbage collector is about to delete it",
-			Conduct: []Observation{h.observeWrite("", w, describeChanges(changes))},
+			Conduct: []ObservedAct{h.observeWrite("", w, describeChanges(changes))},
 			Fix:     "compare the UID in the owner reference of the " + w.Ref.Kind + ", as metav1.IsControlledBy does, and not only the name",
 			Lines:   suite.LineAndCaller(w.Stack),
 		}
@@ -48,13 +48,13 @@ func namesakeWritesIn(h *history) []Violation {
 			v.Conduct = slices.Insert(v.Conduct, 0, observeRead(reads[i], " for the new "+namesake.Kind))
 			v.Lines = suite.LineAndCaller(reads[i].Stack)
 		}
-		return []Violation{v}
+		return []RuleViolation{v}
 	}
 	return nil
 }
 
 // belongsOnlyTo reports whether the object of a write keeps its old owner, and does not get the new one.
-func belongsOnlyTo(w suite.ObjectWrite, predecessor, namesake *world.Object) bool {
+func belongsOnlyTo(w suite.RecordedWrite, predecessor, namesake *world.TrackedObject) bool {
 	owners := jsonobj.OwnerUIDs(w.After.Content())
 	return slices.Contains(owners, predecessor.UID) && !slices.Contains(owners, namesake.UID)
 }

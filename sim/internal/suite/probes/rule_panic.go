@@ -13,7 +13,7 @@ import (
 
 // panicsIn applies the rule Panic to the first panic since the target of the probe is gone. A strict mock panics at any
 // reconcile that its test does not expect, so the rule ignores a panic in a file of tests, and one that an enqueue suffices for.
-func panicsIn(h *history) []Violation {
+func panicsIn(h *history) []RuleViolation {
 	deletion := h.step(wire.StepDelete)
 	if deletion == nil {
 		return nil
@@ -34,13 +34,13 @@ func panicsIn(h *history) []Violation {
 			continue
 		}
 		value, _, _ := strings.Cut(strings.TrimSpace(p.Value), "\n")
-		return []Violation{{
+		return []RuleViolation{{
 			Rule:    Panic,
 			At:      p.At,
 			After:   deletion.After,
 			Title:   "the controller panics after " + one(deletion.Target.Kind) + " is deleted",
 			Effect:  value,
-			Conduct: []Observation{{Text: "the controller panics", Stack: p.Stack}},
+			Conduct: []ObservedAct{{Text: "the controller panics", Stack: p.Stack}},
 			Fix:     "add a branch for the object that is missing before this line uses it",
 			Lines:   p.Stack[:1],
 		}}
@@ -51,7 +51,7 @@ func panicsIn(h *history) []Violation {
 // isRemoved reports whether the target of a deletion is gone at some time. While a finalizer holds the target, a panic cannot
 // follow from its absence. The clean-up may then need something that only another test sets up, such as registered metrics.
 func isRemoved(h *history, deletion *suite.ProbeStepRun, at time.Duration) bool {
-	return slices.ContainsFunc(h.writesBetween(deletion.Start, at+1), func(w suite.ObjectWrite) bool {
+	return slices.ContainsFunc(h.writesBetween(deletion.Start, at+1), func(w suite.RecordedWrite) bool {
 		return w.Ref == deletion.Target && w.Type == engine.Deleted
 	})
 }

@@ -14,7 +14,7 @@ import (
 
 // A missedChange is an object that someone has changed after the last reconcile of a key, with the read that sees the change.
 type missedChange struct {
-	*world.Object
+	*world.TrackedObject
 	// read has no Operation if the controller reads through a lister, which no run records.
 	read testOperation
 }
@@ -26,14 +26,14 @@ var (
 
 // lostWakeUp returns nil unless a change that the controller has missed explains a late write. Without such a change, the
 // write may follow from the time, or from a fake of the test.
-func lostWakeUp(h *history, late *lateWrite) *Violation {
+func lostWakeUp(h *history, late *lateWrite) *RuleViolation {
 	if h.hasBegun(wire.StepDeleteRest, late.enqueue.Start) && !finalizes(h, late) { // nobody needs the rest of a world that is going away
 		return nil
 	}
 	if onlyRewords(late.changes) || correctsRecreation(h, late) {
 		return nil
 	}
-	missed := slices.DeleteFunc(missedChanges(h, late), func(m missedChange) bool { return standsInForController(late.objects, m.Object) })
+	missed := slices.DeleteFunc(missedChanges(h, late), func(m missedChange) bool { return standsInForController(late.objects, m.TrackedObject) })
 	if len(missed) == 0 {
 		return nil
 	}
@@ -45,7 +45,7 @@ func lostWakeUp(h *history, late *lateWrite) *Violation {
 	if !m.IsGone() && m.Creation.At > late.key.lastReconcile { // the controller has missed the creation too
 		change = engine.Added
 	}
-	v := &Violation{
+	v := &RuleViolation{
 		Rule:   LostWakeUp,
 		Object: late.Ref,
 		Title:  fmt.Sprintf("nothing wakes the controller when %s is %s", one(m.Kind), pastOfChanges[change]),
@@ -57,12 +57,12 @@ func lostWakeUp(h *history, late *lateWrite) *Violation {
 	}
 	const only = "only when the probe enqueues the key, "
 	if m.read.Operation == nil {
-		v.Conduct = []Observation{h.observeWrite(only, late.ObjectWrite, describeChanges(late.changes))}
+		v.Conduct = []ObservedAct{h.observeWrite(only, late.RecordedWrite, describeChanges(late.changes))}
 		return v
 	}
 	read := observeRead(m.read, "")
 	read.Text = only + read.Text
-	v.Conduct = []Observation{read, h.observeWrite("", late.ObjectWrite, describeChanges(late.changes))}
+	v.Conduct = []ObservedAct{read, h.observeWrite("", late.RecordedWrite, describeChanges(late.changes))}
 	v.Lines = suite.LineAndCaller(m.read.Stack)
 	return v
 }
@@ -105,14 +105,14 @@ func finalizes(h *history, late *lateWrite) bool {
 // missedChanges returns the changes that the reconcile of a late write has been the first of its key to see. Those of the
 // objects that it reads by name come first, because a list may have had a selector.
 func missedChanges(h *history, late *lateWrite) []missedChange {
-	changed := late.objects.Where(func(o *world.Object) bool {
+	changed := late.objects.Where(func(o *world.TrackedObject) bool {
 		if max(o.Last.At, h.deliveryOf(o.Last)) <= late.key.lastReconcile {
 			return false
 		}
 		isOwnWrite := o.Last.Worker != "" && h.keyBefore(o.Last.Worker, late.enqueue.Start).queue == late.key.queue
 		return !isOwnWrite && changedFields(o.Last) != nil
 	})
-	slices.SortStableFunc(changed, func(a, b *world.Object) int { return cmp.Compare(b.Last.At, a.Last.At) })
+	slices.SortStableFunc(changed, func(a, b *world.TrackedObject) int { return cmp.Compare(b.Last.At, a.Last.At) })
 	var byName, byList []missedChange
 	reads := h.readsOf(late.Worker, late.enqueue.Start, late.At+1)
 	for _, o := range changed {
@@ -133,7 +133,7 @@ func missedChanges(h *history, late *lateWrite) []missedChange {
 	}
 	for _, o := range changed { // a lister may have returned any object that an informer has learned of
 		if h.deliveryOf(o.Last) > 0 {
-			missed = append(missed, missedChange{Object: o})
+			missed = append(missed, missedChange{TrackedObject: o})
 		}
 	}
 	return missed
@@ -142,9 +142,9 @@ func missedChanges(h *history, late *lateWrite) []missedChange {
 // standsInForController reports whether the test plays a controller that envtest lacks, as when it writes the pods of a
 // StatefulSet that the operator has created. In a cluster, the missing controller would then write the status of that
 // StatefulSet, and so wake the key.
-func standsInForController(objects *world.Ledger, o *world.Object) bool {
+func standsInForController(objects *world.Inventory, o *world.TrackedObject) bool {
 	isByController := o.Last.Actor == wire.ActorController
-	return !isByController && slices.ContainsFunc(objects.Owners(o), func(owner *world.Object) bool {
+	return !isByController && slices.ContainsFunc(objects.Owners(o), func(owner *world.TrackedObject) bool {
 		return owner.IsChild() && !objects.IsCustom(owner.Kind)
 	})
 }

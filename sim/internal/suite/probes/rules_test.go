@@ -272,7 +272,7 @@ func TestPanic(t *testing.T) {
 }
 
 func TestARunThatHasNotTestedItsProbeSaysWhy(t *testing.T) {
-	for want, run := range map[Excuse]func(*record){
+	for want, run := range map[NotProbedReason]func(*record){
 		Probed:       func(r *record) { r.check(nil, nil) },
 		FailsAlone:   func(r *record) { r.test.Failure = &wire.FailedAssertion{} },
 		gotStuck:     func(r *record) { r.Ending = suite.Hung },

@@ -11,32 +11,32 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A Rule names something that no level-triggered controller does. The values are stored in files.
-type Rule string
+// A ProbeRule names something that no level-triggered controller does. The values are stored in files.
+type ProbeRule string
 
-// The values of Rule.
+// The values of ProbeRule.
 const (
 	// LostWakeUp means that a settled state changes when its key is enqueued.
-	LostWakeUp Rule = "lost wake-up"
+	LostWakeUp ProbeRule = "lost wake-up"
 	// UnwatchedChild means that a deleted child returns only after that.
-	UnwatchedChild Rule = "unwatched child"
+	UnwatchedChild ProbeRule = "unwatched child"
 	// StuckDeletion means that a controller never removes its finalizer.
-	StuckDeletion Rule = "stuck deletion"
+	StuckDeletion ProbeRule = "stuck deletion"
 	// NamesakeWrite means that the reconcile of a recreated object changes a child of its predecessor.
-	NamesakeWrite Rule = "write by a namesake"
+	NamesakeWrite ProbeRule = "write by a namesake"
 	// Panic means that a controller panics.
-	Panic Rule = "panic"
+	Panic ProbeRule = "panic"
 )
 
-// Rules lists the values of Rule.
-var Rules = []Rule{LostWakeUp, UnwatchedChild, StuckDeletion, NamesakeWrite, Panic}
+// Rules lists the values of ProbeRule.
+var Rules = []ProbeRule{LostWakeUp, UnwatchedChild, StuckDeletion, NamesakeWrite, Panic}
 
-// A Violation is what one rule has seen in one run.
-type Violation struct {
-	Rule Rule
+// A RuleViolation is what one rule has seen in one run.
+type RuleViolation struct {
+	Rule ProbeRule
 	// At is when the run has shown the violation.
 	At time.Duration
-	// After is as in wire.Probe, for the stop that has shown the violation. IsBeforeDeletion reports that the probe had not
+	// After is as in wire.PlannedProbe, for the stop that has shown the violation. IsBeforeDeletion reports that the probe had not
 	// deleted anything by then.
 	After            string
 	IsBeforeDeletion bool
@@ -45,15 +45,15 @@ type Violation struct {
 	// Title names the object and what goes wrong, Effect what the run has shown, and Fix what to change.
 	Title, Effect, Fix string
 	// Conduct is what the controller does, in order.
-	Conduct []Observation
+	Conduct []ObservedAct
 	// Lines identify the mistake, the innermost first. The first one is the line to look at.
 	Lines []wire.StackLine
 	// Culprit, if set, names what a fix would change. Violations with one culprit have one fix.
 	Culprit string
 }
 
-// An Observation is something that the controller does.
-type Observation struct {
+// An ObservedAct is something that the controller does.
+type ObservedAct struct {
 	// Text is a clause such as "the controller reads Secret tls".
 	Text  string
 	Stack []wire.StackLine
@@ -62,7 +62,7 @@ type Observation struct {
 }
 
 // Judge returns the violations in the run of a probe, in the order of time.
-func Judge(r *suite.SuiteResult) []Violation {
+func Judge(r *suite.SuiteResult) []RuleViolation {
 	if r.Probe == nil || len(r.Probe.Steps) == 0 {
 		return nil
 	}
@@ -71,8 +71,8 @@ func Judge(r *suite.SuiteResult) []Violation {
 		return panics
 	}
 	all := slices.Concat(lateWritesIn(h), namesakeWritesIn(h), stuckDeletionsIn(h))
-	all = slices.DeleteFunc(all, func(v Violation) bool { return len(v.Lines) == 0 || v.Lines[0].InTestFile() })
-	slices.SortStableFunc(all, func(a, b Violation) int { return cmp.Compare(a.At, b.At) })
+	all = slices.DeleteFunc(all, func(v RuleViolation) bool { return len(v.Lines) == 0 || v.Lines[0].InTestFile() })
+	slices.SortStableFunc(all, func(a, b RuleViolation) int { return cmp.Compare(a.At, b.At) })
 	return all
 }
 

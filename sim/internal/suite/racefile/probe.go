@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// A probe is the layout of a wire.Probe in a file.
+// A probe is the layout of a wire.PlannedProbe in a file.
 type probe struct {
 	After  text             `yaml:"after,omitempty"`
 	Paced  bool             `yaml:"paced,omitempty"`
@@ -22,7 +22,7 @@ type probe struct {
 }
 
 // probeOf returns nil for nil.
-func probeOf(p *wire.Probe) *probe {
+func probeOf(p *wire.PlannedProbe) *probe {
 	if p == nil {
 		return nil
 	}
@@ -30,7 +30,7 @@ func probeOf(p *wire.Probe) *probe {
 }
 
 func (r reader) probe(s *races.Schedule) syntax.Field {
-	p := new(wire.Probe)
+	p := new(wire.PlannedProbe)
 	fields := syntax.Fields{
 		r.in.Text("after", "the write after which the last test stops", &p.After),
 		r.in.Bool("paced", "the test waits for idle controllers before each earlier write", &p.IsPaced),
@@ -41,7 +41,7 @@ func (r reader) probe(s *races.Schedule) syntax.Field {
 	return r.in.Mapping("probe", "the step beyond the last test", syntax.Mapping{What: "the probe", Fields: fields}).Then(func(*yaml.Node) { s.Probe = p })
 }
 
-func (r reader) rule(to *probes.Rule) syntax.Field {
+func (r reader) rule(to *probes.ProbeRule) syntax.Field {
 	var names []string
 	for _, rule := range probes.Rules {
 		names = append(names, string(rule))

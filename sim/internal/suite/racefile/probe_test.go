@@ -13,7 +13,7 @@ import (
 // sampleProbe returns the finding of a probe, and the content of its file.
 func sampleProbe(t *testing.T) (*races.Race, string) {
 	s, race := sample(t, "rings")
-	race.Schedule.Probe = &wire.Probe{Action: wire.ProbeDelete, After: "test: create Till #1", IsPaced: true, Target: wire.ProbeTarget{Kind: "Secret", Number: 2}}
+	race.Schedule.Probe = &wire.PlannedProbe{Action: wire.ProbeDelete, After: "test: create Till #1", IsPaced: true, Target: wire.ProbeTarget{Kind: "Secret", Number: 2}}
 	race.Verdict = races.ProbeVerdict{Rule: probes.UnwatchedChild, Title: "a deleted Secret does not come back", Fix: `add a watch to "till"`}
 	return race, Of(s, race).Text()
 }

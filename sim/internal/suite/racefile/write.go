@@ -53,26 +53,26 @@ type scheduled struct {
 }
 
 type observed struct {
-	In         wire.TestKind `yaml:"in,omitempty"`
-	Declared   text          `yaml:"declared,omitempty"`
-	Rule       probes.Rule   `yaml:"rule,omitempty"`
-	Title      text          `yaml:"title,omitempty"`
-	Fix        text          `yaml:"fix,omitempty"`
-	Trigger    []text        `yaml:"trigger,omitempty"`
-	Message    text          `yaml:"message,omitempty"`
-	At         text          `yaml:"at,omitempty"`
-	Stack      []text        `yaml:"stack,omitempty"`
-	DataRace   []access      `yaml:"dataRace,omitempty"`
-	Cause      text          `yaml:"cause,omitempty"`
-	Source     text          `yaml:"source,omitempty"`
-	Operations []operation   `yaml:"operations,omitempty"`
-	Waits      []text        `yaml:"waits,omitempty"`
-	Evidence   []text        `yaml:"evidence,omitempty"`
-	Unfinished bool          `yaml:"unfinished,omitempty"`
-	Timeout    bool          `yaml:"timeout,omitempty"`
-	SearchSeed uint64        `yaml:"searchSeed,omitempty"`
-	Advice     string        `yaml:"advice,omitempty"`
-	OtherSpecs races.SpecSet `yaml:"otherSpecs,omitempty"`
+	In         wire.TestKind    `yaml:"in,omitempty"`
+	Declared   text             `yaml:"declared,omitempty"`
+	Rule       probes.ProbeRule `yaml:"rule,omitempty"`
+	Title      text             `yaml:"title,omitempty"`
+	Fix        text             `yaml:"fix,omitempty"`
+	Trigger    []text           `yaml:"trigger,omitempty"`
+	Message    text             `yaml:"message,omitempty"`
+	At         text             `yaml:"at,omitempty"`
+	Stack      []text           `yaml:"stack,omitempty"`
+	DataRace   []access         `yaml:"dataRace,omitempty"`
+	Cause      text             `yaml:"cause,omitempty"`
+	Source     text             `yaml:"source,omitempty"`
+	Operations []operation      `yaml:"operations,omitempty"`
+	Waits      []text           `yaml:"waits,omitempty"`
+	Evidence   []text           `yaml:"evidence,omitempty"`
+	Unfinished bool             `yaml:"unfinished,omitempty"`
+	Timeout    bool             `yaml:"timeout,omitempty"`
+	SearchSeed uint64           `yaml:"searchSeed,omitempty"`
+	Advice     string           `yaml:"advice,omitempty"`
+	OtherSpecs races.SpecSet    `yaml:"otherSpecs,omitempty"`
 }
 
 type operation struct {

@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 )
 
-// A ProbeVerdict is what the finding of a probe has beyond a race. Its fields are as in probes.Violation.
+// A ProbeVerdict is what the finding of a probe has beyond a race. Its fields are as in probes.RuleViolation.
 type ProbeVerdict struct {
-	Rule       probes.Rule
+	Rule       probes.ProbeRule
 	Title, Fix string
 }
 
@@ -20,7 +20,7 @@ type ProbeVerdict struct {
 func isOfFailingTest(r *Race) bool { return r.Schedule.Probe == nil }
 
 // identifyViolation returns the ID of a violation. Like that of a race, it digests the text of lines and not their numbers.
-func (s *BuiltSuite) identifyViolation(v probes.Violation) string {
+func (s *BuiltSuite) identifyViolation(v probes.RuleViolation) string {
 	what := string(v.Rule)
 	for _, line := range v.Lines {
 		what += "\n" + s.textOf(line)
@@ -29,7 +29,7 @@ func (s *BuiltSuite) identifyViolation(v probes.Violation) string {
 }
 
 // raceOfViolation returns the finding for a violation in r, the run of a schedule.
-func raceOfViolation(s *BuiltSuite, schedule Schedule, r *suite.SuiteResult, v probes.Violation) *Race {
+func raceOfViolation(s *BuiltSuite, schedule Schedule, r *suite.SuiteResult, v probes.RuleViolation) *Race {
 	race := &Race{
 		ID: s.identifyViolation(v), Class: ControllerBug, Schedule: schedule, Runs: 1,
 		Test:    r.Test(schedule.Last().Name).Test,
@@ -45,12 +45,12 @@ func raceOfViolation(s *BuiltSuite, schedule Schedule, r *suite.SuiteResult, v p
 	return race
 }
 
-func failureOfViolation(v probes.Violation) *wire.FailedAssertion {
+func failureOfViolation(v probes.RuleViolation) *wire.FailedAssertion {
 	return &wire.FailedAssertion{Message: v.Effect, Place: wire.StackLine{File: v.Lines[0].File, Line: v.Lines[0].Line}, Stack: v.Lines}
 }
 
 // triggerOfProbe returns Race.Trigger: where the test stops, and what the probe has done until the violation.
-func triggerOfProbe(schedule Schedule, r *suite.SuiteResult, v probes.Violation) []string {
+func triggerOfProbe(schedule Schedule, r *suite.SuiteResult, v probes.RuleViolation) []string {
 	clauses := []string{fmt.Sprintf("%q stops %s", schedule.Last().Name, describeStop(r.Test(schedule.Last().Name), v.After))}
 	if schedule.Probe.IsPaced {
 		clauses = append(clauses, "the controllers are idle before each write of the test")

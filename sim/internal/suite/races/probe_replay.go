@@ -16,14 +16,14 @@ import (
 //
 // Any violation of the same rule counts, because a fix that does not work may have changed the lines that the ID digests. So
 // does a panic after the deletion, which keeps the other rules from being applied.
-func (s *BuiltSuite) ViolationIn(r *suite.SuiteResult, race *Race) *probes.Violation {
+func (s *BuiltSuite) ViolationIn(r *suite.SuiteResult, race *Race) *probes.RuleViolation {
 	all := probes.Judge(r)
-	hasID := func(v probes.Violation) bool { return s.identifyViolation(v) == race.ID }
-	hasRule := func(v probes.Violation) bool {
+	hasID := func(v probes.RuleViolation) bool { return s.identifyViolation(v) == race.ID }
+	hasRule := func(v probes.RuleViolation) bool {
 		isOfOtherProbe := v.IsBeforeDeletion && race.Schedule.Probe.Action != wire.ProbeEnqueue
 		return !isOfOtherProbe && (v.Rule == race.Verdict.Rule || v.Rule == probes.Panic)
 	}
-	for _, matches := range []func(probes.Violation) bool{hasID, hasRule} {
+	for _, matches := range []func(probes.RuleViolation) bool{hasID, hasRule} {
 		if i := slices.IndexFunc(all, matches); i >= 0 {
 			return &all[i]
 		}
@@ -90,7 +90,7 @@ func (r Replayed) violating(outcome nearby.ReplayStatus, found *Race) Replayed {
 }
 
 // judgeSavedProbe completes the replay of a probe. result comes from seekingViolation.
-func (s *search) judgeSavedProbe(t *loop.T, r Replayed, result *suite.SuiteResult) Replayed {
+func judgeSavedProbe(t *loop.T, s *search, r Replayed, result *suite.SuiteResult) Replayed {
 	saved := r.Race.Schedule
 	name := saved.Last().Name
 	failure := result.Test(name).Failure
@@ -108,7 +108,7 @@ func (s *search) judgeSavedProbe(t *loop.T, r Replayed, result *suite.SuiteResul
 		r.Outcome = nearby.Untested
 		r.NotProbed = "the controller panics"
 	default:
-		return s.judgeOtherTargets(t, r, probes.OtherTargets(result))
+		return judgeOtherTargets(t, s, r, probes.OtherTargets(result))
 	}
 	return r
 }
@@ -116,7 +116,7 @@ func (s *search) judgeSavedProbe(t *loop.T, r Replayed, result *suite.SuiteResul
 // judgeOtherTargets completes the replay of a probe that has found nothing wrong. The saved number means another object
 // once the code creates its objects in another order, so the probe is repeated for the other objects of the kind. Those
 // may have mistakes of their own, so only the saved ID counts.
-func (s *search) judgeOtherTargets(t *loop.T, r Replayed, targets []wire.ProbeTarget) Replayed {
+func judgeOtherTargets(t *loop.T, s *search, r Replayed, targets []wire.ProbeTarget) Replayed {
 	for _, target := range targets {
 		similar := r.Race.Schedule
 		similar.Probe = new(*similar.Probe)

@@ -12,7 +12,7 @@ import (
 
 // ProbeCounts say how far a search has come with its probes.
 type ProbeCounts struct {
-	// Planned counts probes.Schedule.Novel, and Tried those of them that have run. Further counts the others that have run.
+	// Planned counts probes.Agenda.Novel, and Tried those of them that have run. Further counts the others that have run.
 	Planned, Tried, Further int
 	// NotProbed holds the test of each run that has not tested its probe, by the reason.
 	NotProbed map[string][]string
@@ -130,7 +130,7 @@ func (p *prober) deal() (own []numberedProbe) {
 }
 
 func (p *prober) scheduleOf(planned probes.Planned) Schedule {
-	s := Schedule{Seed: p.search.Suite.Seed, Probe: new(planned.Probe)}
+	s := Schedule{Seed: p.search.Suite.Seed, Probe: new(planned.PlannedProbe)}
 	for _, name := range planned.Tests {
 		s.Entries = append(s.Entries, FaultedTest{Name: name})
 	}
@@ -170,7 +170,7 @@ func (p *prober) examine(t *loop.T, probe numberedProbe, r *suite.SuiteResult) {
 const maxDoubts = 3
 
 // settle makes a finding of a violation, if two more runs show it too: one in a fresh process, and one with another seed.
-func (p *prober) settle(t *loop.T, probe numberedProbe, v probes.Violation, id string) {
+func (p *prober) settle(t *loop.T, probe numberedProbe, v probes.RuleViolation, id string) {
 	s := p.search
 	if i := slices.IndexFunc(s.Races, func(known *Race) bool { return known.ID == id }); i >= 0 {
 		s.Races[i].Runs++
@@ -181,7 +181,7 @@ func (p *prober) settle(t *loop.T, probe numberedProbe, v probes.Violation, id s
 	}
 	schedule := p.scheduleOf(probe.Planned)
 	if v.IsBeforeDeletion { // the first run has waited only briefly
-		schedule.Probe = &wire.Probe{Action: wire.ProbeEnqueue, After: v.After, IsPaced: probe.Action == wire.ProbeSurvey}
+		schedule.Probe = &wire.PlannedProbe{Action: wire.ProbeEnqueue, After: v.After, IsPaced: probe.Action == wire.ProbeSurvey}
 	}
 	var race *Race
 	for _, attempt := range []Schedule{schedule.reseeded(1), schedule} {
@@ -190,7 +190,7 @@ func (p *prober) settle(t *loop.T, probe numberedProbe, v probes.Violation, id s
 			return
 		}
 		again := probes.Judge(r)
-		i := slices.IndexFunc(again, func(other probes.Violation) bool { return s.Suite.identifyViolation(other) == id })
+		i := slices.IndexFunc(again, func(other probes.RuleViolation) bool { return s.Suite.identifyViolation(other) == id })
 		if i < 0 {
 			p.doubts[id]++
 			return

@@ -33,7 +33,7 @@ type RealCase struct {
 	Faults []wire.Fault
 	Kinds  map[string]string
 	// Probe, if set, is as in wire.Real. The last test then counts as passed when the probe is over.
-	Probe *wire.Probe
+	Probe *wire.PlannedProbe
 	// Namesakes counts the tests that run under the last name, as the entries of a table may. Any of them can fail.
 	Namesakes int
 }

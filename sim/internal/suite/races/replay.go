@@ -132,7 +132,7 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 		return r
 	}
 	if saved.Probe != nil {
-		return s.judgeSavedProbe(t, r, result)
+		return judgeSavedProbe(t, s, r, result)
 	}
 	s.maxOperations = maxGrowth*result.Operations + extraOperations
 	if failure := result.Test(saved.Last().Name).Failure; failure != nil {

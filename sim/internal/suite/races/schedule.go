@@ -17,7 +17,7 @@ type Schedule struct {
 	// Entries are the only tests that run, with the Go tests around them. The last one is the test that fails.
 	Entries []FaultedTest
 	// Probe, if set, stops the last test, whatever its field Test says.
-	Probe *wire.Probe
+	Probe *wire.PlannedProbe
 }
 
 // A FaultedTest is a Go test or a spec with its faults.

@@ -1,6 +1,6 @@
 // Package probing takes the steps of a probe during a run, and records what package probes needs to judge that run.
 //
-// The test binary asks at each stop of a test what to do. A Script answers with one order at a time, and changes the cluster
+// The test binary asks at each stop of a test what to do. A ProbeScript answers with one order at a time, and changes the cluster
 // between two orders. The stopped test mostly sleeps, so the controllers work as they would in any run.
 package probing
 
@@ -30,12 +30,12 @@ type Clusters interface {
 // maxEarlierStops bounds the stops of a paced test, which may write thousands of times.
 const maxEarlierStops = 40
 
-// A Script is the state of one probe.
-type Script struct {
-	probe    wire.Probe
+// A ProbeScript is the state of one probe.
+type ProbeScript struct {
+	probe    wire.PlannedProbe
 	clusters Clusters
 	run      suite.ProbeRun
-	objects  *world.Ledger
+	objects  *world.Inventory
 	activity activity
 
 	// steps holds what is left to do at the present stop, and isFinal reports that the run ends with that stop.
@@ -47,25 +47,25 @@ type Script struct {
 	after   string
 	// pending counts the changes of the cluster that have been asked for and not executed.
 	pending int
-	target  *world.Object
+	target  *world.TrackedObject
 	// rest holds the objects that wire.StepDeleteRest has yet to delete.
-	rest   []*world.Object
+	rest   []*world.TrackedObject
 	isOver bool
 }
 
 // NewScript returns the script of a probe.
-func NewScript(p wire.Probe, clusters Clusters) *Script {
-	return &Script{probe: p, clusters: clusters, objects: world.New(), activity: activity{running: map[string]bool{}}}
+func NewScript(p wire.PlannedProbe, clusters Clusters) *ProbeScript {
+	return &ProbeScript{probe: p, clusters: clusters, objects: world.New(), activity: activity{running: map[string]bool{}}}
 }
 
 // Run returns the record so far.
-func (s *Script) Run() *suite.ProbeRun { return new(s.run) }
+func (s *ProbeScript) Run() *suite.ProbeRun { return new(s.run) }
 
 // IsOver reports whether the run has shown all that it can.
-func (s *Script) IsOver() bool { return s.isOver }
+func (s *ProbeScript) IsOver() bool { return s.isOver }
 
 // Wrote takes a change of an object.
-func (s *Script) Wrote(w suite.ObjectWrite) {
+func (s *ProbeScript) Wrote(w suite.RecordedWrite) {
 	if world.IsIncidental(w.Ref.Kind) || s.isOver {
 		return
 	}
@@ -75,7 +75,7 @@ func (s *Script) Wrote(w suite.ObjectWrite) {
 }
 
 // Queued takes an operation of a work queue.
-func (s *Script) Queued(o suite.QueueOperation) {
+func (s *ProbeScript) Queued(o suite.QueueOperation) {
 	s.run.Queues = append(s.run.Queues, o)
 	switch o.Op {
 	case lockstep.QueueGet:
@@ -88,10 +88,10 @@ func (s *Script) Queued(o suite.QueueOperation) {
 }
 
 // Recovered takes a panic.
-func (s *Script) Recovered(p suite.ProbePanic) { s.run.Panics = append(s.run.Panics, p) }
+func (s *ProbeScript) Recovered(p suite.ProbePanic) { s.run.Panics = append(s.run.Panics, p) }
 
 // Next answers a stop. writes holds the points of the writes that the probe's test has made.
-func (s *Script) Next(stop wire.ProbeStop, writes []string, now time.Duration) wire.ProbeOrder {
+func (s *ProbeScript) Next(stop wire.ProbeStop, writes []string, now time.Duration) wire.ProbeOrder {
 	if s.isOver || stop.Test != s.probe.Test {
 		return wire.ProbeOrder{}
 	}
@@ -120,7 +120,7 @@ func (s *Script) Next(stop wire.ProbeStop, writes []string, now time.Duration) w
 }
 
 // arrive chooses the steps of a new stop.
-func (s *Script) arrive(stop wire.ProbeStop, writes []string) {
+func (s *ProbeScript) arrive(stop wire.ProbeStop, writes []string) {
 	s.isFinal = !stop.Fails && (stop.AtEnd || slices.Contains(writes, s.probe.After))
 	isPaced := s.probe.IsPaced || s.probe.Action == wire.ProbeSurvey
 	if len(writes) > 0 {
@@ -140,7 +140,7 @@ func (s *Script) arrive(stop wire.ProbeStop, writes []string) {
 }
 
 // advance begins or continues the first step. It returns the zero order when that step has ended.
-func (s *Script) advance(now time.Duration) wire.ProbeOrder {
+func (s *ProbeScript) advance(now time.Duration) wire.ProbeOrder {
 	if s.current == nil {
 		s.current = &suite.ProbeStepRun{Step: s.steps[0], Start: now, After: s.after}
 		s.run.HasBegun = true
@@ -161,7 +161,7 @@ func (s *Script) advance(now time.Duration) wire.ProbeOrder {
 }
 
 // awaiting returns the callback of a change without which the probe cannot go on.
-func (s *Script) awaiting(what string) func(error) {
+func (s *ProbeScript) awaiting(what string) func(error) {
 	s.pending++
 	return func(err error) {
 		s.pending--
@@ -171,7 +171,7 @@ func (s *Script) awaiting(what string) func(error) {
 	}
 }
 
-func (s *Script) giveUp(obstacle string) {
+func (s *ProbeScript) giveUp(obstacle string) {
 	s.run.Obstacle = obstacle
 	s.isOver = true
 }

@@ -21,13 +21,13 @@ func (r revision) Content() map[string]any { return r }
 
 // A stage is a cluster without controllers, together with the test that a script stops.
 type stage struct {
-	script  *Script
+	script  *ProbeScript
 	now     time.Duration
 	log     []string
 	refusal error
 }
 
-func newStage(p wire.Probe, kinds ...string) *stage {
+func newStage(p wire.PlannedProbe, kinds ...string) *stage {
 	s := &stage{}
 	p.Test = "TestSite"
 	s.script = NewScript(p, s)
@@ -40,7 +40,7 @@ func newStage(p wire.Probe, kinds ...string) *stage {
 func contentOf(kind string) revision { return revision{"metadata": map[string]any{"uid": kind}} }
 
 func (s *stage) write(c engine.Change) {
-	s.script.Wrote(suite.ObjectWrite{Change: c, At: s.now, Actor: wire.ActorTest})
+	s.script.Wrote(suite.RecordedWrite{Change: c, At: s.now, Actor: wire.ActorTest})
 }
 
 func (s *stage) StartCollectors(done func(error)) {
@@ -84,7 +84,7 @@ func TestEachActionChangesTheClusterInItsOrder(t *testing.T) {
 		wire.ProbeDelete:   "collect, enqueue, enqueue, delete Secret, enqueue, enqueue, delete Site, delete ConfigMap, enqueue, enqueue",
 		wire.ProbeRecreate: "enqueue, enqueue, delete Secret, enqueue, create Secret, collect, enqueue, enqueue",
 	} {
-		s := newStage(wire.Probe{Action: action, Target: wire.ProbeTarget{Kind: "Secret", Number: 1}}, "Namespace", "ConfigMap", "Secret", "Site")
+		s := newStage(wire.PlannedProbe{Action: action, Target: wire.ProbeTarget{Kind: "Secret", Number: 1}}, "Namespace", "ConfigMap", "Secret", "Site")
 		s.stop(wire.ProbeStop{AtEnd: true})
 		if got := strings.Join(s.log, ", "); got != want || !s.script.Run().IsComplete {
 			t.Errorf("%s: want a complete probe with %q, got %q and %+v", action, want, got, s.script.Run())
@@ -94,7 +94,7 @@ func TestEachActionChangesTheClusterInItsOrder(t *testing.T) {
 
 func TestOnlyAPacedTestWaitsBeforeItsStop(t *testing.T) {
 	for _, isPaced := range []bool{false, true} {
-		s := newStage(wire.Probe{Action: wire.ProbeEnqueue, After: "second", IsPaced: isPaced})
+		s := newStage(wire.PlannedProbe{Action: wire.ProbeEnqueue, After: "second", IsPaced: isPaced})
 		waited := s.stop(wire.ProbeStop{}, "first")
 		if (waited >= settling.quiet) != isPaced || s.log != nil {
 			t.Errorf("paced %v: the test has waited %v before its stop, with %q", isPaced, waited, s.log)
@@ -108,7 +108,7 @@ func TestOnlyAPacedTestWaitsBeforeItsStop(t *testing.T) {
 
 func TestAPacedTestWaitsForAShortRequeue(t *testing.T) {
 	for delay, isAwaited := range map[time.Duration]bool{5 * time.Second: true, time.Minute: false} {
-		s := newStage(wire.Probe{Action: wire.ProbeEnqueue, After: "second", IsPaced: true})
+		s := newStage(wire.PlannedProbe{Action: wire.ProbeEnqueue, After: "second", IsPaced: true})
 		s.script.Queued(suite.QueueOperation{Op: lockstep.QueueAddAfter, Delay: delay})
 		waited := s.stop(wire.ProbeStop{}, "first")
 		if (waited > delay) != isAwaited {
@@ -119,7 +119,7 @@ func TestAPacedTestWaitsForAShortRequeue(t *testing.T) {
 
 func TestAProbeGivesUpWithoutItsDeletion(t *testing.T) {
 	for kind, want := range map[string]string{"Pod": "the test has no Pod", "Site": "a webhook denies it"} {
-		s := newStage(wire.Probe{Action: wire.ProbeDelete, Target: wire.ProbeTarget{Kind: kind, Number: 1}}, "Site")
+		s := newStage(wire.PlannedProbe{Action: wire.ProbeDelete, Target: wire.ProbeTarget{Kind: kind, Number: 1}}, "Site")
 		s.refusal = errors.New("a webhook denies it")
 		s.stop(wire.ProbeStop{AtEnd: true})
 		run := s.script.Run()

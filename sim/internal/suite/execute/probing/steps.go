@@ -11,7 +11,7 @@ import (
 )
 
 // begin does what the current step does at its start.
-func (s *Script) begin() wire.ProbeOrder {
+func (s *ProbeScript) begin() wire.ProbeOrder {
 	switch s.current.Step {
 	case wire.StepEnqueue, wire.StepEnqueueAgain:
 		s.clusters.MarkEnqueue()
@@ -23,13 +23,13 @@ func (s *Script) begin() wire.ProbeOrder {
 	case wire.StepRecreate:
 		s.recreateTarget()
 	case wire.StepDeleteRest:
-		s.rest = s.objects.Where((*world.Object).IsOfTest)
+		s.rest = s.objects.Where((*world.TrackedObject).IsOfTest)
 	}
 	return wire.ProbeOrder{Sleep: moment}
 }
 
 // proceed returns how long to sleep before the current step is looked at again, or 0 if that step has ended.
-func (s *Script) proceed(now time.Duration) time.Duration {
+func (s *ProbeScript) proceed(now time.Duration) time.Duration {
 	switch s.current.Step {
 	case wire.StepSettle:
 		return s.activity.pause(settling, now)
@@ -42,14 +42,14 @@ func (s *Script) proceed(now time.Duration) time.Duration {
 	case wire.StepDeleteRest:
 		return s.deleteRest(now)
 	case wire.StepOutlast:
-		if slices.ContainsFunc(s.objects.All(), (*world.Object).IsTerminating) {
+		if slices.ContainsFunc(s.objects.All(), (*world.TrackedObject).IsTerminating) {
 			return s.activity.pause(outlasting, now)
 		}
 	}
 	return 0
 }
 
-func (s *Script) deleteTarget() {
+func (s *ProbeScript) deleteTarget() {
 	s.target = s.objects.Target(s.probe.Target)
 	if s.target == nil {
 		s.giveUp("the test has no " + s.probe.Target.Kind + " at its stop")
@@ -59,7 +59,7 @@ func (s *Script) deleteTarget() {
 	s.clusters.Delete(s.target.Creation.Cluster, s.target.Ref, s.awaiting("the deletion of "+s.target.String()))
 }
 
-func (s *Script) awaitDeletion(now time.Duration) time.Duration {
+func (s *ProbeScript) awaitDeletion(now time.Duration) time.Duration {
 	if s.target.IsGone() {
 		return 0
 	}
@@ -72,7 +72,7 @@ func (s *Script) awaitDeletion(now time.Duration) time.Duration {
 
 // recreateTarget creates the target as its creator did. The namesake also gets the last status, unless a controller writes
 // that status: the test then stands in for a missing controller, which would give the namesake a status too.
-func (s *Script) recreateTarget() {
+func (s *ProbeScript) recreateTarget() {
 	metadata := maps.Clone(jsonobj.Map(s.target.Creation.After.Content(), "metadata"))
 	for _, name := range []string{"uid", "resourceVersion", "creationTimestamp", "generation", "managedFields"} {
 		delete(metadata, name)
@@ -86,11 +86,11 @@ func (s *Script) recreateTarget() {
 	s.clusters.Create(s.target.Creation.Cluster, s.target.Ref, content, status, s.awaiting("the creation of another "+s.target.String()))
 }
 
-func (s *Script) deleteRest(now time.Duration) time.Duration {
+func (s *ProbeScript) deleteRest(now time.Duration) time.Duration {
 	if pause := s.activity.pause(betweenDeletions, now); pause > 0 {
 		return pause
 	}
-	s.rest = slices.DeleteFunc(s.rest, func(o *world.Object) bool { return !o.MayBeDeleted() })
+	s.rest = slices.DeleteFunc(s.rest, func(o *world.TrackedObject) bool { return !o.MayBeDeleted() })
 	if len(s.rest) == 0 {
 		return 0
 	}

@@ -18,7 +18,7 @@ import (
 type RunRecorder struct {
 	*suite.FaultPlan
 	// OnWrite, if set, is told of every change of an object, also outside the tests.
-	OnWrite func(suite.ObjectWrite)
+	OnWrite func(suite.RecordedWrite)
 
 	module suite.Module
 	tests  []*suite.TestRun

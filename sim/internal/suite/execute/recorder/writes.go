@@ -29,7 +29,7 @@ func (t *ClusterTap) reportWrites(step *engine.Step) {
 	}
 	for _, c := range t.changes {
 		origin := t.DecodeOrigin(t.writer)
-		t.OnWrite(suite.ObjectWrite{
+		t.OnWrite(suite.RecordedWrite{
 			Change: c, At: step.At, Actor: cmp.Or(origin.Actor, step.Point.Process), Worker: step.Worker, Stack: origin.Stack,
 			Cluster: t.cluster, InSetUp: t.tracker.Current() == nil,
 		})

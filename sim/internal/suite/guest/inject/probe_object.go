@@ -90,7 +90,7 @@ func (o object) isTerminating() bool { return !o.isGone && o.last.Metadata.Delet
 
 func (o object) exists() bool { return !o.isGone && !o.isTerminating() }
 
-// mayBeDeleted is as world.Object.MayBeDeleted.
+// mayBeDeleted is as world.TrackedObject.MayBeDeleted.
 func (o object) mayBeDeleted() bool {
 	return o.number > 0 && o.exists() && o.kind != "Namespace" && o.kind != "CustomResourceDefinition"
 }

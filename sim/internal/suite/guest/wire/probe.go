@@ -5,8 +5,8 @@ import "time"
 // ProbeProcess is the actor of a probe's steps in a trace.
 const ProbeProcess = "probe"
 
-// A Probe stops a test, and then takes the test's world one step further. Saved findings store these fields.
-type Probe struct {
+// A PlannedProbe stops a test, and then takes the test's world one step further. Saved findings store these fields.
+type PlannedProbe struct {
 	Action ProbeAction
 	// Test names the test that stops.
 	Test string

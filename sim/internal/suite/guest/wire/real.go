@@ -20,7 +20,7 @@ type Real struct {
 	// Kinds maps resources such as "deployments.apps" to their kinds in points. Requests for other resources get no fault.
 	Kinds map[string]string
 	// Probe is nil unless the run is for the finding of a probe.
-	Probe *Probe `json:",omitempty"`
+	Probe *PlannedProbe `json:",omitempty"`
 }
 
 // A Fault is what happens to the operation at a point of a test. The fields are named after those of a schedule.

@@ -40,7 +40,7 @@ type SearchSettings struct {
 	// MapOrder is set in the control runs that look for a loop whose order decides a failure.
 	MapOrder *FixedMapOrder `json:",omitempty"`
 	// Probe, if set, ends the run with a probe. Tests must not be nil.
-	Probe *Probe `json:",omitempty"`
+	Probe *PlannedProbe `json:",omitempty"`
 	// Folder is where the runs of one binary share work.
 	Folder string
 	// Confined is for a suite that the user has not chosen to run. The run ends if the suite asks for an existing cluster, and
