@@ -36,7 +36,7 @@ func lateWritesIn(h *history) (all []RuleViolation) {
 		if v == nil {
 			v = lostWakeUp(h, late)
 		}
-		if v != nil && !isUnwatchedSecret(h, late, v) {
+		if v != nil {
 			v.At = late.At
 			v.After = step.After
 			v.IsBeforeDeletion = !h.hasBegun(wire.StepDelete, step.Start)

@@ -19,6 +19,10 @@ func unwatchedChild(h *history, late *lateWrite) *RuleViolation {
 	if child == nil || !child.IsChild() || !child.IsGone() || child.Kind != late.Ref.Kind {
 		return nil
 	}
+	// A watch of Secrets needs the right to list them all, and caches their contents, so many operators leave it out on purpose.
+	if child.Kind == "Secret" && !hasEverWoken(h, late, child.Kind) {
+		return nil
+	}
 	lines := suite.LineAndCaller(late.Stack)
 	if child.Ref != late.Ref && !slices.Equal(lines, suite.LineAndCaller(child.Creation.Stack)) {
 		return nil
@@ -33,10 +37,4 @@ func unwatchedChild(h *history, late *lateWrite) *RuleViolation {
 		Lines:   lines,
 		Culprit: watchOf(late, child.Kind),
 	}
-}
-
-// isUnwatchedSecret reports whether a violation is about a child Secret of a controller that does not watch Secrets. Such a watch
-// needs the right to list all Secrets, and caches their contents, so many operators leave it out on purpose.
-func isUnwatchedSecret(h *history, late *lateWrite, v *RuleViolation) bool {
-	return v.Rule == UnwatchedChild && v.Object.Kind == "Secret" && !hasEverWoken(h, late, v.Object.Kind)
 }

@@ -26,11 +26,11 @@ var (
 
 // lostWakeUp returns nil unless a change that the controller has missed explains a late write. Without such a change, the
 // write may follow from the time, or from a fake of the test.
+//
+// The rule ends with the probe's deletion. A test's own change is one that its author cares about, whereas the reaction to
+// a deletion is often left to a resync, or to a controller that the test has not started.
 func lostWakeUp(h *history, late *lateWrite) *RuleViolation {
-	if h.hasBegun(wire.StepDeleteRest, late.enqueue.Start) && !finalizes(h, late) { // nobody needs the rest of a world that is going away
-		return nil
-	}
-	if onlyRewords(late.changes) || correctsRecreation(h, late) {
+	if h.hasBegun(wire.StepDelete, late.enqueue.Start) || onlyRewords(late.changes) {
 		return nil
 	}
 	missed := slices.DeleteFunc(missedChanges(h, late), func(m missedChange) bool { return standsInForController(late.objects, m.TrackedObject) })
@@ -38,9 +38,6 @@ func lostWakeUp(h *history, late *lateWrite) *RuleViolation {
 		return nil
 	}
 	m := missed[0]
-	if onlyChanges("status", late.changes) && !hasEverWoken(h, late, m.Kind) { // few authors add a watch only for a fresher status
-		return nil
-	}
 	change := m.Last.Type
 	if !m.IsGone() && m.Creation.At > late.key.lastReconcile { // the controller has missed the creation too
 		change = engine.Added
@@ -72,33 +69,6 @@ func onlyRewords(changes []fieldChange) bool {
 	return !slices.ContainsFunc(changes, func(c fieldChange) bool {
 		isExplanation := strings.HasSuffix(c.path, "].message") || strings.HasSuffix(c.path, "].reason")
 		return !isExplanation || !strings.Contains(c.path, ".conditions[")
-	})
-}
-
-// correctsRecreation reports whether a late write changes only the spec of the object that the probe has recreated. The probe
-// repeats an old request of the test, whereas the object's real creator would have written the current values.
-func correctsRecreation(h *history, late *lateWrite) bool {
-	if !h.hasBegun(wire.StepRecreate, late.enqueue.Start) || h.step(wire.StepRecreate).Target != late.Ref {
-		return false
-	}
-	return onlyChanges("spec", late.changes)
-}
-
-// onlyChanges reports whether all changes are within one top-level field.
-func onlyChanges(field string, changes []fieldChange) bool {
-	return !slices.ContainsFunc(changes, func(c fieldChange) bool { return c.path != field && !strings.HasPrefix(c.path, field+".") })
-}
-
-// finalizes reports whether a late write removes a finalizer, or deletes an object in a reconcile that has read a terminating one.
-func finalizes(h *history, late *lateWrite) bool {
-	if late.Type == engine.Deleted {
-		return slices.ContainsFunc(h.readsOf(late.Worker, late.enqueue.Start, late.At+1), func(read testOperation) bool {
-			o := late.objects.Newest(read.Object)
-			return o != nil && o.IsTerminating()
-		})
-	}
-	return slices.ContainsFunc(late.changes, func(c fieldChange) bool {
-		return strings.HasPrefix(c.path, "metadata.finalizers[") && c.after == ""
 	})
 }
 

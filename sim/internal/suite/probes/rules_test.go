@@ -97,7 +97,6 @@ func TestLostWakeUp(t *testing.T) {
 	missed := func(before, after any) func(*record) {
 		return func(r *record) {
 			r.write(config, fields{})
-			r.wake(config)
 			r.reconcile(r.reads(config), r.writes(site, fields{"status": before}))
 			r.write(config, fields{"data": "dark"})
 			r.check(all(r.reads(config), r.writes(site, fields{"status": after})), nil)
@@ -106,43 +105,19 @@ func TestLostWakeUp(t *testing.T) {
 	ready := func(status, reason string) map[string]any {
 		return map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": status, "reason": reason, "message": reason}}}
 	}
-	// recreated creates config again. The enqueue then changes some of its fields.
-	recreated := func(changed fields) func(*record) {
-		return func(r *record) {
-			r.write(config, fields{})
-			r.wake(config)
-			r.deleteTarget(config)
-			r.step(wire.StepRecreate, config, r.writes(config, fields{}))
-			r.check(all(r.reads(config), r.writes(config, changed)), nil)
-		}
-	}
-	// tornDown deletes config, and makes some change to site. The enqueue then deletes secret.
-	tornDown := func(changed fields) func(*record) {
-		return func(r *record) {
-			r.write(config, fields{})
-			r.write(secret, fields{})
-			r.write(site, changed)
-			r.reconcile(r.reads(config))
-			r.step(wire.StepDeleteRest, engine.Ref{}, r.writes(config, nil))
-			r.check(all(r.reads(config), r.writes(secret, nil)), nil)
-		}
-	}
 	checkJudgements(t, []judged{
-		{"the clean-up of a terminating object waits", tornDown(fields{"deletionTimestamp": "now"}), "lost wake-up"},
-		{"an object is left over among the deleted ones", tornDown(fields{}), ""},
 		{"a condition changes its status", missed(ready("False", "NoTheme"), ready("True", "Running")), "lost wake-up"},
 		{"a condition changes only its explanation", missed(ready("False", "NoTheme"), ready("False", "BadTheme")), ""},
-		{"a recreated object gets its status", recreated(fields{"status": "used"}), "lost wake-up at site.go:10: nothing wakes the controller when a ConfigMap is created"},
-		{"the probe has recreated an outdated spec", recreated(fields{"spec": map[string]any{"priority": 2}}), ""},
 		{"the controller has missed a creation and an update", func(r *record) {
 			r.reconcile(r.reads(config))
 			r.write(config, fields{})
 			r.write(config, fields{"data": "dark"})
 			r.check(all(r.reads(config), r.writes(site, fields{"theme": "dark"})), nil)
 		}, "lost wake-up at site.go:10: nothing wakes the controller when a ConfigMap is created"},
-		{"a kind without a watch affects only the status", func(r *record) {
-			r.reconcile(r.reads(config))
+		{"the change is the probe's deletion", func(r *record) {
 			r.write(config, fields{})
+			r.reconcile(r.reads(config))
+			r.deleteTarget(config)
 			r.check(all(r.reads(config), r.writes(site, fields{"status": "dark"})), nil)
 		}, ""},
 		{"the enqueue reads a change", missed("light", "dark"), "lost wake-up at site.go:10: nothing wakes the controller when a ConfigMap is changed"},

@@ -25,7 +25,7 @@ func lineOfMistake(t *testing.T, file, mistake string) string {
 func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
 	text, _ := vmreplayTest(t, suiteFixture, probesBudget, probesPackage).expect(exitOK,
 		`a deleted Service does not come back`, lineOfMistake(t, "tenants.go", "child"),
-		`nothing wakes the controller when a ConfigMap is created`, lineOfMistake(t, "tenants.go", "wake"),
+		`nothing wakes the controller when a ConfigMap is changed`, lineOfMistake(t, "tenants.go", "wake"),
 		`nothing wakes the controller when a Secret is changed`, lineOfMistake(t, "mirror.go", "queue"),
 		`the deletion of a ServiceAccount never finishes once its Secret is gone`, lineOfMistake(t, "tenants.go", "stuck"),
 		`a recreated ServiceAccount changes a ConfigMap of its predecessor`, lineOfMistake(t, "tenants.go", "namesake"),
