@@ -11,8 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// panicsIn applies the rule Panic to the first panic since the target of the probe is gone. A strict mock panics at any
-// reconcile that its test does not expect, so the rule ignores a panic in a file of tests, and one that an enqueue suffices for.
+// panicsIn applies the rule Panic to the first panic while the target of the probe is the only object that it has removed.
+// A strict mock panics at any reconcile that its test does not expect, so the rule ignores a panic in a file of tests, and
+// one that an enqueue suffices for.
 func panicsIn(h *history) []RuleViolation {
 	deletion := h.step(wire.StepDelete)
 	if deletion == nil {
@@ -30,7 +31,8 @@ func panicsIn(h *history) []RuleViolation {
 		if p.At < deletion.Start {
 			known = append(known, line)
 		}
-		if len(p.Stack) == 0 || line.InTestFile() || slices.Contains(known, line) || !isRemoved(h, deletion, p.At) {
+		mayFollowFromDeletion := isRemoved(h, deletion, p.At) && !h.hasBegun(wire.StepDeleteRest, p.At)
+		if len(p.Stack) == 0 || line.InTestFile() || slices.Contains(known, line) || !mayFollowFromDeletion {
 			continue
 		}
 		value, _, _ := strings.Cut(strings.TrimSpace(p.Value), "\n")

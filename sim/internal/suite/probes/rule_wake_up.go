@@ -33,7 +33,9 @@ func lostWakeUp(h *history, late *lateWrite) *RuleViolation {
 	if h.hasBegun(wire.StepDelete, late.enqueue.Start) || onlyRewords(late.changes) {
 		return nil
 	}
-	missed := slices.DeleteFunc(missedChanges(h, late), func(m missedChange) bool { return standsInForController(late.objects, m.TrackedObject) })
+	missed := slices.DeleteFunc(missedChanges(h, late), func(m missedChange) bool {
+		return standsInForController(late.objects, m.TrackedObject) || overridesController(late, m.TrackedObject)
+	})
 	if len(missed) == 0 {
 		return nil
 	}
@@ -70,6 +72,15 @@ func onlyRewords(changes []fieldChange) bool {
 		isExplanation := strings.HasSuffix(c.path, "].message") || strings.HasSuffix(c.path, "].reason")
 		return !isExplanation || !strings.Contains(c.path, ".conditions[")
 	})
+}
+
+// overridesController reports whether someone has changed only the status or the finalizers of the object that a late write
+// corrects. Those fields belong to the controller, whose predicate ignores their changes on purpose.
+func overridesController(late *lateWrite, o *world.TrackedObject) bool {
+	isOfUser := func(c fieldChange) bool {
+		return !strings.HasPrefix(c.path, "status.") && !strings.HasPrefix(c.path, "metadata.finalizers[")
+	}
+	return o.Ref == late.Ref && !slices.ContainsFunc(changedFields(o.Last), isOfUser)
 }
 
 // missedChanges returns the changes that the reconcile of a late write has been the first of its key to see. Those of the

@@ -105,7 +105,18 @@ func TestLostWakeUp(t *testing.T) {
 	ready := func(status, reason string) map[string]any {
 		return map[string]any{"conditions": []any{map[string]any{"type": "Ready", "status": status, "reason": reason, "message": reason}}}
 	}
+	// edited changes site itself after a reconcile. The enqueue then changes its status.
+	edited := func(changed fields) func(*record) {
+		return func(r *record) {
+			r.reconcile()
+			r.write(site, changed)
+			r.check(all(r.writes(site, fields{"status": map[string]any{"phase": "Running"}})), nil)
+		}
+	}
 	checkJudgements(t, []judged{
+		{"the test changes a label of the object", edited(fields{"labels": map[string]any{"size": "2"}}), "lost wake-up"},
+		{"the test overwrites the status of the object", edited(fields{"status": map[string]any{"phase": "Failed"}}), ""},
+		{"the test changes the finalizers of the object", edited(fields{"finalizers": []any{"example.com/test"}}), ""},
 		{"a condition changes its status", missed(ready("False", "NoTheme"), ready("True", "Running")), "lost wake-up"},
 		{"a condition changes only its explanation", missed(ready("False", "NoTheme"), ready("False", "BadTheme")), ""},
 		{"the controller has missed a creation and an update", func(r *record) {
@@ -232,6 +243,11 @@ func TestPanic(t *testing.T) {
 		}, "panic at site.go:7: the controller panics after a Site is deleted"},
 		{"while a finalizer holds the object", func(r *record) {
 			r.step(wire.StepDelete, site, r.writes(site, fields{"deletionTimestamp": "now"}))
+			panics(r, "site.go")
+		}, ""},
+		{"after the other objects are deleted too", func(r *record) {
+			r.deleteTarget(site)
+			r.step(wire.StepDeleteRest, engine.Ref{})
 			panics(r, "site.go")
 		}, ""},
 		{"in a strict mock", func(r *record) {
