@@ -98,7 +98,7 @@ func (v *issuedValues) learnVersion(resource string, simulated, onReal any) []di
 	ours := versionOf(simulated)
 	theirs := versionOf(onReal)
 	v.anyVersion.add(ours, theirs)
-	if textAt(simulated, "metadata", "name") == "" || ours == "" || theirs == "" {
+	if ours == "" || theirs == "" {
 		return nil
 	}
 	id := objectID{resource, keyOf(simulated)}
@@ -106,6 +106,10 @@ func (v *issuedValues) learnVersion(resource string, simulated, onReal any) []di
 		v.versions[id] = newPairing()
 	}
 	known := v.versions[id]
+	if textAt(simulated, "metadata", "name") == "" { // a list
+		known.add(ours, theirs)
+		return nil
+	}
 	earlierReal := known.real[ours]
 	earlierSimulated := known.simulated[theirs]
 	if isOlder(theirs, earlierReal) { // an event that a response has overtaken
@@ -142,8 +146,9 @@ func (v *issuedValues) realVersion(id objectID, simulated string) string {
 	return v.versions[id].real[simulated]
 }
 
-// realPath translates the path and the query of a request.
-func (v *issuedValues) realPath(address *url.URL) string {
+// realPath translates the path and the query of a request for a resource. Each resource has a cache of its own in the real
+// server, so two lists with one simulated version may have different real ones.
+func (v *issuedValues) realPath(resource string, address *url.URL) string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	query := address.Query()
@@ -151,6 +156,9 @@ func (v *issuedValues) realPath(address *url.URL) string {
 		if onReal := values.real[query.Get(name)]; onReal != "" {
 			query.Set(name, onReal)
 		}
+	}
+	if ofList := v.versions[objectID{resource: resource}].real[address.Query().Get("resourceVersion")]; ofList != "" {
+		query.Set("resourceVersion", ofList)
 	}
 	query.Del("timeoutSeconds") // the log says when a watch ends
 	translated := *address

@@ -92,7 +92,7 @@ func (q *replayedRequest) forRealServer(host string, issued *issuedValues) (*htt
 		}
 		return issued.toReal(q.id, document)
 	})
-	request, err := http.NewRequest(q.Method, strings.TrimSuffix(host, "/")+issued.realPath(q.address), bytes.NewReader(body))
+	request, err := http.NewRequest(q.Method, strings.TrimSuffix(host, "/")+issued.realPath(q.id.resource, q.address), bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ package conformance
 
 import (
 	"bufio"
+	"context"
 	"crypto/tls"
 	"fmt"
 	"io"
@@ -16,10 +17,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/cert"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
@@ -61,6 +67,7 @@ func startLike(t *testing.T, like requestlog.ServerStart, egressSocket string) r
 			env.ControlPlane.Etcd.Configure().Set("max-request-bytes", limit)
 		}
 	})
+	awaitOwnConfigMaps(t, config)
 	transports := map[string]http.RoundTripper{}
 	return referenceServer{host: config.Host, isOlder: !kubeversion.Nearest(own).IsNewest(), as: func(user string, groups []string) http.RoundTripper {
 		key := fmt.Sprint(user, groups)
@@ -69,6 +76,23 @@ func startLike(t *testing.T, like requestlog.ServerStart, egressSocket string) r
 		}
 		return transports[key]
 	}}
+}
+
+// awaitOwnConfigMaps waits for the ConfigMaps that a real server creates shortly after it is ready. The simulated server has
+// them from its start, so an early watch would otherwise get their events only from the real one.
+func awaitOwnConfigMaps(t *testing.T, config *rest.Config) {
+	t.Helper()
+	configMaps := kubernetes.NewForConfigOrDie(config).CoreV1().ConfigMaps(metav1.NamespaceSystem)
+	for _, name := range []string{"extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking"} {
+		exists := func(ctx context.Context) (bool, error) {
+			_, err := configMaps.Get(ctx, name, metav1.GetOptions{})
+			return err == nil, client.IgnoreNotFound(err)
+		}
+		err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 30*time.Second, true, exists)
+		if err != nil {
+			t.Fatalf("expected the real server to create the ConfigMap %s, found: %v", name, err)
+		}
+	}
 }
 
 func transportOf(t *testing.T, env *envtest.Environment, user string, groups []string) http.RoundTripper {
