@@ -5,6 +5,7 @@ package conformance
 import (
 	"context"
 	"net/http"
+	"strings"
 	"time"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -33,6 +34,10 @@ var bareCases = []testCase{
 			}
 			c.ok(err)
 			for _, o := range list.Items {
+				// Only some starts of a real server have an Event about its own Service, whose creation races with the repair of IPs.
+				if r.Kind == "Event" && o.Namespace == "default" && strings.HasPrefix(o.Name, "kubernetes.") {
+					continue
+				}
 				if r.Kind == "Lease" {
 					o.Name = "" // a hash of the host name
 				}
