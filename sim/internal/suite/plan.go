@@ -27,6 +27,8 @@ type FaultPlan struct {
 	AwaitsRetries bool
 	// MaxOperations, if not 0, abandons a longer run.
 	MaxOperations int
+	// MaxWork, if not 0, abandons a run whose SuiteResult.Work would be larger. The work of a single test is always bounded.
+	MaxWork int
 	// Enough, if not 0, ends the run with the first test that ends after that many operations.
 	Enough int
 	// Shown, if not nil, names the only tests that keep their operations and their parts of the trace, together with their

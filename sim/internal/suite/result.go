@@ -68,6 +68,8 @@ type SuiteResult struct {
 	Order              [][]string `json:"-"`
 	Operations         int
 	UnthrottledRetries []wire.StackLine
+	// Work counts the turns of the engine and the messages of the binary in the run of a FaultPlan. Equal runs have equal work.
+	Work int `json:"-"`
 	// EndedBy holds the tests whose crash or hang has ended the run of a FaultPlan.
 	EndedBy []*TestRun `json:"-"`
 	// Listed holds the specs that have passed in the run of a FaultPlan. With -ginkgo.dry-run all do, and most never begin.

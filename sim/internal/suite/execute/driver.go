@@ -33,6 +33,7 @@ type driver struct {
 	progress progress
 	recorder *recorder.RunRecorder // nil unless the case has a FaultPlan
 	probe    *probeLink            // nil unless that plan has a probe
+	work     workMeter
 	// outer answers what belongs to no environment: events, and requests that leave the simulation or find no server.
 	outer        *engine.Engine
 	environments []*environment.SimulatedEnvironment // in the order of their starts
@@ -69,6 +70,7 @@ func newDriver(c *suite.Invocation, roles map[string]lockstep.Role, entries jour
 	if c.Plan != nil {
 		d.silenceLimit = max(maxSilence, c.Plan.Timeout+checkInterval)
 		d.recorder = recorder.New(c.Plan, c.Module)
+		d.work.limit = c.Plan.MaxWork
 	}
 	d.probe = linkProbe(d)
 	config := engine.Config{Call: d.handle, Local: func(_, _ string) bool { return true }}
@@ -100,9 +102,7 @@ func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	if !d.hasTimeout && now-d.lastChange > d.silenceLimit {
 		d.fail(fmt.Sprintf("no test has started or ended for %v of virtual time, which suggests a deadlock: pass -timeout to see where the tests wait, or to allow more", d.silenceLimit))
 	}
-	if excess := d.recorder.Excess(); excess != "" {
-		d.fail(excess)
-	}
+	d.checkBounds(arrivals)
 	if d.hasEnough() && !d.isCleaningUp() {
 		d.endEarly()
 	}
@@ -220,6 +220,7 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 			fmt.Fprint(d.hash, e.Progress.Name, d.outer.Elapsed())
 		}
 		d.lastChange = d.outer.Elapsed()
+		d.work.beforeTest = d.work.total
 		if d.recorder != nil {
 			d.recorder.Observe(*e.Progress, d.lastChange)
 		}
@@ -258,6 +259,7 @@ func (d *driver) result() *suite.SuiteResult {
 	}
 	r := d.progress.result()
 	r.Hash = d.hash.Sum64()
+	r.Work = d.work.total
 	if d.recorder != nil {
 		d.recorder.AddTo(r)
 	}

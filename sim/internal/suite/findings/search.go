@@ -78,6 +78,9 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	if found.FirstStuck != nil {
 		l.note(noteNoVerdict, verdict.Unfinished, "%s", found.FirstStuck)
 	}
+	if lost := found.Abandoned; lost.Count > 0 {
+		l.note(NoteNotRun, verdict.Passed, "%s that the search has abandoned; the first %s", render.Plural(lost.Count, "run"), lost.First)
+	}
 	for _, f := range found.Broken {
 		remark := " without any fault, and was not searched"
 		if f.Reason != "" {

@@ -60,7 +60,7 @@ func (a *analysis) runChanged(s Schedule, change func(*suite.Invocation)) *suite
 	c.Plan.AllowsShortcuts = a.allowsShortcuts
 	change(&c)
 	if !stop.Hurried(a.task.Context()) {
-		if r := a.search.run(a.task, c); r != nil {
+		if r := a.search.runner.One(a.task, c); r != nil {
 			a.tookShortcut = a.tookShortcut || r.Shortcuts != nil
 			return r
 		}

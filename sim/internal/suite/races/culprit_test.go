@@ -117,7 +117,7 @@ func TestAConflictNeedsNoControlRun(t *testing.T) {
 	finished := m.onlyRace()
 	err := (&loop.Loop{Jobs: 1}).Do(t.Context(), func(task *loop.T) {
 		s := newSearch(m.BuiltSuite, Options{Run: m.run})
-		a := s.analysisOf(task, finished.Schedule, s.run(task, m.Case(finished.Schedule.Seed, finished.Schedule.Plan())))
+		a := s.analysisOf(task, finished.Schedule, s.runner.One(task, m.Case(finished.Schedule.Seed, finished.Schedule.Plan())))
 		s.options.Run = func(context.Context, suite.Invocation) (*suite.SuiteResult, error) {
 			return &suite.SuiteResult{Ending: suite.Interrupted}, nil
 		}

@@ -64,7 +64,9 @@ func (s *search) settleDataRace(t *loop.T, found *suspect) {
 	}
 	lines := found.test.Failure.DataRace.Lines()
 	seeker := *s
-	seeker.options.Run = seekingDataRace(s.options.Run, func(other *wire.DataRace) bool { return other.Lines() == lines })
+	seeker.runner = s.runner.Through(func(run CaseRunner) CaseRunner {
+		return seekingDataRace(run, func(other *wire.DataRace) bool { return other.Lines() == lines })
+	})
 	a := newAnalysis(t, &seeker, found)
 	repeats := a.shrink()
 	if !repeats { // the shrinker rejects a schedule in which another test fails too

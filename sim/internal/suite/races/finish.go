@@ -36,10 +36,10 @@ func Finish(ctx context.Context, built *BuiltSuite, race *Race, o Options) (*Sui
 		if MissingForSearch(r) != nil || r.Missing.Among(race.Schedule.neededForSimilar()...) != nil { // a bug might be excused
 			return
 		}
-		s.maxOperations = maxGrowth*r.Operations + extraOperations
+		s.runner.BoundBy(r)
 		switch {
 		case race.Advice != "":
-			s.options.Run = seeker.options.Run
+			s.runner = s.runner.Through(func(run CaseRunner) CaseRunner { return built.RunnerFor(race, run) })
 			finishAdvice(t, s, race, r)
 		case race.Failure.DataRace == nil:
 			finishFailure(t, s, race.Schedule, r)
@@ -57,7 +57,7 @@ func Finish(ctx context.Context, built *BuiltSuite, race *Race, o Options) (*Sui
 
 // runSchedule returns an empty result if the search has ended.
 func runSchedule(t *loop.T, s *search, schedule Schedule) *suite.SuiteResult {
-	if r := s.run(t, s.Suite.Case(schedule.Seed, schedule.Plan())); r != nil {
+	if r := s.runner.One(t, s.Suite.Case(schedule.Seed, schedule.Plan())); r != nil {
 		return r
 	}
 	return &suite.SuiteResult{}
@@ -81,7 +81,7 @@ func finishFailure(t *loop.T, s *search, schedule Schedule, r *suite.SuiteResult
 	name := schedule.Last().Name
 	reference := runSchedule(t, s, Schedule{Seed: s.Suite.Seed, Entries: schedule.Entries}.withoutFaults())
 	if failsIn(reference, name) { // either the order of these tests is the cause, or the test is broken
-		reference = newSearch(s.Suite, s.options).run(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{}))
+		reference = s.runner.Reference(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{}))
 		if reference == nil || reference.Test(name) == nil || failsIn(reference, name) {
 			return
 		}

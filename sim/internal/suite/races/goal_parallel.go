@@ -33,14 +33,10 @@ func (s *search) surveyRivals(t *loop.T, reference *suite.SuiteResult) parallelC
 	}
 	c := s.Suite.Case(s.Suite.Seed, plan)
 	c.Args = s.Suite.ReplayArgs()
-	limit := s.maxOperations
-	s.maxOperations = 0 // the limit is that of the goal's test alone
-	r := s.run(t, c)
-	s.maxOperations = limit
+	r := s.runner.Reference(t, c) // the bound so far is that of the goal's test alone
 	if r == nil || r.Test(name) == nil {
 		return nil
 	}
-	s.maxOperations += maxGrowth * r.Operations
 	company := companyOf(name, r)
 	s.fileDataRaces(t, s.referenceRound(), r)
 	if test := r.Test(name); test.Failure != nil {

@@ -33,11 +33,11 @@ func (s *search) withoutFatalTests(t *loop.T, r *suite.SuiteResult) *suite.Suite
 	cannotSkip := func(test *suite.TestRun) bool {
 		// A goroutine that an earlier test has left behind would crash during each following test in turn.
 		crashesAgain := slices.ContainsFunc(s.Broken, func(f Failed) bool { return f.Failure.IsCrash && sameFailure(test.Failure, &f.Failure) })
-		return crashesAgain || test.Kind == wire.SuiteNode || test.HasSpecs || slices.Contains(s.fatal, test.Name)
+		return crashesAgain || test.Kind == wire.SuiteNode || test.HasSpecs || slices.Contains(s.runner.Fatal, test.Name)
 	}
 	for r != nil && len(r.EndedBy) > 0 && !slices.ContainsFunc(r.EndedBy, cannotSkip) {
 		for _, test := range r.EndedBy {
-			s.fatal = append(s.fatal, test.Name)
+			s.runner.Fatal = append(s.runner.Fatal, test.Name)
 			s.noteBroken(t, r, test)
 		}
 		s.fileDataRaces(t, s.referenceRound(), r)

@@ -121,7 +121,7 @@ func judgeOtherTargets(t *loop.T, s *search, r Replayed, targets []wire.ProbeTar
 		similar := r.Race.Schedule
 		similar.Probe = new(*similar.Probe)
 		similar.Probe.Target = target
-		result := s.run(t, s.Suite.Case(similar.Seed, similar.Plan()))
+		result := s.runner.One(t, s.Suite.Case(similar.Seed, similar.Plan()))
 		if result == nil {
 			return r
 		}

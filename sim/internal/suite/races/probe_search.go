@@ -93,7 +93,7 @@ func (p *prober) run(t *loop.T) {
 		}
 		next := 0
 		for _, result := range t.Each(slices.Values(cases)) {
-			if r := resultOf(t, result); r != nil {
+			if r := p.search.runner.ResultOf(t, result); r != nil {
 				p.examine(t, dealt[next], r)
 			}
 			next++
@@ -138,7 +138,7 @@ func (p *prober) scheduleOf(planned probes.Planned) Schedule {
 }
 
 func (p *prober) caseOf(t *loop.T, s Schedule) loop.Case {
-	return p.search.caseFor(t, p.search.Suite.Case(s.Seed, s.Plan()))
+	return p.search.runner.Case(t, p.search.Suite.Case(s.Seed, s.Plan()))
 }
 
 // examine counts the run of a probe, and confirms what the rules suspect in it.
@@ -185,7 +185,7 @@ func (p *prober) settle(t *loop.T, probe numberedProbe, v probes.RuleViolation, 
 	}
 	var race *Race
 	for _, attempt := range []Schedule{schedule.reseeded(1), schedule} {
-		r := resultOf(t, t.One(p.caseOf(t, attempt)))
+		r := p.search.runner.ResultOf(t, t.One(p.caseOf(t, attempt)))
 		if r == nil {
 			return
 		}

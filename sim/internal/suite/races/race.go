@@ -124,6 +124,8 @@ type SuiteReport struct {
 	Excused []Failed
 	// Rounds counts the runs of all selected tests under faults. Stuck counts those among them that had no verdict.
 	Rounds, Stuck int
+	// Abandoned counts the other runs that had no verdict, such as those of probes and of analyses.
+	Abandoned AbandonedRuns
 	// FirstStuck is nil if Stuck is 0.
 	FirstStuck *StuckRound
 	// Trials counts the schedules that cover each place of each test once, and Tried those of them that have run.
@@ -146,6 +148,13 @@ type SuiteReport struct {
 	Advice []Caution
 	// Specs names all Ginkgo specs of the suite, whatever the filters select.
 	Specs []string
+}
+
+// AbandonedRuns are runs that have exceeded their bound, or in which the code has computed for too long without waiting.
+type AbandonedRuns struct {
+	Count int
+	// First says during which test the first of them was abandoned, and names the code that was busy.
+	First string
 }
 
 // A Failed is a failure that is not a Race.

@@ -114,7 +114,7 @@ func (f follower) successorOf(name string) *candidate {
 	all = all[:min(len(all), maxCandidates)]
 	for _, c := range all { // random names repeat only if the same tests run
 		trial := f.withSuccessor(name, c).race.Schedule
-		r := f.search.run(f.task, f.search.Suite.Case(trial.Seed, trial.Plan()))
+		r := f.search.runner.One(f.task, f.search.Suite.Case(trial.Seed, trial.Plan()))
 		if r == nil {
 			return nil
 		}

@@ -80,7 +80,7 @@ func (p *repeater) check(t *loop.T) {
 	for i := range plain {
 		plain[i] = round{seed: p.search.Suite.Seed, plan: &suite.FaultPlan{KeepsPassed: true}}
 	}
-	r := resultOf(t, t.One(p.caseOf(t, plain)))
+	r := p.search.runner.ResultOf(t, t.One(p.caseOf(t, plain)))
 	p.isChecked = r != nil && r.Passed()
 	for n := 0; n < minRepeats && p.isChecked; n++ {
 		p.isChecked = p.resemblesReference(repetitionOf(r, n))

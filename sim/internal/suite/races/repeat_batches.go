@@ -114,7 +114,7 @@ func (p *repeater) caseOf(t *loop.T, rounds batch) loop.Case {
 // that one get another process.
 func (p *repeater) examine(t *loop.T, rounds batch, result loop.CaseResult) {
 	s := p.search
-	r := resultOf(t, result)
+	r := p.search.runner.ResultOf(t, result)
 	if r == nil {
 		return
 	}
@@ -185,7 +185,7 @@ func (p *repeater) runAfresh(t *loop.T, of round) (passes bool) {
 	p.search.awaitAnalysts(t)
 	result := t.One(p.search.caseOfRound(t, of))
 	p.examine(t, batch{of}, result)
-	r := resultOf(t, result)
+	r := p.search.runner.ResultOf(t, result)
 	return r != nil && r.HasVerdict() && hasPassed(repetitionOf(r, 0))
 }
 
@@ -202,7 +202,7 @@ func (p *repeater) confirmRepetition(t *loop.T, of round) {
 		again.plan = &suite.FaultPlan{Goroutines: of.plan.Goroutines, Faults: of.plan.Faults}
 		again.plan.Tests = of.plan.Tests
 		again.covers = nil
-		r := resultOf(t, t.One(p.search.caseOfRound(t, again)))
+		r := p.search.runner.ResultOf(t, t.One(p.search.caseOfRound(t, again)))
 		if r == nil {
 			return
 		}

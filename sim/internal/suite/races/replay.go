@@ -49,7 +49,7 @@ func Replay(ctx context.Context, s *BuiltSuite, saved *Race, o Options) (r Repla
 
 func (s *search) replay(t *loop.T, race *Race) Replayed {
 	r := Replayed{Race: race}
-	result := s.run(t, s.Suite.Case(race.Schedule.Seed, race.Schedule.Plan()))
+	result := s.runner.One(t, s.Suite.Case(race.Schedule.Seed, race.Schedule.Plan()))
 	if result == nil {
 		return r
 	}
@@ -72,7 +72,7 @@ func (s *search) replay(t *loop.T, race *Race) Replayed {
 	whole := s.Suite.Case(race.Schedule.Seed, &suite.FaultPlan{KeepsPassed: true})
 	whole.Plan.SurveysStalls = race.Schedule.hasStalls()
 	whole.Args = s.Suite.ReplayArgs()
-	f := follower{task: t, search: s, race: *race, whole: s.run(t, whole)}
+	f := follower{task: t, search: s, race: *race, whole: s.runner.One(t, whole)}
 	if f.whole == nil {
 		return r
 	}
@@ -80,7 +80,7 @@ func (s *search) replay(t *loop.T, race *Race) Replayed {
 	r.Race = &f.race
 	r.Renamed = f.renamed
 	saved := f.race.Schedule
-	result = s.run(t, s.Suite.Case(saved.Seed, saved.Plan()))
+	result = s.runner.One(t, s.Suite.Case(saved.Seed, saved.Plan()))
 	if !isConclusive(result, saved) {
 		return r
 	}
@@ -134,7 +134,7 @@ func (s *search) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) Re
 	if saved.Probe != nil {
 		return judgeSavedProbe(t, s, r, result)
 	}
-	s.maxOperations = maxGrowth*result.Operations + extraOperations
+	s.runner.BoundBy(result)
 	if failure := result.Test(saved.Last().Name).Failure; failure != nil {
 		a := s.analysisOf(t, saved, result)
 		outcome, counts := a.judgeSavedFailure(r.Race, failure)

@@ -37,10 +37,10 @@ func (s *suiteSchedules) Next() []Schedule {
 func (s *suiteSchedules) Run(all []Schedule) (results []*suite.SuiteResult) {
 	var cases []loop.Case
 	for _, schedule := range all {
-		cases = append(cases, s.search.caseFor(s.task, s.search.Suite.Case(schedule.Seed, schedule.Plan())))
+		cases = append(cases, s.search.runner.Case(s.task, s.search.Suite.Case(schedule.Seed, schedule.Plan())))
 	}
 	for _, ran := range s.task.Run(cases...) {
-		results = append(results, resultOf(s.task, ran))
+		results = append(results, s.search.runner.ResultOf(s.task, ran))
 	}
 	return results
 }

@@ -54,14 +54,13 @@ const sharedRoundsPerTurn = 2
 type search struct {
 	SuiteReport
 	options       Options
+	runner        *SuiteRunner
 	rounds        rounds
 	roundsPerTurn int
 	rivals        parallelCompany
 	repeater      *repeater
-	// cost is that of all rounds so far, and maxOperations is as in suite.FaultPlan.
-	cost, maxOperations int
-	// fatal names the tests that hang or crash without faults. The rounds leave them out.
-	fatal []string
+	// cost is that of all rounds so far.
+	cost int
 	// isUnvaried holds SuiteReport.Unvaried, and the parents of subtests that have nothing to vary themselves.
 	isUnvaried map[string]bool
 	// missing holds the capabilities that the search runs without.
@@ -73,16 +72,12 @@ func newSearch(s *BuiltSuite, o Options) *search {
 	return &search{
 		SuiteReport:   SuiteReport{Suite: s},
 		options:       o,
+		runner:        NewRunner(s, o.Run),
 		roundsPerTurn: math.MaxInt,
 		isUnvaried:    map[string]bool{},
 		rounds:        rounds{seed: s.Seed, uses: map[string]int{}, stalls: newStallRounds()},
 		backlog:       backlog{analysed: map[string]int{}, explained: map[string]*Race{}, finished: map[failureSort]int{}, prerequisites: prerequisiteCounts{}},
 	}
-}
-
-// run makes one run. It returns nil if the search has ended.
-func (s *search) run(t *loop.T, c suite.Invocation) *suite.SuiteResult {
-	return resultOf(t, t.One(s.caseFor(t, c)))
 }
 
 // explore is the task that makes the reference run and the rounds.
@@ -118,9 +113,6 @@ func (s *search) explore(t *loop.T) {
 
 func (s *search) hasBudget() bool { return s.options.Budget == 0 || s.rounds.dealt < s.options.Budget }
 
-// A run is abandoned if a fault makes it that much longer than the reference run, as a loop that lasts until a timeout does.
-const maxGrowth, extraOperations = 5, 100_000
-
 // prepare makes the reference run, and reports whether any test can be searched.
 func (s *search) prepare(t *loop.T) bool {
 	r := s.withoutFatalTests(t, s.reference(t))
@@ -134,12 +126,13 @@ func (s *search) prepare(t *loop.T) bool {
 	}
 	s.missing = r.Missing
 	if !r.HasVerdict() {
+		s.runner.AccountFor(r)
 		s.NoVerdict = "the run without faults got stuck: " + r.Detail
 		return false
 	}
 	s.Kubernetes = r.AllKubernetes()
 	s.Specs = slices.Concat(r.Order...)
-	s.maxOperations = maxGrowth*r.Operations + extraOperations
+	s.runner.BoundBy(r)
 	noteAdvice(s, s.referenceRound(), r)
 	for _, test := range r.Tests {
 		if test.FailedAttempt != nil {
@@ -245,7 +238,7 @@ func (s *search) reference(t *loop.T) *suite.SuiteResult {
 	run := func(tests []string) *suite.SuiteResult {
 		s.rounds.tests = tests
 		settings := wire.SearchSettings{Tests: tests, SurveysStalls: true, ReportsPlan: tests == nil}
-		return s.run(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{SearchSettings: settings, KeepsPassed: true}))
+		return s.runner.One(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{SearchSettings: settings, KeepsPassed: true}))
 	}
 	g := s.options.Goal
 	if g == nil {
@@ -313,7 +306,7 @@ func (s *search) examine(t *loop.T, of round, r *suite.SuiteResult) {
 	if left := len(of.covers); left > 0 && left < dealt {
 		s.awaitAnalysts(t)
 		rest := s.rounds.rest(of, r.Order)
-		if r := resultOf(t, t.One(s.caseOfRound(t, rest))); r != nil {
+		if r := s.runner.ResultOf(t, t.One(s.caseOfRound(t, rest))); r != nil {
 			s.examine(t, rest, r)
 		}
 	}
@@ -333,6 +326,7 @@ func (s *search) countTrials(kind roundKind, count int) {
 // conclude completes the report when all tasks have ended.
 func (s *search) conclude() *SuiteReport {
 	listUnsettled(s)
+	s.Abandoned = s.runner.Abandoned()
 	s.RoundsLeft = roundsLeft(s)
 	isExplained := func(f Failed) bool { return s.explained[siteOf(f.Test, &f.Failure)] != nil }
 	s.Unsettled = slices.DeleteFunc(s.Unsettled, isExplained)

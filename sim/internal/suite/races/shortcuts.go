@@ -13,7 +13,7 @@ import (
 // caseOfRound returns the run of a round.
 func (s *search) caseOfRound(t *loop.T, r round) loop.Case {
 	r.plan.AllowsShortcuts = true
-	return s.caseFor(t, s.Suite.Case(r.seed, r.plan))
+	return s.runner.Case(t, s.Suite.Case(r.seed, r.plan))
 }
 
 // reduceQuickly calls reduce, which adopts a smaller schedule or reports that the failure does not repeat. The runs of
@@ -45,7 +45,7 @@ func (a *analysis) confirm() bool {
 		return true
 	}
 	s := a.schedule
-	r := a.search.run(a.task, a.search.Suite.Case(s.Seed, s.Plan()))
+	r := a.search.runner.One(a.task, a.search.Suite.Case(s.Seed, s.Plan()))
 	if r == nil {
 		a.isCutShort = true
 		return false

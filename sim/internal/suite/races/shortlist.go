@@ -86,7 +86,7 @@ func (s *search) checkShortlist(t *loop.T) {
 	units, cost := s.rounds.unfinished()
 	plan := &suite.FaultPlan{KeepsPassed: true}
 	plan.Tests = testsIn(units)
-	r := withFailedAttempts(s.run(t, s.Suite.Case(s.Suite.Seed, plan)))
+	r := withFailedAttempts(s.runner.One(t, s.Suite.Case(s.Suite.Seed, plan)))
 	if r == nil {
 		list.checkedCost = cost
 		return

@@ -91,7 +91,7 @@ func (s *slowSearch) fallBackOn(t *loop.T, race *Race) {
 // the analysts.
 func (s *slowSearch) try(t *loop.T, trial slowTrial) *Race {
 	of := round{number: max(s.search.Rounds, 1), seed: s.search.Suite.Seed, plan: trial.plan(s.search.rounds.tests)}
-	r := withFailedAttempts(s.search.run(t, s.search.Suite.Case(of.seed, of.plan)))
+	r := withFailedAttempts(s.search.runner.One(t, s.search.Suite.Case(of.seed, of.plan)))
 	if r == nil || !r.HasVerdict() {
 		return nil
 	}

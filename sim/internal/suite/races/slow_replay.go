@@ -16,7 +16,7 @@ func judgeTimeout(t *loop.T, s *search, r Replayed) Replayed {
 		return r
 	}
 	longer := r.Race.Schedule.withDelays(func(d time.Duration) time.Duration { return (d * 5 / 4).Round(time.Millisecond) })
-	result := s.run(t, s.Suite.Case(longer.Seed, longer.Plan()))
+	result := s.runner.One(t, s.Suite.Case(longer.Seed, longer.Plan()))
 	if !isConclusive(result, longer) || result.Test(longer.Last().Name) == nil {
 		return r
 	}

@@ -38,6 +38,7 @@ func (r *StuckRound) String() string {
 
 // noteStuck records a run of a round that has no verdict. The round counts once, however many of its parts get stuck.
 func (s *search) noteStuck(of *round, r *suite.SuiteResult) {
+	s.runner.AccountFor(r)
 	if !of.wasStuck {
 		s.Stuck++
 	}

@@ -2,7 +2,6 @@ package races
 
 import (
 	"context"
-	"errors"
 	"io"
 	"path/filepath"
 	"slices"
@@ -10,10 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -106,33 +101,4 @@ func Simulate(t *testing.T) CaseRunner {
 		}
 		return r, nil
 	}
-}
-
-// caseFor returns the case with which a task of the loop asks for a run. resultOf gives that run's result.
-func (s *search) caseFor(t *loop.T, c suite.Invocation) loop.Case {
-	c.Plan.MaxOperations = s.maxOperations * (1 + len(c.Plan.Later))
-	if c.Plan.Until == "" { // the run of a schedule may be about such a test
-		c.Plan.Skipped = s.fatal
-	}
-	return loop.Case{World: loop.FixedWorld(func(loop.Case) loop.CaseResult {
-		ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
-		defer cancel()
-		defer stop.OnAbort(t.Context(), cancel)()
-		r, err := s.options.Run(ctx, c)
-		if err != nil || r.Ending == suite.Interrupted {
-			return loop.Skipped(err)
-		}
-		wasInterrupted := errors.Is(t.Context().Err(), context.Canceled) || ctx.Err() != nil
-		if wasInterrupted && !r.HasVerdict() { // the signal may have killed the binary, which then seems to have hung
-			return loop.Skipped(nil)
-		}
-		return loop.CaseResult{Result: &run.Result{Status: run.Judged, Trace: &engine.Trace{}}, Digest: r, Cost: loop.CostOf(loop.SuiteStart, r.Operations)}
-	})}
-}
-
-// resultOf returns nil if the case has not run to its end.
-func resultOf(t *loop.T, r loop.CaseResult) *suite.SuiteResult {
-	t.Check(r.Err)
-	result, _ := r.Digest.(*suite.SuiteResult)
-	return result
 }

@@ -119,7 +119,7 @@ func checkUnits(t *loop.T, s *search) {
 	}
 	plan := &suite.FaultPlan{}
 	plan.Tests = testsIn(units)
-	r := s.run(t, s.Suite.Case(s.Suite.Seed, plan))
+	r := s.runner.One(t, s.Suite.Case(s.Suite.Seed, plan))
 	if r != nil && s.rounds.failsSubject(r) {
 		s.rounds.units = nil
 	}

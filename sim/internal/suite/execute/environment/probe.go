@@ -20,10 +20,14 @@ import (
 // This file has the changes that a probe makes: see probing.Clusters. They pass admission and the suite's webhooks, as the
 // writes of fakes do.
 
-// probeStep schedules a step. The engine repeats it while a webhook has not answered.
+// probeStep schedules a step. The engine repeats it while a webhook has not answered. As for a request, the webhooks that
+// have answered are not asked again, since one that adds a random value would keep the step from ever ending.
 func (e *SimulatedEnvironment) probeStep(p engine.Point, do func() error, done func(error)) {
 	p.Process = wire.ProbeProcess
+	write := &engine.Request{} // only identifies the attempts of this step
 	e.engine.After(p, 0, func() engine.Outcome {
+		e.server.webhooks.attempt(write)
+		defer e.server.webhooks.attempt(nil)
 		err := do()
 		done(err)
 		if err != nil {

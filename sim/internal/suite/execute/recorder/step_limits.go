@@ -13,11 +13,9 @@ func (r *RunRecorder) countOperation() {
 	}
 }
 
-// Excess says which limit of steps the run has exceeded, or returns "". A plain run has no recorder, and no limit.
+// Excess says which limit of steps the run has exceeded, or returns "".
 func (r *RunRecorder) Excess() string {
 	switch {
-	case r == nil:
-		return ""
 	case r.MaxOperations > 0 && r.operations > r.MaxOperations:
 		return fmt.Sprintf("the run has taken more than %d steps", r.MaxOperations)
 	case r.shownOperations > suite.MaxRecordedSteps:
