@@ -98,6 +98,7 @@ func TestLinksResolve(t *testing.T) {
 	outsideManual := []string{
 		"README.md", ".github/CONTRIBUTING.md", "hack/README.md",
 		"fixtures/README.md", "fixtures/examples/README.md", "fixtures/examples/bindings/README.md",
+		"fixtures/releases/UPGRADING.md",
 	}
 	for _, page := range append(pages(t), outsideManual...) {
 		for _, link := range brokenLinks(t, checkout, page) {

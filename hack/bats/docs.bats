@@ -112,7 +112,7 @@ setup() {
   run_part docs/reference/oracles.md Histories Inputs
 }
 
-@test "docs/reference/try-output.md: the map of fields, with fewer fields" {
+@test "docs/reference/formats.md: the map of fields, with fewer fields" {
   # The script takes the other fields out of the spec's schema. The sample needs image and replicas, and
   # networkPolicy has the longest path, which sets the width of the first column.
   awk '
@@ -121,19 +121,19 @@ setup() {
     /^              [a-zA-Z]+:$/ { other = in_spec && $1 !~ /^(eviction|image|networkPolicy|replicas|storage|threads):/ }
     !(in_spec && other)
   ' "$checkout/fixtures/examples/cache/config/crd/caches.yaml" >fixtures/examples/cache/config/crd/caches.yaml
-  run_part docs/reference/try-output.md 'The map of fields' ''
+  run_part docs/reference/formats.md 'The map of fields' 'Test logs'
 }
 
 # In make test: the test above.
 # bats test_tags=night,guides
-@test "docs/reference/try-output.md: the map of fields" {
-  run_part docs/reference/try-output.md 'The map of fields' ''
+@test "docs/reference/formats.md: the map of fields" {
+  run_part docs/reference/formats.md 'The map of fields' 'Test logs'
 }
 
-@test "docs/reference/files.md: the cache" {
+@test "docs/reference/formats.md: the cache" {
   # The page trims, so it must not see the cache that the other tests share.
   HOME=$BATS_TEST_TMPDIR XDG_CACHE_HOME=$BATS_TEST_TMPDIR/cache GOCACHE=$BATS_TEST_TMPDIR/go-build \
-    run_part docs/reference/files.md 'Builds and the cache' ''
+    run_part docs/reference/formats.md 'Builds and the cache' ''
   assert_output --regexp '^removed 0 B, .* left$'
 }
 

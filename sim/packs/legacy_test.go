@@ -22,7 +22,7 @@ import (
 const oldRelease = "../../fixtures/releases/464d807"
 
 // A correction is a commit that brought a model closer to the real controller and thereby changed
-// the verdict of a scenario of release 464d807. docs/reference/older-releases.md gives the reason for each.
+// the verdict of a scenario of release 464d807. fixtures/releases/UPGRADING.md gives the reason for each.
 type correction struct {
 	commit      string
 	variants    []string // the controller variants whose verdict changed; nil means all
@@ -112,14 +112,14 @@ func checkOldVerdicts(t *testing.T, dir string, oldFixtures, sample bool) {
 }
 
 func TestCorrectionsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../docs/reference/older-releases.md")
+	page, err := os.ReadFile("../../fixtures/releases/UPGRADING.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	lines := strings.Split(string(page), "\n")
 	for name, c := range corrections {
 		if !slices.ContainsFunc(lines, func(l string) bool { return strings.Contains(l, name+"`") && strings.Contains(l, c.commit) }) {
-			t.Errorf("docs/reference/older-releases.md has no row for %s and commit %s", name, c.commit)
+			t.Errorf("fixtures/releases/UPGRADING.md has no row for %s and commit %s", name, c.commit)
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 const fieldsHelp = `fields runs the operator's samples as try does, and gives each field another value. It prints
 where that value goes, whether an edit is applied, whether it restarts pods, and whether
 taking it back restores the earlier state. Arguments after "--" are passed to the operator.
-See docs/reference/try-output.md#the-map-of-fields.`
+See docs/reference/formats.md#the-map-of-fields.`
 
 var fieldFormats = formats[*generate.FieldMap]{
 	"table": generate.WriteFieldTable, "markdown": generate.WriteFieldMarkdown, "html": generate.WriteFieldHTML,

@@ -13,7 +13,7 @@ import (
 const coverageExitCodes = `
 It also exits with 1 if coverage is below --min-coverage, and without that flag with 3 if no
 kind, or not each kind of --kind, was exercised. It exits with 3 if the upgrade of
---upgrade-from was not tested. See docs/reference/try-output.md#coverage.`
+--upgrade-from was not tested. See docs/reference/formats.md#coverage.`
 
 // coverageFlags adds the flags of try that concern coverage and what blocks it.
 func coverageFlags(f *pflag.FlagSet, o *pipeline.Options) {

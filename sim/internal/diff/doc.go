@@ -13,4 +13,46 @@
 //   - effect answers for each changed function whether it behaves differently.
 //   - approach searches for the cases that reach the change.
 //   - specs runs the author's tests on both revisions.
+//
+// # What counts as a change
+//
+// A function has changed if it has an added or a deleted line, or if it reads a changed constant, variable, field or
+// file, such as an embedded template. A deleted line counts as run if the base executes it. Comments, layout and moves
+// within a package are no change. go.mod, generated code and vendored code are listed as unmapped. They may affect any
+// function, as a CRD or the installation may, so diff then compares every case that it runs.
+//
+// A difference is attributed to the functions whose changed lines run in its example.
+//
+// # The project's scenarios
+//
+// diff first runs the project's scenarios and saved findings on both revisions, whatever --kind and --for say. A
+// scenario that fails on the working tree fails the command. The exceptions are a failure that you accept, and one that
+// the base has too and that the scenario's verdicts expect.
+//
+// The scenarios, their fixtures and the project's stubs come from the working tree, so the base need not have them.
+// Each revision runs with its own program, CRDs, roles and other installed objects.
+//
+// # New and fixed findings
+//
+// The oracles of try judge the cases that reach the change, and by default three of those cases get ten schedules of
+// faults each. A finding is new if its run executes changed code, and the base neither fails its replay nor shows the
+// finding in the same search. If the base cannot tell, the finding is doubtful, unless its marked line has changed.
+// Last, the base gets a short search for the bugs that the change has fixed.
+//
+// An operator that starts only on the base fails the command. If neither revision starts, diff asks its question, and
+// has a verdict only if scenarios and specs have compared every changed function.
+//
+// # Saved examples
+//
+// --save writes each example into vmreplay/scenarios, and --save FOLDER into another folder. The scenario gets up to
+// four new checks, which state what the working tree does. A history gets given.operator, and a scenario of a pack is
+// copied. No file is replaced: a name that is taken gets a number. The checks are derived from the compared runs, so
+// confirm a file with vmreplay diff BASE --prove FILE.
+//
+// An example is not saved in these cases:
+//
+//   - It is a spec, or a scenario of the project.
+//   - The working tree fails a built-in check in it, for example with a panic.
+//   - It differs only in calls, requeues, Events, a refusal, an order, a recreation, a secret or random value, the
+//     number of a request that the working tree sends, or a longer time.
 package diff

@@ -11,4 +11,40 @@
 // Code means "no verdict". A command that forgets a case therefore fails, where a list of objections would let it pass.
 //
 // The headline, the report files and the exit code of a command are views of its Record, so they cannot disagree.
+//
+// # Special cases of the commands
+//
+// Ordinary tests, which run outside the simulation, have the verdict that go test gives their package. vmreplay does
+// not see their single tests, so a TestMain that skips m.Run or hides its result passes, as it does with go test. So
+// does a -run that matches a test but none of its subtests. --simulate closes those gaps. Packages without tests pass
+// too, unless --strict demands a test. Under a wrapped command, the plan consists of the go test calls that start
+// before that command ends. The headline counts the test binaries that the command compiles and never starts. They give
+// exit code 3 if no test has run at all, or with --strict. --strict fails a command in which no simulated test has
+// passed.
+//
+// Flags in GOFLAGS count like those on the command line. As with go test, the flags -c, -n, -list, -count=0 and
+// -ginkgo.dry-run ask for no test. If only GOFLAGS has such a flag, there is no verdict. A suite's TestMain may set a
+// filter of its own: the headline then counts the tests that this filter leaves out, and there is no verdict if it
+// leaves out all.
+//
+// A wrapped command that never runs go test has no verdict. Only the go commands that can start no test, such as go
+// env, go build and go vet, are exempt, and not with --strict. In try and in a search of scenarios, a scenario that
+// fails without any fault is a finding, to which --fail-on applies. --update-baseline accepts the new findings and
+// nothing else, so a search that misses --min-coverage or has no verdict still fails.
+//
+// The scenarios of a folder are its .yaml files, also in subfolders. Subfolders named fixtures, or whose names begin
+// with _ or ., are set aside. run, its searches and gate warn about a scenario that they pass over for another reason:
+// one behind a link to a folder, or with another ending. A copy beside its original, such as a.yaml.orig, gets no
+// warning. The same commands warn about a check whose variants name no patch set of the tree. try and diff give neither
+// warning, so run vmreplay run --strict beside them.
+//
+// gate and diff leave out a scenario that does not run the source tree, and say so. That gives exit code 3 if
+// --scenarios names the file itself. A folder may also hold the scenarios of other programs. gate calls a patch inert
+// only if two of its sets differ by exactly that patch, so a short --variants gives up that check, and the patch is
+// listed as not tested.
+//
+// A scenario without expect still has the built-in checks, such as no-panic, and passes if those do.
+//
+// merge compares --date as it was typed, so with the default the shards may run on different days. The report files of
+// diff list its scenarios and findings, and only those Go tests that have not passed.
 package verdict

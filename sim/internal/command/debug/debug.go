@@ -1,12 +1,3 @@
-// Package debug replays a scenario, or the finding of a suite, under Delve.
-//
-// It runs the scenario three times. A normal run gives the hash and shows which functions are
-// reconcile functions. A rehearsal, with a build for the debugger, lists every entry of those functions
-// and every response to the controller, and one of these visits becomes the stop. The last run waits at
-// that visit until Delve has attached to the controller's process and has a breakpoint there.
-//
-// A suite reports no entries of functions. Its last run waits before the chosen operation, and Delve
-// finds that operation's goroutine and return address (race.go).
 package debug
 
 import (

@@ -1,5 +1,3 @@
-// Package saved says what the argument of a command names: a finding, the trace of a plain run, or a path. It also words the
-// error of a command that does not take such a thing, so that all commands give the same answer.
 package saved
 
 import (

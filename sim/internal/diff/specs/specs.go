@@ -1,7 +1,3 @@
-// Package specs runs the author's tests on both revisions of a change. Each envtest spec that reaches the change is a case to
-// compare, and each new or edited test is run on the base's code to see whether it guards the change.
-//
-// Both revisions run the tests of the working tree, always in the simulation and in a copy of the repository.
 package specs
 
 import (

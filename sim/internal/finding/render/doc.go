@@ -15,4 +15,17 @@
 // Texts may come from the code under test, so each renderer escapes them for its format.
 //
 // While a command works, its stages pass each Notice to a Log, and a Screen shows it.
+//
+// # The estimate of a search of suites
+//
+// The line "covered" gives the share of the planned trials that has run, and estimates what the rest needs. Without a
+// new finding, "next" names the limit that should cover all trials. A search always begins with its first round, so
+// that limit includes the rounds that have run.
+//
+//   - After --for or Ctrl-C, the estimate has rounds and time. The pace includes the run without faults and the
+//     analyses.
+//   - After --budget, it has rounds and a value for --budget. The value for --for goes to standard error, so that two
+//     searches have the same output.
+//   - Several suites take turns, so the estimate is that of the suite that needs the most.
+//   - With shards, only the merged report has a share and an estimate.
 package render

@@ -1,8 +1,3 @@
-// Package behaviour compares what two revisions of an operator do with the same input: the objects that result, the calls
-// and requests that they send, their requeues and crashes, and the time that they take.
-//
-// A recording divides a run into phases, at the user's actions. A pair holds the recordings of both revisions, and lists their
-// differences. Compare keeps those that every attempt shows.
 package behaviour
 
 import (

@@ -6,4 +6,12 @@
 //
 // docs/reference/oracles.md describes the method under "Histories". Its section "Inputs" says what must hold when an
 // object that the operator reads is varied and restored, and worlds.go has the search for such states.
+//
+// # The map of fields
+//
+// Each field is tried with one value. The effect is unknown if:
+//
+//   - vmreplay has no usable value for the field;
+//   - the field changes only something that is not compared, such as a hash;
+//   - the code reads the field, but nothing changes within five minutes of virtual time, as with an hourly Job.
 package generate

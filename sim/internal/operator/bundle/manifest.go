@@ -1,6 +1,3 @@
-// Package bundle reads and writes bundles. A bundle is a zip archive with an operator's built programs, the
-// files of its repository, and the answers of the go and git commands that a search needs. Whoever has it
-// needs neither of those commands nor a checkout. A later version of vmreplay needs the go command; see Prebuilt.
 package bundle
 
 import (

@@ -20,4 +20,9 @@
 //
 // Some facts take the whole trace and not one moment: an Election follows a Lease, and FirstRetryBurst and StillFailing
 // follow the keys of work queues.
+//
+// # Readiness
+//
+// Readiness comes from the conditions Ready or Available, a boolean ready, a phase, replica counts or similar
+// conditions, in that order.
 package state

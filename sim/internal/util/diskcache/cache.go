@@ -1,7 +1,3 @@
-// Package diskcache knows the layout of vmreplay's folder in the user's cache directory, measures it, and keeps
-// it within a size limit. It removes only what vmreplay can make again, and nothing that a process holds.
-//
-// The files that need not outlive a command are in that command's Scratch.
 package diskcache
 
 import (

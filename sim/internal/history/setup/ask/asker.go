@@ -1,11 +1,3 @@
-// Package ask turns a sample that preparation could not get running into one question for the operator's author.
-//
-// Suppose that every reconcile fails with "open version.txt: no such file or directory", and that no guessed content
-// helps. The Asker repeats the run with call stacks, and goes through the operator's reads. The error names one that got
-// nothing, so the question is about that file: where the operator reads it, how the image gets it, and which entry of
-// vmreplay.yaml supplies it. If no read is to blame, the question asks for arguments or for another sample.
-//
-// AnswerUsage is the other direction: it names the user's answers that no run has used.
 package ask
 
 import (

@@ -1,0 +1,20 @@
+// Package ask turns a sample that preparation could not get running into one question for the operator's author.
+//
+// Suppose that every reconcile fails with "open version.txt: no such file or directory", and that no guessed content
+// helps. The Asker repeats the run with call stacks, and goes through the operator's reads. The error names one that got
+// nothing, so the question is about that file: where the operator reads it, how the image gets it, and which entry of
+// vmreplay.yaml supplies it. If no read is to blame, the question asks for arguments or for another sample.
+//
+// AnswerUsage is the other direction: it names the user's answers that no run has used.
+//
+// # Blocked kinds and answers
+//
+// A kind is blocked if the operator exits, rejects the sample, or leaves it unready while it reports an error or gets
+// no real answer to a call. If the operator does no work at all for a kind, that kind gets no histories and no faults.
+// init records no expected end state for a kind that is not healthy.
+//
+// A flag of the command overrides an answer. chartValues makes discovery prefer a chart to other installations. Every
+// command that starts the operator gives it the answered arguments, variables and files. Saved scenarios have their own
+// copies of the installation and the samples, so run init again after you change any other answer, or one for the file
+// of an init container.
+package ask
