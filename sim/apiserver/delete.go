@@ -138,8 +138,7 @@ func (s *Server) planRepeatedDeletion(o *Object, asked *int64, held bool) (*dele
 	return &deletionMark{at: at, grace: grace}, grace == 0 && !held
 }
 
-// podGrace returns a pod's grace period in seconds. It is 0 if the pod has no node or has finished
-// (docs/reference/cluster.md#deletion-of-pods).
+// podGrace returns a pod's grace period in seconds. It is 0 if the pod has no node or has finished.
 func podGrace(o *Object, asked *int64) int64 {
 	spec := child(o.content, "spec")
 	phase := text(child(o.content, "status"), "phase")

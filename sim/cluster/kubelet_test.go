@@ -147,7 +147,6 @@ func TestKubelet(t *testing.T) {
 			"30.002s " + timer + "CNI ADD timed out after 30s #1", "40.002s " + timer + "sandbox retry after 10s #1",
 			"42.002s " + timer + "containers started #1", "42.003s " + patch + "1",
 		}, phase: "Running", plugged: []string{"node-a"}},
-		// See docs/reference/cluster.md#deletion-of-pods.
 		{name: "a running pod is deleted", pod: runningPod, do: remove(10 * time.Second), want: []string{
 			"11.002s " + timer + "containers stopped #1", "11.003s " + patch + "1", "11.004s kubelet: delete Pod default/one #1",
 		}, exits: []string{"11.002s default/one true"}},

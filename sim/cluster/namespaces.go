@@ -53,7 +53,7 @@ func newNamespaces(s *standin.Site, _ struct{}) (standin.Process, error) {
 }
 
 // reconcile deletes the pods of a terminating namespace, and continues with deleteRest once they
-// are gone (docs/reference/cluster.md#deletion-of-namespaces).
+// are gone.
 func (n *namespaces) reconcile(name string) standin.Plan {
 	o, err := n.API.Get(engine.Ref{Kind: namespaceKind, Name: name})
 	if err != nil || standin.Field(o.Content(), "metadata", "deletionTimestamp") == nil {

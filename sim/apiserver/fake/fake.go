@@ -1,11 +1,3 @@
-// Package fake routes client-go's fake clientsets to an API server, such as the simulated one. Unit
-// tests that use k8s.io/client-go/kubernetes/fake, or any generated fake, keep their fixtures and
-// get the semantics of a real server. If the rest.Config is that of a simulated run, the
-// controller's requests are scheduled and replayed like those of any other client.
-//
-// The package depends only on client-go: the server is given as a rest.Config.
-// docs/reference/cluster.md#fake-clientsets says how to adapt a test.
-// Package apiserver has an example.
 package fake
 
 import (

@@ -19,7 +19,7 @@ import (
 )
 
 // The API server creates the default objects of a new namespace, so these controllers are needed
-// only if one is later deleted or changed (docs/reference/cluster.md#service-accounts).
+// only if one is later deleted or changed.
 var (
 	lacksAccount = lacks("ServiceAccount", "default", func(map[string]any) bool { return true })
 	lacksRootCA  = lacks("ConfigMap", rootcacertpublisher.RootCACertConfigMapName, func(o map[string]any) bool {

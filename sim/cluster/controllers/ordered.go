@@ -25,7 +25,7 @@ func (o orderedIndexer) Index(name string, object any) ([]any, error) {
 
 // Listing many objects takes virtual time, during which more events arrive that the controller then
 // handles in one reconcile. Otherwise each of 1,000 pods that becomes ready would cause a scan of
-// all of them. See docs/reference/cluster.md#latencies.
+// all of them.
 const (
 	largeListSize = 100
 	perObject     = 10 * time.Microsecond

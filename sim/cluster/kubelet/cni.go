@@ -9,7 +9,7 @@ import (
 )
 
 // CNI ADD polls every 500 ms, for at most 30 s, until the ports are installed. A failed sandbox is
-// retried after 10 s, so one cycle takes 40 s (docs/reference/cluster.md#kubelet).
+// retried after 10 s, so one cycle takes 40 s.
 const (
 	pollInterval = 500 * time.Millisecond
 	addTimeout   = 30 * time.Second

@@ -13,7 +13,7 @@ import (
 )
 
 // envRetry is the retry interval after a missing Secret or ConfigMap. The kubelet polls; it is not
-// notified when the object appears (docs/reference/cluster.md#kubelet).
+// notified when the object appears.
 const envRetry = 10 * time.Second
 
 var mountBackoff = standin.Backoff{First: 500 * time.Millisecond, Cap: 2*time.Minute + 2*time.Second}

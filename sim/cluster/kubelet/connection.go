@@ -9,8 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
-// A connection is the state of one node's connection to the API server
-// (docs/reference/cluster.md#lost-nodes).
+// A connection is the state of one node's connection to the API server.
 type connection struct {
 	cut         bool // the connection was cut through SetConnected
 	unreachable bool // the Node's Ready condition is Unknown

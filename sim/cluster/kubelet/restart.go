@@ -9,11 +9,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 )
 
-// relist is the interval at which the kubelet checks the containers of its node
-// (docs/reference/cluster.md#kubelet).
+// relist is the interval at which the kubelet checks the containers of its node.
 const relist = time.Second
 
-// These constants define the back-off of crashing containers (docs/reference/cluster.md#kubelet).
+// These constants define the back-off of crashing containers.
 const (
 	firstBackoff = 10 * time.Second
 	maxBackoff   = 5 * time.Minute

@@ -17,7 +17,7 @@ const (
 )
 
 // stop performs the kubelet's part of a pod deletion: SIGTERM, the final status, and the delete
-// that removes the pod from the API server (docs/reference/cluster.md#deletion-of-pods).
+// that removes the pod from the API server.
 func (w *worker) stop() {
 	switch {
 	case w.state == ended:

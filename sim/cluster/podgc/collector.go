@@ -18,7 +18,7 @@ import (
 const ProcessName = "kube-controller-manager"
 
 // period is the interval between collections, and quarantine is how long a node must be missing
-// before its pods are deleted (docs/reference/cluster.md#pod-garbage-collection).
+// before its pods are deleted.
 const (
 	period     = 20 * time.Second
 	quarantine = 40 * time.Second

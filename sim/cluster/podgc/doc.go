@@ -1,5 +1,5 @@
 // Package podgc (an implementation detail of vmreplay) fakes the pod garbage collector of kube-controller-manager.
-// Every 20 s it terminates the pods that no kubelet will (docs/reference/cluster.md#pod-garbage-collection):
+// Every 20 s it terminates the pods that no kubelet will:
 // terminating pods that were never bound or whose node is out of service, and pods whose node has been gone for 40 s.
 // Other controllers wait for it when such a pod has a finalizer.
 //

@@ -19,8 +19,7 @@ type change struct {
 	before, after any
 }
 
-// helps reports whether any plugin that rejected the pod expects the change to make it schedulable
-// (docs/reference/cluster.md#queueing-hints).
+// helps reports whether any plugin that rejected the pod expects the change to make it schedulable.
 func (c change) helps(pod *corev1.Pod, refused sets.Set[string], plugins []plugin) bool {
 	for _, p := range plugins {
 		for _, e := range p.events {

@@ -10,8 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// podBackoff and the constants below are the timings of kube-scheduler's queue
-// (docs/reference/cluster.md#scheduling-queue).
+// podBackoff and the constants below are the timings of kube-scheduler's queue.
 var podBackoff = standin.Backoff{First: time.Second, Cap: 10 * time.Second} // podInitialBackoff, podMaxBackoff
 
 const (

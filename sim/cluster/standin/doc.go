@@ -9,4 +9,6 @@
 //
 // The package depends on the engine's scheduling interface (Gate) and the API server, and imports
 // no fake.
+//
+// The work queues omit client-go's overall limit of ten retries per second.
 package standin

@@ -6,8 +6,7 @@ import "time"
 const ExpectationTimeout = 5 * time.Minute
 
 // Expectations tracks, by reconcile key, a controller's own creates and deletes whose watch events
-// have not arrived. Until they do, the controller must not trust its cache
-// (docs/reference/cluster.md#expectations).
+// have not arrived. Until they do, the controller must not trust its cache.
 type Expectations map[string]expectation
 
 type expectation struct {

@@ -146,7 +146,7 @@ type Backoff struct {
 }
 
 // ItemBackoff is the per-item limiter of client-go's default rate limiter: 5 ms, doubling up to
-// 1000 s (docs/reference/cluster.md#work-queue-back-off).
+// 1000 s.
 var ItemBackoff = Backoff{First: 5 * time.Millisecond, Cap: 1000 * time.Second}
 
 // Delay returns the delay after the nth consecutive failure, counting from 1.

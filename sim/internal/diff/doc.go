@@ -55,4 +55,10 @@
 //   - The working tree fails a built-in check in it, for example with a panic.
 //   - It differs only in calls, requeues, Events, a refusal, an order, a recreation, a secret or random value, the
 //     number of a request that the working tree sends, or a longer time.
+//
+// # Limits
+//
+// The cases that aim at the change extend samples. A spec gets only a failed request, and a scenario only the general
+// faults. A change of a file is not mapped to functions if the code computes that file's name. Git LFS files of the
+// base come from the working tree or the local store. Parallel Go tests run one at a time.
 package diff

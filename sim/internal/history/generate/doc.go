@@ -14,4 +14,12 @@
 //   - vmreplay has no usable value for the field;
 //   - the field changes only something that is not compared, such as a hash;
 //   - the code reads the field, but nothing changes within five minutes of virtual time, as with an hourly Job.
+//
+// # Limits of inputs
+//
+//   - For each sample, try spends at most 120 runs on finding worlds. It keeps at most 24, each of which is at most six
+//     changes away from the sample. At most 160 further runs enter and undo states.
+//   - A failed Job, finished work and the deletion of a Node, of a Namespace or of an object with a finalizer are not
+//     undone.
+//   - explore --vary supplies nothing.
 package generate

@@ -14,4 +14,9 @@
 // such as "redacted1" wherever it occurs.
 //
 // Package logmatch then finds the code that logs each LogLine.
+//
+// # Limits
+//
+// The input may be up to 1 GiB. At most 2,000 distinct lines and 4 MiB of objects are kept. Of those lines, the search
+// prefers the last warnings and errors.
 package bugreport

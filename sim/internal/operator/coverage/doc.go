@@ -8,4 +8,11 @@
 //
 // ReadChange maps the difference between two revisions to functions, and to the blocks that runs report. It reads only
 // source code, so it also works for an operator whose main function cannot start.
+//
+// # Limits
+//
+//   - The total counts the statements that a reconciler can reach according to an approximate call graph. With --kind,
+//     it leaves out controllers that never ran.
+//   - Dependencies, generated files, cgo files and package initialization are not counted. Neither is a process that
+//     panics or exits.
 package coverage

@@ -1,7 +1,3 @@
-// Package capability names what a binary can do only because an optional patch of Go or of a library has applied.
-//
-// The builder leaves out a patch that does not fit, and writes the missing capabilities into the binary. Each run reports
-// them, so that no verdict relies on a hook that was never called.
 package capability
 
 // A Capability is one thing that a patch lets the simulation observe or control.

@@ -1,12 +1,3 @@
-// Package emulation makes Kubernetes' libraries behave as in an earlier release, with their own versioned feature gates
-// and compatibility version.
-//
-// Kubernetes keeps both in global variables, but one vmreplay process runs suites of several versions and scenarios at
-// the same time. This package therefore replaces the variables with values that answer for the calling goroutine. A
-// goroutine has the newest release unless it, or the goroutine that started it, has called Release.Enter. No run waits
-// for another, and no run sees the gates of another.
-//
-// A cache that outlives a run needs Current in its key if Kubernetes' code computes its values.
 package emulation
 
 import (

@@ -1,11 +1,3 @@
-// Package stop ends a command's work in three stages, after a signal or at a deadline:
-//
-//  1. The context is done. No new run is planned.
-//  2. Hurried becomes true. A failure that is being analysed is shrunk no further, and is reported as it is.
-//  3. Aborted becomes true. Runs in progress are abandoned, and have the status run.Aborted.
-//
-// For example, "try --for 2m" plans no run after its deadline, stops shrinking 3 s later, and abandons runs after
-// another 3 s. The later stages travel as a value of the context, so code in between passes only the context.
 package stop
 
 import (

@@ -10,4 +10,20 @@
 // makes a finding of that evidence.
 //
 // The searches of try begin with a sweep, which reaches every place that writes in a few runs: see Course.
+//
+// # Limits of the faults
+//
+//   - A search never injects a 401. It injects a 409 only through concurrentWrite, because a controller may rightly
+//     wait for the watch event that follows a real conflict. It injects no bare 422 either.
+//   - concurrentWrite changes only the resourceVersion, so a search does not find code that overwrites another client's
+//     change.
+//   - throttle affects only one request, and a search tries only outages of 5 s for the API server, and of 10 s for an
+//     external system.
+//   - During a systemOutage, connections are refused and never hang. Faked functions belong to no system, so they keep
+//     answering.
+//   - A controller can lose its Lease only in a scenario with leaderElection. Elections on other kinds of lock are not
+//     recognized.
+//   - Stale lists need the setting kube-apiserver.replicas: 2. A controller that uses streamed lists never restarts on
+//     stale state.
+//   - If a stale list makes the controller delete and recreate an object, the final state is right and no check fails.
 package faults

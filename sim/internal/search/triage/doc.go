@@ -17,4 +17,9 @@
 // Before it reports a violation, a task makes the further runs from which triage describes it. Suppose that a history ends
 // without a Service. Confirm runs the history twice more, with call stacks and the second time in a fresh process. Examine
 // then continues the run for hours, and also restarts the operator, and so finds that only the restart brings the Service back.
+//
+// # Limits
+//
+//   - When several fields show the same symptom, try reruns at most 12 histories of a sample to tell their mistakes
+//     apart.
 package triage

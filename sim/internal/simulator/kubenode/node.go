@@ -1,5 +1,4 @@
-// Package kubenode builds Node objects with the labels and status that a kubelet reports
-// (docs/reference/cluster.md#nodes).
+// Package kubenode builds Node objects with the labels and status that a kubelet reports.
 package kubenode
 
 import (

@@ -12,4 +12,16 @@
 //
 // Nothing here is deterministic. The engine's clock follows the machine's, but jumps to the next planned step once the
 // cluster has converged: see Pace. The clocks of the processes and the server cannot jump.
+//
+// # What differs in a real run
+//
+//   - The server issues its own UIDs. They replace the scenario's in owner references and other uid fields.
+//   - The server enforces roles if the finding does, and calls the webhooks that the operator serves.
+//   - With the setting kube-apiserver.serviceAccounts, the server rejects a pod whose ServiceAccount is missing, even
+//     an initial one. It then also gives pods a token volume.
+//   - With an etcd before 3.4.31 or 3.5.13, the server cannot stream lists, and an operator that asks for that falls
+//     back to ordinary lists.
+//   - The operator may listen on any port but the API server's. That is 443, or 10443 if a Service leads to the
+//     operator's own port 443.
+//   - The host's /bin, /lib, /usr/bin and /usr/lib hide the files that the operator's image has there.
 package realtime

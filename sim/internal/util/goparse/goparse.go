@@ -1,10 +1,3 @@
-// Package goparse is the one way in which vmreplay parses the Go source of users and of their libraries.
-//
-// That source may be written for a newer Go than the one that has built vmreplay, so a file that does not parse here may
-// compile all the same. The package makes up for the generic methods of Go 1.27. For any other syntax it returns a
-// FileError, and a caller whose verdict depends on the file must report that error and not leave it to the compiler.
-//
-// Each function returns a tree even with an error. The tree then holds what the parser could read.
 package goparse
 
 import (
