@@ -1,6 +1,3 @@
-// Package narrate describes a failing run as the author of the operator would: what was injected, what is
-// wrong in the cluster, and how the operator reacted. It writes from the typed values of the run, and
-// reads no message.
 package narrate
 
 import (

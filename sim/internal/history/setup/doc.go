@@ -64,4 +64,12 @@
 //   - A neighbour creates no objects, so a Certificate gets no Secret.
 //   - A finalizer's owner is found by its name in the source. If another program builds that name by concatenation,
 //     the finalizer is taken for the operator's own.
+//
+// # Choices and modes
+//
+// Baselines depend on the sample and the installation, so try replaces its first choice only for a clear gain, and
+// never overrides yours.
+//
+// try tries up to six modes. Switches with names such as dry, disable or debug are not tried, because their failures
+// may be intended.
 package setup

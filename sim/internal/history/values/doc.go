@@ -1,4 +1,7 @@
 // Package values generates values for the fields of a Kubernetes object: good ones, edge cases, and
 // ones that are valid but cannot work (docs/reference/oracles.md#histories). Results depend only on the arguments.
 // Objects are decoded JSON whose whole numbers are int64.
+//
+// Generated values are harmless: hosts are under example.com, paths are under /dev/null/, and commands never come from
+// the repository.
 package values

@@ -25,4 +25,29 @@
 //
 // Readiness comes from the conditions Ready or Available, a boolean ready, a phase, replica counts or similar
 // conditions, in that order.
+//
+// # What is left out
+//
+// Comparisons leave out what may differ between two correct runs:
+//
+//   - What others decide, such as an autoscaler's replicas, a clusterIP, a pod's node, or which pod leads.
+//   - Generated text, such as times, UIDs, hashes, certificates and name suffixes, and the order of lists.
+//   - Bookkeeping in labels and annotations, such as config-hash: 9f86d081 or last-applied. A value that the user wrote
+//     into the spec is always compared.
+//   - The past in a status, such as messages, counters and fields named last.... A condition counts only if it is worse
+//     than in the reference run.
+//   - Immutable fields, such as a workload's selector, unless the API server would accept the particular update.
+//   - Objects that are kept on purpose: volumes, snapshots, backups, namespaces, finished Jobs and pods, old revisions,
+//     and objects that are created on a schedule.
+//   - Shared objects: those that the operator creates when it starts and, after a deletion, those that neither belong
+//     to the deleted object nor mention its name.
+//   - Heartbeats and records, such as Leases and Events.
+//
+// Many operators deliberately never revert an edit of a child, or read a Secret only once. Such a difference counts
+// only with more evidence, such as a restart that corrects it.
+//
+// The check same-end compares a run that has faults with the runs that have none, and only in the fields on which those
+// runs agree. It leaves out generated text, allocated values and records of the past too. It also ignores objects that
+// are being deleted, empty values, annotations, and everything in a condition except the type and status. It expects no
+// child of a deleted object, and does not judge a run in which a fault has reordered the user's actions.
 package state

@@ -12,7 +12,7 @@ type rule struct {
 	hides        func(*Comparison, Diff) bool
 }
 
-// rules apply after the masks. Each row needs a case in TestRulesSayWhatTheyHid. Keep docs/reference/oracles.md in step.
+// rules apply after the masks. Each row needs a case in TestRulesSayWhatTheyHid. Keep doc.go in step.
 var rules = []rule{
 	{"scale targets", "an autoscaler decides the number of replicas", (*Comparison).followsAutoscaler},
 	{"order", "many controllers build a list in the order of a map", func(_ *Comparison, d Diff) bool { return SameItems(d.Expected, d.Found) }},

@@ -59,7 +59,7 @@ var (
 )
 
 // masks is the one table of what comparisons leave out. Each row needs a case in TestMasks. Keep
-// docs/reference/oracles.md in step.
+// doc.go in step.
 var masks = []mask{
 	{
 		name: "definitions", reason: "a CRD is long, and not the result of a reconcile",

@@ -22,4 +22,14 @@
 //
 //   - When several fields show the same symptom, try reruns at most 12 histories of a sample to tell their mistakes
 //     apart.
+//
+// # Control runs
+//
+// A mistake in the code survives small changes of its run, but a coincidence of the simulation does not. Before try
+// reports a failure, it therefore repeats the run with another seed, with other latencies and with other generated
+// texts. A failure that survives none of the varied runs, or needs one particular text, is doubtful. The fault rewind
+// selects a state by its age, so a run with that fault keeps its latencies.
+//
+// Failures with different IDs are also one finding if one change fixes them all. The finding has the first failure's
+// ID, and a baseline may list any of the IDs.
 package triage

@@ -1,5 +1,3 @@
-// Package deckhousecheckout lets vmreplay run the whole controller of Deckhouse Virtualization from a checkout, with
-// nothing written. It contains no Deckhouse code.
 package deckhousecheckout
 
 import (

@@ -1,5 +1,3 @@
-// Package ovncheckout lets vmreplay run Kube-OVN's whole controller from a checkout, with nothing written. It contains no
-// Kube-OVN code.
 package ovncheckout
 
 import (
