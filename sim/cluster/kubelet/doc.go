@@ -22,7 +22,7 @@
 //
 // Without an ipam.AddressSource, each pod gets an address in 10.244.0.0/16 at once. With one, a new pod stays Pending
 // until the source has its addresses, and the trace has the step "CNI ADD found no address" if the source gives up. A
-// pod with hostNetwork does not wait. A running pod under given keeps running, and gets the source's addresses as soon
+// pod with hostNetwork does not wait. A running initial pod keeps running, and gets the source's addresses as soon
 // as they exist if it has no podIP.
 //
 // # Pod status

@@ -26,7 +26,7 @@
 // # The project's scenarios
 //
 // diff first runs the project's scenarios and saved findings on both revisions, whatever --kind and --for say. A
-// scenario that fails on the working tree fails the command. The exceptions are a failure that you accept, and one that
+// scenario that fails on the working tree fails the command. The exceptions are a failure that the user accepts, and one that
 // the base has too and that the scenario's verdicts expect.
 //
 // The scenarios, their fixtures and the project's stubs come from the working tree, so the base need not have them.

@@ -31,34 +31,11 @@
 // No other file may name the oracle of a contract. If another package has to treat it in a way of its own, add a
 // property to Traits or to Breach.
 //
-// # Limits of the contracts
-//
-//   - statusIsTrue: Counts and generations are not checked while reconciles fail. Ready may stay True for up to six
-//     minutes without a ready pod. It is checked only if the operator first waited for a pod, because Ready may just
-//     mean that the spec is applied.
-//   - inputStays: A lost 0 or "" is usually doubtful, because it often stands for the default.
-//   - leavesOthersAlone: The operator may add a list of peers, share a child that both specs name, or turn down the
-//     later object. It may not apply the whole spec of another client's object, because it would then own every field.
-//   - laterWorkFollows: The operator may decline the edit.
-//   - admittedWorks: Only an error that is logged for ever counts. It does not count if it quotes the spec or follows
-//     an unanswered call. A generated value may be wrong, so try reports that tls: {} fails only if a similar value,
-//     such as tls: {secretName: a}, works.
-//   - fieldsHaveEffect: A change of an object, a call, a timer or the status counts as an effect. A field may matter
-//     only in a failover, so try needs more evidence, for example that no code reads the field. vmreplay fields lists
-//     the other fields without effect.
-//   - requestsAreValid: Only writes of existing objects count. The operator must recover by itself, which shows that
-//     the user's spec was not the cause.
-//   - finishedWorkStays: A failed object counts only if its kind can also succeed, because many lasting objects report
-//     Failed until a Job is deleted.
-//   - respectsOwners: Only the owner another-owner and the finalizer example.com/another-controller count, because any
-//     other owner might be the operator's own.
-//   - referencedValuesArrive: Only referenced custom objects count.
-//
 // # Excuses and switches
 //
 // Words cannot prove that a difference is intended. A condition named RestartRequired, for example, may explain why an
 // edit takes no effect, or may be about something else. In the histories of try, such an excuse therefore only makes
-// the finding doubtful. In your own scenarios the run is not compared, unless the check has strict: true.
+// the finding doubtful. In the user's own scenarios the run is not compared, unless the check has strict: true.
 //
 // A field such as suspend: true or deletionPolicy: Retain may be a switch, by which the user pauses the operator or
 // keeps a child. The name alone proves nothing, so the oracle repeats the history with the switch off, and exempts only
@@ -75,16 +52,13 @@
 //
 // # When a run is not compared
 //
-// The oracles prefer a miss to a false alarm. A check passes with not compared: REASON, or compares only a part of the
+// The oracles prefer a miss to a false alarm. A check passes with "not compared: REASON", or compares only a part of the
 // state, if:
 //
 //   - the reference run fails or is unhealthy too, usually because the application does not answer;
 //   - Kubernetes or the operator refuses an edit, or a StatefulSet's rollout waits for a broken pod;
 //   - the object has finished its work, or is kept on purpose;
 //   - the timeline writes a status that the reference run cannot repeat, or a controller is down or looping at the end.
-//
-// leavesOthersAlone also skips a spec whose Secret or other input is edited, because a peer may rightly cause the
-// reconcile that notices the edit.
 //
 // # Generated checks
 //

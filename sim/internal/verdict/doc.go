@@ -33,7 +33,7 @@
 // nothing else, so a search that misses --min-coverage or has no verdict still fails.
 //
 // The scenarios of a folder are its .yaml files, also in subfolders. Subfolders named fixtures, or whose names begin
-// with _ or ., are set aside. run, its searches and gate warn about a scenario that they pass over for another reason:
+// with "_" or ".", are set aside. run, its searches and gate warn about a scenario that they pass over for another reason:
 // one behind a link to a folder, or with another ending. A copy beside its original, such as a.yaml.orig, gets no
 // warning. The same commands warn about a check whose variants name no patch set of the tree. try and diff give neither
 // warning, so run vmreplay run --strict beside them.
@@ -41,10 +41,27 @@
 // gate and diff leave out a scenario that does not run the source tree, and say so. That gives exit code 3 if
 // --scenarios names the file itself. A folder may also hold the scenarios of other programs. gate calls a patch inert
 // only if two of its sets differ by exactly that patch, so a short --variants gives up that check, and the patch is
-// listed as not tested.
+// listed as "not tested".
 //
 // A scenario without expect still has the built-in checks, such as no-panic, and passes if those do.
 //
 // merge compares --date as it was typed, so with the default the shards may run on different days. The report files of
 // diff list its scenarios and findings, and only those Go tests that have not passed.
+//
+// # Shards, reports and replays
+//
+// Small suites and ordinary packages run whole in one shard. A Go test with its subtests, an Ordered container and the
+// saved findings of a package stay in one shard, but TestMain and BeforeSuite run in every shard of a divided suite. A
+// wrapped go test -c writes no binary for a package of another shard. A search with --for cannot be sharded. The first
+// shard of a search replays the saved findings, and every shard of try repeats the choice of samples.
+//
+// --report github shows ten errors for each step, and a Markdown report has at most 900 KiB. JUnit shows a probe's
+// advice as a skipped case, and GitHub as a notice. The reports of merge have no timelines.
+//
+// In diff, a test that has not run is bad input if it does not build, and otherwise leaves no verdict, unless it skips
+// itself, needs a real cluster, belongs to another module or is left out by --suites. A package that is neither a suite
+// nor part of the operator runs only if --suites names it.
+//
+// At most 32 similar schedules follow a replay, and one that hangs leaves no verdict. If a saved fault no longer
+// applies and there is no similar schedule, run --strict and diff --prove fail, unless the fault is optional.
 package verdict

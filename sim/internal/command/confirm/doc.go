@@ -63,6 +63,8 @@
 // example because the test fails first or the server refuses the deletion, or if the real runs lack a part of the
 // finding.
 //
+// A real run is weaker evidence than the simulated one in two ways, and the output states both:
+//
 //   - Waits are short. Where the simulation waits 2 minutes without a change, a real run waits 3 s. For a stuck
 //     deletion it waits 5 s more, in place of 20 minutes. Only the simulation shows that no later timer repairs the
 //     state.

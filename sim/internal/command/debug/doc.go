@@ -16,7 +16,7 @@
 // If the cause is an assertion or never returns, debug stops after the nearest operation. A name in --at belongs to the
 // failing test, and a number may belong to an earlier one. The run ends at the failed assertion.
 //
-// debug compiles your module, the Go runtime and six small packages again, and takes the rest from the build cache. If
+// debug compiles the user's module, the Go runtime and six small packages again, and takes the rest from the build cache. If
 // the test does not fail at the same line without optimizations, debug keeps them, and Delve cannot show every
 // variable.
 package debug

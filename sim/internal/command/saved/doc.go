@@ -7,8 +7,8 @@
 // fails, 0 for advice or an accepted finding, and 2 if the test is gone. The finding of a probe gives 1 while its rule
 // is broken, even if it is not saved.
 //
-// The timeline marks each fault and the operations that race with !. Of a poll that repeats while nothing changes, it
-// keeps the first and the last request. held stands for an operation that is still late when the test ends. The
+// The timeline marks each fault and the operations that race with "!". Of a poll that repeats while nothing changes, it
+// keeps the first and the last request. "held" stands for an operation that is still late when the test ends. The
 // operations that race have their marks only while the test fails at the saved line. Both accesses of a data race have
 // the time of the detector's report. A read from a cache takes no fault.
 package saved

@@ -6,7 +6,7 @@
 // # Which tests run
 //
 // vmreplay diff runs the working tree's tests on the code and the data files of both revisions. It uses each suite that
-// imports a changed function's package, with the build tags that its files need and with your variables. A spec that
+// imports a changed function's package, with the build tags that its files need and with the user's variables. A spec that
 // reaches the change is compared with its run on the base, even if it passes on both sides. If a changed line handles
 // the error of a request, the closest spec runs again with a 500 for that request.
 //
@@ -14,7 +14,7 @@
 // of that once any difference is known. --suites PACKAGES lifts that limit. With --for, the tests get at most half the
 // time.
 //
-// A test is *edited* if its body, a BeforeEach of its containers, or a helper that it uses in the package's test files
+// A test is edited if its body, a BeforeEach of its containers, or a helper that it uses in the package's test files
 // has changed. That includes the unit tests of the operator's packages.
 //
 // Each such test gets an outcome. If its file does not compile with the base's code, the base runs its own version of
@@ -28,7 +28,7 @@
 // namespaces, they cannot start programs. diff leaves out a suite that asks for an existing cluster or is listed in
 // realEnvtest. It also leaves out a folder or build tag named e2e, unless --suites names an envtest suite there. The
 // copy has an empty git repository, and links to vendor and to the files that git ignores, which a test can therefore
-// change. Tests get your variables, and their failure messages appear in the summary as they are. A suite that finds
+// change. Tests get the user's variables, and their failure messages appear in the summary as they are. A suite that finds
 // its data files with runtime.Caller reads those of the working tree on both sides. Of a spec's clusters, only the
 // first that it writes to is compared.
 package specs

@@ -26,7 +26,7 @@
 //
 // An outage that lasts is lowered only to drift, unless it needs corrupted data.
 //
-// The failure of a check that you wrote is never minor.
+// The failure of a check that the user wrote is never minor.
 //
 // If two mistakes affect the same run, the run counts for only one of them. Fixing that mistake can therefore raise the
 // rank of the other. With --fail-on regression, an upgrade hazard counts only above minor.

@@ -25,7 +25,7 @@
 // class does not. A check that an admitted object gets its child also fails if no operator runs.
 //
 // If rejecting a bad spec would fix the bug, a rejection by the schema, a webhook or an admission policy passes the
-// test too. If your fix adds that webhook or policy, set VALIDATOR to its name, or the script exits with 2.
+// test too. If the fix adds that webhook or policy, set VALIDATOR to its name, or the script exits with 2.
 //
 // The spec is one Ginkgo It, for Gomega 1.25 or later. It takes the name of its package and of the suite's
 // client.Client variable from the folder of --out. Without --out, these names are controller and k8sClient.
@@ -49,7 +49,7 @@
 //   - only the operator's process shows it, as with an exit, a missing permission, a logged error, or a loop whose
 //     requests change nothing;
 //   - it is a panic at the operator's start, or in a webhook that thereby rejects a write;
-//   - it says that a field has no effect, or comes from a check that you wrote;
+//   - it says that a field has no effect, or comes from a check that the user wrote;
 //   - it is only about generated names or values.
 //
 // A finding that needs pods, volumes, workload controllers, the garbage collector or the deletion of a namespace can

@@ -68,7 +68,7 @@
 // # Choices and modes
 //
 // Baselines depend on the sample and the installation, so try replaces its first choice only for a clear gain, and
-// never overrides yours.
+// never overrides the user's.
 //
 // try tries up to six modes. Switches with names such as dry, disable or debug are not tried, because their failures
 // may be intended.

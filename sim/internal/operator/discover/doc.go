@@ -20,7 +20,7 @@
 // The program gets its container's arguments, environment and mounted ConfigMaps and Secrets, and the files that its
 // Dockerfile copies. POD_NAME, POD_NAMESPACE, POD_IP, NODE_NAME and OPERATOR_NAMESPACE are set if they are absent.
 // Leader election and metrics are turned off, and init containers do not run: a flag that names one of their files is
-// left out until you supply the file.
+// left out until the user supplies the file.
 //
 // A mounted Secret has the run's own certificate in tls.crt, tls.key, ca.crt and ca.key. It has its other keys if the
 // installation defines them as text; init then writes them into vmreplay.yaml.
@@ -29,7 +29,7 @@
 // image's WORKDIR, and a folder also lists the files that this machine has there.
 //
 // If the container starts a shell script, discovery reads the script instead of running it. An argument that depends on
-// a command or a condition is left out and reported as missing.
+// a command or a condition is left out and reported as "missing".
 //
 // # Installation
 //
@@ -38,9 +38,9 @@
 // Remote bases and chart dependencies are not downloaded. Samples, objects that the API server rejects, and Helm's
 // hooks are not installed, except pre-install and post-install hooks other than Jobs and Pods.
 //
-// Of an OLM bundle, the newest version is installed in its suggested namespace, or else in operators. Its permissions
+// Of an OLM bundle, the newest version is installed in its suggested namespace, or else in "operators". Its permissions
 // and admission webhooks apply to all namespaces only if the bundle supports the install mode AllNamespaces, or lists
-// none. Otherwise they apply to its own namespace, or, if it does not support that either, to default (and watched for
+// none. Otherwise they apply to its own namespace, or, if it does not support that either, to "default" (and "watched" for
 // MultiNamespace). The OperatorCondition is not installed.
 //
 // # Samples

@@ -34,7 +34,7 @@
 //   - Generated text, such as times, UIDs, hashes, certificates and name suffixes, and the order of lists.
 //   - Bookkeeping in labels and annotations, such as config-hash: 9f86d081 or last-applied. A value that the user wrote
 //     into the spec is always compared.
-//   - The past in a status, such as messages, counters and fields named last.... A condition counts only if it is worse
+//   - The past in a status, such as messages, counters and fields that begin with "last". A condition counts only if it is worse
 //     than in the reference run.
 //   - Immutable fields, such as a workload's selector, unless the API server would accept the particular update.
 //   - Objects that are kept on purpose: volumes, snapshots, backups, namespaces, finished Jobs and pods, old revisions,

@@ -18,7 +18,7 @@
 //
 //   - The analysis of a failure may exceed the limit by 5 %, or by two seconds if that is more.
 //   - Choosing the samples gets ten seconds however short the limit is, and so does the upgrade test of diff.
-//   - try always replays your saved findings and scenarios, because a skipped regression test would appear to pass.
+//   - try always replays the user's saved findings and scenarios, because a skipped regression test would appear to pass.
 //
 // A finding that no time was left to shrink is doubtful if it could be a known finding, or if it has several faults and
 // was not repeated. Results are examined in a fixed order, so a finished run may be ignored if an earlier one never

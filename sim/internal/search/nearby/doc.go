@@ -21,7 +21,7 @@
 //
 // # Similar schedules of a scenario
 //
-// Similar schedules follow a scenario of your own code that passes. Scenarios of the built-in models get none. A
+// Similar schedules follow a scenario of the user's own code that passes. Scenarios of the built-in models get none. A
 // scenario counts as a saved finding if it has the key grace.
 //
 //   - A delay grows to 1 second, and then to 1 minute for a watch event or 30 seconds for a request. A delay of 1

@@ -30,7 +30,7 @@
 //   - The substitute is v1.6.2-v12n.0 with the missing constants, types and fields added, as the controller's source
 //     and CRDs use them. They concern USB and GPU devices, IDE disks, in-place resizing, and the limits and progress of
 //     migrations. The values of the constants are guesses.
-//   - Both revisions were built in a workspace of only api and the controller, with that substitute and the same
+//   - Both revisions were built in a workspace of only the module "api" and the controller, with that substitute and the same
 //     library versions, such as client-go v0.34.3.
 //   - The Go files of cf3a9e6c4 were unchanged. At 7bfb0085e, one file of test mocks was emptied, because it needs
 //     client-go v0.33.

@@ -6,9 +6,9 @@
 // The databases are libovsdb's in-memory server with the checkout's schemas, and their rows survive a restart of the
 // controller. A search takes them away for 10 s.
 //
-//   - A chassis for each node. A node that joins gets its chassis with the controller's next transaction.
-//   - The fake kube-ovn-cni, which gives pods their addresses, and writes a pod's node into the pod's IP objects.
-//   - CRDs without a schema for NetworkAttachmentDefinition and the policies of --enable-anp, unless the checkout
+//   - Each node has a chassis. A node that joins gets its chassis with the controller's next transaction.
+//   - The fake kube-ovn-cni gives pods their addresses, and writes a pod's node into the pod's IP objects.
+//   - Schemaless CRDs exist for NetworkAttachmentDefinition and the policies of --enable-anp, unless the checkout
 //     installs its own.
 //   - The scenarios start after 20 s, when the controller has found KubeVirt. Each also checks that no write loop
 //     remains and that failing keys back off.
@@ -19,7 +19,7 @@
 // only demonstrates the check leaderOnly and fails with every variant.
 //
 // A search of a pack's scenario, as with run live-migration --for 2m, injects no faults into the first 20 s, because
-// the scenario's deadlines assume a controller that has started. first-start, leftover-rows and your own scenarios are
+// the scenario's deadlines assume a controller that has started. first-start, leftover-rows and the user's own scenarios are
 // searched from the beginning.
 //
 // Twelve of the pack's scenarios, such as all-nics-migrate, name an upstream fix in their descriptions, and

@@ -15,7 +15,7 @@
 //
 // A flag of the command overrides an answer. chartValues makes discovery prefer a chart to other installations. Every
 // command that starts the operator gives it the answered arguments, variables and files. Saved scenarios have their own
-// copies of the installation and the samples, so run init again after you change any other answer, or one for the file
+// copies of the installation and the samples, so run init again after a change of any other answer, or of one for the file
 // of an init container.
 //
 // # Limits
@@ -23,7 +23,7 @@
 //   - Credentials in the operator's errors are replaced if they are in an answered Secret, or if a name such as
 //     API_TOKEN marks them, unless they have fewer than four characters. Log lines in findings are not changed.
 //   - A bundle has no files that git ignores, so an answer for bundle must not name one.
-//   - Inside a mounted volume, from copies only text files.
+//   - Inside a mounted volume, the key "from" copies only text files.
 //   - A process that crashes reports no reads, and client-go's listers report none either. The question then relies on
 //     the error and the source.
 //   - Arguments and samples always count as used. A variable counts as used if the source names it, because some
