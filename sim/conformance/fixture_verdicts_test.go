@@ -39,6 +39,7 @@ var realFixtures = []realFixture{
 		folder: "features", sample: ".",
 		leftOut: map[string]string{"TestSettingsOfMakefile": "it needs the build tag of the fixture's Makefile, and uses no server"},
 	},
+	{folder: "testdata/blame", leftOut: map[string]string{"TestMapFunction": "it has a race, which a real server decides at random"}},
 	{folder: "testdata/dataraces"},
 	{folder: "testdata/hotloop", sample: ".", failing: []string{"TestStaysQuiet"}},
 	{

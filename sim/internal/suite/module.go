@@ -36,6 +36,12 @@ func (m Module) Absolute(file string) string {
 func (m Module) Locate(f *wire.FailedAssertion) {
 	f.Deadlock = f.Deadlock.WithFiles(m.Relative)
 	f.Place.File, f.Stack = m.Relative(f.Place.File), m.OwnLines(f.Stack)
+	for _, q := range f.Queues {
+		for i := range q.EndedWorkers {
+			place := &q.EndedWorkers[i].Place
+			place.File = m.Relative(place.File)
+		}
+	}
 	isOwn := !filepath.IsAbs(f.Place.File) && len(m.OwnLines([]wire.StackLine{f.Place})) > 0
 	if !isOwn && len(f.Stack) > 0 {
 		f.Place = wire.StackLine{File: f.Stack[0].File, Line: f.Stack[0].Line}

@@ -93,6 +93,9 @@ type RecoveredPanic struct {
 	Value string
 	// Place is the innermost line of the user's module, relative to that module, or "".
 	Place string
+	// Stack holds that line and its callers in the module, and At is the time of the first panic there.
+	Stack []wire.StackLine `json:"-"`
+	At    time.Duration    `json:"-"`
 }
 
 // An Ending says why a run has ended.

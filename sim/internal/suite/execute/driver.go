@@ -171,7 +171,7 @@ func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 		d.progress.Missing = d.progress.Missing.With(capability.Capability(a.Text))
 	case a.Source == lockstep.SourceRecovered && d.NoCluster: // unit tests provoke panics on purpose
 	case a.Source == lockstep.SourceRecovered:
-		d.progress.recovered(a.Text, a.Callers)
+		d.progress.recovered(a.Text, a.Callers, d.Module)
 		d.probe.recovered(a, now)
 		if !onTestGoroutine(a.Callers) && d.Plan != nil && d.Plan.KeepsPanics {
 			d.trace(a)

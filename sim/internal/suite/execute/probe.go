@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/probing"
@@ -45,11 +44,7 @@ func (l *probeLink) recovered(a *lockstep.Arrival, now time.Duration) {
 	if l == nil || onTestGoroutine(a.Callers) {
 		return
 	}
-	p := suite.ProbePanic{At: now, Value: a.Text}
-	for _, f := range callstack.ParseAll(a.Callers) {
-		p.Stack = append(p.Stack, wire.StackLine{File: l.driver.Module.Relative(f.File), Line: f.Line, Function: f.Function})
-	}
-	l.script.Recovered(p)
+	l.script.Recovered(suite.ProbePanic{At: now, Value: a.Text, Stack: stackOf(a.Callers, l.driver.Module)})
 }
 
 // queued passes on the note of a work queue. l may be nil.

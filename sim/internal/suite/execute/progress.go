@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -116,17 +117,25 @@ func (p *progress) loop(l wire.HotKey) {
 }
 
 // recovered keeps the first panic at each line. It ignores the goroutines of tests, because Ginkgo fails a spec with a panic.
-func (p *progress) recovered(value string, callers []string) {
+func (p *progress) recovered(value string, callers []string, module suite.Module) {
 	if onTestGoroutine(callers) {
 		return
 	}
-	found := suite.RecoveredPanic{Value: value}
+	found := suite.RecoveredPanic{Value: value, Stack: stackOf(callers, module), At: p.Elapsed}
 	if len(callers) > 0 {
 		found.Place, _, _ = strings.Cut(callers[0], " ")
 	}
 	if !slices.ContainsFunc(p.Panics, func(known suite.RecoveredPanic) bool { return known.Place == found.Place }) {
 		p.Panics = append(p.Panics, found)
 	}
+}
+
+// stackOf parses lockstep.Arrival.Callers.
+func stackOf(callers []string, module suite.Module) (stack []wire.StackLine) {
+	for _, f := range callstack.ParseAll(callers) {
+		stack = append(stack, wire.StackLine{File: module.Relative(f.File), Line: f.Line, Function: f.Function})
+	}
+	return stack
 }
 
 func onTestGoroutine(callers []string) bool {

@@ -48,6 +48,6 @@ func failureAt(p wire.GoroutinePlace, message string) *wire.FailedAssertion {
 // reportLastFailure reports a failure with which the process ends. No other goroutine runs meanwhile.
 func (h *host) reportLastFailure(test *scope, f *wire.FailedAssertion) {
 	h.stalls.end(test)
-	f.ResyncedKeys = h.resyncedKeys()
+	h.addQueues(f)
 	h.journal.write(wire.JournalEntry{Test: test.Test, LastFailure: f})
 }

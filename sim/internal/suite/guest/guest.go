@@ -205,9 +205,10 @@ type host struct {
 	shortcuts *shortcuts
 	// remarkedRaces is the number of the race detector's reports at the last call of remarkRaces.
 	remarkedRaces int
-	// hangs and resyncedKeys are nil unless the run belongs to a search.
-	hangs        *hangWatch
-	resyncedKeys func() int
+	// hangs, queues and resync are nil unless the run belongs to a search.
+	hangs  *hangWatch
+	queues *queueStates
+	resync *resync
 	// takeBlocks returns nothing unless the binary has counters.
 	takeBlocks func() []uint64
 }

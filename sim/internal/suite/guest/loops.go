@@ -91,6 +91,7 @@ func installLoops(h *host) *loops {
 func (l *loops) queueHook(textOfGet string) queueHook {
 	return func(name string) func(string, any, time.Duration) {
 		q := &queue{name: name, streaks: map[any]*streak{}, waiting: map[any]bool{}}
+		record := newQueueRecord(name, textOfGet == lockstep.GetByPriority)
 		return func(op string, key any, delay time.Duration) {
 			enterSimulator()
 			defer leaveSimulator()
@@ -105,7 +106,9 @@ func (l *loops) queueHook(textOfGet string) queueHook {
 			if op == lockstep.QueueGet {
 				text = textOfGet
 			}
-			l.host.Note(name, op, keyText(key), text)
+			printedKey := keyText(key)
+			l.host.queues.observe(record, op, key, printedKey, delay)
+			l.host.Note(name, op, printedKey, text)
 		}
 	}
 }

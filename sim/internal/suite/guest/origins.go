@@ -42,11 +42,12 @@ func (all *origins) current() string {
 		return known
 	}
 	stack := cachedCallers()[1:]
+	handlesEvent := slices.ContainsFunc(stack, runsEventHandler)
 	stack = stack[:min(len(stack), maxOriginDepth)]
 	text, _ := json.Marshal(wire.Origin{ // plain values always encode
 		Actor: key.actor, Queue: key.queue, Reconciles: key.reconciles, Stack: ownFrames(stack),
 		Test: key.test, Key: key.item,
-		SetUp: slices.ContainsFunc(stack, inEnvtest),
+		SetUp: slices.ContainsFunc(stack, inEnvtest), HandlesEvent: handlesEvent,
 	})
 	all.known[key] = string(text)
 	return string(text)
@@ -54,6 +55,10 @@ func (all *origins) current() string {
 
 func inEnvtest(f runtime.Frame) bool {
 	return strings.HasPrefix(f.Function, "sigs.k8s.io/controller-runtime/pkg/envtest.")
+}
+
+func runsEventHandler(f runtime.Frame) bool {
+	return strings.HasPrefix(f.Function, "k8s.io/client-go/tools/cache.(*processorListener).run")
 }
 
 func ownFrames(stack []runtime.Frame) (own []wire.StackLine) {

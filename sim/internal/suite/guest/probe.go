@@ -17,15 +17,6 @@ var onSpecBodyEnd func()
 //go:linkname onTestReturn testing.vmreplayReturn
 var onTestReturn func()
 
-// A keyHook is told of each key that a queue hands out.
-type keyHook = func(queue, key any, enqueue func())
-
-//go:linkname onWorkQueueKey k8s.io/client-go/util/workqueue.vmreplayOnKey
-var onWorkQueueKey keyHook
-
-//go:linkname onPriorityQueueKey sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue.vmreplayOnKey
-var onPriorityQueueKey keyHook
-
 // A probeStops holds a test at the places at which a probe may begin, and carries out the host's orders there.
 type probeStops struct {
 	host *host
@@ -36,18 +27,14 @@ type probeStops struct {
 
 func installProbeStops(h *host) *probeStops {
 	p := &probeStops{host: h, isKnown: map[[2]any]bool{}}
-	onWorkQueueKey = p.remember
-	onPriorityQueueKey = p.remember
 	onSpecBodyEnd = func() { p.stop(wire.ProbeStop{AtEnd: true}) }
 	onTestReturn = onSpecBodyEnd
 	return p
 }
 
 func (p *probeStops) remember(queue, key any, enqueue func()) {
-	enterSimulator()
-	defer leaveSimulator()
 	id := [2]any{queue, key}
-	if goroutine() != 0 && !p.isKnown[id] {
+	if !p.isKnown[id] {
 		p.isKnown[id] = true
 		p.keys = append(p.keys, enqueue)
 	}

@@ -17,9 +17,6 @@ var onSpecFailure func(message, file string, line int)
 //go:linkname onEventually github.com/onsi/gomega/internal.vmreplayOnWait
 var onEventually func(limit, interval time.Duration)
 
-//go:linkname onReconcile sigs.k8s.io/controller-runtime/pkg/internal/controller.vmreplayOnReconcile
-var onReconcile func(controller, key any, enqueue func())
-
 //go:linkname onCacheRead sigs.k8s.io/controller-runtime/pkg/cache/internal.vmreplayOnRead
 var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, found bool)
 
@@ -31,9 +28,10 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	h.stalls = installStalls(h, s)
 	installParallel(h, s)
 	installMapOrder(h.journal, s.MapOrder)
-	h.resyncedKeys = func() int { return 0 }
+	h.queues = newQueueStates(h.journal.elapsed)
+	installKeyHooks(h)
 	if !s.AsPlain {
-		h.resyncedKeys = installResync(s.ResyncAt)
+		h.resync = installResync(s, h.queues)
 		l.changed = installPolling(h.shortcuts)
 		h.crds = crdFolder(s.Folder)
 		crdsAsProtobuf = true
@@ -50,7 +48,7 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 		unnested(func() { // the assertion may be inside synctest.Test
 			test, name := h.scopes.failing(call)
 			h.stalls.end(test)
-			f.ResyncedKeys = h.resyncedKeys()
+			h.addQueues(f)
 			f.Deadlock = deadlockAtFailure(test, h.scopes)
 			h.note(wire.GuestEvent{Failure: f, Test: name})
 		})
@@ -75,6 +73,37 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	}
 }
 
+// A keyHook is told of each key that a queue hands out.
+type keyHook = func(queue, key any, enqueue func())
+
+//go:linkname onWorkQueueKey k8s.io/client-go/util/workqueue.vmreplayOnKey
+var onWorkQueueKey keyHook
+
+//go:linkname onPriorityQueueKey sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue.vmreplayOnKey
+var onPriorityQueueKey keyHook
+
+// installKeyHooks lets control runs and probes enqueue the keys of all work queues again.
+func installKeyHooks(h *host) {
+	onWorkQueueKey = func(queue, key any, enqueue func()) {
+		enterSimulator()
+		defer leaveSimulator()
+		if goroutine() == 0 {
+			return
+		}
+		h.queues.handedOut(enqueue)
+		if h.probeStops != nil {
+			h.probeStops.remember(queue, key, enqueue)
+		}
+	}
+	onPriorityQueueKey = onWorkQueueKey
+}
+
+// addQueues completes a failure with what the work queues are doing.
+func (h *host) addQueues(f *wire.FailedAssertion) {
+	f.ResyncedKeys = h.resync.count()
+	h.queues.fail(f)
+}
+
 // maxMessage bounds the message of a failure, which may print whole objects.
 const maxMessage = 16 << 10
 
@@ -84,30 +113,4 @@ func installFailures(report func(failedCall, *wire.FailedAssertion)) {
 		report(failedCall{test, isFatal}, &wire.FailedAssertion{Message: message[:min(len(message), maxMessage)], Place: wire.StackLine{File: file, Line: line}, Stack: ownFrames(callers())})
 	}
 	onSpecFailure = func(message, file string, line int) { onTestFailure("", true, message, file, line) }
-}
-
-// installResync implements wire.SearchSettings.ResyncAt. The goroutine exists in every run, so that runs are equal until the resync.
-// The returned function counts the keys that have been enqueued so far.
-func installResync(at time.Duration) (count func() int) {
-	enqueued := 0
-	var keys []func()
-	seen := map[[2]any]bool{}
-	onReconcile = func(controller, key any, enqueue func()) {
-		enterSimulator()
-		defer leaveSimulator()
-		if id := [2]any{controller, key}; goroutine() != 0 && !seen[id] {
-			seen[id], keys = true, append(keys, enqueue)
-		}
-	}
-	go func() {
-		const never = 100 * 365 * 24 * time.Hour
-		time.Sleep(cmp.Or(at, never))
-		for _, enqueue := range keys {
-			go func() { // the queue of a stopped controller may block
-				enqueue()
-				enqueued++
-			}()
-		}
-	}()
-	return func() int { return enqueued }
 }

@@ -50,12 +50,16 @@ func cachedCallers() []runtime.Frame {
 	depth := runtime.Callers(2, pcs[:])
 	stack := make([]runtime.Frame, 0, depth)
 	for _, pc := range pcs[:depth] {
-		frames, isKnown := knownFrames[pc]
-		if !isKnown {
-			frames = framesOf([]uintptr{pc})
-			knownFrames[pc] = frames
-		}
-		stack = append(stack, frames...)
+		stack = append(stack, cachedFramesOf(pc)...)
 	}
 	return stack
+}
+
+func cachedFramesOf(pc uintptr) []runtime.Frame {
+	frames, isKnown := knownFrames[pc]
+	if !isKnown {
+		frames = framesOf([]uintptr{pc})
+		knownFrames[pc] = frames
+	}
+	return frames
 }

@@ -24,8 +24,9 @@ type SearchSettings struct {
 	Skipped []string `json:",omitempty"`
 	// Timeout, if not 0, is the time without the start or end of any test after which the running tests fail as hung.
 	Timeout time.Duration `json:",omitempty"`
-	// ResyncAt, if not 0, is the time since the start at which each controller of controller-runtime enqueues all its keys again.
-	ResyncAt time.Duration
+	// ResyncAt, if not 0, is the time since the start at which the keys of ResyncScope are enqueued again.
+	ResyncAt    time.Duration
+	ResyncScope ResyncScope `json:",omitempty"`
 	// Stalls holds the stalls of each test, by name. Such a test reports a SyncSummary.
 	Stalls map[string]StallPlan `json:",omitempty"`
 	// Repeats has an entry like Stalls for each time that the tests run again in the same process. Tests must not be nil.
@@ -77,6 +78,8 @@ type Origin struct {
 	// Reconciles reports that the sender has taken a key from the work queue named Queue, which can retry that key.
 	Reconciles bool   `json:",omitempty"`
 	Queue      string `json:",omitempty"`
+	// HandlesEvent reports that the sender is an informer's event handler, which calls the map functions and predicates of watches.
+	HandlesEvent bool `json:",omitempty"`
 	// Test names the Go test that has started the sender, and Key is the key that it reconciles. Either may be empty. They
 	// say whose the request is while several tests run.
 	Test string `json:",omitempty"`
@@ -115,7 +118,14 @@ type FailedAssertion struct {
 	// ResyncedKeys counts the keys that SearchSettings.ResyncAt has enqueued before the failure. The count has no event of
 	// its own, because an event can change which goroutine runs next.
 	ResyncedKeys int `json:",omitempty"`
+	// Queues holds the work queues that have had a key, at the moment of the failure.
+	Queues []QueueState `json:",omitempty"`
+	// Reconcile is set if the goroutine that fails is a controller's worker, as when that worker calls a strict mock.
+	Reconcile *FailedReconcile `json:",omitempty"`
 }
+
+// A FailedReconcile names the key that a worker holds when it fails.
+type FailedReconcile struct{ Queue, Key string }
 
 // Waits summarizes how a test has called Gomega's Eventually. The zero value stands for no call.
 type Waits struct{ ShortestLimit, LongestInterval time.Duration }
