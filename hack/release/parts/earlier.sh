@@ -49,7 +49,6 @@ record_earlier_operators() {
 }
 
 record_earlier_races() {
-  local file
   begin earlier_races
   cp "$checkout"/fixtures/examples/suite/go.{mod,sum} .
   line "checkout fixtures/examples/suite"
@@ -57,9 +56,7 @@ record_earlier_races() {
   variable "$(sed -n 's/^env //p' "$out/../9ef5899c/races.txtar")"
   line "# Saved races fail a plain run under their IDs."
   step 1 test ./races -vet=off "$fixed_date"
-  for file in races/testdata/vmreplay/*.yaml; do
-    prints stderr "$(basename "$file" .yaml)"
-  done
+  prints_saved races
   line "# Every command gives a saved race the same verdict."
   step 1 test --replay 08afc3eb
   step 1 run 08afc3eb

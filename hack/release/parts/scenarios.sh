@@ -69,3 +69,36 @@ record_search() {
   line "resumed before.journal after.journal"
   finish .
 }
+
+# Only the outage makes the check at-once fail, and only its end lets the other check pass.
+record_outages() {
+  begin outages
+  cat >"$work/common.yaml" <<'END'
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+given:
+  fixtures: [ovn/vm-on-node-a]
+  fakes: [scheduler, kubelet, ovn, virt-controller, virt-handler]
+controllers: [{name: kube-ovn-controller, type: kube-ovn}]
+until: 1m
+expect:
+  - {name: at-once, eventually: '"activation-strategy" in port("vm.default").options', within: 8s, of: migrate}
+  - {name: afterwards, eventually: '"activation-strategy" in port("vm.default").options', within: 40s, of: migrate}
+timeline:
+  - name: migrate
+    at: 1s
+    apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {name: migration, namespace: default}, spec: {vmiName: vm}}
+END
+  cat "$work/common.yaml" - >event.yaml <<'END'
+  - {at: 1s, systemOutage: {system: ovn-nb, for: 10s}}
+metadata: {name: event}
+END
+  cat "$work/common.yaml" - >fault.yaml <<'END'
+schedule: [{point: "kube-ovn-controller: call ovn-nb vm.default set-migrate-options #1", systemOutage: 10s}]
+metadata: {name: fault}
+END
+  line "# The event and the fault systemOutage take an external system away for their time."
+  step 1 run event.yaml fault.yaml --variant wake --format json
+  report run.json
+  finish .
+}

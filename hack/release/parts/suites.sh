@@ -232,3 +232,91 @@ END
   prints stderr "$(saved_id emulated)"
   finish emulated vmreplay.yaml
 }
+
+# prints_saved PACKAGE checks that the last step has named each saved finding of a package.
+prints_saved() {
+  local file
+  for file in "$1"/testdata/vmreplay/*.yaml; do
+    prints stderr "$(basename "$file" .yaml)"
+  done
+}
+
+# The saved probes break each of the rules, in Ginkgo's specs and in a Go test.
+record_probes() {
+  begin probes
+  cp -r "$checkout"/fixtures/examples/suite/{go.mod,go.sum,testdata/probes} .
+  line "checkout fixtures/examples/suite"
+  exits 1 vmreplay test ./probes --budget 24 --jobs 1 "$fixed_date" --save >&2
+  line "# Saved probes fail a plain run under their IDs, and pass with the fixes."
+  step 1 test ./probes -vet=off "$fixed_date"
+  prints_saved probes
+  variable FIXED=all
+  step 0 test ./probes -vet=off "$fixed_date"
+  variable FIXED=
+  line "# A search finds a probe's mistake under the same ID. It is advice until it is saved."
+  line "mv probes/testdata saved"
+  mv probes/testdata saved
+  step 0 test ./probes -run TestTenants -ginkgo.focus=gets.an.address --budget 8 --jobs 1 "$fixed_date" --format json
+  report search.json
+  mv saved probes/testdata
+  finish probes search.json
+}
+
+# The saved faults are the end of a second, a minute and a day, and a clock that stands still.
+record_clock() {
+  local search=(test ./clock --budget 40 --jobs 1 "$fixed_date")
+  begin clock
+  goroutines clock
+  exits 0 vmreplay "${search[@]}" --baseline baseline.yaml --update-baseline >&2
+  exits 1 vmreplay "${search[@]}" --save >&2
+  line "# Saved faults of the clock fail a plain run under their IDs."
+  step 1 test ./clock -vet=off "$fixed_date"
+  prints_saved clock
+  line "# A search finds them under the same IDs, which the baseline accepts."
+  line "mv clock/testdata saved"
+  mv clock/testdata saved
+  step 0 "${search[@]}" --baseline baseline.yaml --format json
+  report search.json
+  mv saved clock/testdata
+  finish .
+}
+
+# The script only merges, so it builds nothing.
+record_test_shards() {
+  local shard
+  begin test_shards
+  mkdir simulated ordinary
+  printf '%s\n' 'module example.com/shards' 'go 1.25' >go.mod
+  printf '%s\n' 'apiVersion: vmreplay/v1alpha1' 'kind: Project' 'simulate: [./simulated]' >vmreplay.yaml
+  printf '%s\n' 'package ordinary' 'import "testing"' 'func TestOrdinary(t *testing.T) {}' >ordinary/ordinary_test.go
+  cat >simulated/simulated_test.go <<'END'
+package simulated
+
+import (
+	"os"
+	"testing"
+)
+
+func TestPasses(t *testing.T) { t.Run("subtest", func(*testing.T) {}) }
+
+func TestSkips(t *testing.T) { t.Skip() }
+
+func TestMayFail(t *testing.T) {
+	if os.Getenv("FAILS") != "" {
+		t.Error("a planted failure")
+	}
+}
+END
+  for shard in 1/2 2/2; do
+    exits 0 vmreplay test ./... "$fixed_date" --shard "$shard" --out passed >&2
+    FAILS=1 vmreplay test ./... "$fixed_date" --shard "$shard" --out failed >&2 || (($? == 1))
+  done
+  line "# The results of shards merge, and keep their verdict and their tests."
+  step 0 merge passed
+  step 1 merge failed --report junit=junit.xml
+  prints stdout TestMayFail
+  both grep -q planted junit.xml
+  line "# The result of one shard alone is refused."
+  step 2 merge passed/1-of-2.tests.json
+  finish passed failed
+}

@@ -84,7 +84,7 @@ func homeWithSharedBuilds(t *testing.T) string {
 
 // scriptsWithoutBuilds names the working directories of the scripts that run with -short. With an empty build cache,
 // the others can exceed the default timeout of go test.
-var scriptsWithoutBuilds = []string{"script-keywords", "script-scenarios", "script-search", "script-earlier_scenarios"}
+var scriptsWithoutBuilds = []string{"script-keywords", "script-scenarios", "script-search", "script-earlier_scenarios", "script-outages", "script-test_shards"}
 
 // scriptRunner returns a function that runs scripts of a release, each as a subtest.
 func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []string) {

@@ -35,6 +35,10 @@ var fewerRuns = map[string]map[string][]edit{
 			"extends stdout search.json",
 		)},
 	},
+	"1e85ebb1": {
+		// Each command links the suite again, and the tests of probes show that a fix makes a saved probe pass.
+		"probes": {removeLines("exits 0 vmreplay test ./probes -vet=off --date=2026-05-01")},
+	},
 	"9852026e": {
 		// Each command links the suite again. The script "stalls" replays a finding by its ID.
 		"earlier_races": {

@@ -24,6 +24,7 @@ func TestFaultsOfTheClockAreFoundSavedAndFixed(t *testing.T) {
 		`"TestEntriesAscend" fails +undecided race .*\n +Trigger +the clock shows the same time`,
 		`the test needs no boundary to fail`,
 		`5 new findings`)
+	expectReleasedIDs(t, "clock", text)
 	again, _ := vmreplayTest(t, dir, "--budget=40", "--jobs=1", pkg).expect(exitFailed)
 	if again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)
@@ -52,9 +53,10 @@ func TestFaultsOfTheClockAreFoundSavedAndFixed(t *testing.T) {
 }
 
 func TestASecondMayEndBetweenTwoTimestampsOfTheServer(t *testing.T) {
-	vmreplayTest(t, suiteFixture, "--budget=48", "./testdata/stamps").expect(exitFailed,
+	text, _ := vmreplayTest(t, suiteFixture, "--budget=48", "./testdata/stamps").expect(exitFailed,
 		`^1\. "A timestamp is that of the object before" fails .*\n +Trigger +the test starts \S+ before the end of a second`,
 		`\d+ of \d+ clock faults`, `^covered +100%`, `1 new finding`)
+	expectReleasedIDs(t, "timestamps", text)
 }
 
 func TestADateKeepsItsFraction(t *testing.T) {
@@ -65,6 +67,7 @@ func TestADateKeepsItsFraction(t *testing.T) {
 func TestAGoroutineMayRunInTheMiddleOfANestedBubble(t *testing.T) {
 	text, _ := vmreplayTest(t, goroutinesFixture, "--budget=80", "./testdata/nested").expect(exitFailed,
 		`^1\. "TestCacheFromOutside" fails`, `the entry is gone`, `1 new finding`)
+	expectReleasedIDs(t, "nested bubble", text)
 	again, _ := vmreplayTest(t, goroutinesFixture, "--budget=80", "--jobs=1", "./testdata/nested").expect(exitFailed)
 	if again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)

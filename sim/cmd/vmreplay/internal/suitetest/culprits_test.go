@@ -14,6 +14,7 @@ func TestOneMapLoopIsOneFinding(t *testing.T) {
 		return out
 	}
 	first := search()
+	expectReleasedIDs(t, "map loop", first)
 	second := search()
 	if first != second {
 		t.Errorf("two searches differ:\n%s%s", first, second)
@@ -41,8 +42,9 @@ func TestSpecsWithOneStaleCacheAreOneFinding(t *testing.T) {
 }
 
 func TestATestThatNeedsItsGoroutinesToOverlapHasARace(t *testing.T) {
-	vmreplayTest(t, goroutinesFixture, "--budget=20", "./testdata/overlap").expect(exitFailed,
+	text, _ := vmreplayTest(t, goroutinesFixture, "--budget=20", "./testdata/overlap").expect(exitFailed,
 		`^1\. "TestCallersShareOneLoad" fails +race of the test`, `merely\s+begin\s+one\s+after\s+another`, `1 new finding`)
+	expectReleasedIDs(t, "overlap", text)
 }
 
 func TestOneVariableIsOneFinding(t *testing.T) {

@@ -44,8 +44,9 @@ func TestDetectorReportsAfterTheLastTest(t *testing.T) {
 }
 
 func TestDetectorOptionsDoNotDisturbASearch(t *testing.T) {
-	simulatedPackage(t, "--budget=2", "-race", "-run=Timers|RacySleep", detectorTests).with("GORACE=halt_on_error=1 log_path=stdout strip_path_prefix=/").
+	text, _ := simulatedPackage(t, "--budget=2", "-race", "-run=Timers|RacySleep", detectorTests).with("GORACE=halt_on_error=1 log_path=stdout strip_path_prefix=/").
 		expect(exitFailed, `"TestRacySleep" has a data race`, `"TestRacyTimers" has a data race`, `a write at\s+testdata/detector/racy_test.go:33`, `2 new findings`)
+	expectReleasedIDs(t, "data races", text)
 }
 
 func TestDetectorWithEnvtest(t *testing.T) {

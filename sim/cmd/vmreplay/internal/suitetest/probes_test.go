@@ -31,6 +31,7 @@ func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
 		`a recreated ServiceAccount changes a ConfigMap of its predecessor`, lineOfMistake(t, "tenants.go", "namesake"),
 		`the controller panics after a LimitRange is deleted`, lineOfMistake(t, "tenants.go", "panic"),
 		`6 as advice`)
+	expectReleasedIDs(t, "probes", text)
 	again, _ := vmreplayTest(t, suiteFixture, probesBudget, "--jobs=1", probesPackage).expect(exitOK)
 	if again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)

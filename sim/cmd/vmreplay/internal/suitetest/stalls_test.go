@@ -20,6 +20,7 @@ func TestStallsAreFoundSavedAndFixed(t *testing.T) {
 		`^2\. "TestGapBeforeWatch" fails .*\n +Trigger +a goroutine stalls for 1ms before it takes a lock at testdata/stalls/store.go:35`,
 		`^3\. "TestSleepsAndHopes" fails +race of the test .*\n +Trigger +a goroutine stalls for [5-7]\dms before it takes a lock`,
 		`5 tests in 40 rounds`, `3 new findings`)
+	expectReleasedIDs(t, "stalls", text)
 	if strings.Contains(text, "TestSound") {
 		t.Errorf("a stall has made a sound test fail:\n%s", text)
 	}
@@ -58,6 +59,7 @@ func TestBusyGoroutinesLetTimePass(t *testing.T) {
 }
 
 func TestALostWakeUpIsAFindingAndAMissedDeadlineIsNot(t *testing.T) {
-	vmreplayTest(t, goroutinesFixture, "--budget=12", "./testdata/signals").expect(exitFailed,
+	text, _ := vmreplayTest(t, goroutinesFixture, "--budget=12", "./testdata/signals").expect(exitFailed,
 		`^1\. "TestLostWakeUp" fails`, `^excused +"TestPollsUntilADeadline" .*the test polls`, `1 new finding`)
+	expectReleasedIDs(t, "lost wake-up", text)
 }
