@@ -48,6 +48,11 @@ var podProcess = &patch.Patch{
 			if vmreplayNoSignals {
 				return
 			}`),
+		// Reset and Stop would start or wake the goroutine of the runtime that keeps the signal mask, which is in no bubble.
+		patch.Func("os/signal/signal_unix.go", "disableSignal").Prepend(`
+			if vmreplayNoSignals {
+				return
+			}`),
 	},
 	Adds: added(
 		"os/vmreplay_args.go",

@@ -22,10 +22,8 @@ var pointerKeys = &patch.Patch{
 		redirectHashes(patch.File("internal/runtime/maps/table.go")),
 		redirectHashes(patch.File("internal/runtime/maps/runtime_swiss.go", "internal/runtime/maps/runtime.go")),
 		// Since Go 1.27, integer and pointer keys bypass the hasher.
-		wordKeys.ReplaceAll(`if memHashAESImplemented && UseAeshash {`, `
-			if simulated && typ.Key.PtrBytes != 0 {
-				hash = hashOf(typ.Key, nil, abi.NoEscape(unsafe.Pointer(&key)), m.seed)
-			} else if memHashAESImplemented && UseAeshash {`).
+		redirectInlineHashes("UseAeshash").
+			Or(redirectInlineHashes("useAeshash64")). // Go 1.28
 			Or(redirectHashes(wordKeys)),
 	},
 	Adds: added(
@@ -40,4 +38,14 @@ var wordKeys = patch.File("internal/runtime/maps/runtime_fast64_swiss.go", "inte
 // redirectHashes makes a file call hashOf for each hash of a map key.
 func redirectHashes(file patch.Anchor) patch.SourceEdit {
 	return file.ReplaceAll(`typ.Hasher(`, `hashOf(typ.Key, typ.Hasher, `)
+}
+
+// redirectInlineHashes makes the operations of wordKeys call hashOf for a pointer. usesAES names the variable by which they
+// choose their own hash function.
+func redirectInlineHashes(usesAES string) patch.SourceEdit {
+	choice := `if memHashAESImplemented && ` + usesAES + ` {`
+	return wordKeys.ReplaceAll(choice, `
+		if simulated && typ.Key.PtrBytes != 0 {
+			hash = hashOf(typ.Key, nil, abi.NoEscape(unsafe.Pointer(&key)), m.seed)
+		} else `+choice)
 }

@@ -15,6 +15,9 @@ var profilers = &patch.Patch{
 		patch.Func("runtime/pprof/pprof.go", "StopCPUProfile").Rename("stockStopCPUProfile"),
 		patch.Func("runtime/trace/trace.go", "Start").Rename("stockStart"),
 		patch.Func("runtime/trace/trace.go", "Stop").Rename("stockStop"),
+		patch.Func("runtime/trace/flightrecorder.go", "FlightRecorder.Start").Rename("stockStart"),
+		patch.Func("runtime/trace/flightrecorder.go", "FlightRecorder.Stop").Rename("stockStop"),
+		patch.Func("runtime/trace/flightrecorder.go", "FlightRecorder.WriteTo").Rename("stockWriteTo"),
 	},
 	Adds: added(
 		"runtime/vmreplay_profilers.go",

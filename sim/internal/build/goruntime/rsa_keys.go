@@ -8,7 +8,7 @@ var rsaKeys = &patch.Patch{
 	Necessity: patch.SavesTime,
 	Edits: []patch.SourceEdit{
 		patch.Func("crypto/rsa/rsa.go", "GenerateKey").Prepend(`
-			if key := precomputedKey(bits); key != nil {
+			if key := precomputedKey(random, bits); key != nil {
 				return key, nil
 			}`),
 	},

@@ -41,9 +41,6 @@ var orderPerLoop bool
 //go:linkname unnested runtime.vmreplayUnnested
 var unnested func(func())
 
-//go:linkname distinctKeys crypto/rsa.vmreplayDistinctKeys
-var distinctKeys bool
-
 // The clock of a suite resembles a real one more than that of a scenario does.
 const (
 	// clockTick separates two readings, because tests derive unique names from the time.
@@ -123,7 +120,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 	}
 	return l.Serve(map[string]lockstep.Program{wire.Process: func(ctx context.Context, env *lockstep.Env) error {
 		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
-		distinctKeys = true
+		installRSAKeys(s.GeneratesRSAKeys)
 		orderPerLoop = !s.MapOrderPerInstant
 		if hasDebugger {
 			lockstep.Ran("main") // the visit lets the debugger attach, even to a suite that makes no request

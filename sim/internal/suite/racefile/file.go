@@ -23,6 +23,12 @@ const (
 	perInstant = "perInstant"
 )
 
+// The values of the field "rsaKeys": see suite.Options.GeneratesRSAKeys.
+const (
+	pooled    = "pooled"
+	generated = "generated"
+)
+
 // A RaceFile is a race with the settings that its replay needs.
 type RaceFile struct {
 	// Race lacks Also, First and Runs, which describe one search.
@@ -40,6 +46,8 @@ type RaceFile struct {
 	Fakes      suite.Fakes
 	// mapOrder is perInstant for a file that names none.
 	mapOrder string
+	// rsaKeys is generated for a file that names none.
+	rsaKeys string
 	// parallel is the value of -test.parallel. It is 1 for a file that names none.
 	parallel int
 	// omitsVersion is set for a suite without a cluster, and for a file that names no version of Kubernetes.
@@ -58,6 +66,10 @@ func Of(s *races.BuiltSuite, r *races.Race) *RaceFile {
 	f.mapOrder = perLoop
 	if s.MapOrderPerInstant {
 		f.mapOrder = perInstant
+	}
+	f.rsaKeys = pooled
+	if s.GeneratesRSAKeys {
+		f.rsaKeys = generated
 	}
 	up, err := filepath.Rel(s.Dir, s.Module.Dir)
 	module := regexp.MustCompile(`(^|[=,: ])` + regexp.QuoteMeta(s.Module.Dir) + `(/|$)`)
@@ -83,6 +95,7 @@ func (f *RaceFile) Configure(built *races.BuiltSuite) *races.BuiltSuite {
 	s.Parallel = f.parallel
 	s.Kubernetes = kubeversion.VersionChoice{Version: f.Race.Kubernetes, Source: kubeversion.FromSavedRace}
 	s.MapOrderPerInstant = f.mapOrder == perInstant
+	s.GeneratesRSAKeys = f.rsaKeys == generated
 	return &s
 }
 

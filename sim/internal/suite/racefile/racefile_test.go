@@ -80,16 +80,19 @@ func TestARaceReplaysAsItWasFound(t *testing.T) {
 	race.Kubernetes = kubeversion.Nearest(35)
 	s.Kubernetes = kubeversion.VersionChoice{Version: kubeversion.Nearest(34), Source: kubeversion.FromFlag}
 	current := Of(s, race).Text()
-	released := strings.Replace(current, "kubernetes: \"1.35\"\nmapOrder: perLoop\n", "", 1)
+	released := strings.Replace(current, "kubernetes: \"1.35\"\nmapOrder: perLoop\nrsaKeys: pooled\n", "", 1)
 	for _, c := range []struct {
 		content, version string
-		perInstant       bool
+		isReleased       bool
 	}{{current, "1.35", false}, {released, "1.37", true}} {
 		write(t, "copy.yaml", c.content)
 		write(t, "copy.yaml", find(t, "copy.yaml").Text()) // as --replay --save does
 		got := find(t, "copy.yaml").Configure(s)
-		if got.Kubernetes.Version.String() != c.version || !got.Kubernetes.HasSource() || got.MapOrderPerInstant != c.perInstant {
+		if got.Kubernetes.Version.String() != c.version || !got.Kubernetes.HasSource() || got.MapOrderPerInstant != c.isReleased {
 			t.Errorf("the replay has %+v for\n%s", got.Options, c.content)
+		}
+		if got.GeneratesRSAKeys != c.isReleased {
+			t.Errorf("GeneratesRSAKeys is %t for\n%s", got.GeneratesRSAKeys, c.content)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 )
 
@@ -44,7 +45,7 @@ func forbiddenServer(t *testing.T, network, address string) string {
 	return l.Addr().String()
 }
 
-func TestSocketFilesAndFinalizers(t *testing.T) {
+func TestSocketFilesAndTheRuntime(t *testing.T) {
 	dir := socketFolder(t)
 	simulatedPackage(t, "./system", "-count=2").with("SOCKET_FOLDER="+dir).expect(exitOK, ` passed, 0 failed`)
 
@@ -54,6 +55,17 @@ func TestSocketFilesAndFinalizers(t *testing.T) {
 	left, _ := filepath.Glob(filepath.Join(dir, "*"))
 	if len(left) != 1 || left[0] != path {
 		t.Errorf("the search has left the files %q, want only %s", left, path)
+	}
+}
+
+func TestRSAKeysFollowTheSeed(t *testing.T) {
+	keys := func(seed string) string {
+		out, _ := simulatedPackage(t, "./testdata/keys", "-count=1", "-v", "--seed="+seed).expect(exitOK, ` 3 passed`)
+		return regexp.MustCompile(`keys [0-9a-f]{64}`).FindString(out)
+	}
+	first, again, other := keys("1"), keys("1"), keys("2")
+	if first != again || first == other {
+		t.Errorf("want the same keys only for the same seed, got %q, %q and %q", first, again, other)
 	}
 }
 

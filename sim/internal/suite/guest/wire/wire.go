@@ -43,6 +43,8 @@ type BinarySettings struct {
 	Unset []string
 	// MapOrderPerInstant is as in suite.Options.
 	MapOrderPerInstant bool
+	// GeneratesRSAKeys is as in suite.Options.
+	GeneratesRSAKeys bool
 	// Seed is the seed of the run.
 	Seed uint64
 	// Detector matters to a binary that was built with -race.

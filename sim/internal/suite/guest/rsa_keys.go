@@ -1,0 +1,33 @@
+package guest
+
+import (
+	cryptorand "crypto/rand"
+	"crypto/rsa"
+	"io"
+	"math/rand/v2"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/rsakeys"
+)
+
+// rsaKeyHook returns the result of rsa.GenerateKey, or nil to let that function search for primes.
+//
+//go:linkname rsaKeyHook crypto/rsa.vmreplayKey
+var rsaKeyHook func(random io.Reader, bits int) *rsa.PrivateKey
+
+// installRSAKeys makes the suite take its keys from a pool, unless it has to generate them.
+func installRSAKeys(generates bool) {
+	systemReader := cryptorand.Reader
+	var keys rsakeys.Pool
+	rsaKeyHook = func(random io.Reader, bits int) *rsa.PrivateKey {
+		// A test with a reader of its own may expect that reader's error, or the same key twice.
+		hasOwnReader := random != systemReader || cryptorand.Reader != systemReader
+		if generates || hasOwnReader || goroutine() == 0 {
+			return nil
+		}
+		choice := rand.Uint64()
+		enterSimulator()
+		defer leaveSimulator()
+		return keys.Take(bits, choice)
+	}
+}
