@@ -45,6 +45,8 @@ type Invocation struct {
 	Timing         Slowness
 	// InputLog is as in wire.BinarySettings.
 	InputLog string
+	// SampleFile is as in wire.BinarySettings. Only a first run writes it.
+	SampleFile string
 	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
 	// tests have ended, each as often as it is listed.
 	Control []wire.Test

@@ -54,6 +54,9 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 			s.CPUProfile = filepath.Join(c.Args.Value("test.outputdir"), profile)
 		}
 	}
+	if c.IsFirstRun() {
+		s.SampleFile = c.SampleFile
+	}
 	if os.Getenv("GOMAXPROCS") == "" {
 		s.Unset = append(s.Unset, "GOMAXPROCS")
 	}

@@ -109,7 +109,8 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 	for _, name := range s.Unset {
 		os.Unsetenv(name)
 	}
-	out := newOutside()
+	samples := newSampler(s.SampleFile)
+	out := newOutside(samples)
 	stopProfile, err := startProfile(s.CPUProfile)
 	if err != nil {
 		return err
@@ -128,6 +129,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		l.Enter(env, s.Isolated, s.PrivateFiles)
 		entries.start = timerTime()
 		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}
+		h.samples = samples
 		h.shortcuts = newShortcuts(s.Search, entries)
 		if s.Search == nil || s.Search.ReportsPlan {
 			h.planner = installPlanner(func(part wire.PlanPart) { entries.write(wire.JournalEntry{Plan: &part}) })
@@ -194,6 +196,7 @@ type host struct {
 	scopes   *scopes
 	journal  *journal
 	workload *workload
+	samples  *sampler
 	crds     crdFolder
 	// probeStops is nil unless the run has a probe.
 	probeStops *probeStops
@@ -244,6 +247,7 @@ func (h *host) progress(p wire.TestProgress) {
 	h.remarkRaces()
 	h.hangs.restart()
 	h.workload.restart()
+	h.samples.observe(p)
 	test, begins := h.scopes.observe(p)
 	if begins {
 		p.ClockAhead = h.stalls.begin(test)

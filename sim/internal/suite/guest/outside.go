@@ -12,11 +12,17 @@ type outside struct {
 	done chan struct{}
 }
 
-func newOutside() *outside {
+// newOutside also drives a sampler, so that the suite has the same number of goroutines with and without one.
+func newOutside(samples *sampler) *outside {
 	o := &outside{make(chan func(), 64), make(chan struct{})}
 	go func() {
-		for job := range o.jobs {
-			go job()
+		for {
+			select {
+			case job := <-o.jobs:
+				go job()
+			case <-samples.due:
+				samples.take()
+			}
 		}
 	}()
 	return o

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/silence"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -85,11 +86,14 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
 	first := c
 	first.InputLog = inputLog
+	sampleFile, endSamples := silence.Announce(s.Path(""), record.Package)
+	first.SampleFile = sampleFile
 	endSingleRun := singlerun.Begin()
 	began := time.Now()
 	r, err := execute.Run(limited, t, first)
 	took := time.Since(began)
 	endSingleRun() // the control runs can share their work
+	endSamples()
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/silence"
 	"github.com/vmreplay/vmreplay/sim/internal/util/keyvalue"
 )
 
@@ -52,7 +53,9 @@ func RunTests(ctx context.Context, o *Options) (_ *session.TestSession, exitCode
 	if err != nil {
 		return nil, 0, nil, err
 	}
+	stopNotes := silence.Watch(p.session.Path(""), o.Stdout, o.Stderr)
 	exitCode, err = p.start(ctx, o)
+	stopNotes()
 	if err != nil && ctx.Err() == nil {
 		release()
 		return nil, 0, nil, err

@@ -43,6 +43,8 @@ type BinarySettings struct {
 	Unset []string
 	// MapOrderPerInstant is as in suite.Options.
 	MapOrderPerInstant bool
+	// SampleFile, if set, is a file to which the binary appends what it spends its real time on: see SampleFormat.
+	SampleFile string
 	// GeneratesRSAKeys is as in suite.Options.
 	GeneratesRSAKeys bool
 	// Seed is the seed of the run.

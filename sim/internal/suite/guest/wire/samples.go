@@ -1,0 +1,9 @@
+package wire
+
+// SampleFormat is a line of BinarySettings.SampleFile. Its three strings are:
+//   - the test that has begun last, or "" before the first;
+//   - the innermost function of the user's module on the stack that is running, or "";
+//   - the function that this one calls, or "". Without a function of the module, it is the first function of the goroutine.
+//
+// Both functions are "" while the binary waits for vmreplay or runs its code.
+const SampleFormat = "%q %q %q\n"
