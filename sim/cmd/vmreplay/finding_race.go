@@ -93,7 +93,7 @@ func (r *replayedRace) judge(result *report.Result) {
 // describe returns the finding with a command that works even if only its file is at hand.
 func (r *replayedRace) describe() *render.Description {
 	told := findings.Describe(r.suite, &r.Race)
-	told.Replay = render.ReplayByID(report.Quote(r.argument))
+	told.Replay = render.ReplayInSuite(r.argument)
 	return told
 }
 

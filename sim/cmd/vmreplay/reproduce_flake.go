@@ -152,7 +152,9 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 	}
 	fmt.Fprintln(screen)
 	for _, section := range r.Summary.Sections {
-		f.OnSection(section)
+		if section.Role != render.Background || s.Layout.Verbose {
+			f.OnSection(section)
+		}
 	}
 	f.OnSection(render.Section{Label: "next", Text: r.Summary.Next[0]})
 	if s.Reports.Files.NeedsRecords() {

@@ -35,12 +35,19 @@ type RaceDetails struct {
 	YAML string `json:"yaml"`
 }
 
+// The values of RaceDetails.Class.
+const (
+	controllerClass = "controller"
+	testClass       = "test"
+	undecidedClass  = "undecided"
+)
+
 // ControllerBugLevel is the level that only the class "controller" reaches. A suite's assertion does not show how much harm a
 // bug does, so people see the class of a race. Its level serves only the order, the gate and SARIF.
 const ControllerBugLevel = consequence.Drift
 
 func (r *RaceDetails) level() consequence.Level {
-	if r.Class == "controller" {
+	if r.Class == controllerClass {
 		return ControllerBugLevel
 	}
 	return consequence.WrongStatus
@@ -54,10 +61,15 @@ func (f *Finding) completeRace(view *render.Description) {
 	view.Class = cmp.Or(f.Race.Label, f.Cause.Check)
 	view.BadLuck = f.Race.BadLuck
 	view.Faults = 0
-	view.IsAdvice = f.Race.IsAdvice
+	view.IsAdvice = IsAdvice(f)
+	if f.Race.Rule != "" {
+		view.IsQuestion = true
+		view.Class = render.ProbeClass
+		view.Check = render.ProbeClass
+	}
 	view.Elsewhere = f.Replay
 	if f.Account.Search != "" {
-		view.Elsewhere = f.Account.Search + "; vmreplay test --replay " + f.ID
+		view.Elsewhere = f.Account.Search + "; " + render.ReplayInSuite(f.ID)
 	}
 	view.Details = slices.Concat(strings.Split(f.Message, "\n"), f.Why)
 	f.Race.addOtherTests(view)
@@ -118,5 +130,6 @@ func (r *RaceDetails) with(o *RaceDetails) *RaceDetails {
 	return &both
 }
 
-// IsAdvice reports whether a finding fails no command until the user saves it.
-func IsAdvice(f *Finding) bool { return f.Race != nil && f.Race.IsAdvice }
+// IsAdvice reports whether a finding fails no command until the user saves it. Once the baseline accepts such a finding, it is
+// known instead.
+func IsAdvice(f *Finding) bool { return f.Race != nil && f.Race.IsAdvice && f.Known == nil }

@@ -28,12 +28,7 @@ func Text(reports []*Report, verbose bool, width int) string {
 
 // Summarize returns the reports as every format shows them, with the findings ranked and numbered.
 func Summarize(reports []*Report) *render.Summary {
-	folded := make([]*Report, len(reports))
-	for i, r := range reports {
-		folded[i] = new(*r)
-		folded[i].Findings = foldByCulprit(r.Findings)
-	}
-	return render.Summarize(views(folded))
+	return render.Summarize(views(foldRepeats(reports)))
 }
 
 // Summary writes Markdown: at most ten lines on the findings that are new, gone and known, and then the
@@ -75,7 +70,7 @@ func (f *Finding) Baseline() []string {
 func (f *Finding) Summary() string { return cmp.Or(f.Account.Title, f.Cause.Summary()) }
 
 // Title describes the finding and its trigger in one line.
-func (f *Finding) Title() string { return f.Summary() + ", " + (&Report{}).View(f).When() }
+func (f *Finding) Title() string { return render.TitleWithTrigger((&Report{}).View(f)) }
 
 func views(reports []*Report) []render.SearchSummary {
 	all := make([]render.SearchSummary, len(reports))

@@ -47,8 +47,10 @@ type Description struct {
 	Known bool
 	// Doubt names what the simulation lacks to judge the finding, or is empty. Remedy says how to settle the doubt.
 	Doubt, Remedy string
-	// IsAdvice reports that the finding fails nothing until the user saves it.
+	// IsAdvice reports that the finding fails nothing until the user saves it. A known finding is never advice.
 	IsAdvice bool
+	// IsQuestion reports that no test objects to the behaviour in Title, so only the user can say whether it is a mistake.
+	IsQuestion bool
 	// Inconclusive reports that this is not a bug, but a run that hung or was nondeterministic.
 	Inconclusive bool
 
@@ -91,12 +93,31 @@ func (f *Description) trigger() []string {
 	return f.Trigger
 }
 
+// ProbeClass stands in place of the class of a probe's finding. A probe cannot know what the author intends, so it blames nobody.
+const ProbeClass = "found by a probe"
+
+// AsQuestion turns a statement about the behaviour of a controller into a question for its author.
+func AsQuestion(statement string) string { return statement + ": is that intended?" }
+
+// TitleOf returns the title of a finding, as people see it.
+func TitleOf(f *Description) string { return f.worded(f.Title) }
+
+// TitleWithTrigger describes a finding and its trigger in one sentence.
+func TitleWithTrigger(f *Description) string { return f.worded(f.Title + ", " + f.When()) }
+
+func (f *Description) worded(statement string) string {
+	if f.IsQuestion {
+		return AsQuestion(statement)
+	}
+	return statement
+}
+
 // heading returns the number and the title.
 func (f *Description) heading() string {
 	if f.Number == 0 {
-		return f.Title
+		return TitleOf(f)
 	}
-	return fmt.Sprintf("%d. %s", f.Number, f.Title)
+	return fmt.Sprintf("%d. %s", f.Number, TitleOf(f))
 }
 
 // standing returns the rank, and whether the finding is known or doubtful.

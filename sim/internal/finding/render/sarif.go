@@ -57,7 +57,7 @@ func (f *Description) rule() any {
 	help := "Replay the finding, fix the controller, and replay it again. To accept it, add " + f.ID + " to the baseline with --update-baseline."
 	return map[string]any{
 		"id": f.ID, "name": f.Check,
-		"shortDescription": sarifText(oneLine(f.Title)), "fullDescription": sarifText(oneLine(f.Title + ", " + f.When())), "help": sarifText(help),
+		"shortDescription": sarifText(oneLine(TitleOf(f))), "fullDescription": sarifText(oneLine(TitleWithTrigger(f))), "help": sarifText(help),
 	}
 }
 

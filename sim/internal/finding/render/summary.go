@@ -52,6 +52,7 @@ const (
 	LabelCoverage  = "coverage"
 	LabelBlocked   = "blocked"
 	LabelNotRun    = "not run"
+	LabelNotTried  = "not tried"
 	LabelHistories = "histories"
 	LabelGuessed   = "guessed"
 	LabelUnhealthy = "unhealthy"
@@ -152,7 +153,7 @@ func (s *Summary) Counts() (fresh, known, doubtful int) {
 // CountAdvice returns the number of findings that Counts leaves out, because they are advice.
 func CountAdvice(s *Summary) (advice int) {
 	for i := range s.Findings {
-		if f := &s.Findings[i]; f.IsAdvice && !f.Known {
+		if s.Findings[i].IsAdvice {
 			advice++
 		}
 	}
@@ -202,8 +203,12 @@ func (s *Summary) SuggestReplay(debuggable bool) {
 	}
 }
 
-// ReplayByID returns the command that replays a finding that this machine has saved.
+// ReplayByID returns the command that replays the finding of a scenario that this machine has saved.
 func ReplayByID(id string) string { return "vmreplay run " + id }
+
+// ReplayInSuite returns the command that replays the finding of a suite. Every command prints this one, although vmreplay run
+// takes such a finding too.
+func ReplayInSuite(idOrFile string) string { return "vmreplay test --replay " + report.Quote(idOrFile) }
 
 // RenderAll renders each search with its findings, and then the summary.
 func (s *Summary) RenderAll(l Layout) string {

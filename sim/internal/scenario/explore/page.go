@@ -44,7 +44,7 @@ func (r *SessionResult) Overview() *overview.PageSearch {
 		text := strings.Join(append([]string{section.Text}, section.Details...), "\n  ")
 		switch section.Label {
 		case render.LabelCoverage, render.LabelBlocked: // the page has the values behind these
-		case render.LabelNotRun, render.LabelUnhealthy:
+		case render.LabelNotRun, render.LabelNotTried, render.LabelUnhealthy:
 			o.NotExercised = append(o.NotExercised, text)
 		case render.LabelGuessed:
 			o.Guesses = append(o.Guesses, section.Details...)
@@ -57,12 +57,12 @@ func (r *SessionResult) Overview() *overview.PageSearch {
 
 func (r *SessionResult) overviewFinding(f render.Description) overview.PageFinding {
 	out := overview.PageFinding{
-		Number: f.Number, ID: f.ID, Title: f.Title,
+		Number: f.Number, ID: f.ID, Title: render.TitleOf(&f),
 		Rank: render.RankOf(&f), Severe: f.Consequence >= consequence.Drift, Minor: f.Consequence == consequence.Minor,
 		Doubt: f.Doubt, Remedy: f.Remedy, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
 		Trigger: f.Trigger, Effect: f.EffectLines(), Cause: f.Cause, Notes: f.Notes, Replay: f.Replay, Also: f.Also, Details: f.Details,
 	}
-	if f.IsAdvice && !f.Known {
+	if f.IsAdvice {
 		out.IsAdvice = true
 		out.Rank = "advice"
 	}
@@ -70,7 +70,8 @@ func (r *SessionResult) overviewFinding(f render.Description) overview.PageFindi
 		out.Source = widen(f.Source)
 	}
 	debuggable := func(run page.Run) bool { return run.Cause == f.ID && run.Evidence != nil && run.Evidence.FromSource }
-	if f.Replay == render.ReplayByID(f.ID) && slices.ContainsFunc(r.Runs, debuggable) {
+	isKnownByID := f.Replay == render.ReplayByID(f.ID) || f.Replay == render.ReplayInSuite(f.ID)
+	if isKnownByID && slices.ContainsFunc(r.Runs, debuggable) {
 		out.Debug = "vmreplay debug " + f.ID
 	}
 	f.Number = 0 // it means nothing in an issue

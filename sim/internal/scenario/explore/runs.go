@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -63,12 +64,12 @@ func (s *Session) Describe(r *report.Result, found *finding.Report, f *finding.F
 	r.Scenario += ", " + f.ID
 	r.Detail, r.Cause, r.Why, r.Baseline = f.Title(), f.ID, f.Why, f.Baseline()
 	r.Doubt = found.View(f).DoubtLines()
-	if finding.IsAdvice(f) && f.Known == nil {
+	if finding.IsAdvice(f) {
 		r.Advice = "advice, which fails nothing until it is saved: " + f.Title()
 	}
 	r.CodeFile, r.CodeLine = found.Line(f)
 	r.Replay = cmp.Or(found.ReplayCommand(f), found.View(f).Elsewhere)
-	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, f.Summary()
+	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, render.TitleOf(found.View(f))
 	if !fails(found, f, s.FailOn) {
 		r.Expected, r.Unexpected = report.Fail, ""
 	} else if s.Baseline != "" {

@@ -17,18 +17,18 @@ import (
 // The kinds of finding.Note. They are stored in reports.
 const (
 	NoteBroken       = "broken"
-	noteNoVerdict    = "no verdict"
+	NoteNoVerdict    = "no verdict"
 	NoteUnsettled    = "unsettled"
-	noteUnrepeatable = "not again"
+	NoteUnrepeatable = "not again"
 	NoteSaved        = "saved"
 	NoteUntested     = "untested"
-	noteExcused      = "excused"
+	NoteExcused      = "excused"
 	NoteAdvice       = "advice"
 	NoteNotRun       = render.LabelNotRun
 )
 
 // NoteKinds has the order in which notes are printed.
-var NoteKinds = []string{NoteBroken, noteNoVerdict, NoteUnsettled, noteUnrepeatable, NoteSaved, NoteUntested, noteExcused, NoteAdvice}
+var NoteKinds = []string{NoteBroken, NoteNoVerdict, NoteUnsettled, NoteUnrepeatable, NoteSaved, NoteUntested, NoteExcused, NoteAdvice}
 
 // maxNoteMessage is how many characters of a suite's message a note has without --verbose.
 const maxNoteMessage = 120
@@ -81,7 +81,7 @@ func (l *SuiteCollector) noteFailure(kind string, result verdict.ItemResult, f r
 }
 
 func (l *SuiteCollector) noteExcuse(f races.Failed) {
-	l.noteFailure(noteExcused, verdict.Passed, f, ", which is no finding ("+f.Reason+")")
+	l.noteFailure(NoteExcused, verdict.Passed, f, ", which is no finding ("+f.Reason+")")
 }
 
 // addRace enters and stores a race that the search has found.

@@ -9,15 +9,28 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 )
 
+// A search is advised to go on only up to these limits, or to twice what the user has just given it. A selection of tests that
+// needs more is too wide, because a narrower one finds the same races sooner.
+const (
+	longestAdvisedTime  = 30 * time.Minute
+	mostAdvisedRounds   = 2000
+	timeForFewerTests   = 10 * time.Minute
+	advisedGrowthAtMost = 2
+)
+
 // A Coverage says how far the searches of one command have come with their planned trials, and what the rest would cost.
+// People read "planned faults" for the trials, and "schedules" for the rounds.
 type Coverage struct {
 	planned, tried int
-	// roundsLeft and roundsInAll are those of the suite that needs the most.
-	roundsLeft, roundsInAll int
-	// growth is how many times as long the command has to search. Suites take turns, so the slowest suite decides.
+	// tests counts the searched tests of all suites.
+	tests int
+	// roundsInAll is the number of rounds with which the suite that needs the most would run all its trials.
+	roundsInAll int
+	// growth is how many times as long the command has to search, or 0 if that is unknown. Suites take turns, so the slowest
+	// suite decides.
 	growth float64
-	// Took is the duration of the search, or 0 if the output must not depend on the wall clock.
-	Took time.Duration
+	// took is the duration of the search, or 0 if the output must not depend on the wall clock.
+	took time.Duration
 	// hasBudgetLeft reports that the search has ended before its --budget, and isSharded that the reports come from several shards.
 	hasBudgetLeft, isSharded bool
 }
@@ -41,14 +54,14 @@ func (c *Coverage) add(r *finding.Report) {
 	tried := min(s.Tried, s.Trials) + min(s.StallsTried, s.StallTrials) + min(s.ClocksTried, s.ClockTrials)
 	c.planned += planned
 	c.tried += tried
+	c.tests += s.Tests
 	rounds := r.Schedules.Total()
 	if tried == planned || rounds == 0 || s.RoundsLeft == 0 {
 		return
 	}
-	c.roundsLeft = max(c.roundsLeft, s.RoundsLeft)
 	c.roundsInAll = max(c.roundsInAll, rounds+s.RoundsLeft)
 	c.growth = max(c.growth, float64(rounds+s.RoundsLeft)/float64(rounds))
-	c.Took = max(c.Took, time.Duration(s.Seconds*float64(time.Second)))
+	c.took = max(c.took, time.Duration(s.Seconds*float64(time.Second)))
 	c.hasBudgetLeft = c.hasBudgetLeft || rounds < r.Budget
 	c.isSharded = c.isSharded || r.Of > 1
 }
@@ -56,62 +69,67 @@ func (c *Coverage) add(r *finding.Report) {
 // IsPartial reports whether a planned trial has not run.
 func (c Coverage) IsPartial() bool { return c.tried < c.planned }
 
-// Share rounds down, so that 100% means every trial.
-func (c Coverage) Share() string {
-	percent := 100 * c.tried / max(c.planned, 1)
-	if percent == 0 && c.tried > 0 {
-		return "less than 1% of the planned trials"
+// Untried returns the share of the trials that have not run. It rounds up, so that a search never seems more complete than it is.
+func (c Coverage) Untried() string {
+	percentTried := 100 * c.tried / max(c.planned, 1)
+	if percentTried == 0 && c.tried > 0 {
+		return "more than 99% of the planned faults"
 	}
-	return fmt.Sprintf("%d%% of the planned trials", percent)
+	return fmt.Sprintf("%d%% of the planned faults", 100-percentTried)
 }
 
-// Sections returns the line with the share and the cost of the rest, or nil if nothing was planned.
-func (c Coverage) Sections() []render.Section {
-	if c.planned == 0 {
-		return nil
-	}
-	text := c.Share()
-	if c.roundsLeft > 0 {
-		text += "; the rest needs about " + render.Plural(c.roundsLeft, "round")
-	}
-	if c.HasPace() {
-		text += ", or " + roundedUp(c.wholeTime()-c.Took) + " at this pace"
-	}
-	return []render.Section{{Label: "covered", Text: text, Role: render.Outcome}}
-}
-
-// HasPace reports whether the time for the remaining trials is known.
-func (c Coverage) HasPace() bool { return c.Took > 0 && c.roundsLeft > 0 }
-
-func (c Coverage) wholeTime() time.Duration { return time.Duration(float64(c.Took) * c.growth) }
-
-// Flag returns the limit with which a search is likely to run all trials. A search always begins with the first round, so the
-// limit includes the rounds that have run.
-func (c Coverage) Flag() string {
-	budget := fmt.Sprint("--budget ", c.roundsInAll)
-	if !c.HasPace() {
-		return budget
-	}
-	const margin = 10 // the pace varies, so the limit is a tenth longer
-	limit := "--for " + roundedUp(c.wholeTime()+c.wholeTime()/margin)
+// Advice says how to go on with a search that IsPartial.
+func (c Coverage) Advice() string {
+	const again = "run the same command with "
 	switch {
-	case c.isSharded:
-		return budget + " " + limit
-	case c.hasBudgetLeft:
+	case c.growth == 0:
+		return "to try more faults, " + again + "a higher --for or --budget, or select fewer tests"
+	case c.isWithinReach():
+		return "to try all planned faults, " + again + c.limitForAll()
+	case c.tests > 1:
+		return "select fewer tests, with one package and -run or -ginkgo.focus, and search those with --for " + roundedUp(timeForFewerTests)
+	case c.took < timeForFewerTests:
+		return "to try more faults, " + again + c.timeLimit(timeForFewerTests)
+	}
+	return "to try other faults, " + again + "another --seed"
+}
+
+// isWithinReach reports whether it is reasonable to ask the user for a search that runs all trials.
+func (c Coverage) isWithinReach() bool {
+	switch {
+	case c.growth <= advisedGrowthAtMost:
+		return true
+	case c.took == 0:
+		return c.roundsInAll <= mostAdvisedRounds
+	}
+	return c.timeForAll() <= longestAdvisedTime
+}
+
+// timeForAll includes the rounds that have run, because a search always begins with the first round.
+func (c Coverage) timeForAll() time.Duration {
+	const margin = 10 // the pace varies, so the time is a tenth longer
+	whole := time.Duration(float64(c.took) * c.growth)
+	return whole + whole/margin
+}
+
+// limitForAll returns the flags with which a search is likely to run all trials.
+func (c Coverage) limitForAll() string {
+	if c.took == 0 {
+		return fmt.Sprint("--budget ", c.roundsInAll)
+	}
+	return c.timeLimit(c.timeForAll())
+}
+
+// timeLimit returns the flags with which a search takes some time, and is not ended earlier by its present --budget.
+func (c Coverage) timeLimit(d time.Duration) string {
+	limit := "--for " + roundedUp(d)
+	switch {
+	case c.isSharded: // shards need a budget
+		return fmt.Sprintf("--budget %d %s", c.roundsInAll, limit)
+	case c.hasBudgetLeft || c.took == 0:
 		return limit + " without --budget"
 	}
 	return limit
-}
-
-// Advice says how to run the remaining trials, or returns nil if there are none.
-func (c Coverage) Advice() []string {
-	switch {
-	case !c.IsPartial():
-		return nil
-	case c.roundsLeft == 0:
-		return []string{"some planned trials have not run: raise --for or --budget, or select fewer tests"}
-	}
-	return []string{"to cover all planned trials, search with " + c.Flag()}
 }
 
 // roundedUp returns a value for --for without the digits that an estimate does not have.
@@ -145,8 +163,11 @@ func AddCoverage(summary *render.Summary, r *finding.Report, took time.Duration)
 		recordDuration(r, took, r.Budget)
 	}
 	c := CoverageOf(r)
-	summary.Sections = append(summary.Sections, c.Sections()...)
-	if c.roundsLeft > 0 {
-		summary.Next = append(c.Advice(), summary.Next...)
+	if !c.IsPartial() {
+		return
+	}
+	summary.Sections = append(summary.Sections, render.Section{Label: render.LabelNotTried, Text: c.Untried(), Role: render.Outcome})
+	if c.growth > 0 {
+		summary.Next = append([]string{c.Advice()}, summary.Next...)
 	}
 }

@@ -15,7 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // Without --verbose, a finding shows that many characters of the suite's message.
@@ -124,7 +123,16 @@ func variantOf(s *races.BuiltSuite) string {
 }
 
 // ReplayCommand returns the command that replays a finding.
-func ReplayCommand(idOrFile string) string { return "vmreplay test --replay " + report.Quote(idOrFile) }
+func ReplayCommand(idOrFile string) string { return render.ReplayInSuite(idOrFile) }
+
+// Announcement describes a finding in one line, for the moment at which the search has made it.
+func Announcement(r *races.Race) string {
+	title := TitleOf(r) + AtPlace(r.Failure.Place)
+	if r.Schedule.Probe != nil {
+		return fmt.Sprintf("found %s, by a probe: %s", r.ID, render.AsQuestion(title))
+	}
+	return fmt.Sprintf("found %s, %s: %s", r.ID, r.ClassText(), title)
+}
 
 // maxTitle is how many characters of a test's name fit on one line with the class and the ID of a finding.
 const maxTitle = 50
@@ -224,11 +232,11 @@ func Gist(text string, limit int) string {
 // WhyUnvaried explains races.SuiteReport.Unvaried.
 const WhyUnvaried = "no request, no second goroutine, no reading of the clock and no random choice"
 
-// DescribeTrials says how many of the systematic schedules have run, or returns "" if there are none.
+// DescribeTrials says how many of the planned faults of each type have run, or returns "" if there are none.
 func DescribeTrials(s *finding.SuiteDetails) string {
 	var parts []string
 	if s.Trials > 0 {
-		parts = append(parts, fmt.Sprintf("%d of the %d schedules that cover each place once", s.Tried, s.Trials))
+		parts = append(parts, fmt.Sprintf("%d of %s", s.Tried, render.Plural(s.Trials, "request fault")))
 	}
 	if s.StallTrials > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %s", s.StallsTried, render.Plural(s.StallTrials, "stall")))

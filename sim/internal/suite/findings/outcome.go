@@ -71,7 +71,7 @@ func Conclude(ctx context.Context, j *Judging, all []*SuiteCollector) *SearchOut
 	out := &SearchOutcome{SessionResult: explore.SessionResult{BaselineScope: finding.PerScenario}, Judging: j}
 	for _, l := range all {
 		for _, missing := range l.planned.Objections() {
-			l.note(noteNoVerdict, missing.Result, "%s", missing.Explain())
+			l.note(NoteNoVerdict, missing.Result, "%s", missing.Explain())
 		}
 		settle(l.report, j.Baseline)
 		out.Reports = append(out.Reports, l.report)
@@ -118,7 +118,7 @@ func withoutDisputedExcuses(notes []finding.Note) []finding.Note {
 			isUnsettled[n.FailsAt] = true
 		}
 	}
-	return slices.DeleteFunc(notes, func(n finding.Note) bool { return n.Kind == noteExcused && isUnsettled[n.FailsAt] })
+	return slices.DeleteFunc(notes, func(n finding.Note) bool { return n.Kind == NoteExcused && isUnsettled[n.FailsAt] })
 }
 
 // isComplete reports whether a search has looked everywhere, so that it may call a baseline entry gone.
@@ -161,7 +161,9 @@ func (out *SearchOutcome) runs(ctx context.Context) (all []page.Run) {
 			run := runs[0]
 			run.Scenario, run.Path, run.Controller, run.Variant, run.Schedule = whole.Scenario, whole.Path, whole.Controller, whole.Variant, f.Story
 			gate.Describe(&run.Result, r, f)
-			run.Detail, run.Replay = strings.Join(slices.Concat([]string{f.Cause.Check}, f.Account.Effect, f.Account.Conduct), "\n"), r.View(f).Elsewhere
+			view := r.View(f)
+			run.Detail = strings.Join(slices.Concat([]string{view.Check}, f.Account.Effect, f.Account.Conduct), "\n")
+			run.Replay = view.Elsewhere
 			all = append(all, run)
 			for _, reference := range runs[1:] {
 				reference.Scenario, reference.Path, reference.Controller, reference.Expected, reference.Unexpected = run.Scenario, run.Path, run.Controller, reference.Verdict, ""

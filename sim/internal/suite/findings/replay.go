@@ -66,10 +66,10 @@ func (l *SuiteCollector) AddReplayed(s *races.BuiltSuite, f *racefile.RaceFile, 
 	switch r.Outcome {
 	case nearby.Inconclusive:
 		if r.WithoutVerdict > 0 {
-			l.note(noteNoVerdict, result, "%s may still fail: %s, so look for a loop that never waits", id, attempts(r))
+			l.note(NoteNoVerdict, result, "%s may still fail: %s, so look for a loop that never waits", id, attempts(r))
 			return
 		}
-		l.note(noteNoVerdict, result, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, ReplayCommand(id))
+		l.note(NoteNoVerdict, result, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, ReplayCommand(id))
 	case nearby.Absent:
 		l.note(NoteUntested, result, "%s", absence(s, f, r))
 	case nearby.Untested:

@@ -50,7 +50,7 @@ func RecordSources(all []*SuiteCollector) {
 
 // NoteGap enters a reason why the command may have left out a suite.
 func (l *SuiteCollector) NoteGap(reason string) {
-	l.note(noteNoVerdict, verdict.Unfinished, "%s", reason)
+	l.note(NoteNoVerdict, verdict.Unfinished, "%s", reason)
 }
 
 // AddSearch enters the result of the suite's search. commandFor returns the command that repeats a search.
@@ -66,17 +66,17 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	countSearch(r, found, commandFor(r.Budget))
 	switch {
 	case found.NoVerdict != "":
-		l.note(noteNoVerdict, verdict.Unfinished, "%s", found.NoVerdict)
+		l.note(NoteNoVerdict, verdict.Unfinished, "%s", found.NoVerdict)
 	case found.Rounds == 0 && HasTrials(found):
-		l.note(noteNoVerdict, verdict.Unfinished, "no round with faults has finished: select fewer tests, or allow more time")
+		l.note(NoteNoVerdict, verdict.Unfinished, "no schedule with faults has finished: select fewer tests, or allow more time")
 	case found.Rounds > 0 && found.Stuck >= found.Rounds:
-		l.note(noteNoVerdict, verdict.Unfinished, "every round with faults got stuck: select fewer tests")
+		l.note(NoteNoVerdict, verdict.Unfinished, "every schedule with faults got stuck: select fewer tests")
 	case found.Stuck > 0:
-		l.note(noteNoVerdict, verdict.Unfinished, "%d of %s got stuck, so a fault may make the code spin: look for a loop that never waits, "+
-			"or pass a longer --stuck if the tests really compute that long", found.Stuck, render.Plural(found.Rounds, "round"))
+		l.note(NoteNoVerdict, verdict.Unfinished, "%d of %s got stuck, so a fault may make the code spin: look for a loop that never waits, "+
+			"or pass a longer --stuck if the tests really compute that long", found.Stuck, render.Plural(found.Rounds, "schedule"))
 	}
 	if found.FirstStuck != nil {
-		l.note(noteNoVerdict, verdict.Unfinished, "%s", found.FirstStuck)
+		l.note(NoteNoVerdict, verdict.Unfinished, "%s", found.FirstStuck)
 	}
 	if lost := found.Abandoned; lost.Count > 0 {
 		l.note(NoteNotRun, verdict.Passed, "%s that the search has abandoned; the first %s", render.Plural(lost.Count, "run"), lost.First)
@@ -93,17 +93,17 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 		l.noteFailure(NoteBroken, verdict.Failed, f, remark)
 	}
 	for _, f := range found.Retried {
-		l.noteFailure(noteExcused, verdict.Passed, f, " without any fault but passes at a later attempt, and was not searched")
+		l.noteFailure(NoteExcused, verdict.Passed, f, " without any fault but passes at a later attempt, and was not searched")
 	}
 	if n := len(found.Retried); n > 0 {
-		l.note(NoteNotRun, verdict.Passed, "the search of %s whose first attempt fails in %s", render.Plural(n, "spec"), r.Path)
+		l.note(NoteNotRun, verdict.Passed, "%s whose first attempt fails in %s", render.Plural(n, "spec"), r.Path)
 	}
 	for _, f := range found.Unsettled {
 		l.noteFailure(NoteUnsettled, resultOfUnexplained(f), f, afterError(f)+", but the search ended before it had analysed that")
 		l.offerReplay(f.Race, "finishes the analysis")
 	}
 	for _, f := range found.Unrepeatable {
-		l.noteFailure(noteUnrepeatable, resultOfUnexplained(f), f, afterError(f)+", but not when its schedule is repeated")
+		l.noteFailure(NoteUnrepeatable, resultOfUnexplained(f), f, afterError(f)+", but not when its schedule is repeated")
 	}
 	for _, f := range found.Excused {
 		l.noteExcuse(f)

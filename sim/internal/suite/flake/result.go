@@ -166,13 +166,13 @@ func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrup
 	hasNoRace := r.Outcome.Finding == "" || timeout != nil
 	if found.Rounds > 0 && hasNoRace {
 		text := render.Plural(found.Rounds, "schedule")
-		if trials := findings.DescribeTrials(r.Reports[0].Suite); trials != "" {
-			text += ", with " + trials
-		}
 		if found.Stuck > 0 {
 			text += fmt.Sprintf("; %d got stuck", found.Stuck)
 		}
 		r.Summary.Sections = append(r.Summary.Sections, render.Section{Label: "tried", Text: text, Role: render.Outcome})
+		if trials := findings.DescribeTrials(r.Reports[0].Suite); trials != "" {
+			r.Summary.Sections = append(r.Summary.Sections, render.Section{Label: "searched", Text: trials, Role: render.Background})
+		}
 		findings.AddCoverage(r.Summary, r.Reports[0], took)
 	}
 	return r

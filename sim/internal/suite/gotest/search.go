@@ -69,20 +69,7 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchT
 	}
 	all[0].NoteNotRun(built.Total)
 	out := summary.OfSearch(findings.Conclude(ctx, &o.Judging, all))
-	sayPace(&o, out.Coverage(), took)
 	return out, nil
-}
-
-// sayPace prints the time for all trials after a search that its budget has ended. The result of such a search has no wall
-// time, so that two searches have the same standard output.
-func sayPace(o *Options, c findings.Coverage, took time.Duration) {
-	if c.HasPace() {
-		return
-	}
-	c.Took = took
-	if c.HasPace() {
-		console.Say(o.Stderr, "at this pace, all planned trials need "+c.Flag())
-	}
 }
 
 // Merge returns the outcome of the merged reports of shards.
@@ -101,11 +88,7 @@ func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*race
 	began := time.Now()
 	announce := func(s *races.BuiltSuite, r *races.Race) {
 		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
-		class := r.ClassText()
-		if r.Schedule.Probe != nil {
-			class = "by a probe"
-		}
-		console.Say(o.Stderr, fmt.Sprintf("%.0fs: found %s, %s: %s%s", time.Since(began).Seconds(), r.ID, class, findings.TitleOf(r), findings.AtPlace(r.Failure.Place)))
+		console.Say(o.Stderr, fmt.Sprintf("%.0fs: %s", time.Since(began).Seconds(), findings.Announcement(r)))
 	}
 	return races.Search(ctx, built, races.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Found: announce})
 }

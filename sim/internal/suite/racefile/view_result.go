@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -78,6 +79,9 @@ func (v *View) Result() report.Result {
 	}
 	if v.FailsAsFound() {
 		r.Unexpected = race.ClassText()
+		if race.Schedule.Probe != nil {
+			r.Unexpected = render.ProbeClass
+		}
 		for _, side := range race.Sides {
 			r.Why = append(r.Why, side.String())
 		}

@@ -37,25 +37,40 @@ func expectText(t *testing.T, out *SearchText, pattern string) {
 	}
 }
 
-func TestTheEndOfASearchSaysWhatIsLeft(t *testing.T) {
-	timed := findings.Limits{For: time.Minute}
-	expectText(t, concluded(t, collected(t, partialSearch(), timed, false, time.Minute)),
-		"13 of 80 stalls, and 2 of 10 clock faults covered 25% of the planned trials; the rest needs about 30 rounds, or 3m at this pace "+
-			"done nothing was found in 25% of the planned trials next to cover all planned trials, search with --for 5m$")
-	expectText(t, concluded(t, collected(t, partialSearch(), findings.Limits{Budget: 20}, true, 10*time.Second)),
-		"or 30s at this pace done .*; the search was stopped early next .* --for 44s without --budget$")
+func TestTheSummaryOfASearchIsFourLines(t *testing.T) {
+	found := partialSearch()
+	found.Probes = races.ProbeCounts{Planned: 9, Tried: 4, NotProbed: map[string][]string{"the test does not pass alone": {"rings"}}}
+	l := collected(t, found, findings.Limits{For: time.Minute}, false, time.Minute)
+	const want = `
+done       nothing was found so far
+tried      10 schedules of 1 test, and 3 probes
+not tried  75% of the planned faults; 5 probes; 1 probe that could not take every step
+next       to try all planned faults, run the same command with --for 5m
+`
+	if got := concluded(t, l).Text(); got != want {
+		t.Errorf("want%s\ngot%s", want, got)
+	}
+	l.Judging.Layout.Verbose = true
+	expectText(t, concluded(t, l), "^searched .* 10 of 10 request faults, 13 of 80 stalls, and 2 of 10 clock faults; the rest needs about 30 schedules "+
+		"probed .* ran 4 of 9 probes; not probed: 1 because the test does not pass alone, .* done nothing")
+}
 
-	whole := races.SuiteReport{Rounds: 10, Trials: 10, Tried: 10}
-	expectText(t, concluded(t, collected(t, whole, timed, false, time.Minute)), "covered 100% of the planned trials done nothing was found$")
-	large := races.SuiteReport{Rounds: 2, RoundsLeft: 398, StallTrials: 40_000, StallsTried: 200}
-	expectText(t, concluded(t, collected(t, whole, timed, false, time.Minute), collected(t, large, timed, false, time.Minute)),
-		"covered less than 1% of the planned trials; the rest needs about 398 rounds, or 4h at this pace .* --for 4h$")
+func TestACompleteSearchSaysSo(t *testing.T) {
+	whole := races.SuiteReport{Rounds: 10, Trials: 10, Tried: 10, Searched: []string{"rings"}}
+	timed := findings.Limits{For: time.Minute}
+	expectText(t, concluded(t, collected(t, whole, timed, false, time.Minute), collected(t, whole, timed, false, time.Minute)),
+		"^done nothing was found tried 20 schedules of 2 tests in 2 suites not tried nothing that was planned next .* another --seed$")
+}
+
+func TestAnInterruptedSearchSaysSo(t *testing.T) {
+	expectText(t, concluded(t, collected(t, partialSearch(), findings.Limits{Budget: 20}, true, 10*time.Second)),
+		"^done .*; the search was stopped early .* --for 44s without --budget$")
 }
 
 func TestTheResultOfABudgetHasNoWallTime(t *testing.T) {
 	for _, took := range []time.Duration{time.Second, time.Hour} {
 		out := concluded(t, collected(t, partialSearch(), findings.Limits{Budget: 10}, false, took))
-		expectText(t, out, "the rest needs about 30 rounds done .* search with --budget 40$")
+		expectText(t, out, "run the same command with --budget 40$")
 		if seconds := out.Reports[0].Suite.Seconds; seconds != 0 {
 			t.Errorf("want no duration in the report, got %v", seconds)
 		}
@@ -67,7 +82,7 @@ func TestOnlyMergedShardsHaveAShare(t *testing.T) {
 	for shard := 1; shard <= 2; shard++ {
 		found := races.SuiteReport{Rounds: 5, RoundsLeft: 30, ClockTrials: 40, ClocksTried: 5, Searched: []string{"rings"}}
 		out := concluded(t, collected(t, found, findings.Limits{Budget: 10, Shard: shard, Shards: 2}, false, time.Minute))
-		expectText(t, out, "5 of 40 clock faults done nothing was found$")
+		expectText(t, out, `not tried all that is not in shard \d/2 next .* vmreplay merge$`)
 		out.Reports[0].Path = "./till"
 		shards = append(shards, out.Reports[0])
 	}
@@ -79,7 +94,7 @@ func TestOnlyMergedShardsHaveAShare(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	expectText(t, OfSearch(out), "covered 25% of the planned trials; the rest needs about 30 rounds done .* --budget 40$")
+	expectText(t, OfSearch(out), "not tried 75% of the planned faults next .* --budget 40$")
 }
 
 func TestAFlakeThatIsNotReproducedGetsATimeLimit(t *testing.T) {
@@ -89,7 +104,7 @@ func TestAFlakeThatIsNotReproducedGetsATimeLimit(t *testing.T) {
 	r.Budget = 0
 	var summary render.Summary
 	findings.AddCoverage(&summary, r, 20*time.Second)
-	if len(summary.Next) != 1 || !strings.HasSuffix(summary.Next[0], "--for 88s") || !strings.HasSuffix(summary.Sections[0].Text, "60s at this pace") {
-		t.Errorf("want 60s for the rest and 88s for all, got %+v", summary)
+	if len(summary.Next) != 1 || !strings.HasSuffix(summary.Next[0], "--for 88s") || summary.Sections[0].Text != "75% of the planned faults" {
+		t.Errorf("want three quarters untried, and 88s for all, got %+v", summary)
 	}
 }

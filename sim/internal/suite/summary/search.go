@@ -7,9 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -19,68 +17,90 @@ const maxNotes = 3
 // A SearchText is the outcome of a search or a replay, with its text.
 type SearchText struct{ *findings.SearchOutcome }
 
-// OfSearch adds the headline, the notes and the next steps to the summary of an outcome.
+// OfSearch adds the notes, the headline, the extent and the next steps to the summary of an outcome.
 func OfSearch(outcome *findings.SearchOutcome) *SearchText {
 	out := &SearchText{outcome}
 	out.Summary.Nothing = out.nothing()
-	out.Summary.Sections = out.sections()
+	out.Summary.Sections = slices.Concat(out.details(), out.answer())
 	out.Summary.Next = out.next()
 	return out
 }
 
-// Text renders the findings and the summary for a terminal.
+// Text renders the findings and the summary for a terminal. The summary of a search is its last four lines: what was found,
+// what was tried, what was not, and the next step.
 func (out *SearchText) Text() string {
 	var b strings.Builder
 	s, layout := out.Summary, out.Judging.Layout
-	var sections []render.Section
+	var details []render.Section
 	for i := range s.Findings {
 		if f := &s.Findings[i]; f.Known && !layout.Verbose {
-			sections = append(sections, render.Section{Label: "known", Text: fmt.Sprintf("%s, %s: %s", f.ID, f.Class, f.Title)})
+			details = append(details, render.Section{Label: "known", Text: fmt.Sprintf("%s, %s: %s", f.ID, f.Class, render.TitleOf(f))})
 		} else {
 			b.WriteString("\n" + f.Render(layout))
 		}
 	}
 	for _, r := range out.Reports {
 		for _, line := range r.Baseline() {
-			sections = append(sections, render.Section{Label: "baseline", Text: line})
+			details = append(details, render.Section{Label: "baseline", Text: line})
 		}
 	}
-	sections = append(sections, s.Sections...)
-	for _, line := range s.Next {
-		sections = append(sections, render.Section{Label: "next", Text: line})
+	details = append(details, out.details()...)
+	answer := out.answer()
+	if len(s.Next) > 0 {
+		answer = append(answer, render.Section{Label: "next", Text: s.Next[0]})
 	}
-	b.WriteString("\n")
-	for _, section := range sections {
-		section.Text = strings.Join(strings.Fields(section.Text), " ")
-		b.WriteString(report.Fit(section.String(), layout.Width))
+	if !out.hasSearched() {
+		return b.String() + out.paragraph(slices.Concat(details, answer))
 	}
-	return b.String()
+	return b.String() + out.paragraph(details) + out.paragraph(answer)
 }
 
-// sections describes all that is not a finding, and ends with the headline.
-func (out *SearchText) sections() (all []render.Section) {
+// paragraph renders sections after an empty line, or returns "" if there are none.
+func (out *SearchText) paragraph(sections []render.Section) string {
+	if len(sections) == 0 {
+		return ""
+	}
+	text := "\n"
+	for _, section := range sections {
+		section.Text = strings.Join(strings.Fields(section.Text), " ")
+		text += report.Fit(section.String(), out.Judging.Layout.Width)
+	}
+	return text
+}
+
+// details returns the notes, and with --verbose the counts of each suite.
+func (out *SearchText) details() (all []render.Section) {
+	isVerbose := out.Judging.Layout.Verbose
 	for _, kind := range findings.NoteKinds {
 		texts := out.notes(kind)
-		if more := len(texts) - maxNotes; more > 1 && kind != findings.NoteSaved && kind != findings.NoteUntested && !out.Judging.Layout.Verbose {
+		if more := len(texts) - maxNotes; more > 1 && kind != findings.NoteSaved && kind != findings.NoteUntested && !isVerbose {
 			texts = append(texts[:maxNotes], fmt.Sprintf("%d more, which --verbose prints", more))
 		}
 		for _, text := range texts {
 			all = append(all, render.Section{Label: kind, Text: text})
 		}
 	}
-	for _, text := range out.describeKubernetes() {
-		all = append(all, render.Section{Label: "server", Text: text})
-	}
-	for _, r := range out.Reports {
-		if r.Suite.Command != "" {
-			all = append(all, render.Section{Label: "searched", Text: r.Path + ": " + extent(r)})
-		}
-		if text := describeProbes(r.Suite); text != "" {
-			all = append(all, render.Section{Label: "probed", Text: r.Path + ": " + text})
+	versions := out.describeKubernetes()
+	isInAnswer := out.hasSearched() && len(versions) == 1
+	if isVerbose || !isInAnswer {
+		for _, text := range versions {
+			all = append(all, render.Section{Label: "server", Text: text})
 		}
 	}
-	all = append(all, out.Coverage().Sections()...)
-	return append(all, render.Section{Label: "done", Text: out.headline()})
+	if isVerbose {
+		all = append(all, out.counts()...)
+	}
+	return all
+}
+
+// answer returns the headline, and for a search what it has tried and what it has not.
+func (out *SearchText) answer() []render.Section {
+	all := []render.Section{{Label: "done", Text: out.headline()}}
+	if !out.hasSearched() {
+		return all
+	}
+	all = append(all, render.Section{Label: "tried", Text: out.tried()})
+	return append(all, render.Section{Label: render.LabelNotTried, Text: out.notTried()})
 }
 
 // Coverage returns that of all suites together.
@@ -102,124 +122,6 @@ func (out *SearchText) notes(kind string) []string {
 	return append(texts[true], texts[false]...)
 }
 
-// extent says how much of a suite was searched.
-func extent(r *finding.Report) string {
-	s, rounds := r.Suite, r.Schedules.Total()
-	skipped := ""
-	if s.Unvaried > 0 {
-		skipped = "; skipped " + render.Plural(s.Unvaried, "test") + " with nothing to vary"
-	}
-	if rounds == 0 {
-		return "no test" + skipped
-	}
-	text := render.Plural(s.Tests, "test") + " in " + render.Plural(rounds, "round")
-	if len(r.Shards) < r.Of {
-		text += fmt.Sprintf(" of shard %d/%d", r.Shards[0], r.Of)
-	}
-	if s.Stuck > 0 {
-		text += fmt.Sprintf(", of which %d got stuck", s.Stuck)
-	}
-	if trials := findings.DescribeTrials(s); trials != "" {
-		text += "; tried " + trials
-	}
-	return text + skipped
-}
-
-// hasNothingToVary reports whether the search has skipped all its tests for that reason.
-func (out *SearchText) hasNothingToVary() bool {
-	unvaried := 0
-	for _, r := range out.Reports {
-		if r.Suite.Tests+findings.PlannedTrials(r.Suite) > 0 {
-			return false
-		}
-		unvaried += r.Suite.Unvaried
-	}
-	return unvaried > 0
-}
-
 func (out *SearchText) hasSearched() bool {
 	return slices.ContainsFunc(out.Reports, func(r *finding.Report) bool { return r.Suite.Command != "" })
-}
-
-// nothing is the headline if there is no finding.
-func (out *SearchText) nothing() string {
-	switch {
-	case out.Verdict.Result() == verdict.Failed && out.notes(findings.NoteBroken) != nil:
-		return "no race was found, but a test fails without any fault"
-	case !out.Verdict.Result().HasRun():
-		return "no verdict"
-	case out.hasNothingToVary():
-		return "nothing to vary: the tests pass, and have " + findings.WhyUnvaried
-	case out.Coverage().IsPartial():
-		return render.NothingFound + " in " + out.Coverage().Share()
-	case out.hasSearched():
-		return render.NothingFound
-	}
-	return "no replayed finding fails"
-}
-
-func (out *SearchText) headline() string {
-	text := out.nothing()
-	fresh, known, doubtful := out.Summary.Counts()
-	switch {
-	case len(out.Summary.Findings) == 0:
-	case out.hasSearched():
-		text = fmt.Sprintf("%s, %d known", render.Plural(fresh, "new finding"), known)
-	default:
-		text = fmt.Sprintf("%s failed again, %d known", render.Plural(fresh+known, "finding"), known)
-	}
-	if len(out.Summary.Findings) > 0 && !out.Verdict.Result().HasRun() {
-		text = "no verdict; " + text
-	}
-	if doubtful > 0 {
-		text += fmt.Sprintf(", %d doubtful", doubtful)
-	}
-	if advice := render.CountAdvice(out.Summary); advice > 0 {
-		text += fmt.Sprintf(", %d as advice; advice fails nothing until it is saved", advice)
-	}
-	if unsettled := out.notes(findings.NoteUnsettled); unsettled != nil && out.Verdict.Passed() { // any may be a bug
-		text += "; the search ended before it had analysed " + render.Plural(len(unsettled), "failure")
-	}
-	if len(out.Summary.Findings) == 0 && out.notes(findings.NoteAdvice) != nil {
-		text += "; see the advice above"
-	}
-	if untested := out.notes(findings.NoteUntested); untested != nil {
-		text += "; " + render.Plural(len(untested), "saved finding") + " could not be replayed, which fails --strict"
-	}
-	if out.Summary.Stopped != "" {
-		text += "; the search was stopped early"
-	}
-	if fresh > 0 && !explore.Fails(out.Reports, out.Judging.FailOn) {
-		text += "; --fail-on controller lets other races pass"
-	}
-	if left := out.notes(findings.NoteNotRun); left != nil {
-		text += "; not run: " + strings.Join(left, ", ")
-	}
-	return text
-}
-
-// needsMoreTrials reports whether a longer search is the next step: nothing has failed, or the user has stopped the search.
-func (out *SearchText) needsMoreTrials() bool {
-	fresh, _, _ := out.Summary.Counts()
-	isMerelyStopped := out.Summary.Stopped != "" && out.notes(findings.NoteBroken) == nil
-	return fresh == 0 && (out.Verdict.Passed() || isMerelyStopped)
-}
-
-// next says what the user can do about the first finding, or to find one.
-func (out *SearchText) next() []string {
-	all := out.Summary.Findings
-	if out.needsMoreTrials() {
-		return append(nextForAdvice(all), out.Coverage().Advice()...)
-	}
-	if len(all) == 0 || !all[0].Fails() || out.Judging.AcceptsAll || all[0].Replay != findings.ReplayCommand(all[0].ID) {
-		return nil
-	}
-	first := all[0]
-	show := fmt.Sprintf("vmreplay show %s prints the steps of finding %d", first.ID, first.Number)
-	if out.Judging.Save || slices.ContainsFunc(out.Reports, func(r *finding.Report) bool {
-		return slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.ID == first.ID && f.File != "" })
-	}) {
-		return []string{show, `to accept it for now, add "accepted: REASON" to its file`}
-	}
-	return []string{show, first.Replay + " --save keeps it as a regression test"}
 }

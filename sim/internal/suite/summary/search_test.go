@@ -54,14 +54,18 @@ func TestOutcomeOfASearch(t *testing.T) {
 		code    int
 		pattern string
 	}{
-		{races.SuiteReport{Rounds: 2, Tried: 2, Stuck: 1}, findings.Judging{}, 3, "1 of 2 rounds got stuck.* 1 got stuck; tried 2 of the 9 .* done no verdict$"},
-		{races.SuiteReport{Rounds: 2, Tried: 2}, findings.Judging{}, 0, "tried 2 of the 9 .* nothing was found in 22% of the planned trials next .* raise --for or --budget, or select fewer tests$"},
-		{races.SuiteReport{}, findings.Judging{}, 3, "no round with faults has finished"},
-		{races.SuiteReport{Rounds: 2, Stuck: 2}, findings.Judging{}, 3, "every round"},
+		{races.SuiteReport{Rounds: 2, Tried: 2, Stuck: 1}, findings.Judging{}, 3, "1 of 2 schedules got stuck.* done no verdict tried .*; 1 schedule that got stuck next remove the reason"},
+		{races.SuiteReport{Rounds: 2, Tried: 2}, findings.Judging{}, 0, "^done nothing was found so far tried 2 schedules of 1 test not tried 78% of the planned faults next .* or select fewer tests$"},
+		{races.SuiteReport{}, findings.Judging{}, 3, "no schedule with faults has finished.* tried only the run without faults"},
+		{races.SuiteReport{Rounds: 2, Stuck: 2}, findings.Judging{}, 3, "every schedule"},
 		{races.SuiteReport{NoVerdict: "it spins"}, findings.Judging{}, 3, "no verdict it spins"},
-		{races.SuiteReport{Rounds: 2, Broken: failed}, findings.Judging{AcceptsAll: true}, 1, "without any fault, and was not searched"},
-		{races.SuiteReport{Rounds: 2, Unsettled: failed}, known, 3, "^unsettled .* done no verdict$"},
-		{races.SuiteReport{Rounds: 2, Unsettled: afterError}, findings.Judging{}, 0, "done nothing was found in 0% of the planned trials; the search ended before it had analysed 1 failure"},
+		{races.SuiteReport{Rounds: 2, Broken: failed}, findings.Judging{AcceptsAll: true}, 1, "without any fault, and was not searched.* next fix the broken test"},
+		{races.SuiteReport{Rounds: 2, Unsettled: failed}, known, 3, "^unsettled .* done no verdict: the search ended before it had analysed 1 failure tried"},
+		{races.SuiteReport{Rounds: 2, Unsettled: afterError}, findings.Judging{}, 0, "done no finding, but the search ended before it had analysed 1 failure tried"},
+		{races.SuiteReport{Rounds: 2, Unrepeatable: afterError}, findings.Judging{}, 0, "done no finding, but 1 failure did not repeat tried"},
+		{races.SuiteReport{Rounds: 2, Excused: failed}, findings.Judging{}, 0, "done no finding, but the search has excused 1 failure tried"},
+		{races.SuiteReport{Rounds: 2, Retried: failed}, findings.Judging{}, 0, "done no finding, but .*; 1 spec whose first attempt fails"},
+		{races.SuiteReport{Rounds: 2, Advice: []races.Caution{{Text: "a loop"}}}, findings.Judging{}, 0, "done no finding; see the advice above tried"},
 		{races.SuiteReport{Rounds: 2, Unrepeatable: failed}, findings.Judging{}, 3, "^not again"},
 		{races.SuiteReport{Rounds: 2, Unsettled: afterError, Excused: failed, Advice: []races.Caution{{Text: "a loop"}}}, findings.Judging{}, 0, "injected error.*it counts calls.*advice a loop"},
 		{races.SuiteReport{Rounds: 2, Races: []*races.Race{rare, likely, bug}, Unsettled: failed}, onlyBugs, 1, "controller c{8}.*error: no occurred.*undecided race b{8}.*race of the test a{8}"},
@@ -119,8 +123,8 @@ func TestAReplayThatSavesDoesNotSuggestSaving(t *testing.T) {
 
 func TestOutcomeOfASearchWithoutRequests(t *testing.T) {
 	for pattern, found := range map[string]races.SuiteReport{
-		"no test; skipped 1 test with nothing to vary done nothing to vary":                                  {},
-		"rounds; tried 2 of 7 stalls; skipped 1 test .* nothing was found in 28% of the planned trials next": {Rounds: 2, StallTrials: 7, StallsTried: 2, Searched: []string{"rings"}},
+		"^done nothing to vary.* not tried 1 test with nothing to vary next search tests that": {},
+		"not tried 72% of the planned faults; 1 test with nothing to vary next":                {Rounds: 2, StallTrials: 7, StallsTried: 2, Searched: []string{"rings"}},
 	} {
 		l := sampleCollector(t, findings.Judging{})
 		found.Unvaried = []string{"adds"}

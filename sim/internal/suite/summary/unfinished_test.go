@@ -14,7 +14,7 @@ func TestAnUnsettledFailureNamesItsReplay(t *testing.T) {
 	l := sampleCollector(t, findings.Judging{})
 	race := sampleRace("aaaaaaaa", races.Undecided, time.Second)
 	l.AddSearch(&races.SuiteReport{Rounds: 1, Unsettled: []races.Failed{{Race: race}}}, findings.Limits{Budget: 1}, false, searchCommand)
-	expectOutcome(t, l, 3, `--replay a{8} finishes the analysis`)
+	expectOutcome(t, l, 3, `next vmreplay test --replay a{8} finishes the analysis`)
 }
 
 func TestReplayedAdviceFailsNothing(t *testing.T) {

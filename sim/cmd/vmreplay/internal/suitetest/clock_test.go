@@ -53,9 +53,9 @@ func TestFaultsOfTheClockAreFoundSavedAndFixed(t *testing.T) {
 }
 
 func TestASecondMayEndBetweenTwoTimestampsOfTheServer(t *testing.T) {
-	text, _ := vmreplayTest(t, suiteFixture, "--budget=48", "./testdata/stamps").expect(exitFailed,
+	text, _ := vmreplayTest(t, suiteFixture, "--budget=48", "--verbose", "./testdata/stamps").expect(exitFailed,
 		`^1\. "A timestamp is that of the object before" fails .*\n +Trigger +the test starts \S+ before the end of a second`,
-		`\d+ of \d+ clock faults`, `^covered +100%`, `1 new finding`)
+		`\d+ of \d+ clock faults`, `^not tried +(nothing|\d+ probe)`, `1 new finding`)
 	expectReleasedIDs(t, "timestamps", text)
 }
 

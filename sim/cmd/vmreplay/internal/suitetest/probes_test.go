@@ -39,7 +39,7 @@ func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
 }
 
 func TestProbesAreSilentAboutCorrectControllers(t *testing.T) {
-	text, _ := vmreplayTest(t, suiteFixture, probesBudget, probesPackage).with("FIXED=all").expect(exitOK, `^probed +\S+ ran [1-9]\d* of \d+ probes`)
+	text, _ := vmreplayTest(t, suiteFixture, probesBudget, "--verbose", probesPackage).with("FIXED=all").expect(exitOK, `^probed +\S+ ran [1-9]\d* of \d+ probes`)
 	if strings.Contains(text, "advice") {
 		t.Errorf("want no advice, got\n%s", text)
 	}
@@ -55,7 +55,8 @@ func TestTheFindingOfAProbeIsSavedOrSilenced(t *testing.T) {
 	}
 	text, _ := search().expect(exitOK, `1 as advice`)
 	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
-	vmreplay(t, dir, "show", id).expect(exitFailed, `Service shop-own is deleted`, `probe: unwatched child`)
+	vmreplay(t, dir, "show", id).expect(exitFailed, `Service shop-own is deleted`, `probe: unwatched child`,
+		`is that intended\? +found by a probe`, `Replay +vmreplay test --replay `+id)
 
 	search("--baseline=known.yaml", "--update-baseline").expect(exitOK)
 	text, _ = search("--baseline=known.yaml").expect(exitOK, `1 known`)

@@ -19,7 +19,7 @@ func TestStallsAreFoundSavedAndFixed(t *testing.T) {
 		`^1\. "TestTwoWorkers" fails +bug of the `,
 		`^2\. "TestGapBeforeWatch" fails .*\n +Trigger +a goroutine stalls for 1ms before it takes a lock at testdata/stalls/store.go:35`,
 		`^3\. "TestSleepsAndHopes" fails +race of the test .*\n +Trigger +a goroutine stalls for [5-7]\dms before it takes a lock`,
-		`5 tests in 40 rounds`, `3 new findings`)
+		`40 schedules of 5 tests`, `3 new findings`)
 	expectReleasedIDs(t, "stalls", text)
 	if strings.Contains(text, "TestSound") {
 		t.Errorf("a stall has made a sound test fail:\n%s", text)

@@ -27,7 +27,7 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 	}
 
 	text, _ := search("--report", "junit=r.xml,html=r.html,github").expect(exitFailed, `^vmreplay: \d+s: found \w{8}, race of the test`, `first the test gets RoleBinding`,
-		`control runs: `, `it also fails "An account may read`, `^::error file=testdata/races/accounts_test.go,line=`, `1 new finding, 0 known; not run: 1 package of ordinary tests$`)
+		`control runs: `, `it also fails "An account may read`, `^::error file=testdata/races/accounts_test.go,line=`, `1 new finding, 0 known$`, `^not tried .*1 package of ordinary tests$`)
 	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
 	file := filepath.Join(pkg, "testdata/vmreplay", id+".yaml")
 	if _, err := os.Stat(file); err == nil || !strings.Contains(contentOf(t, "r.xml"), `failures="1"`) || !strings.Contains(contentOf(t, "r.html"), "race of the test") {
@@ -46,7 +46,7 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 		}
 	}
 	expectCall("merge 1.json", 2, "found only shards 1")
-	expectCall("merge 2.json 1.json", exitFailed, "2 tests in 4 rounds;")
+	expectCall("merge 2.json 1.json", exitFailed, "4 schedules of 2 tests")
 	expectCall("merge 1.json 2.json --format sarif --fail-on code", exitOK, `"ruleId": "`+id)
 	expectCall("merge 1.json 2.json --format summary --baseline known.yaml --update-baseline", exitOK, "(race of the test, `"+id)
 

@@ -69,7 +69,7 @@ func TestSearchAndReplayAnOrdinaryPackage(t *testing.T) {
 	dir := ordinaryModule(t)
 	write(t, dir, map[string]string{"test/e2e/e2e_test.go": fileWithOneTest("e2e", "t.Fatal(time.Now())")})
 	vmreplayTest(t, dir, "--budget=2", "--", "sh", "-c", "go test ./... -run=OnlyComputes").
-		expect(exitOK, `skipped 1 test with nothing to vary`, `^done +nothing to vary`, `1\s+package\s+of\s+ordinary`)
+		expect(exitOK, `^not tried +1 test with nothing to vary`, `^done +nothing to vary`, `1\s+package\s+of\s+ordinary`)
 	vmreplayTest(t, dir, "--budget=2", "./test/e2e").expect(exitBadInput, `e2e needs --simulate`)
 
 	reproduce := vmreplay(t, dir, "reproduce", "-", "--date=2026-05-01", "--budget=20", "--save")

@@ -21,7 +21,7 @@ func TestRacesWithOneCulpritAreOneFinding(t *testing.T) {
 		r := &Report{Findings: []Finding{race("A", "x"), race("B", "y"), race("C", "x", "y"), race("D", "z"), race("E"), race("F")}}
 		r.Compare(c.baseline)
 		var got []string
-		for _, f := range foldByCulprit(r.Findings) {
+		for _, f := range foldRepeats([]*Report{r})[0].Findings {
 			got = append(got, fmt.Sprintf("%s %v %v", f.ID, f.Known != nil, f.Race.OtherTests))
 		}
 		if !slices.Equal(got, c.want) {
@@ -37,7 +37,7 @@ func TestARaceOfATestHidesNoBug(t *testing.T) {
 	race := func(class string) Finding {
 		return Finding{ID: class, Race: &RaceDetails{Class: class, Culprits: []string{"x"}}}
 	}
-	if got := foldByCulprit([]Finding{race("test"), race("controller")}); len(got) != 2 {
+	if got := foldRepeats([]*Report{{Findings: []Finding{race("test"), race("controller")}}})[0].Findings; len(got) != 2 {
 		t.Errorf("want both findings, got %+v", got)
 	}
 }

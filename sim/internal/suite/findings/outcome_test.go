@@ -1,0 +1,141 @@
+package findings
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// controllerSource has a line that handles an error, and one that passes it on.
+const controllerSource = `package till
+func (r *Till) close() { _ = r.Update(ctx, till) }
+func (r *Till) update() error {
+	return r.Update(ctx, till)
+}
+`
+
+// newModule returns the folder of a module that has controllerSource in till.go.
+func newModule(t *testing.T) string {
+	t.Setenv("HOME", t.TempDir())
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "till.go"), []byte(controllerSource), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+func collectorIn(module, pkg string, j *Judging) *SuiteCollector {
+	return NewCollector(j, &races.BuiltSuite{Dir: filepath.Join(module, pkg), Module: suite.Module{Dir: module}})
+}
+
+// addSearch enters a search that has run all its trials.
+func addSearch(l *SuiteCollector, found races.SuiteReport) *SuiteCollector {
+	found.Searched = []string{"rings"}
+	found.Trials = 2
+	found.Tried = 2
+	l.AddSearch(&found, Limits{For: time.Minute}, false, func(budget int) string { return fmt.Sprint("vmreplay test --budget ", budget) })
+	return l
+}
+
+func searched(t *testing.T, j Judging, found races.SuiteReport) *SearchOutcome {
+	return Conclude(t.Context(), &j, []*SuiteCollector{addSearch(collectorIn(newModule(t), "till", &j), found)})
+}
+
+// newRace returns a race that blames the first line of a stack, if there is one.
+func newRace(id string, class races.RaceClass, stack ...wire.StackLine) *races.Race {
+	name := "Test" + id
+	r := &races.Race{
+		ID: id, Class: class, Test: wire.Test{Name: name}, Trigger: []string{"the trigger of " + id},
+		Schedule: races.Schedule{Entries: []races.FaultedTest{{Name: name, Faults: fault.Schedule{{Point: "controller: update Till #1", Delay: time.Second}}}}},
+	}
+	if len(stack) > 0 {
+		r.Cause = stack[0]
+		r.Sides = []races.Contender{{Text: "an update", Stack: stack}}
+	}
+	return r
+}
+
+func newProbeFinding(id string, stack ...wire.StackLine) *races.Race {
+	r := newRace(id, races.ControllerBug, stack...)
+	r.Schedule.Entries[0].Faults = nil
+	r.Schedule.Probe = &wire.PlannedProbe{Action: wire.ProbeDelete, Target: wire.ProbeTarget{Kind: "Service", Number: 1}}
+	r.Verdict = races.ProbeVerdict{Rule: probes.UnwatchedChild, Title: "a deleted Service does not come back"}
+	return r
+}
+
+func TestTheExitCodeOfASearch(t *testing.T) {
+	bug := []*races.Race{newRace("aaaaaaaa", races.ControllerBug)}
+	testRace := []*races.Race{newRace("bbbbbbbb", races.TestRace)}
+	probed := []*races.Race{newProbeFinding("cccccccc")}
+	failed := []races.Failed{{Test: wire.Test{Name: "rings"}}}
+	afterError := []races.Failed{{NeedsError: true}}
+	onlyBugs := Judging{FailOn: finding.ControllerBugLevel}
+	knowsBug := Judging{Baseline: []finding.Known{{ID: "aaaaaaaa"}}}
+	for name, c := range map[string]struct {
+		judging Judging
+		found   races.SuiteReport
+		want    int
+	}{
+		"nothing fails":                          {Judging{}, races.SuiteReport{Rounds: 2}, 0},
+		"no schedule has finished":               {Judging{}, races.SuiteReport{}, 3},
+		"a schedule got stuck":                   {Judging{}, races.SuiteReport{Rounds: 2, Stuck: 1}, 3},
+		"the suite could not be searched":        {Judging{}, races.SuiteReport{Rounds: 2, NoVerdict: "it spins"}, 3},
+		"a new finding":                          {Judging{}, races.SuiteReport{Rounds: 2, Races: testRace}, 1},
+		"a finding outweighs a stuck schedule":   {Judging{}, races.SuiteReport{Rounds: 2, Stuck: 1, Races: bug}, 1},
+		"a known finding":                        {knowsBug, races.SuiteReport{Rounds: 2, Races: bug}, 0},
+		"a baseline accepts only its own ID":     {knowsBug, races.SuiteReport{Rounds: 2, Races: testRace}, 1},
+		"--fail-on lets a test's race pass":      {onlyBugs, races.SuiteReport{Rounds: 2, Races: testRace}, 0},
+		"--fail-on fails a bug":                  {onlyBugs, races.SuiteReport{Rounds: 2, Races: bug}, 1},
+		"--update-baseline accepts a finding":    {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Races: bug}, 0},
+		"--update-baseline accepts nothing else": {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Broken: failed}, 1},
+		"an unsettled failure":                   {Judging{}, races.SuiteReport{Rounds: 2, Unsettled: failed}, 3},
+		"an unsettled failure after an error":    {Judging{}, races.SuiteReport{Rounds: 2, Unsettled: afterError}, 0},
+		"a failure that does not repeat":         {Judging{}, races.SuiteReport{Rounds: 2, Unrepeatable: failed}, 3},
+		"an excused failure":                     {Judging{}, races.SuiteReport{Rounds: 2, Excused: failed}, 0},
+		"a probe's finding is advice":            {onlyBugs, races.SuiteReport{Rounds: 2, Races: probed}, 0},
+		"a probe's finding fails once saved":     {Judging{Save: true}, races.SuiteReport{Rounds: 2, Races: probed}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if out := searched(t, c.judging, c.found); out.Verdict.Code().Int() != c.want {
+				t.Errorf("want exit code %d, got %d with %+v", c.want, out.Verdict.Code().Int(), out.Verdict.Objections())
+			}
+		})
+	}
+}
+
+func TestTheExitCodeOfAReplay(t *testing.T) {
+	for _, c := range []struct {
+		outcome          nearby.ReplayStatus
+		want, wantStrict int
+	}{
+		{nearby.Passes, 0, 0},
+		{nearby.Fails, 1, 1},
+		{nearby.FailsNearby, 1, 1},
+		{nearby.FailsAnyway, 1, 1},
+		{nearby.Absent, 0, 1},
+		{nearby.Untested, 0, 1},
+		{nearby.Inconclusive, 3, 3},
+	} {
+		for isStrict, want := range map[bool]int{false: c.want, true: c.wantStrict} {
+			j := &Judging{Strict: isStrict}
+			l := collectorIn(newModule(t), "till", j)
+			race := newRace("aaaaaaaa", races.TestRace)
+			l.AddReplayed(l.Built, racefile.Of(l.Built, race), races.Replayed{Outcome: c.outcome, Race: race, Failure: &race.Failure, Schedule: race.Schedule})
+			if got := Conclude(t.Context(), j, []*SuiteCollector{l}).Verdict.Code().Int(); got != want {
+				t.Errorf("outcome %v, strict %v: want exit code %d, got %d", c.outcome, isStrict, want, got)
+			}
+		}
+	}
+}
