@@ -14,9 +14,9 @@ type Options struct {
 	// MapOrderPerInstant makes a map keep its order until virtual time advances, instead of drawing one for each loop. Saved
 	// races that were found with this order need it.
 	MapOrderPerInstant bool
-	// GeneratesRSAKeys makes rsa.GenerateKey search for primes, instead of taking them from a pool. The search draws random
-	// numbers and so changes all later ones. Saved races that were found with those numbers need it.
-	GeneratesRSAKeys bool
+	// NoFastPaths makes rsa.GenerateKey search for primes, and go-openapi copy schemas through JSON. That work draws random
+	// numbers and takes locks, and so changes the later choices of a seed. Saved races that were found with those choices need it.
+	NoFastPaths bool
 	// Parallel, if not 0, replaces DefaultParallel in the runs of a search.
 	Parallel int
 	// Start is the time that the clocks show when a test binary starts.

@@ -24,6 +24,7 @@ const EnvtestVersions = controllerRuntime + " 0.20 to 0.25"
 // Patches lists all patches.
 var Patches = []*patch.Patch{
 	kubernetesJSON,
+	openAPISchemas,
 	cacheReads,
 	workQueue,
 	priorityQueue,

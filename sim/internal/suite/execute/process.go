@@ -29,7 +29,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.IsFirstRun(), FirstPort: firstPort(c),
 		Seed:               c.ProcessSeed(),
 		MapOrderPerInstant: c.MapOrderPerInstant,
-		GeneratesRSAKeys:   c.GeneratesRSAKeys,
+		NoFastPaths:        c.NoFastPaths,
 		InputLog:           c.InputLog,
 		Share:              c.Share,
 		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": strconv.Itoa(suite.DefaultParallel)},

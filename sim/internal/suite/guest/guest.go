@@ -121,7 +121,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 	}
 	return l.Serve(map[string]lockstep.Program{wire.Process: func(ctx context.Context, env *lockstep.Env) error {
 		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
-		installRSAKeys(s.GeneratesRSAKeys)
+		installFastPaths(s.NoFastPaths)
 		orderPerLoop = !s.MapOrderPerInstant
 		if hasDebugger {
 			lockstep.Ran("main") // the visit lets the debugger attach, even to a suite that makes no request

@@ -23,10 +23,10 @@ const (
 	perInstant = "perInstant"
 )
 
-// The values of the field "rsaKeys": see suite.Options.GeneratesRSAKeys.
+// The values of the field "fastPaths": see suite.Options.NoFastPaths.
 const (
-	pooled    = "pooled"
-	generated = "generated"
+	fastPathsUsed   = "used"
+	fastPathsUnused = "unused"
 )
 
 // A RaceFile is a race with the settings that its replay needs.
@@ -46,8 +46,8 @@ type RaceFile struct {
 	Fakes      suite.Fakes
 	// mapOrder is perInstant for a file that names none.
 	mapOrder string
-	// rsaKeys is generated for a file that names none.
-	rsaKeys string
+	// fastPaths is fastPathsUnused for a file that names none.
+	fastPaths string
 	// parallel is the value of -test.parallel. It is 1 for a file that names none.
 	parallel int
 	// omitsVersion is set for a suite without a cluster, and for a file that names no version of Kubernetes.
@@ -67,9 +67,9 @@ func Of(s *races.BuiltSuite, r *races.Race) *RaceFile {
 	if s.MapOrderPerInstant {
 		f.mapOrder = perInstant
 	}
-	f.rsaKeys = pooled
-	if s.GeneratesRSAKeys {
-		f.rsaKeys = generated
+	f.fastPaths = fastPathsUsed
+	if s.NoFastPaths {
+		f.fastPaths = fastPathsUnused
 	}
 	up, err := filepath.Rel(s.Dir, s.Module.Dir)
 	module := regexp.MustCompile(`(^|[=,: ])` + regexp.QuoteMeta(s.Module.Dir) + `(/|$)`)
@@ -95,7 +95,7 @@ func (f *RaceFile) Configure(built *races.BuiltSuite) *races.BuiltSuite {
 	s.Parallel = f.parallel
 	s.Kubernetes = kubeversion.VersionChoice{Version: f.Race.Kubernetes, Source: kubeversion.FromSavedRace}
 	s.MapOrderPerInstant = f.mapOrder == perInstant
-	s.GeneratesRSAKeys = f.rsaKeys == generated
+	s.NoFastPaths = f.fastPaths == fastPathsUnused
 	return &s
 }
 

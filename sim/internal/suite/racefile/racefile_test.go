@@ -80,7 +80,7 @@ func TestARaceReplaysAsItWasFound(t *testing.T) {
 	race.Kubernetes = kubeversion.Nearest(35)
 	s.Kubernetes = kubeversion.VersionChoice{Version: kubeversion.Nearest(34), Source: kubeversion.FromFlag}
 	current := Of(s, race).Text()
-	released := strings.Replace(current, "kubernetes: \"1.35\"\nmapOrder: perLoop\nrsaKeys: pooled\n", "", 1)
+	released := strings.Replace(current, "kubernetes: \"1.35\"\nmapOrder: perLoop\nfastPaths: used\n", "", 1)
 	for _, c := range []struct {
 		content, version string
 		isReleased       bool
@@ -91,8 +91,8 @@ func TestARaceReplaysAsItWasFound(t *testing.T) {
 		if got.Kubernetes.Version.String() != c.version || !got.Kubernetes.HasSource() || got.MapOrderPerInstant != c.isReleased {
 			t.Errorf("the replay has %+v for\n%s", got.Options, c.content)
 		}
-		if got.GeneratesRSAKeys != c.isReleased {
-			t.Errorf("GeneratesRSAKeys is %t for\n%s", got.GeneratesRSAKeys, c.content)
+		if got.NoFastPaths != c.isReleased {
+			t.Errorf("NoFastPaths is %t for\n%s", got.NoFastPaths, c.content)
 		}
 	}
 }

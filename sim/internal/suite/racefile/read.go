@@ -30,7 +30,7 @@ const minorOfUnversionedFiles = 37
 
 // read reads a file, and leaves RaceFile.Dir empty.
 func read(fsys fs.FS, name string) (*RaceFile, error) {
-	f, scope := &RaceFile{parallel: 1, mapOrder: perInstant, rsaKeys: generated, omitsVersion: true}, syntax.NewScope(syntax.Catalog{})
+	f, scope := &RaceFile{parallel: 1, mapOrder: perInstant, fastPaths: fastPathsUnused, omitsVersion: true}, syntax.NewScope(syntax.Catalog{})
 	f.Race.Kubernetes = kubeversion.Nearest(minorOfUnversionedFiles)
 	if r := scope.Open(fsys, name); r != nil && r.IsA(story.APIVersion, kind) {
 		r.Read(r.Root, reader{r}.file(f))
@@ -88,7 +88,7 @@ func (r reader) file(f *RaceFile) syntax.Mapping {
 			return err == nil
 		}),
 		r.in.OneOf("mapOrder", "how often a map draws its order", &f.mapOrder, perLoop, perInstant),
-		r.in.OneOf("rsaKeys", "where RSA keys come from", &f.rsaKeys, pooled, generated),
+		r.in.OneOf("fastPaths", "whether libraries take their fast paths", &f.fastPaths, fastPathsUsed, fastPathsUnused),
 		r.scalar("parallel", "a whole number of at least 1", func(text string) bool {
 			n, err := strconv.Atoi(text)
 			f.parallel = n

@@ -39,7 +39,7 @@ type document struct {
 	Date       time.Time       `yaml:"date"`
 	Kubernetes string          `yaml:"kubernetes,omitempty"`
 	MapOrder   string          `yaml:"mapOrder"`
-	RSAKeys    string          `yaml:"rsaKeys"`
+	FastPaths  string          `yaml:"fastPaths"`
 	Parallel   int             `yaml:"parallel,omitempty"`
 	Seed       uint64          `yaml:"seed"`
 	Goroutines uint64          `yaml:"goroutines,omitempty"`
@@ -101,7 +101,7 @@ func (f *RaceFile) Text() string {
 	d := document{
 		APIVersion: story.APIVersion, Kind: kind, ID: r.ID, Accepted: text(f.Accepted), Class: r.Class, Package: f.Package,
 		BuildFlags: f.BuildFlags, Args: f.Args, Fakes: f.Fakes.Names, Nodes: f.Fakes.HasObjects, Date: f.Start.UTC(),
-		Kubernetes: r.Kubernetes.String(), MapOrder: f.mapOrder, RSAKeys: f.rsaKeys, Parallel: f.parallel,
+		Kubernetes: r.Kubernetes.String(), MapOrder: f.mapOrder, FastPaths: f.fastPaths, Parallel: f.parallel,
 		Seed: r.Schedule.Seed, Goroutines: r.Schedule.Goroutines, Observed: observe(r, f.moduleDir()),
 	}
 	if f.omitsVersion {

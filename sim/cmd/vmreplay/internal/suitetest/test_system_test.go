@@ -69,6 +69,10 @@ func TestRSAKeysFollowTheSeed(t *testing.T) {
 	}
 }
 
+func TestSchemasAreCopiedAsThroughJSON(t *testing.T) {
+	vmreplayTest(t, "testdata/openapi", "--simulate", "-vet=off", "-count=1", ".").expect(exitOK, ` passed, 0 failed`)
+}
+
 func TestOutsideServersAreReasonsAndNoFindings(t *testing.T) {
 	dir := socketFolder(t)
 	address := forbiddenServer(t, "tcp", "127.0.0.1:0")

@@ -22,7 +22,7 @@ func prime(bits, index int) *big.Int {
 }
 
 // offsets has, by the size of the key, the distance from each start to the next prime p for which the exponent does not
-// divide p-1. Saved findings depend on these keys, so a change of the table needs a new value of their field rsaKeys.
+// divide p-1. Saved findings may depend on these keys, so the table must not change.
 var offsets = map[int]*[primeCount]uint16{
 	2048: {
 		164, 492, 256, 469, 542, 412, 462, 176, 322, 532, 1173, 306, 247, 83, 956, 1329, 431, 93, 694, 145,

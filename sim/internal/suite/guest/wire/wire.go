@@ -45,8 +45,8 @@ type BinarySettings struct {
 	MapOrderPerInstant bool
 	// SampleFile, if set, is a file to which the binary appends what it spends its real time on: see SampleFormat.
 	SampleFile string
-	// GeneratesRSAKeys is as in suite.Options.
-	GeneratesRSAKeys bool
+	// NoFastPaths is as in suite.Options.
+	NoFastPaths bool
 	// Seed is the seed of the run.
 	Seed uint64
 	// Detector matters to a binary that was built with -race.

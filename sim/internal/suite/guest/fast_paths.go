@@ -15,14 +15,26 @@ import (
 //go:linkname rsaKeyHook crypto/rsa.vmreplayKey
 var rsaKeyHook func(random io.Reader, bits int) *rsa.PrivateKey
 
-// installRSAKeys makes the suite take its keys from a pool, unless it has to generate them.
-func installRSAKeys(generates bool) {
+//go:linkname copiesSchemas github.com/go-openapi/spec.vmreplayCopiesSchemas
+var copiesSchemas bool
+
+// installFastPaths implements wire.BinarySettings.NoFastPaths.
+func installFastPaths(areOff bool) {
+	if areOff {
+		rsaKeyHook = func(io.Reader, int) *rsa.PrivateKey { return nil } // without a hook, the few keys of scenarios would repeat
+		return
+	}
+	copiesSchemas = true
+	installKeyPool()
+}
+
+func installKeyPool() {
 	systemReader := cryptorand.Reader
 	var keys rsakeys.Pool
 	rsaKeyHook = func(random io.Reader, bits int) *rsa.PrivateKey {
 		// A test with a reader of its own may expect that reader's error, or the same key twice.
 		hasOwnReader := random != systemReader || cryptorand.Reader != systemReader
-		if generates || hasOwnReader || goroutine() == 0 {
+		if hasOwnReader || goroutine() == 0 {
 			return nil
 		}
 		choice := rand.Uint64()
