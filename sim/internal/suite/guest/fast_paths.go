@@ -30,7 +30,7 @@ func installFastPaths(areOff bool) {
 
 func installKeyPool() {
 	systemReader := cryptorand.Reader
-	var keys rsakeys.Pool
+	var keys rsakeys.KeyPool
 	rsaKeyHook = func(random io.Reader, bits int) *rsa.PrivateKey {
 		// A test with a reader of its own may expect that reader's error, or the same key twice.
 		hasOwnReader := random != systemReader || cryptorand.Reader != systemReader

@@ -10,13 +10,13 @@ import (
 // exponent is the public exponent that rsa.GenerateKey uses.
 const exponent = 65537
 
-// A Pool hands out each key at most once. Its first primeCount/2 keys of a size share no prime. The zero value is full.
-type Pool struct {
+// A KeyPool hands out each key at most once. Its first primeCount/2 keys of a size share no prime. The zero value is full.
+type KeyPool struct {
 	bySize map[int]*usedPairs
 }
 
 // Take returns a key of a size in bits, which a random number chooses. It returns nil if the pool has no such key left.
-func (p *Pool) Take(bits int, choice uint64) *rsa.PrivateKey {
+func (p *KeyPool) Take(bits int, choice uint64) *rsa.PrivateKey {
 	if _, hasPrimes := offsets[bits]; !hasPrimes {
 		return nil
 	}

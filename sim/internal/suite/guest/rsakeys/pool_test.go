@@ -27,7 +27,7 @@ func TestEachOffsetGivesAUsablePrime(t *testing.T) {
 func TestKeysAreValidAndFollowTheChoice(t *testing.T) {
 	digest := sha256.Sum256(nil)
 	for _, bits := range []int{2048, 3072, 4096} {
-		key := new(Pool).Take(bits, 1234)
+		key := new(KeyPool).Take(bits, 1234)
 		if err := key.Validate(); err != nil || key.N.BitLen() != bits {
 			t.Fatalf("expected a valid key of %d bits, found %d bits and the error %v", bits, key.N.BitLen(), err)
 		}
@@ -39,11 +39,11 @@ func TestKeysAreValidAndFollowTheChoice(t *testing.T) {
 		if err != nil || !parsed.Equal(key) {
 			t.Errorf("%d bits: the key does not survive its encoding (error %v)", bits, err)
 		}
-		if !key.Equal(new(Pool).Take(bits, 1234)) || key.Equal(new(Pool).Take(bits, 1235)) {
+		if !key.Equal(new(KeyPool).Take(bits, 1234)) || key.Equal(new(KeyPool).Take(bits, 1235)) {
 			t.Errorf("%d bits: expected the same key exactly for the same choice", bits)
 		}
 	}
-	if new(Pool).Take(1024, 0) != nil {
+	if new(KeyPool).Take(1024, 0) != nil {
 		t.Error("expected no key of a size without primes")
 	}
 }
