@@ -12,10 +12,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -36,7 +37,7 @@ type namedRace struct {
 type replayedRace struct {
 	// namedRace has the schedule of that run.
 	namedRace
-	suite  *races.BuiltSuite
+	suite  *suite.BuiltSuite
 	view   *racefile.View
 	replay *findings.NamedReplay
 	// verdict is the one of vmreplay test --replay.
@@ -53,7 +54,7 @@ func (a *app) withRace(f namedRace, j findings.Judging, use func(context.Context
 		return err
 	}
 	defer release()
-	j.Runner = races.Simulate(a.t)
+	j.Runner = execute.Simulate(a.t)
 	j.Jobs = cmp.Or(j.Jobs, runtime.NumCPU())
 	replayed, err := findings.ReplayNamed(ctx, &j, s, f.RaceFile, defaultSuiteSeed, a.err)
 	if err := cmp.Or(ctx.Err(), err); err != nil {
@@ -120,7 +121,7 @@ func (a *app) showRace(f namedRace, o timeline.Options) error {
 		a.record.Add(r.verdict)
 		err := r.view.Print(a.out, o)
 		if err == nil && o.Points {
-			err = r.view.PrintStallPoints(ctx, races.Simulate(a.t), a.out)
+			err = r.view.PrintStallPoints(ctx, execute.Simulate(a.t), a.out)
 		}
 		if err != nil || a.quiet {
 			return err
@@ -137,10 +138,10 @@ func (a *app) runRace(f namedRace, runner *replay.PlanRunner, write func(io.Writ
 		return err
 	}
 	return a.withRace(f, findings.Judging{Strict: runner.Strict, Jobs: runner.Jobs}, func(ctx context.Context, r *replayedRace) error {
-		err := r.view.Repeat(ctx, races.Simulate(a.t), runner.Repeat)
+		err := r.view.Repeat(ctx, execute.Simulate(a.t), runner.Repeat)
 		runs := []page.Run{{Result: r.view.Result()}}
 		if err == nil && reports.Files.NeedsRecords() {
-			runs, err = r.view.Runs(ctx, races.Simulate(a.t))
+			runs, err = r.view.Runs(ctx, execute.Simulate(a.t))
 		}
 		if err != nil {
 			return err

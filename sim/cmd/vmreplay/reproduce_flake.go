@@ -16,9 +16,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/flake"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	suitesearch "github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -130,7 +131,7 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 		screen, write = a.out, func(io.Writer, *explore.SessionResult) error { return nil }
 	}
 	f.Test.Seed, f.Test.Start, f.Test.Stuck = s.Seed, start, launch.DefaultStuck
-	f.Search = races.Options{Run: races.Simulate(a.t), Jobs: s.Jobs, Budget: s.Options.Budget}
+	f.Search = suitesearch.Options{Run: execute.Simulate(a.t), Jobs: s.Jobs, Budget: s.Options.Budget}
 	f.Command, f.For, f.NeedsRuns, f.OnProgress = o.Command, s.For, c.Flags().Changed("report"), a.pulse.report
 	f.OnSection = func(section render.Section) {
 		fmt.Fprint(screen, report.Fit(report.Printable(section.String()), s.Layout.Width))

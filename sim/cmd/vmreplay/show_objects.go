@@ -7,10 +7,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -48,7 +48,7 @@ func (a *app) showTestObjects(test *plainrun.ChosenTest, build launch.Options, q
 		return err
 	}
 	defer release()
-	v, err := test.Repeat(ctx, races.Simulate(a.t))
+	v, err := test.Repeat(ctx, execute.Simulate(a.t))
 	if err != nil {
 		return err
 	}

@@ -17,12 +17,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -102,7 +102,7 @@ func (a *app) judging(s *explore.Session, format string) (findings.Judging, erro
 	known, err := finding.OpenBaseline(s.Baseline, s.UpdateBaseline)
 	err = cmp.Or(badFormat, err, a.prepareReports(&s.Reports))
 	return findings.Judging{
-		Runner: races.Simulate(a.t), Jobs: s.Jobs, Baseline: known, FailOn: s.FailOn, AcceptsAll: s.UpdateBaseline, Layout: a.layout(), Files: s.Reports.Files,
+		Runner: execute.Simulate(a.t), Jobs: s.Jobs, Baseline: known, FailOn: s.FailOn, AcceptsAll: s.UpdateBaseline, Layout: a.layout(), Files: s.Reports.Files,
 	}, err
 }
 

@@ -5,9 +5,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
@@ -21,7 +21,7 @@ func (a *app) showTest(test *plainrun.ChosenTest, build launch.Options, o timeli
 		return err
 	}
 	defer release()
-	v, err := test.Repeat(ctx, races.Simulate(a.t))
+	v, err := test.Repeat(ctx, execute.Simulate(a.t))
 	if err != nil {
 		return err
 	}

@@ -1,5 +1,5 @@
-// Package suite holds the values that the stages of vmreplay test exchange: the Invocation of a test binary, its FaultPlan,
-// and its SuiteResult. It runs nothing itself.
+// Package suite holds the values that the stages of vmreplay test exchange: a BuiltSuite, the Invocation of its binary, its
+// FaultPlan, and its SuiteResult. It runs nothing itself.
 //
 // The subfolders follow the stages. Package gotest calls them for vmreplay test, and package flake for vmreplay reproduce.
 //
@@ -18,7 +18,7 @@
 //
 // Searching:
 //
-//   - races searches the tests of a suite for schedules that make them fail.
+//   - races has the values of the search for schedules that make tests fail, and its subfolders are the stages of that search.
 //   - probes chooses the probes of that search, and judges their runs.
 //   - racefile stores the findings of that search, and shows their runs.
 //   - findings collects them into reports, and replays the saved ones.

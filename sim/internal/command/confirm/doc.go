@@ -5,7 +5,7 @@
 // sleeps. Package realtime then makes the same run with an ordinary build of the operator, and judge compares the two
 // results.
 //
-// The files race*.go do the same for the finding of a suite, whose real runs races.RunReal makes. The files probe*.go
+// The files race*.go do the same for the finding of a suite, whose real runs realrun.Run makes. The files probe*.go
 // serve the finding of a probe, for which a real run must show a symptom in place of a failure.
 //
 // # Waiting

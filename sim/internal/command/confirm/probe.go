@@ -7,16 +7,19 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/realrun"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
 )
 
 // A probeTrial makes and judges the real runs for the finding of a probe.
 type probeTrial struct {
 	*Options
-	run      func() (*races.RealResult, error)
-	expected symptom
+	run      func() (*realrun.RealResult, error)
+	expected realSymptom
 	// lacks is the result of lacksOf.
 	lacks []string
 }
@@ -25,9 +28,9 @@ type probeTrial struct {
 const probeRuns = 3
 
 // confirmProbe fills in the outcome for the finding of a probe. After an error, that has the evidence so far.
-func (o *Options) confirmProbe(ctx context.Context, s *races.BuiltSuite, race *races.Race, outcome *Confirmation) error {
+func (o *Options) confirmProbe(ctx context.Context, s *suite.BuiltSuite, race *races.Race, outcome *Confirmation) error {
 	schedule := race.Schedule
-	faults, err := races.FaultsOf(schedule)
+	faults, err := realrun.FaultsOf(schedule)
 	if err != nil {
 		return untriableError{err}
 	}
@@ -36,7 +39,7 @@ func (o *Options) confirmProbe(ctx context.Context, s *races.BuiltSuite, race *r
 	if err != nil {
 		return err
 	}
-	violation := s.ViolationIn(simulated, race)
+	violation := symptom.ViolationIn(s, simulated, race)
 	if violation == nil {
 		why := probes.WhyNotProbed(simulated, plan.Until)
 		if why != probes.Probed {
@@ -47,17 +50,17 @@ func (o *Options) confirmProbe(ctx context.Context, s *races.BuiltSuite, race *r
 		return nil
 	}
 	o.notifyf(topicSimulated, "%s: %s", violation.Rule, violation.Title)
-	c := races.RealCase{
-		Suite: s, Assets: string(o.Assets), Seed: schedule.Seed, Tests: plan.Tests, Faults: faults, Kinds: races.KindsOf(simulated), Probe: plan.Probe,
+	c := realrun.RealCase{
+		Suite: s, Assets: string(o.Assets), Seed: schedule.Seed, Tests: plan.Tests, Faults: faults, Kinds: realrun.KindsOf(simulated), Probe: plan.Probe,
 	}
 	t := &probeTrial{Options: o, expected: symptomOf(violation, simulated), lacks: lacksOf(s, schedule)}
-	t.run = func() (*races.RealResult, error) { return races.RunReal(ctx, c) }
+	t.run = func() (*realrun.RealResult, error) { return realrun.Run(ctx, c) }
 	return t.decide(outcome)
 }
 
 func (t *probeTrial) decide(o *Confirmation) error {
 	isComplete := false // some run has taken all steps
-	var last *races.RealResult
+	var last *realrun.RealResult
 	defer func() { o.Evidence = slices.Concat(o.Evidence, standInsOf(last), t.lacks) }()
 	for i := range probeRuns {
 		name := fmt.Sprintf("run %d, with the probe", i+1)
@@ -94,7 +97,7 @@ func (t *probeTrial) decide(o *Confirmation) error {
 }
 
 // whyIncomplete returns "" if the probe of a run has taken all its steps.
-func whyIncomplete(r *races.RealResult) string {
+func whyIncomplete(r *realrun.RealResult) string {
 	if r.Failure != nil {
 		return "the test " + failsAt(r.Failure) + " before the probe ends\n  " + excerpt(r.Failure.Message)
 	}
@@ -110,7 +113,7 @@ func whyIncomplete(r *races.RealResult) string {
 }
 
 // standInsOf says what the probe of a run has done in place of Kubernetes. r may be nil.
-func standInsOf(r *races.RealResult) []string {
+func standInsOf(r *realrun.RealResult) []string {
 	if r == nil || len(startsOf(r, wire.StepCollect)) == 0 {
 		return nil
 	}

@@ -9,11 +9,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/realrun"
 )
 
-// A symptom is what a real run must show of a violation. The simulation has applied the filters of the rule already.
-type symptom struct {
+// A realSymptom is what a real run must show of a violation. The simulation has applied the filters of the rule already.
+type realSymptom struct {
 	rule probes.ProbeRule
 	// kind is that of the violation's object, whose name may be random.
 	kind string
@@ -28,8 +28,8 @@ type symptom struct {
 // due to that enqueue.
 const shortestQuiet = time.Second
 
-func symptomOf(v *probes.RuleViolation, simulated *suite.SuiteResult) symptom {
-	s := symptom{rule: v.Rule, kind: v.Object.Kind, line: v.Lines[0], crashes: len(simulated.EndedBy) > 0}
+func symptomOf(v *probes.RuleViolation, simulated *suite.SuiteResult) realSymptom {
+	s := realSymptom{rule: v.Rule, kind: v.Object.Kind, line: v.Lines[0], crashes: len(simulated.EndedBy) > 0}
 	for _, step := range simulated.Probe.Steps {
 		if step.Step == wire.StepEnqueue && step.Start <= v.At {
 			s.enqueues++
@@ -39,7 +39,7 @@ func symptomOf(v *probes.RuleViolation, simulated *suite.SuiteResult) symptom {
 }
 
 // findIn describes how a run shows the symptom, or returns "".
-func (s symptom) findIn(r *races.RealResult) string {
+func (s realSymptom) findIn(r *realrun.RealResult) string {
 	switch s.rule {
 	case probes.LostWakeUp, probes.UnwatchedChild:
 		return s.findLateWrite(r)
@@ -54,13 +54,13 @@ func (s symptom) findIn(r *races.RealResult) string {
 }
 
 // describeAbsence is for a run whose probe has taken all its steps.
-func (s symptom) describeAbsence(r *races.RealResult) string {
+func (s realSymptom) describeAbsence(r *realrun.RealResult) string {
 	first := slices.IndexFunc(r.Reports, func(e wire.RealEvent) bool { return e.Probe != nil })
 	took := r.Reports[len(r.Reports)-1].At - r.Reports[first].At
 	return fmt.Sprintf("no %s shows in the %v of the probe's steps", s.rule, rounded(took))
 }
 
-func (s symptom) findLateWrite(r *races.RealResult) string {
+func (s realSymptom) findLateWrite(r *realrun.RealResult) string {
 	enqueues := startsOf(r, wire.StepEnqueue)
 	if s.enqueues == 0 || s.enqueues > len(enqueues) {
 		return ""
@@ -83,7 +83,7 @@ func (s symptom) findLateWrite(r *races.RealResult) string {
 }
 
 // quietAtEnd returns for how long the probe has waited by the last of some reports, without a controller's write to the kind.
-func (s symptom) quietAtEnd(reports []wire.RealEvent) time.Duration {
+func (s realSymptom) quietAtEnd(reports []wire.RealEvent) time.Duration {
 	var since time.Duration
 	for _, e := range reports {
 		if begins(e, wire.StepSettle) || begins(e, wire.StepLinger) || s.changeIn(e) != nil {
@@ -93,7 +93,7 @@ func (s symptom) quietAtEnd(reports []wire.RealEvent) time.Duration {
 	return reports[len(reports)-1].At - since
 }
 
-func (s symptom) findStuckDeletion(r *races.RealResult) string {
+func (s realSymptom) findStuckDeletion(r *realrun.RealResult) string {
 	// As in the rule, the finalizers of Kubernetes do not count.
 	isOfController := func(name string) bool {
 		return strings.ContainsAny(name, "./") && !strings.HasPrefix(name, "kubernetes.io/")
@@ -115,7 +115,7 @@ func (s symptom) findStuckDeletion(r *races.RealResult) string {
 	return ""
 }
 
-func (s symptom) findNamesakeWrite(r *races.RealResult) string {
+func (s realSymptom) findNamesakeWrite(r *realrun.RealResult) string {
 	for _, e := range reportsSince(r, wire.StepRecreate) {
 		c := s.changeIn(e)
 		if c != nil && c.Effect == wire.Changes && c.IsOfPredecessor {
@@ -125,7 +125,7 @@ func (s symptom) findNamesakeWrite(r *races.RealResult) string {
 	return ""
 }
 
-func (s symptom) findPanic(r *races.RealResult) string {
+func (s realSymptom) findPanic(r *realrun.RealResult) string {
 	reports := reportsSince(r, wire.StepDelete)
 	for _, e := range reports {
 		if e.Panic != nil && e.Panic.Place.String() == s.line.String() {
@@ -139,7 +139,7 @@ func (s symptom) findPanic(r *races.RealResult) string {
 }
 
 // changeIn returns nil unless an event is a controller's write to an object of the kind.
-func (s symptom) changeIn(e wire.RealEvent) *wire.RealObject {
+func (s realSymptom) changeIn(e wire.RealEvent) *wire.RealObject {
 	if e.Probe == nil || e.Probe.Change == nil {
 		return nil
 	}
@@ -155,7 +155,7 @@ func begins(e wire.RealEvent, step wire.ProbeStep) bool {
 }
 
 // startsOf returns the indexes of the reports with which a step begins.
-func startsOf(r *races.RealResult, step wire.ProbeStep) (indexes []int) {
+func startsOf(r *realrun.RealResult, step wire.ProbeStep) (indexes []int) {
 	for i, e := range r.Reports {
 		if begins(e, step) {
 			indexes = append(indexes, i)
@@ -165,7 +165,7 @@ func startsOf(r *races.RealResult, step wire.ProbeStep) (indexes []int) {
 }
 
 // reportsSince returns the reports from the first start of a step on, or nil.
-func reportsSince(r *races.RealResult, step wire.ProbeStep) []wire.RealEvent {
+func reportsSince(r *realrun.RealResult, step wire.ProbeStep) []wire.RealEvent {
 	starts := startsOf(r, step)
 	if len(starts) == 0 {
 		return nil

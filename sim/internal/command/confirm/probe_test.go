@@ -9,13 +9,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/realrun"
 )
 
 var panicLine = wire.StackLine{File: "a.go", Line: 7}
 
 // recordedRun returns a run with a report for each word. A word that is not listed here names a step, and each wait takes 3s.
-func recordedRun(words string) *races.RealResult {
+func recordedRun(words string) *realrun.RealResult {
 	change := func(o wire.RealObject) wire.RealEvent { return wire.RealEvent{Probe: &wire.RealProbeEvent{Change: &o}} }
 	terminating := func(kind, finalizer string) wire.RealEvent {
 		return wire.RealEvent{Probe: &wire.RealProbeEvent{Terminating: &wire.RealObject{Kind: kind, Name: "a", Finalizers: []string{finalizer}}}}
@@ -36,7 +36,7 @@ func recordedRun(words string) *races.RealResult {
 		"again":      {Probe: &wire.RealProbeEvent{Begins: wire.StepEnqueueAgain}},
 		"end":        {Probe: &wire.RealProbeEvent{IsOver: true}},
 	}
-	r := &races.RealResult{State: wire.Passed}
+	r := &realrun.RealResult{State: wire.Passed}
 	var now time.Duration
 	for word := range strings.FieldsSeq(words) {
 		if word == "crashes" {
@@ -87,8 +87,8 @@ func TestProbeVerdicts(t *testing.T) {
 		{probes.Panic, "delete crashes", nil, Untried, "before the probe ends"},
 		{probes.Panic, "settle crashes", crashing, Untried, "before the probe ends"},
 	} {
-		trial := &probeTrial{Options: &Options{Notify: func(render.Notice) {}}, expected: symptom{rule: c.rule, kind: "Secret", enqueues: 1, line: panicLine}}
-		trial.run = func() (*races.RealResult, error) { return recordedRun(c.run), nil }
+		trial := &probeTrial{Options: &Options{Notify: func(render.Notice) {}}, expected: realSymptom{rule: c.rule, kind: "Secret", enqueues: 1, line: panicLine}}
+		trial.run = func() (*realrun.RealResult, error) { return recordedRun(c.run), nil }
 		if c.change != nil {
 			c.change(trial)
 		}

@@ -16,8 +16,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/realrun"
 )
 
 // WhyNotRace says why no real run can confirm or refute a finding, or returns "".
@@ -37,7 +40,7 @@ func WhyNotRace(race *races.Race) string {
 
 // Race runs the finding of a suite on real envtest, after WhyNotRace has accepted it. The error is about the input or the
 // machine, not about the finding.
-func Race(ctx context.Context, o *Options, s *races.BuiltSuite, race *races.Race) (*Confirmation, error) {
+func Race(ctx context.Context, o *Options, s *suite.BuiltSuite, race *races.Race) (*Confirmation, error) {
 	klog.SetLogger(logr.Discard()) // the libraries of the simulated API server log
 	ctx, cancel := context.WithTimeoutCause(ctx, o.Limit, untriableError{fmt.Errorf("the real runs did not end within %v: give a longer --for", o.Limit)})
 	defer cancel()
@@ -58,7 +61,7 @@ func Race(ctx context.Context, o *Options, s *races.BuiltSuite, race *races.Race
 }
 
 // confirmFailure fills in the outcome for a finding in which a test fails.
-func (o *Options) confirmFailure(ctx context.Context, s *races.BuiltSuite, race *races.Race, outcome *Confirmation) error {
+func (o *Options) confirmFailure(ctx context.Context, s *suite.BuiltSuite, race *races.Race, outcome *Confirmation) error {
 	t, err := o.newTrial(ctx, s, race)
 	if err != nil {
 		return err
@@ -68,7 +71,7 @@ func (o *Options) confirmFailure(ctx context.Context, s *races.BuiltSuite, race 
 
 // endWith turns an error that says why a finding cannot be tried into that verdict. It returns any other error.
 func (o *Confirmation) endWith(err error) error {
-	if _, is := errors.AsType[untriableError](err); !is && !errors.Is(err, races.ErrNoNamespaces) {
+	if _, is := errors.AsType[untriableError](err); !is && !errors.Is(err, realrun.ErrNoNamespaces) {
 		return err
 	}
 	o.Verdict, o.Evidence = Untried, slices.Insert(o.Evidence, 0, err.Error())
@@ -76,9 +79,9 @@ func (o *Confirmation) endWith(err error) error {
 }
 
 // newTrial learns from the simulation what the real runs need.
-func (o *Options) newTrial(ctx context.Context, s *races.BuiltSuite, race *races.Race) (*trial, error) {
+func (o *Options) newTrial(ctx context.Context, s *suite.BuiltSuite, race *races.Race) (*trial, error) {
 	schedule, name := race.Schedule, race.Schedule.Last().Name
-	faults, err := races.FaultsOf(schedule)
+	faults, err := realrun.FaultsOf(schedule)
 	if err != nil {
 		return nil, untriableError{err}
 	}
@@ -95,7 +98,7 @@ func (o *Options) newTrial(ctx context.Context, s *races.BuiltSuite, race *races
 	if err != nil {
 		return nil, err
 	}
-	c := races.RealCase{Suite: s, Assets: string(o.Assets), Seed: schedule.Seed, Tests: plan.Tests, Kinds: races.KindsOf(simulated, reference)}
+	c := realrun.RealCase{Suite: s, Assets: string(o.Assets), Seed: schedule.Seed, Tests: plan.Tests, Kinds: realrun.KindsOf(simulated, reference)}
 	for _, test := range reference.Tests {
 		if test.Name == name {
 			c.Namesakes++
@@ -105,9 +108,9 @@ func (o *Options) newTrial(ctx context.Context, s *races.BuiltSuite, race *races
 	if !slices.ContainsFunc(reference.Tests, func(test *suite.TestRun) bool { return test.Trace != nil }) {
 		t.lacks = append(t.lacks, "the tests use no API server, and the timing of their goroutines cannot be imposed on a real run")
 	}
-	t.run = func(faults []wire.Fault) (*races.RealResult, error) {
+	t.run = func(faults []wire.Fault) (*realrun.RealResult, error) {
 		c.Faults = faults
-		return races.RunReal(ctx, c)
+		return realrun.Run(ctx, c)
 	}
 	if f := simulated.Test(name).Failure; f != nil { // an edit may have moved the line since the finding was saved
 		t.expected, t.failsInSimulation, t.crashes = *f, true, simulated.Ending != suite.Finished
@@ -124,9 +127,9 @@ func (o *Options) newTrial(ctx context.Context, s *races.BuiltSuite, race *races
 }
 
 // simulate returns a run that has the plan's last test.
-func (o *Options) simulate(ctx context.Context, s *races.BuiltSuite, seed uint64, p *suite.FaultPlan) (*suite.SuiteResult, error) {
+func (o *Options) simulate(ctx context.Context, s *suite.BuiltSuite, seed uint64, p *suite.FaultPlan) (*suite.SuiteResult, error) {
 	p.KeepsTrace = true
-	r, err := races.Simulate(o.T)(ctx, s.Case(seed, p))
+	r, err := execute.Simulate(o.T)(ctx, s.Case(seed, p))
 	if err := cmp.Or(context.Cause(ctx), err); err != nil {
 		return nil, err
 	}
@@ -143,7 +146,7 @@ func (o *Options) simulate(ctx context.Context, s *races.BuiltSuite, seed uint64
 const usualSeed = 1
 
 // lacksOf describes the parts of a finding that no real run has.
-func lacksOf(s *races.BuiltSuite, schedule races.Schedule) (all []string) {
+func lacksOf(s *suite.BuiltSuite, schedule races.Schedule) (all []string) {
 	if schedule.Goroutines != 0 {
 		all = append(all, "the finding's order of goroutines cannot be imposed on real envtest")
 	}
@@ -167,7 +170,7 @@ func attemptsOf(saved []wire.Fault, w wire.Waits) [][]wire.Fault {
 	for _, f := range saved {
 		total, count = total+f.Delay+f.LateReply, count+min(f.Delay, 1)+min(f.LateReply, 1)
 	}
-	outlasting, longest, allowed := races.Room(w)
+	outlasting, longest, allowed := planning.RoomForDelays(w)
 	all := [][]wire.Fault{saved}
 	for _, extra := range []time.Duration{30 * time.Millisecond, outlasting} {
 		faults := slices.Clone(saved)

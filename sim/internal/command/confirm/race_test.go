@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/realrun"
 )
 
 func TestRaceVerdicts(t *testing.T) {
@@ -18,7 +20,7 @@ func TestRaceVerdicts(t *testing.T) {
 	}
 	late := wire.Fault{Test: "spec", Point: "test: get Pod #1", Delay: time.Millisecond}
 	applied := []wire.RealEvent{{Test: late.Test, Applied: late.Point}}
-	results := map[string]*races.RealResult{
+	results := map[string]*realrun.RealResult{
 		"pass":   {State: wire.Passed, Reports: applied},
 		"miss":   {State: wire.Passed},
 		"same":   {State: wire.Failed, Reports: applied, Failure: failure(7)},
@@ -26,7 +28,7 @@ func TestRaceVerdicts(t *testing.T) {
 		"absent": {Reports: []wire.RealEvent{{Test: "BeforeSuite", Failure: failure(7)}}},
 	}
 	ordered := func(s races.Schedule) func(*trial) {
-		return func(t *trial) { t.faults, t.lacks = nil, lacksOf(&races.BuiltSuite{}, s) }
+		return func(t *trial) { t.faults, t.lacks = nil, lacksOf(&suite.BuiltSuite{}, s) }
 	}
 	for _, c := range []struct {
 		runs     string
@@ -46,7 +48,7 @@ func TestRaceVerdicts(t *testing.T) {
 	} {
 		runs := strings.Fields(c.runs)
 		tr := &trial{Options: &Options{Notify: func(render.Notice) {}}, faults: []wire.Fault{late}, expected: *failure(7), failsInSimulation: true}
-		tr.run = func([]wire.Fault) (r *races.RealResult, _ error) {
+		tr.run = func([]wire.Fault) (r *realrun.RealResult, _ error) {
 			r, runs = results[runs[0]], runs[1:]
 			return r, nil
 		}

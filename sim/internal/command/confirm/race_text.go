@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/realrun"
 )
 
 func failsAt(f *wire.FailedAssertion) string {
@@ -30,7 +30,7 @@ func describeAttempt(faults, saved []wire.Fault) string {
 }
 
 // describeRun returns the verdict of a run, with indented lines for its faults and its message.
-func describeRun(r *races.RealResult, faults []wire.Fault, isExpected bool) string {
+func describeRun(r *realrun.RealResult, faults []wire.Fault, isExpected bool) string {
 	lines := []string{"the test passes"}
 	if isExpected {
 		lines[0] = "the test " + failsAt(r.Failure) + ", as in the finding"
@@ -76,7 +76,7 @@ func describeFault(f wire.Fault) string {
 }
 
 // describeAbsence says why the test of a run has neither passed nor failed.
-func describeAbsence(r *races.RealResult) string {
+func describeAbsence(r *realrun.RealResult) string {
 	const lead = "the test did not run on real envtest"
 	for _, report := range r.Reports {
 		if f := report.Failure; f != nil {
@@ -100,7 +100,7 @@ func excerpt(message string) string {
 }
 
 // stepsOf returns a line for each report of a run, with the time since the start of its test.
-func stepsOf(r *races.RealResult) (lines []string) {
+func stepsOf(r *realrun.RealResult) (lines []string) {
 	for _, report := range r.Reports {
 		text := report.Obstacle
 		switch {

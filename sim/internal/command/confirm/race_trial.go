@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/realrun"
 )
 
 // A trial makes and judges the real runs for the finding of a suite.
 type trial struct {
 	*Options
-	run    func([]wire.Fault) (*races.RealResult, error)
+	run    func([]wire.Fault) (*realrun.RealResult, error)
 	faults []wire.Fault
 	waits  wire.Waits
 	// expected is the failure of the simulated run, or else the saved one. crashes reports that it ends the binary.
@@ -69,7 +69,7 @@ func (t *trial) control(o *Confirmation) error {
 }
 
 // try makes one run, in which the test passes or fails, and adds it to the evidence.
-func (t *trial) try(o *Confirmation, name string, faults []wire.Fault) (*races.RealResult, error) {
+func (t *trial) try(o *Confirmation, name string, faults []wire.Fault) (*realrun.RealResult, error) {
 	t.notifyf(topicReal, "%s", name)
 	r, err := t.run(faults)
 	if err != nil {
@@ -85,7 +85,7 @@ func (t *trial) try(o *Confirmation, name string, faults []wire.Fault) (*races.R
 
 // isExpected reports whether a run fails at the finding's line. That line may call a helper with several assertions, so
 // the innermost line must be the same too.
-func (t *trial) isExpected(r *races.RealResult) bool {
+func (t *trial) isExpected(r *realrun.RealResult) bool {
 	if t.expected.IsCrash { // a real run reports no place for it
 		return r.Crashed
 	}

@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // PrepareTest is like PrepareRace, for a test of a plain run.
@@ -26,7 +26,7 @@ func PrepareTest(ctx context.Context, o Options, test *plainrun.ChosenTest, buil
 		return nil, err
 	}
 	t := &raceTarget{
-		name: "trace " + test.Trace, suite: &test.Suite.BuiltSuite, runner: races.Simulate(o.T),
+		name: "trace " + test.Trace, suite: &test.Suite.BuiltSuite, runner: execute.Simulate(o.T),
 		invocation: test.Invocation, view: test.View,
 		ifUnlike: "vmreplay test --for 1m shows whether it is flaky",
 	}

@@ -10,14 +10,14 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // firstStop returns where a passing test stops: after its first operation, or else at its first line.
-func firstStop(v *racefile.View, s *races.BuiltSuite) (raceStop, error) {
+func firstStop(v *racefile.View, s *suite.BuiltSuite) (raceStop, error) {
 	for _, r := range v.Rows {
 		if canStopAt(v, r) && r.Operation.ByTest() {
 			return raceStop{row: r, why: ", which is the test's first operation"}, nil

@@ -8,10 +8,11 @@ import (
 	"os"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
 )
 
 // A raceTarget is the finding of a suite, or a test of a plain run. The user gets its process when one of its operations
@@ -19,8 +20,8 @@ import (
 type raceTarget struct {
 	// name begins each error. ifUnlike is the remedy if the build for a debugger behaves differently.
 	name, ifUnlike string
-	suite          *races.BuiltSuite
-	runner         races.CaseRunner
+	suite          *suite.BuiltSuite
+	runner         suite.CaseRunner
 	// invocation returns the run with the suite's present binary, and view reads the result of that run.
 	invocation func() suite.Invocation
 	view       func(*suite.SuiteResult) (*racefile.View, error)
@@ -57,7 +58,7 @@ func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build lau
 	if t.suite, r.release, err = launch.Open(ctx, f, build); err != nil {
 		return nil, err
 	}
-	t.runner = t.suite.RunnerFor(race, races.Simulate(o.T))
+	t.runner = symptom.RunnerFor(t.suite, race, execute.Simulate(o.T))
 	t.invocation = func() suite.Invocation { return racefile.ViewInvocation(t.suite, race) }
 	t.view = func(result *suite.SuiteResult) (*racefile.View, error) {
 		return racefile.NewView(t.suite, race, result)
@@ -65,7 +66,7 @@ func PrepareRace(ctx context.Context, o Options, f *racefile.RaceFile, build lau
 	t.ifPassing = func(*racefile.View) (raceStop, error) {
 		return raceStop{}, fmt.Errorf("%s: expected a run that fails, found that the test passes: the race may be fixed. To stop in this run anyway, name a step with --at", t.name)
 	}
-	normal, err := racefile.Replay(ctx, races.Simulate(o.T), t.suite, race)
+	normal, err := racefile.Replay(ctx, execute.Simulate(o.T), t.suite, race)
 	if err != nil {
 		return nil, err
 	}

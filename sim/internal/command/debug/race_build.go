@@ -10,12 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build"
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // buildSuite builds a suite for a debugger, and returns its binary in dir. It compiles only the suite's module, with
 // gcflags, and a few dependencies. flags are the user's further flags of go test.
-func buildSuite(ctx context.Context, s *races.BuiltSuite, flags []string, gcflags, dir string) (string, error) {
+func buildSuite(ctx context.Context, s *suite.BuiltSuite, flags []string, gcflags, dir string) (string, error) {
 	library, err := suite.Library()
 	if err != nil {
 		return "", err

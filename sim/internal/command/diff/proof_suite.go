@@ -8,10 +8,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -75,22 +76,22 @@ func (c *WorkingChange) replayHere(ctx context.Context, f *racefile.RaceFile) (*
 		return nil, err
 	}
 	defer release()
-	j := &findings.Judging{Runner: races.Simulate(c.Search.T), Jobs: c.Search.Jobs}
+	j := &findings.Judging{Runner: execute.Simulate(c.Search.T), Jobs: c.Search.Jobs}
 	return findings.ReplayNamed(ctx, j, s, f, c.Search.Seed, c.SuiteBuild.Stderr)
 }
 
-func (c *WorkingChange) replayOnBase(ctx context.Context, f *racefile.RaceFile) (races.Replayed, error) {
+func (c *WorkingChange) replayOnBase(ctx context.Context, f *racefile.RaceFile) (replay.Replayed, error) {
 	if !userfile.Exists(f.Dir) {
-		return races.Replayed{Outcome: nearby.Absent}, nil
+		return replay.Replayed{Outcome: nearby.Absent}, nil
 	}
 	build := c.SuiteBuild
 	build.Env = revision.WithoutRepository(build.Env)
 	s, release, err := launch.Open(ctx, f, build)
 	if err != nil {
-		return races.Replayed{}, err
+		return replay.Replayed{}, err
 	}
 	defer release()
-	return races.Replay(ctx, s, &f.Race, races.Options{Run: races.Simulate(c.Search.T), Jobs: c.Search.Jobs})
+	return replay.Run(ctx, s, &f.Race, execute.Simulate(c.Search.T), c.Search.Jobs)
 }
 
 // judgeReplays returns what the replays of a suite's finding on the base and on the working tree say about a fix.
@@ -116,7 +117,7 @@ func judgeReplays(base, here nearby.ReplayStatus) outcome {
 }
 
 // failedTest returns the failure that a replay has shown in the package in dir.
-func failedTest(r races.Replayed, dir string) []FailedScenario {
+func failedTest(r replay.Replayed, dir string) []FailedScenario {
 	if r.Failure == nil {
 		return []FailedScenario{}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // A batch is some specs that run together, once for each side and attempt.
@@ -143,11 +143,11 @@ func (c *comparison) simulate(t *loop.T, cases ...suite.Invocation) []*run {
 	return runs
 }
 
-// runConfined is the races.CaseRunner of all runs. They share their decoded CRDs.
+// runConfined is the suite.CaseRunner of all runs. They share their decoded CRDs.
 func (c *comparison) runConfined(ctx context.Context, one suite.Invocation) (*suite.SuiteResult, error) {
 	ctx, cancel := c.inTime(ctx)
 	defer cancel()
 	plan := *one.Plan
 	plan.Confined, plan.Folder, one.Plan = true, c.sandbox.Dir, &plan
-	return races.Simulate(c.T)(ctx, one)
+	return execute.Simulate(c.T)(ctx, one)
 }

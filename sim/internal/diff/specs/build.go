@@ -18,7 +18,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -27,14 +26,14 @@ import (
 type builder struct {
 	*comparison
 	*binary
-	suites [2]*races.BuiltSuite
+	suites [2]*suite.BuiltSuite
 	// onBase holds the tests of the base's binary, and rejections says why it lacks others.
 	onBase     []*declaration
 	rejections []message
 }
 
 // build builds one side's binary. The changed files in fromHead have the content of the working tree on either side.
-func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []string) (*races.BuiltSuite, error) {
+func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []string) (*suite.BuiltSuite, error) {
 	place := b.placeOf(side)
 	root, files := b.code.Modules[place], map[string][]byte{}
 	sideOf := func(name string) coverage.Side {
@@ -67,7 +66,7 @@ func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []stri
 		return nil, err
 	}
 	dir = filepath.Join(dir, b.Dir)
-	return &races.BuiltSuite{
+	return &suite.BuiltSuite{
 		// One test runs at a time, because the counters of the blocks do not say which test has run them.
 		Options: suite.Options{Seed: b.Seed, Parallel: 1, Start: b.start, Stuck: launch.DefaultStuck, Kubernetes: b.sandbox.Kubernetes},
 		Binary:  built, Dir: dir, Env: append(slices.Clip(b.sandbox.Env), "PWD="+dir), Module: suite.Module{Path: b.module.Path, Dir: root},

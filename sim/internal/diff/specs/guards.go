@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
@@ -97,7 +98,7 @@ func (c *comparison) searchFlakes(ctx context.Context) error {
 	for _, s := range searched {
 		part := slices.MaxFunc(s.runs[coverage.Head], func(a, b *suite.TestRun) int { return len(a.Operations) - len(b.Operations) })
 		goal := &races.ReportedFailure{Tests: append(slices.Clip(part.Parents), part.Name), Matches: func(*wire.FailedAssertion) bool { return true }}
-		reports, err := races.Search(ctx, s.catalog.builder.suites[coverage.Head:], races.Options{Run: c.runConfined, Jobs: c.Jobs, Budget: flakeRounds / len(searched), Goal: goal})
+		reports, err := search.Run(ctx, s.catalog.builder.suites[coverage.Head:], search.Options{Run: c.runConfined, Jobs: c.Jobs, Budget: flakeRounds / len(searched), Goal: goal})
 		if err != nil {
 			return err
 		}

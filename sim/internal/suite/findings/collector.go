@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -37,11 +38,11 @@ const maxNoteMessage = 120
 type SuiteCollector struct {
 	Judging *Judging
 	// Built is nil for a report that was merged from shards.
-	Built  *races.BuiltSuite
+	Built  *suite.BuiltSuite
 	kept   []*racefile.RaceFile
 	report *finding.Report
 	// withDetector is a build of the same tests with -race, or nil.
-	withDetector *races.BuiltSuite
+	withDetector *suite.BuiltSuite
 	// SavesReplayed is set if the command writes the finding that it replays, so no note needs to suggest --save.
 	SavesReplayed bool
 	// unsaved is the error that kept findings from being written.
@@ -52,12 +53,12 @@ type SuiteCollector struct {
 
 // A failingRun is attached to each finding that can be run again.
 type failingRun struct {
-	suite *races.BuiltSuite
+	suite *suite.BuiltSuite
 	race  *races.Race
 }
 
 // NewCollector returns a collector without findings.
-func NewCollector(j *Judging, s *races.BuiltSuite) *SuiteCollector {
+func NewCollector(j *Judging, s *suite.BuiltSuite) *SuiteCollector {
 	return &SuiteCollector{Judging: j, Built: s, report: newReport(s), planned: verdict.NewRecord()}
 }
 

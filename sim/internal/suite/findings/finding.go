@@ -21,7 +21,7 @@ import (
 const maxMessage = 300
 
 // Finding returns a race as the reports have it.
-func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
+func Finding(s *suite.BuiltSuite, r *races.Race) *finding.Finding {
 	message := racefile.Portable(r.Failure.Message, s.Module.Dir)
 	stated := &finding.Statement{
 		ID: r.ID, Cause: cause.Cause{Check: r.Class.Text()},
@@ -71,12 +71,12 @@ func Finding(s *races.BuiltSuite, r *races.Race) *finding.Finding {
 }
 
 // Describe returns a race as people read it.
-func Describe(s *races.BuiltSuite, r *races.Race) *render.Description {
+func Describe(s *suite.BuiltSuite, r *races.Race) *render.Description {
 	return newReport(s).View(Finding(s, r))
 }
 
 // newReport returns the report of a suite in which nothing was found.
-func newReport(s *races.BuiltSuite) *finding.Report {
+func newReport(s *suite.BuiltSuite) *finding.Report {
 	r := explore.SingleRun(s.Package(), suite.RelativeTo(userfile.Absolute("."), s.Dir), variantOf(s), s.Seed)
 	r.Suite = new(finding.SuiteDetails)
 	r.Module, r.Bound, r.Schedules, r.Findings = userfile.Relative(s.Module.Dir), "0s", finding.PhaseCounts{}, []finding.Finding{}
@@ -99,11 +99,14 @@ func Report(found *races.SuiteReport, name, command string) *finding.Report {
 func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
 	s := r.Suite
 	r.Schedules.Random, s.Command = found.Rounds, command
-	s.Tests, s.Stuck, s.Trials, s.Tried = len(found.Searched), found.Stuck, found.Trials, found.Tried
-	s.StallTrials = found.StallTrials
-	s.StallsTried = found.StallsTried
-	s.ClockTrials = found.ClockTrials
-	s.ClocksTried = found.ClocksTried
+	s.Tests = len(found.Searched)
+	s.Stuck = found.Stuck
+	s.Trials = found.Trials[races.OfRequests].Planned
+	s.Tried = found.Trials[races.OfRequests].Tried
+	s.StallTrials = found.Trials[races.OfStalls].Planned
+	s.StallsTried = found.Trials[races.OfStalls].Tried
+	s.ClockTrials = found.Trials[races.OfClock].Planned
+	s.ClocksTried = found.Trials[races.OfClock].Tried
 	s.Probes = found.Probes.Planned
 	s.ProbesTried = found.Probes.Tried
 	s.FurtherProbes = found.Probes.Further
@@ -116,7 +119,7 @@ func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
 const allTests = "all"
 
 // variantOf returns the filters of a suite. They tell two searches of one package apart.
-func variantOf(s *races.BuiltSuite) string {
+func variantOf(s *suite.BuiltSuite) string {
 	others := s.ReplayArgs()
 	filters := slices.DeleteFunc(s.SearchArgs(), func(arg string) bool { return slices.Contains(others, arg) && suite.FlagName(arg) != "test.short" })
 	return cmp.Or(strings.Join(filters, " "), allTests)

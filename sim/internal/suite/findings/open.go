@@ -3,16 +3,16 @@ package findings
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // Open returns a collector with the saved findings for each built suite, and then for each package that has been built
 // only for its findings.
-func Open(o *Judging, s *session.TestSession, built []*races.BuiltSuite) (all []*SuiteCollector, _ error) {
+func Open(o *Judging, s *session.TestSession, built []*suite.BuiltSuite) (all []*SuiteCollector, _ error) {
 	extra, err := s.KeptSuites(session.ReplayBuilds)
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func Open(o *Judging, s *session.TestSession, built []*races.BuiltSuite) (all []
 }
 
 // counterpart returns a build of the same tests with the other value of -race, or nil.
-func counterpart(all []*races.BuiltSuite, s *races.BuiltSuite) *races.BuiltSuite {
+func counterpart(all []*suite.BuiltSuite, s *suite.BuiltSuite) *suite.BuiltSuite {
 	for _, other := range all {
 		isSamePackage := userfile.RealPath(other.Dir) == userfile.RealPath(s.Dir)
 		if isSamePackage && other.DetectsDataRaces() != s.DetectsDataRaces() && goargs.HaveSameTests(other.BuildFlags, s.BuildFlags) {
@@ -49,7 +49,7 @@ func counterpart(all []*races.BuiltSuite, s *races.BuiltSuite) *races.BuiltSuite
 }
 
 // suiteFor returns the collector's suite with the settings of a finding. A data race gets the binary with the detector, if any.
-func (l *SuiteCollector) suiteFor(f *racefile.RaceFile) *races.BuiltSuite {
+func (l *SuiteCollector) suiteFor(f *racefile.RaceFile) *suite.BuiltSuite {
 	s := f.Configure(l.Built)
 	if f.IsDataRace() && l.withDetector != nil {
 		s.Binary = l.withDetector.Binary

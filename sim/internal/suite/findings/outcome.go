@@ -16,7 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/files"
@@ -25,7 +24,7 @@ import (
 
 // Judging says how a command treats findings.
 type Judging struct {
-	Runner races.CaseRunner
+	Runner suite.CaseRunner
 	Jobs   int
 	// Save writes the findings into the testdata of their packages.
 	Save     bool

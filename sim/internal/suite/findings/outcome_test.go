@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -37,14 +38,13 @@ func newModule(t *testing.T) string {
 }
 
 func collectorIn(module, pkg string, j *Judging) *SuiteCollector {
-	return NewCollector(j, &races.BuiltSuite{Dir: filepath.Join(module, pkg), Module: suite.Module{Dir: module}})
+	return NewCollector(j, &suite.BuiltSuite{Dir: filepath.Join(module, pkg), Module: suite.Module{Dir: module}})
 }
 
 // addSearch enters a search that has run all its trials.
 func addSearch(l *SuiteCollector, found races.SuiteReport) *SuiteCollector {
 	found.Searched = []string{"rings"}
-	found.Trials = 2
-	found.Tried = 2
+	found.Trials = map[races.KindName]races.TrialCount{races.OfRequests: {Planned: 2, Tried: 2}}
 	l.AddSearch(&found, Limits{For: time.Minute}, false, func(budget int) string { return fmt.Sprint("vmreplay test --budget ", budget) })
 	return l
 }
@@ -62,7 +62,7 @@ func newRace(id string, class races.RaceClass, stack ...wire.StackLine) *races.R
 	}
 	if len(stack) > 0 {
 		r.Cause = stack[0]
-		r.Sides = []races.Contender{{Text: "an update", Stack: stack}}
+		r.Sides = []races.RaceSide{{Text: "an update", Stack: stack}}
 	}
 	return r
 }
@@ -132,7 +132,7 @@ func TestTheExitCodeOfAReplay(t *testing.T) {
 			j := &Judging{Strict: isStrict}
 			l := collectorIn(newModule(t), "till", j)
 			race := newRace("aaaaaaaa", races.TestRace)
-			l.AddReplayed(l.Built, racefile.Of(l.Built, race), races.Replayed{Outcome: c.outcome, Race: race, Failure: &race.Failure, Schedule: race.Schedule})
+			l.AddReplayed(l.Built, racefile.Of(l.Built, race), replay.Replayed{Outcome: c.outcome, Race: race, Failure: &race.Failure, Schedule: race.Schedule})
 			if got := Conclude(t.Context(), j, []*SuiteCollector{l}).Verdict.Code().Int(); got != want {
 				t.Errorf("outcome %v, strict %v: want exit code %d, got %d", c.outcome, isStrict, want, got)
 			}

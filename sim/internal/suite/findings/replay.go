@@ -16,6 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/clock"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -31,7 +33,7 @@ func ReplayAfterTests(ctx context.Context, j *Judging, s *session.TestSession, l
 		return nil, err
 	}
 	if len(all) == 0 {
-		all = append(all, NewCollector(j, &races.BuiltSuite{Dir: s.WorkDir, Module: suite.ModuleOf(s.WorkDir)}))
+		all = append(all, NewCollector(j, &suite.BuiltSuite{Dir: s.WorkDir, Module: suite.ModuleOf(s.WorkDir)}))
 	}
 	if err := NoteOutsideSuites(s, all, left); err != nil {
 		return nil, err
@@ -46,12 +48,12 @@ func ReplayAfterTests(ctx context.Context, j *Judging, s *session.TestSession, l
 }
 
 // replay finds out what has become of a finding. s has the finding's settings.
-func (j *Judging) replay(ctx context.Context, s *races.BuiltSuite, f *racefile.RaceFile) (races.Replayed, error) {
-	return races.Replay(ctx, s, &f.Race, races.Options{Run: j.Runner, Jobs: j.Jobs})
+func (j *Judging) replay(ctx context.Context, s *suite.BuiltSuite, f *racefile.RaceFile) (replay.Replayed, error) {
+	return replay.Run(ctx, s, &f.Race, j.Runner, j.Jobs)
 }
 
 // AddReplayed enters what has become of a saved finding.
-func (l *SuiteCollector) AddReplayed(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) {
+func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, r replay.Replayed) {
 	l.addKubernetes(s.Kubernetes)
 	for _, renamed := range r.Renamed {
 		l.note(NoteSaved, verdict.Passed, "%s", describeRename(f, renamed)+l.unlessSaving(updateHint(f)))
@@ -115,19 +117,19 @@ func isFoundByID(f *racefile.RaceFile) bool {
 }
 
 // raceNow returns a saved race with the failure that its replay has shown.
-func raceNow(r races.Replayed) *races.Race {
+func raceNow(r replay.Replayed) *races.Race {
 	race := *r.Race
 	race.Schedule = r.Schedule
 	if r.Outcome == nearby.FailsNearby && len(r.Schedule.Faults()) > 0 {
 		race.Trigger = nil
 		for _, f := range r.Schedule.Faults() {
-			race.Trigger = append(race.Trigger, cmp.Or(races.DescribeClockPoint(f), cause.DescribeFault(f)))
+			race.Trigger = append(race.Trigger, cmp.Or(clock.DescribePoint(f), cause.DescribeFault(f)))
 		}
 	}
 	if !slices.EqualFunc(r.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {
 		race.Sides = nil
 		for _, side := range r.Race.Sides { // their points may name other operations now
-			race.Sides = append(race.Sides, races.Contender{Text: side.Text, Stack: side.Stack})
+			race.Sides = append(race.Sides, races.RaceSide{Text: side.Text, Stack: side.Stack})
 		}
 	}
 	if now := r.Violation; now != nil {
@@ -140,7 +142,7 @@ func raceNow(r races.Replayed) *races.Race {
 	return &race
 }
 
-func describeRename(f *racefile.RaceFile, r races.RenamedTest) string {
+func describeRename(f *racefile.RaceFile, r replay.RenamedTest) string {
 	return fmt.Sprintf(`%s follows the renamed test "%s" to "%s", which has %s`, f.Race.ID, r.From, r.To, strings.Join(r.Evidence, ", "))
 }
 
@@ -157,7 +159,7 @@ func (l *SuiteCollector) unlessSaving(hint string) string {
 }
 
 // DescribeNearby says how a replay has failed although its saved schedule passes.
-func DescribeNearby(r races.Replayed) string {
+func DescribeNearby(r replay.Replayed) string {
 	if p := r.Schedule.Probe; p != nil {
 		return "the saved probe passes, but the same mistake shows with another " + p.Target.Kind
 	}
@@ -165,7 +167,7 @@ func DescribeNearby(r races.Replayed) string {
 }
 
 // attempts says what a replay that passes has tried.
-func attempts(r races.Replayed) string {
+func attempts(r replay.Replayed) string {
 	if r.Race.Schedule.Probe != nil {
 		return "the probe finds nothing wrong"
 	}

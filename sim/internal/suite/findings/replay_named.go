@@ -12,11 +12,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 )
 
 // A NamedReplay is the replay of a finding that the user has named. test --replay, run, show and diff --prove are views of it.
 type NamedReplay struct {
-	races.Replayed
+	replay.Replayed
 	// Current is the finding with the present names of its tests. It has a similar schedule if only that one fails.
 	Current *racefile.RaceFile
 
@@ -29,7 +30,7 @@ type NamedReplay struct {
 // progress. seed stands in for the seed of that search if the finding does not have it.
 //
 // It returns an error if the finding's test cannot run, because the user has asked for that one test.
-func ReplayNamed(ctx context.Context, j *Judging, s *races.BuiltSuite, saved *racefile.RaceFile, seed uint64, progress io.Writer) (*NamedReplay, error) {
+func ReplayNamed(ctx context.Context, j *Judging, s *suite.BuiltSuite, saved *racefile.RaceFile, seed uint64, progress io.Writer) (*NamedReplay, error) {
 	l := NewCollector(j, s)
 	l.SavesReplayed = j.Save
 	f, err := l.finish(ctx, saved, seed, progress)
@@ -37,7 +38,7 @@ func ReplayNamed(ctx context.Context, j *Judging, s *races.BuiltSuite, saved *ra
 		return nil, err
 	}
 	if f == nil {
-		excused := races.Replayed{Outcome: nearby.Passes, Race: &saved.Race, Other: &saved.Race.Failure}
+		excused := replay.Replayed{Outcome: nearby.Passes, Race: &saved.Race, Other: &saved.Race.Failure}
 		return &NamedReplay{Replayed: excused, Current: saved, collector: l, isExcused: true}, nil
 	}
 	s.Seed = f.Race.Schedule.Seed
@@ -80,7 +81,7 @@ func (r *NamedReplay) Remarks() (lines []string) {
 }
 
 // Replay is ReplayNamed for test --replay, which also prints the suite's own output, and may save the finding.
-func Replay(ctx context.Context, j *Judging, s *races.BuiltSuite, f *racefile.RaceFile, seed uint64, streams console.Streams) (*SearchOutcome, error) {
+func Replay(ctx context.Context, j *Judging, s *suite.BuiltSuite, f *racefile.RaceFile, seed uint64, streams console.Streams) (*SearchOutcome, error) {
 	r, err := ReplayNamed(ctx, j, s, f, seed, streams.Stderr)
 	if err != nil {
 		return nil, err
@@ -101,7 +102,7 @@ func Replay(ctx context.Context, j *Judging, s *races.BuiltSuite, f *racefile.Ra
 var outputFlags = strings.Fields("test.v ginkgo.v ginkgo.vv ginkgo.no-color")
 
 // runAloud runs a schedule to the end of the binary, because a suite prints a failure only after its test.
-func runAloud(ctx context.Context, run races.CaseRunner, streams console.Streams, s *races.BuiltSuite, schedule races.Schedule) error {
+func runAloud(ctx context.Context, run suite.CaseRunner, streams console.Streams, s *suite.BuiltSuite, schedule races.Schedule) error {
 	c := s.Case(schedule.Seed, schedule.Plan())
 	c.Plan.Until = ""
 	c.Stdout = streams.Stdout

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -64,7 +65,7 @@ func replayItem(f *racefile.RaceFile) verdict.Item {
 }
 
 // replayIfSelected returns nil if the user's arguments leave out the finding's test, under its saved name or a new one.
-func (l *SuiteCollector) replayIfSelected(ctx context.Context, f *racefile.RaceFile) (*races.Replayed, error) {
+func (l *SuiteCollector) replayIfSelected(ctx context.Context, f *racefile.RaceFile) (*replay.Replayed, error) {
 	s := l.suiteFor(f)
 	isLeftOut, err := l.leavesOut(ctx, s, f.Race.Schedule)
 	if err != nil || isLeftOut {
@@ -82,7 +83,7 @@ func (l *SuiteCollector) replayIfSelected(ctx context.Context, f *racefile.RaceF
 
 // leavesOut reports whether the last test of a schedule runs with the finding's arguments, which s has, but not with the
 // user's. Only the binary can evaluate Ginkgo's filters.
-func (l *SuiteCollector) leavesOut(ctx context.Context, s *races.BuiltSuite, schedule races.Schedule) (bool, error) {
+func (l *SuiteCollector) leavesOut(ctx context.Context, s *suite.BuiltSuite, schedule races.Schedule) (bool, error) {
 	if len(l.Built.SearchArgs()) == 0 {
 		return false, nil
 	}
@@ -136,7 +137,7 @@ func NoteOutsideSuites(s *session.TestSession, all []*SuiteCollector, left packa
 }
 
 // absence says why a finding was not replayed, and what to do.
-func absence(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) string {
+func absence(s *suite.BuiltSuite, f *racefile.RaceFile, r replay.Replayed) string {
 	if r.Lacks != nil {
 		return fmt.Sprintf("%s could not be tested, because %s", f.Race.ID, r.Lacks.Explain())
 	}
@@ -147,13 +148,13 @@ func absence(s *races.BuiltSuite, f *racefile.RaceFile, r races.Replayed) string
 	file := userfile.Relative(f.Path)
 	reason := "is gone, and no other test is clearly the same: correct the name in " + file + ", or delete that file"
 	switch {
-	case missing.Reason == races.Skipped:
+	case missing.Reason == replay.Skipped:
 		reason = "is skipped: let it run, or delete " + file
-	case missing.Reason == races.Unfocused:
+	case missing.Reason == replay.Unfocused:
 		reason = "is left out while other specs have the focus: " + RemoveFocus
 	case !goargs.HaveSameTests(f.BuildFlags, nil) && !goargs.HaveSameTests(f.BuildFlags, s.BuildFlags):
 		reason = "is not in this build: " + file + " was found with " + strings.Join(f.BuildFlags, " ")
-	case missing.Reason == races.NoSpecs:
+	case missing.Reason == replay.NoSpecs:
 		reason = "is a spec, and the suite reports none: let the specs run, or delete " + file
 	}
 	return fmt.Sprintf(`%s was not replayed, because "%s" %s`, f.Race.ID, missing.Name, reason)

@@ -16,7 +16,7 @@ import (
 
 // Limits say how much a search does.
 type Limits struct {
-	// For is the time for all suites together, or 0. The other fields are as in races.Options.
+	// For is the time for all suites together, or 0. The other fields are as in search.Options.
 	For                   time.Duration
 	Budget, Shard, Shards int
 }
@@ -129,7 +129,7 @@ func resultOfUnexplained(f races.Failed) verdict.ItemResult {
 
 // HasTrials reports whether a search had anything to vary.
 func HasTrials(found *races.SuiteReport) bool {
-	return found.Trials+found.StallTrials+found.ClockTrials > 0
+	return found.AllTrials().Planned > 0
 }
 
 func afterError(f races.Failed) string {

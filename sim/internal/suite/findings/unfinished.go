@@ -11,6 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -41,7 +43,7 @@ func (l *SuiteCollector) finish(ctx context.Context, f *racefile.RaceFile, seed 
 	console.Say(progress, "finishing the analysis of "+f.Race.ID)
 	searched := *l.Built
 	searched.Seed = cmp.Or(f.Race.SearchSeed, seed)
-	found, err := races.Finish(ctx, &searched, &f.Race, races.Options{Run: o.Runner, Jobs: o.Jobs})
+	found, err := search.Finish(ctx, &searched, &f.Race, search.Options{Run: o.Runner, Jobs: o.Jobs})
 	switch {
 	case err != nil:
 		return nil, err
@@ -81,7 +83,7 @@ func (l *SuiteCollector) replace(unfinished *racefile.RaceFile, race *races.Race
 }
 
 // noteReplayedAdvice enters a replay of advice with the outcome nearby.Fails or nearby.Passes.
-func (l *SuiteCollector) noteReplayedAdvice(r races.Replayed) {
+func (l *SuiteCollector) noteReplayedAdvice(r replay.Replayed) {
 	race := r.Race
 	if r.Outcome == nearby.Passes {
 		l.note(NoteAdvice, verdict.Passed, "%s (%s) no longer shows in its schedule; one schedule proves little, so search again", race.ID, race.Advice)

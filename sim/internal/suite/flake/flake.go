@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -21,7 +22,7 @@ import (
 type Options struct {
 	// Test has the user's flags of go test in Args, and no packages.
 	Test   launch.Options
-	Search races.Options
+	Search search.Options
 	For    time.Duration
 	// Command repeats the search.
 	Command string
@@ -34,12 +35,12 @@ type Options struct {
 	OnProgress func(string)
 }
 
-// A search is the state of one Reproduce.
-type search struct {
+// A flakeSearch is the state of one Reproduce.
+type flakeSearch struct {
 	options    *Options
 	choice     *ChosenFailure
 	assertions []*testlog.Assertion
-	suite      *races.BuiltSuite
+	suite      *suite.BuiltSuite
 	// name is the test's name in the binary.
 	name string
 	runs atomic.Int64
@@ -47,7 +48,7 @@ type search struct {
 
 // Reproduce searches for a failure. ctx carries the stages of package stop.
 func Reproduce(ctx context.Context, c *ChosenFailure, o *Options) (*FlakeResult, error) {
-	s := &search{options: o, choice: c, assertions: c.Assertions(), name: c.Name}
+	s := &flakeSearch{options: o, choice: c, assertions: c.Assertions(), name: c.Name}
 	s.announce()
 	o.OnProgress("building the suite")
 	release, err := s.build(ctx)
@@ -69,7 +70,7 @@ func Reproduce(ctx context.Context, c *ChosenFailure, o *Options) (*FlakeResult,
 	return r, nil
 }
 
-func (s *search) build(ctx context.Context) (release func(), _ error) {
+func (s *flakeSearch) build(ctx context.Context) (release func(), _ error) {
 	o, t, here := s.options.Test, s.choice.LocatedTest, userfile.Absolute(".")
 	o.Args = append([]string{"-C", t.Checkout.Path(t.Module), t.PatternInModule()}, s.options.goTestFlags(t)...)
 	o.Simulate = true
@@ -81,14 +82,14 @@ func (s *search) build(ctx context.Context) (release func(), _ error) {
 	return release, err
 }
 
-// run is the races.CaseRunner that counts the runs.
-func (s *search) run(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+// run is the suite.CaseRunner that counts the runs.
+func (s *flakeSearch) run(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
 	s.options.OnProgress("searching, " + render.Plural(int(s.runs.Add(1)), "run"))
 	return s.options.Search.Run(ctx, c)
 }
 
 // search runs the test alone if it can. A test that then fails without faults may need what earlier ones create.
-func (s *search) search(ctx context.Context) (*races.SuiteReport, error) {
+func (s *flakeSearch) search(ctx context.Context) (*races.SuiteReport, error) {
 	at, err := s.position(ctx)
 	if err != nil {
 		return nil, err
@@ -96,7 +97,7 @@ func (s *search) search(ctx context.Context) (*races.SuiteReport, error) {
 	o := s.options.Search
 	o.Run = s.run
 	o.Goal = s.goal(append(slices.Clone(at.needed), s.name))
-	reports, err := races.Search(ctx, []*races.BuiltSuite{s.suite}, o)
+	reports, err := search.Run(ctx, []*suite.BuiltSuite{s.suite}, o)
 	if err != nil || !slices.ContainsFunc(reports[0].Broken, func(f races.Failed) bool { return f.Test.Name == s.name }) {
 		return reports[0], err
 	}
@@ -105,7 +106,7 @@ func (s *search) search(ctx context.Context) (*races.SuiteReport, error) {
 	}
 	o.Goal.Tests, err = s.withPredecessors(ctx, at)
 	if o.Goal.Tests != nil {
-		reports, err = races.Search(ctx, []*races.BuiltSuite{s.suite}, o)
+		reports, err = search.Run(ctx, []*suite.BuiltSuite{s.suite}, o)
 	}
 	return reports[0], err
 }

@@ -11,7 +11,7 @@ import (
 
 // goal returns the report's failure as the search takes it. A mere name shows no timeout, and any test has one if an
 // operation is slow enough.
-func (s *search) goal(tests []string) *races.ReportedFailure {
+func (s *flakeSearch) goal(tests []string) *races.ReportedFailure {
 	g := &races.ReportedFailure{Tests: tests, Matches: s.matches, IsAtLine: s.isAtLine}
 	if len(s.assertions) > 0 || s.choice.Loose.HasMessage() {
 		g.ShowsTimeout = s.showsTimeout
@@ -20,7 +20,7 @@ func (s *search) goal(tests []string) *races.ReportedFailure {
 }
 
 // matches reports whether a failure of the test is the log's.
-func (s *search) matches(f *wire.FailedAssertion) bool {
+func (s *flakeSearch) matches(f *wire.FailedAssertion) bool {
 	if s.choice.Loose.HasMessage() {
 		return s.choice.Loose.Has(f.Message)
 	}
@@ -41,18 +41,18 @@ func (s *search) matches(f *wire.FailedAssertion) bool {
 }
 
 // showsTimeout implements races.ReportedFailure.ShowsTimeout. One line may fail in several ways, so the message decides.
-func (s *search) showsTimeout(f *wire.FailedAssertion) bool {
+func (s *flakeSearch) showsTimeout(f *wire.FailedAssertion) bool {
 	return s.choice.Loose.ShowsTimeout(f.Message) ||
 		slices.ContainsFunc(s.assertions, func(a *testlog.Assertion) bool { return a.ShowsTimeout(f.Message) })
 }
 
-func (s *search) isAtLine(stack []wire.StackLine) bool {
+func (s *flakeSearch) isAtLine(stack []wire.StackLine) bool {
 	places := s.placesOf(stack)
 	return slices.ContainsFunc(s.assertions, func(a *testlog.Assertion) bool { return a.IsAmong(places) })
 }
 
 // placesOf returns the lines of a stack, relative to the checkout.
-func (s *search) placesOf(stack []wire.StackLine) (places []testlog.LogPlace) {
+func (s *flakeSearch) placesOf(stack []wire.StackLine) (places []testlog.LogPlace) {
 	for _, frame := range stack {
 		if frame.File != "" {
 			places = append(places, testlog.LogPlace{File: path.Join(s.choice.Module, frame.File), Line: frame.Line})

@@ -26,7 +26,7 @@ type noVerdict string
 func (n noVerdict) Error() string { return string(n) }
 
 // plainRun runs some tests without faults. If tests is nil, flags select them.
-func (s *search) plainRun(ctx context.Context, tests []string, flags ...string) (*suite.SuiteResult, error) {
+func (s *flakeSearch) plainRun(ctx context.Context, tests []string, flags ...string) (*suite.SuiteResult, error) {
 	c := s.suite.Case(s.suite.Seed, &suite.FaultPlan{SearchSettings: wire.SearchSettings{Tests: tests}})
 	c.Args = slices.Concat(flags, s.suite.ReplayArgs())
 	switch r, err := s.run(ctx, c); {
@@ -46,7 +46,7 @@ func (s *search) plainRun(ctx context.Context, tests []string, flags ...string) 
 }
 
 // position asks the binary for its tests, and sets the exact name.
-func (s *search) position(ctx context.Context) (at position, _ error) {
+func (s *flakeSearch) position(ctx context.Context) (at position, _ error) {
 	if s.choice.Kind == testlog.GoTest {
 		return s.positionOfGoTest(ctx)
 	}
@@ -66,7 +66,7 @@ func (s *search) position(ctx context.Context) (at position, _ error) {
 	return at, noVerdict("no Go test of the package gets as far as running specs: set the variables and flags that CI sets")
 }
 
-func (s *search) positionOfGoTest(ctx context.Context) (at position, _ error) {
+func (s *flakeSearch) positionOfGoTest(ctx context.Context) (at position, _ error) {
 	top, _, _ := strings.Cut(s.name, "/")
 	r, err := s.plainRun(ctx, nil, "-test.run=^"+top+"$")
 	if err != nil {
@@ -93,7 +93,7 @@ func (s *search) positionOfGoTest(ctx context.Context) (at position, _ error) {
 }
 
 // withPredecessors returns a selection of tests in which the test passes, or nil.
-func (s *search) withPredecessors(ctx context.Context, at position) ([]string, error) {
+func (s *flakeSearch) withPredecessors(ctx context.Context, at position) ([]string, error) {
 	for n := 0; n < len(at.earlier); {
 		n = min(max(4*n, 1), len(at.earlier))
 		tests := slices.Concat(at.needed, at.earlier[len(at.earlier)-n:], []string{s.name})

@@ -79,14 +79,14 @@ type FlakeResult struct {
 	Verdict *verdict.Record
 }
 
-func (s *search) note(label, text string, details ...string) {
+func (s *flakeSearch) note(label, text string, details ...string) {
 	s.options.OnSection(render.Section{Label: label, Text: text, Details: details})
 }
 
-func (s *search) linesMoved() bool { return len(s.assertions) > 0 && s.assertions[0].HasMoved }
+func (s *flakeSearch) linesMoved() bool { return len(s.assertions) > 0 && s.assertions[0].HasMoved }
 
 // announce says what the search is for, so that the user can stop a wrong one before its build.
-func (s *search) announce() {
+func (s *flakeSearch) announce() {
 	c := s.choice
 	s.note("input", c.Reading())
 	s.note("test", fmt.Sprintf("%q", c.Name))
@@ -120,7 +120,7 @@ func (s *search) announce() {
 }
 
 // conclude decides the verdict, and tells it.
-func (s *search) conclude(found *races.SuiteReport, took time.Duration, interrupted bool) *FlakeResult {
+func (s *flakeSearch) conclude(found *races.SuiteReport, took time.Duration, interrupted bool) *FlakeResult {
 	r := &FlakeResult{Outcome: FlakeOutcome{
 		Interrupted: interrupted, Runs: int(s.runs.Load()), Test: s.name, Package: testlog.Pattern(s.choice.Dir), LinesMoved: s.linesMoved(), OtherTests: s.choice.others,
 	}}
@@ -192,12 +192,12 @@ func explainTimeout(timeout *races.Race) []string {
 	return append(slices.Clone(timeout.Trigger), "either the limit is too short for the machine that ran the test, or the operation is really that slow")
 }
 
-func (s *search) isReported(f races.Failed) bool {
+func (s *flakeSearch) isReported(f races.Failed) bool {
 	return races.IsWithin(f.Test, s.name) && s.matches(&f.Failure)
 }
 
 // judge returns the verdict with its text, and the user's next step. id is that of the finding with the log's failure, or "".
-func (s *search) judge(found *races.SuiteReport, failures []races.Failed, id string, took time.Duration) (_ FlakeVerdict, text, next string) {
+func (s *flakeSearch) judge(found *races.SuiteReport, failures []races.Failed, id string, took time.Duration) (_ FlakeVerdict, text, next string) {
 	longer := "search for longer with --for or with another --seed, in a checkout of the log's commit"
 	command := "vmreplay test"
 	if s.suite.NoCluster {
@@ -240,7 +240,7 @@ func (s *search) judge(found *races.SuiteReport, failures []races.Failed, id str
 }
 
 // describe says how a failure relates to that of the log.
-func (s *search) describe(f races.Failed) string {
+func (s *flakeSearch) describe(f races.Failed) string {
 	hasText := slices.ContainsFunc(s.assertions, func(a *testlog.Assertion) bool { return a.HasText(f.Failure.Message) })
 	hasSameMessage := hasText || s.assertions == nil || f.Failure.DataRace != nil
 	at, message := "", briefGist(f.Failure.Message)
@@ -261,7 +261,7 @@ func (s *search) describe(f races.Failed) string {
 }
 
 // keep remembers all findings, saves the reproduced one on request, and replays them for the report files.
-func (s *search) keep(ctx context.Context, r *FlakeResult, found *races.SuiteReport) {
+func (s *flakeSearch) keep(ctx context.Context, r *FlakeResult, found *races.SuiteReport) {
 	if r.Outcome.Finding == "" { // the report files need the verdict in any case
 		whole := report.Result{Scenario: s.name, Path: r.Reports[0].Path, Controller: "suite", Verdict: report.Pass, Expected: report.Pass}
 		if !r.Verdict.Passed() {

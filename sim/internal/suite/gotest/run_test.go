@@ -52,7 +52,7 @@ func TestAPackageThatDoesNotLoadMayBeASuite(t *testing.T) {
 }
 
 func TestSavedFindingsOutsideSuitesAreCounted(t *testing.T) {
-	s := &races.BuiltSuite{Options: suite.Options{Start: time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)}, Dir: "/m/a", Module: suite.Module{Dir: "/m"}}
+	s := &suite.BuiltSuite{Options: suite.Options{Start: time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)}, Dir: "/m/a", Module: suite.Module{Dir: "/m"}}
 	race := &races.Race{ID: "aaaaaaaa", Class: races.TestRace, Test: wire.Test{Name: "rings"}, Failure: wire.FailedAssertion{Message: "no"}}
 	race.Schedule.Entries = []races.FaultedTest{{Name: "rings", Faults: fault.Schedule{{Point: "controller: create Pod #1", Delay: time.Second}}}}
 	saved := racefile.Of(s, race).Text()

@@ -10,11 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -81,16 +83,16 @@ func Merge(ctx context.Context, j findings.Judging, reports []*finding.Report) (
 	return summary.OfSearch(out), nil
 }
 
-func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*races.BuiltSuite) ([]*races.SuiteReport, error) {
+func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suite.BuiltSuite) ([]*races.SuiteReport, error) {
 	console.Say(o.Stderr, "searching "+render.Plural(len(built), "suite"))
 	ctx, release := stop.After(ctx, l.For)
 	defer release()
 	began := time.Now()
-	announce := func(s *races.BuiltSuite, r *races.Race) {
+	announce := func(s *suite.BuiltSuite, r *races.Race) {
 		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
 		console.Say(o.Stderr, fmt.Sprintf("%.0fs: %s", time.Since(began).Seconds(), findings.Announcement(r)))
 	}
-	return races.Search(ctx, built, races.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Found: announce})
+	return search.Run(ctx, built, search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Found: announce})
 }
 
 func selectsTests(r *races.SuiteReport) bool {

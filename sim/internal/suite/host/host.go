@@ -10,11 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/ending"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/silence"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -106,7 +106,7 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 		record.Explanations = repeat.Failures(limited, t, c, r, took)
 	}
 	if !r.HasVerdict() { // the binary itself has printed nothing about its end
-		summary.PrintEarlyEnd(streams.Stderr, s, r)
+		ending.Print(streams.Stderr, r, s.WorkDir, s.UserTempDir)
 	}
 	record.SuiteResult = *r
 	record.Traced = traced

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
@@ -50,7 +50,7 @@ func (j *judgement) forgiveOrdinaryTests(later, earlier session.GoTestRecord) {
 // enterOrdinaryBinaries records the ordinary test binaries that the user's command has started by itself.
 func (j *judgement) enterOrdinaryBinaries() {
 	for _, run := range j.Records.Ordinary {
-		arguments := (&races.BuiltSuite{Args: run.Args}).SearchArgs()
+		arguments := (&suite.BuiltSuite{Args: run.Args}).SearchArgs()
 		setup := fmt.Sprintf("%q", []any{run.Dir, run.Build, run.Variables, arguments, run.Args.Value(ginkgoProcess)})
 		item := verdict.Item{Kind: verdict.Package, Group: run.Package, Name: "ordinary tests", Setup: setup}
 		switch {

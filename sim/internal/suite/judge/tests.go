@@ -8,7 +8,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
@@ -36,7 +35,7 @@ func newTestItems(records *session.SessionRecords, run *session.SuiteRecord) tes
 			variables = command.Variables
 		}
 	}
-	arguments := append((&races.BuiltSuite{Args: run.Args}).ReplayArgs(), run.Args.Value("test.parallel"))
+	arguments := append((&suite.BuiltSuite{Args: run.Args}).ReplayArgs(), run.Args.Value("test.parallel"))
 	if run.HidesSpecs() { // the Go test around the specs may pass with other specs
 		arguments = append(arguments, run.SpecFilters()...)
 	}

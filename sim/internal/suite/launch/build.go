@@ -12,13 +12,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // Build builds the suites that o.Args or o.Command select, and runs none of their tests. The output of go test is printed
 // only if it fails. The suites can be run until release is called.
-func Build(ctx context.Context, o Options) (_ []*races.BuiltSuite, release func(), _ error) {
+func Build(ctx context.Context, o Options) (_ []*suite.BuiltSuite, release func(), _ error) {
 	built, release, err := BuildInSession(ctx, &o)
 	if err != nil {
 		return nil, nil, err
@@ -30,7 +29,7 @@ func Build(ctx context.Context, o Options) (_ []*races.BuiltSuite, release func(
 type BuiltSession struct {
 	Session *session.TestSession
 	// Suites is not empty.
-	Suites []*races.BuiltSuite
+	Suites []*suite.BuiltSuite
 	// Total is the result of session.SessionRecords.Total.
 	Total session.GoTestRecord
 	// Gap says why the user's command may have further suites than these, or is "".
@@ -87,12 +86,12 @@ func (p *process) build(ctx context.Context, o *Options) (*BuiltSession, error) 
 }
 
 // gap returns the value of BuiltSession.Gap. exitCode is that of the user's command.
-func (p *process) gap(ctx context.Context, records *session.SessionRecords, built []*races.BuiltSuite, exitCode int) string {
+func (p *process) gap(ctx context.Context, records *session.SessionRecords, built []*suite.BuiltSuite, exitCode int) string {
 	if records.Damage != nil {
 		return "a suite may be left out, because a record is damaged: " + records.Damage.Error()
 	}
 	isMissing := func(dir string) bool {
-		return !slices.ContainsFunc(built, func(s *races.BuiltSuite) bool { return userfile.RealPath(s.Dir) == dir })
+		return !slices.ContainsFunc(built, func(s *suite.BuiltSuite) bool { return userfile.RealPath(s.Dir) == dir })
 	}
 	for _, command := range records.Commands {
 		if !command.HasEnded {
@@ -115,7 +114,7 @@ func (p *process) gap(ctx context.Context, records *session.SessionRecords, buil
 }
 
 // owesGinkgoAReport reports whether the ginkgo command expects a report from a binary.
-func owesGinkgoAReport(s *races.BuiltSuite) bool {
+func owesGinkgoAReport(s *suite.BuiltSuite) bool {
 	flags := []string{"ginkgo.parallel.host", "ginkgo.json-report", "ginkgo.gojson-report", "ginkgo.junit-report", "ginkgo.teamcity-report", "test.coverprofile"}
 	startedByGinkgo := s.Args.Value("ginkgo.seed") != ""
 	return startedByGinkgo && slices.ContainsFunc(flags, func(name string) bool { return s.Args.Value(name) != "" })

@@ -14,7 +14,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -23,7 +22,7 @@ const DefaultStuck = 20 * time.Second
 
 // Open builds the package of a finding, and returns its suite with the finding's settings. o gives the streams, the
 // environment, and further flags of go test in Args. If o.Command is set, that command has to build the package.
-func Open(ctx context.Context, f *racefile.RaceFile, o Options) (_ *races.BuiltSuite, release func(), err error) {
+func Open(ctx context.Context, f *racefile.RaceFile, o Options) (_ *suite.BuiltSuite, release func(), err error) {
 	o.Stuck = cmp.Or(o.Stuck, DefaultStuck)
 	if extra := goargs.Parse(o.Args).Packages; extra != nil {
 		return nil, nil, fmt.Errorf("expected only flags of go test, found %s: finding %s names its own package", strings.Join(extra, " "), f.Race.ID)
@@ -39,7 +38,7 @@ func Open(ctx context.Context, f *racefile.RaceFile, o Options) (_ *races.BuiltS
 	if err != nil {
 		return nil, nil, err
 	}
-	i := slices.IndexFunc(all, func(s *races.BuiltSuite) bool {
+	i := slices.IndexFunc(all, func(s *suite.BuiltSuite) bool {
 		return s.Package() == suite.RelativeTo(suite.ModuleOf(f.Dir).Dir, f.Dir)
 	})
 	if i < 0 {

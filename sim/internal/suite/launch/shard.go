@@ -14,7 +14,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // This file reduces a go test command to the packages of one shard.
@@ -58,7 +57,7 @@ func (p *process) takePart(g goargs.GoTestArgs, all []packages.GoListEntry, s pa
 // describe returns session.ShardedCommand.Description. It leaves out the names of output files, and the -ldflags of a
 // Makefile, which often hold the time of the build.
 func (p *process) describe(g goargs.GoTestArgs, importPaths []string) string {
-	forBinaries := (&races.BuiltSuite{Args: g.Rest}).SearchArgs()
+	forBinaries := (&suite.BuiltSuite{Args: g.Rest}).SearchArgs()
 	g.Rest = nil
 	settings := slices.DeleteFunc(g.Settings(), func(word string) bool {
 		name := suite.FlagName(word)

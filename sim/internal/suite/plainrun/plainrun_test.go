@@ -9,7 +9,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -25,7 +24,7 @@ func suiteWithTests(folder string, names ...string) *TracedSuite {
 			r.Successes = append(r.Successes, test)
 		}
 	}
-	s := &TracedSuite{BuiltSuite: races.BuiltSuite{Dir: "/m/" + folder, Module: suite.Module{Dir: "/m"}}}
+	s := &TracedSuite{BuiltSuite: suite.BuiltSuite{Dir: "/m/" + folder, Module: suite.Module{Dir: "/m"}}}
 	s.SetResult(&r)
 	return s
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // repeatedFlags change a run, although a search leaves them out.
@@ -108,7 +107,7 @@ func (s *TracedSuite) failureWithoutAssertion(r *suite.SuiteResult, test *suite.
 }
 
 // Repeat runs the suite until the test has ended.
-func (t *ChosenTest) Repeat(ctx context.Context, run races.CaseRunner) (*racefile.View, error) {
+func (t *ChosenTest) Repeat(ctx context.Context, run suite.CaseRunner) (*racefile.View, error) {
 	r, err := run(ctx, t.Invocation())
 	if err != nil {
 		return nil, err

@@ -9,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -53,7 +52,7 @@ func addDetail(r *report.Result, line string) { r.Detail = strings.TrimSpace(r.D
 // Runs returns what the report files list: each test with the verdict of the plain run. It repeats the suites that have
 // failed, for their messages. With withTimelines, the first few failed tests get a timeline, or the first few tests if all pass.
 // A suite that has started programs is not repeated.
-func (c *TracedCommand) Runs(ctx context.Context, run races.CaseRunner, withTimelines bool) (runs []page.Run) {
+func (c *TracedCommand) Runs(ctx context.Context, run suite.CaseRunner, withTimelines bool) (runs []page.Run) {
 	all := c.tests()
 	awaited := filter(all, func(t *ChosenTest) bool { return t.State != wire.Passed })
 	var shown []*ChosenTest

@@ -6,7 +6,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // A TracedCommand is one vmreplay test.
@@ -19,7 +18,7 @@ type TracedCommand struct {
 
 // A TracedSuite is the plain run of one test binary.
 type TracedSuite struct {
-	races.BuiltSuite
+	suite.BuiltSuite
 	// Began is the real time at which the binary has started.
 	Began time.Time
 	// These are as in suite.SuiteResult. Only a process of ginkgo -p needs Begun.

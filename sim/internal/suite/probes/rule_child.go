@@ -32,7 +32,7 @@ func unwatchedChild(h *history, late *lateWrite) *RuleViolation {
 		Object:  late.Ref,
 		Title:   "a deleted " + child.Kind + " does not come back",
 		Effect:  fmt.Sprintf("%s is still missing after %v, and nothing has enqueued the key %s", named(child.Ref), waited(child.Last.At, late), late.key.key),
-		Conduct: []ObservedAct{h.observeWrite("only when the probe enqueues the key, ", late.RecordedWrite, "")},
+		Acts:    []ObservedAct{h.observeWrite("only when the probe enqueues the key, ", late.RecordedWrite, "")},
 		Fix:     missingWatch(h, late, child.Kind, "a deletion"),
 		Lines:   lines,
 		Culprit: watchOf(late, child.Kind),

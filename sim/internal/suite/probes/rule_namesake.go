@@ -33,19 +33,19 @@ func namesakeWritesIn(h *history) []RuleViolation {
 			continue
 		}
 		v := RuleViolation{
-			Rule:    NamesakeWrite,
-			At:      w.At,
-			After:   recreation.After,
-			Object:  w.Ref,
-			Title:   "a recreated " + namesake.Kind + " changes " + one(w.Ref.Kind) + " of its predecessor",
-			Effect:  named(w.Ref) + " still belongs to the deleted " + named(predecessor.Ref) + ", and the garbage collector is about to delete it",
-			Conduct: []ObservedAct{h.observeWrite("", w, describeChanges(changes))},
-			Fix:     "compare the UID in the owner reference of the " + w.Ref.Kind + ", as metav1.IsControlledBy does, and not only the name",
-			Lines:   suite.LineAndCaller(w.Stack),
+			Rule:   NamesakeWrite,
+			At:     w.At,
+			After:  recreation.After,
+			Object: w.Ref,
+			Title:  "a recreated " + namesake.Kind + " changes " + one(w.Ref.Kind) + " of its predecessor",
+			Effect: named(w.Ref) + " still belongs to the deleted " + named(predecessor.Ref) + ", and the garbage collector is about to delete it",
+			Acts:   []ObservedAct{h.observeWrite("", w, describeChanges(changes))},
+			Fix:    "compare the UID in the owner reference of the " + w.Ref.Kind + ", as metav1.IsControlledBy does, and not only the name",
+			Lines:  suite.LineAndCaller(w.Stack),
 		}
 		// All writes to the children that one line has found are one mistake.
 		if i := slices.IndexFunc(reads, func(o testOperation) bool { return covers(o.Object, w.Ref) }); i >= 0 {
-			v.Conduct = slices.Insert(v.Conduct, 0, observeRead(reads[i], " for the new "+namesake.Kind))
+			v.Acts = slices.Insert(v.Acts, 0, observeRead(reads[i], " for the new "+namesake.Kind))
 			v.Lines = suite.LineAndCaller(reads[i].Stack)
 		}
 		return []RuleViolation{v}

@@ -37,14 +37,14 @@ func panicsIn(h *history) []RuleViolation {
 		}
 		value, _, _ := strings.Cut(strings.TrimSpace(p.Value), "\n")
 		return []RuleViolation{{
-			Rule:    Panic,
-			At:      p.At,
-			After:   deletion.After,
-			Title:   "the controller panics after " + one(deletion.Target.Kind) + " is deleted",
-			Effect:  value,
-			Conduct: []ObservedAct{{Text: "the controller panics", Stack: p.Stack}},
-			Fix:     "add a branch for the object that is missing before this line uses it",
-			Lines:   p.Stack[:1],
+			Rule:   Panic,
+			At:     p.At,
+			After:  deletion.After,
+			Title:  "the controller panics after " + one(deletion.Target.Kind) + " is deleted",
+			Effect: value,
+			Acts:   []ObservedAct{{Text: "the controller panics", Stack: p.Stack}},
+			Fix:    "add a branch for the object that is missing before this line uses it",
+			Lines:  p.Stack[:1],
 		}}
 	}
 	return nil

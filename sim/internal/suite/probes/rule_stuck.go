@@ -91,10 +91,10 @@ func explainStuck(h *history, objects *world.Inventory, o *world.TrackedObject, 
 		return nil
 	}
 	return &RuleViolation{
-		Title:   "the deletion of " + one(o.Kind) + " never finishes, because the controller has stopped reading it",
-		Conduct: []ObservedAct{h.observeWrite("", adding, " to add the finalizer")},
-		Fix:     "keep reconciling the " + o.Kind + " until its finalizer is gone, or remove the finalizer before the controller lets go of it",
-		Lines:   suite.LineAndCaller(adding.Stack),
+		Title: "the deletion of " + one(o.Kind) + " never finishes, because the controller has stopped reading it",
+		Acts:  []ObservedAct{h.observeWrite("", adding, " to add the finalizer")},
+		Fix:   "keep reconciling the " + o.Kind + " until its finalizer is gone, or remove the finalizer before the controller lets go of it",
+		Lines: suite.LineAndCaller(adding.Stack),
 	}
 }
 
@@ -126,10 +126,10 @@ func explainMissingRead(objects *world.Inventory, o *world.TrackedObject, reads 
 			return nil
 		}
 		return &RuleViolation{
-			Title:   "the deletion of " + one(o.Kind) + " never finishes once its " + needed.Kind + " is gone",
-			Conduct: []ObservedAct{observeRead(read, ", finds none, and keeps the finalizer")},
-			Fix:     "add a branch for " + one(needed.Kind) + " that is not found while the " + o.Kind + " is being deleted",
-			Lines:   suite.LineAndCaller(read.Stack),
+			Title: "the deletion of " + one(o.Kind) + " never finishes once its " + needed.Kind + " is gone",
+			Acts:  []ObservedAct{observeRead(read, ", finds none, and keeps the finalizer")},
+			Fix:   "add a branch for " + one(needed.Kind) + " that is not found while the " + o.Kind + " is being deleted",
+			Lines: suite.LineAndCaller(read.Stack),
 		}
 	}
 	return nil

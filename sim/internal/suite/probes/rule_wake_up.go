@@ -56,12 +56,12 @@ func lostWakeUp(h *history, late *lateWrite) *RuleViolation {
 	}
 	const only = "only when the probe enqueues the key, "
 	if m.read.Operation == nil {
-		v.Conduct = []ObservedAct{h.observeWrite(only, late.RecordedWrite, describeChanges(late.changes))}
+		v.Acts = []ObservedAct{h.observeWrite(only, late.RecordedWrite, describeChanges(late.changes))}
 		return v
 	}
 	read := observeRead(m.read, "")
 	read.Text = only + read.Text
-	v.Conduct = []ObservedAct{read, h.observeWrite("", late.RecordedWrite, describeChanges(late.changes))}
+	v.Acts = []ObservedAct{read, h.observeWrite("", late.RecordedWrite, describeChanges(late.changes))}
 	v.Lines = suite.LineAndCaller(m.read.Stack)
 	return v
 }

@@ -44,8 +44,8 @@ type RuleViolation struct {
 	Object engine.Ref
 	// Title names the object and what goes wrong, Effect what the run has shown, and Fix what to change.
 	Title, Effect, Fix string
-	// Conduct is what the controller does, in order.
-	Conduct []ObservedAct
+	// Acts are what the controller does, in order.
+	Acts []ObservedAct
 	// Lines identify the mistake, the innermost first. The first one is the line to look at.
 	Lines []wire.StackLine
 	// Culprit, if set, names what a fix would change. Violations with one culprit have one fix.

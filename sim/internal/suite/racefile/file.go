@@ -58,7 +58,7 @@ type RaceFile struct {
 }
 
 // Of returns the file of a race.
-func Of(s *races.BuiltSuite, r *races.Race) *RaceFile {
+func Of(s *suite.BuiltSuite, r *races.Race) *RaceFile {
 	f := &RaceFile{Race: *r, Dir: s.Dir, Package: s.Package(), BuildFlags: s.BuildFlags, Start: s.Start, Fakes: s.Fakes}
 	f.causeText = f.readCause()
 	f.parallel = s.ParallelLimit()
@@ -83,7 +83,7 @@ func Of(s *races.BuiltSuite, r *races.Race) *RaceFile {
 }
 
 // Configure returns a copy of a built suite that has the finding's settings.
-func (f *RaceFile) Configure(built *races.BuiltSuite) *races.BuiltSuite {
+func (f *RaceFile) Configure(built *suite.BuiltSuite) *suite.BuiltSuite {
 	s := *built
 	s.Seed = f.Race.Schedule.Seed
 	s.Start = f.Start

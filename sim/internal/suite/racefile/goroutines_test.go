@@ -42,9 +42,9 @@ func TestRowsOfATestWithoutACluster(t *testing.T) {
 	place := wire.SyncPlace{Verb: wire.SyncLock, Name: "lock in Get", Stack: []wire.StackLine{{File: "a.go", Line: 3}}}
 	stall := wire.AppliedStall{SyncVisit: wire.SyncVisit{SyncPlace: place, N: 1}, Delay: 5, Overtaker: &wire.SyncVisit{SyncPlace: place, N: 2}}
 	test := &suite.TestRun{Test: wire.Test{Name: "TestGet"}, End: 5, Failure: &wire.FailedAssertion{}, Stalls: []wire.AppliedStall{stall}}
-	race := &races.Race{Sides: []races.Contender{{Test: test.Name, Point: stall.Overtaker.Point().String()}, {Test: test.Name, Point: stall.Point().String()}}}
+	race := &races.Race{Sides: []races.RaceSide{{Test: test.Name, Point: stall.Overtaker.Point().String()}, {Test: test.Name, Point: stall.Point().String()}}}
 	race.Schedule.Entries = []races.FaultedTest{{Name: test.Name}}
-	v, err := NewView(&races.BuiltSuite{}, race, &suite.SuiteResult{Tests: []*suite.TestRun{test}})
+	v, err := NewView(&suite.BuiltSuite{}, race, &suite.SuiteResult{Tests: []*suite.TestRun{test}})
 	if err != nil {
 		t.Fatal(err)
 	}

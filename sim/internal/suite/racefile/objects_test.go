@@ -14,7 +14,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // A scriptedCluster records writes for a test that runs from 10s until it fails at 1000s.
@@ -46,7 +45,7 @@ func (c *scriptedCluster) operation(second int, actor string, change engine.Chan
 }
 
 func viewOf(test *suite.TestRun) *View {
-	return ViewOfTest(&races.BuiltSuite{}, &suite.SuiteResult{Tests: []*suite.TestRun{test}}, test)
+	return ViewOfTest(&suite.BuiltSuite{}, &suite.SuiteResult{Tests: []*suite.TestRun{test}}, test)
 }
 
 func expectObjects(t *testing.T, v *View, selector, at, want string) {

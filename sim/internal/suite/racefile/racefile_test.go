@@ -35,11 +35,11 @@ func enterCheckout(t *testing.T) string {
 	return dir
 }
 
-func sample(t *testing.T, name string) (*races.BuiltSuite, *races.Race) {
+func sample(t *testing.T, name string) (*suite.BuiltSuite, *races.Race) {
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	dir, line := enterCheckout(t), wire.StackLine{File: "till/till.go", Line: 3, Function: "open"}
-	s := &races.BuiltSuite{Dir: dir + "/till", Module: suite.Module{Dir: dir}, Env: []string{"TOKEN=secret"}, BuildFlags: []string{"-tags=a,b"},
+	s := &suite.BuiltSuite{Dir: dir + "/till", Module: suite.Module{Dir: dir}, Env: []string{"TOKEN=secret"}, BuildFlags: []string{"-tags=a,b"},
 		Args: suite.Args{"-test.run=Till", "-crds=" + dir + "/config", "-root=" + dir, "-x", "1", "-y", "1"}}
 	s.Start = time.Date(2026, 5, 1, 0, 0, 0, 0, time.UTC)
 	s.Fakes, _ = environment.ParseFakes([]string{"cluster"})
@@ -47,7 +47,7 @@ func sample(t *testing.T, name string) (*races.BuiltSuite, *races.Race) {
 	return s, &races.Race{
 		ID: id, Class: races.TestRace, Test: wire.Test{Kind: wire.Spec, Name: name}, Cause: line, OtherSpecs: "12345678", Trigger: []string{"late", "late"}, Evidence: []string{"it heals"},
 		Failure:  wire.FailedAssertion{Message: "Expected\n    1", Place: line, Stack: []wire.StackLine{line, line}},
-		Sides:    []races.Contender{{Text: "gets", Test: name, Point: "test: get Pod #1"}, {Text: "got", Test: "TestTill", Point: "test: get Pod #2"}, {Text: "fails"}},
+		Sides:    []races.RaceSide{{Text: "gets", Test: name, Point: "test: get Pod #1"}, {Text: "got", Test: "TestTill", Point: "test: get Pod #2"}, {Text: "fails"}},
 		Schedule: races.Schedule{Seed: 1<<64 - 1, Goroutines: 7, Entries: []races.FaultedTest{{Name: "TestTill"}, {Name: name, Faults: faults}}},
 	}
 }

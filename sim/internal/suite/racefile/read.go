@@ -133,7 +133,7 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 		r.dataRace(&race.Failure),
 		r.frame("cause", func(f wire.StackLine) { race.Cause = f }),
 		r.in.Text("source", "the code in that line", causeText),
-		syntax.List(r.in, "operations", "the operations that race", &race.Sides, func(s *races.Contender) syntax.Mapping {
+		syntax.List(r.in, "operations", "the operations that race", &race.Sides, func(s *races.RaceSide) syntax.Mapping {
 			return syntax.Mapping{What: "the operation", Fields: syntax.Fields{
 				r.in.Text("what", "who does what", &s.Text).Needed(),
 				r.in.AnyText("test", "the test that has the operation, if that is not the last one", &s.Test),

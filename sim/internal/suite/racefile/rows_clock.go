@@ -4,7 +4,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/clock"
 )
 
 // clockRows returns the rows of a test's faults of the clock, each between those of its two readings.
@@ -16,7 +16,7 @@ func clockRows(t *suite.TestRun) (rows []*Row) {
 			at = f.Before.At
 		}
 		point := engine.Point{Process: wire.ClockProcess, Verb: string(f.Event), Object: f.Reading.Name, N: f.Reading.N}
-		rows = append(rows, &Row{Test: t, Step: engine.Step{Point: point, Raised: at, At: at, Outcome: races.DescribeClockFault(f)}})
+		rows = append(rows, &Row{Test: t, Step: engine.Step{Point: point, Raised: at, At: at, Outcome: clock.DescribeFault(f)}})
 		if f.After != nil {
 			rows = append(rows, visitRow(t, f.After, "reads the clock"))
 		}

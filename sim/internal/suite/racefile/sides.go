@@ -17,7 +17,7 @@ func (v *View) markSides() {
 	}
 }
 
-func (v *View) isSide(r *Row, number int, side races.Contender) bool {
+func (v *View) isSide(r *Row, number int, side races.RaceSide) bool {
 	switch {
 	case v.Test.Failure.DataRace != nil:
 		return r.access == number

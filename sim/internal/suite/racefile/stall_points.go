@@ -9,13 +9,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // PrintStallPoints repeats the run, and lists the points at which a goroutine of its test can stall. It prints nothing for
 // a race between requests, whose own points would get lost among those of client-go.
-func (v *View) PrintStallPoints(ctx context.Context, run races.CaseRunner, w io.Writer) error {
+func (v *View) PrintStallPoints(ctx context.Context, run suite.CaseRunner, w io.Writer) error {
 	hasStall := slices.ContainsFunc(v.race.Schedule.Faults(), suite.IsStall)
 	if len(v.Test.Operations) > 0 && !hasStall {
 		return nil

@@ -15,6 +15,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
@@ -28,7 +29,7 @@ const Folder = "testdata/vmreplay"
 const cachedText, cachedModule = "race.yaml", "module"
 
 // Remember puts a race into the cache, so that Find knows its ID.
-func Remember(s *races.BuiltSuite, r *races.Race) error {
+func Remember(s *suite.BuiltSuite, r *races.Race) error {
 	_, err := Of(s, r).Cache()
 	return err
 }

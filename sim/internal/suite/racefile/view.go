@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
 )
 
 // A View is one run of a race's schedule.
@@ -20,7 +21,7 @@ type View struct {
 	// Rows is the timeline of the schedule's tests, with polling folded.
 	Rows []*Row
 
-	suite *races.BuiltSuite
+	suite *suite.BuiltSuite
 	race  *races.Race
 	// unfolded holds all rows.
 	unfolded []*Row
@@ -30,15 +31,15 @@ type View struct {
 }
 
 // ViewInvocation returns the run that NewView needs.
-func ViewInvocation(s *races.BuiltSuite, race *races.Race) suite.Invocation {
+func ViewInvocation(s *suite.BuiltSuite, race *races.Race) suite.Invocation {
 	plan := race.Schedule.Plan()
 	plan.KeepsTrace = true
 	return s.Case(race.Schedule.Seed, plan)
 }
 
 // Replay runs the schedule of a race.
-func Replay(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *races.Race) (*View, error) {
-	r, err := s.RunnerFor(race, run)(ctx, ViewInvocation(s, race))
+func Replay(ctx context.Context, run suite.CaseRunner, s *suite.BuiltSuite, race *races.Race) (*View, error) {
+	r, err := symptom.RunnerFor(s, race, run)(ctx, ViewInvocation(s, race))
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +47,7 @@ func Replay(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race
 }
 
 // NewView returns the view of a run. It returns an error if the race's test has not run.
-func NewView(s *races.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View, error) {
+func NewView(s *suite.BuiltSuite, race *races.Race, r *suite.SuiteResult) (*View, error) {
 	name := race.Schedule.Last().Name
 	v := &View{Run: r, Test: r.Test(name), suite: s, race: race}
 	if r.Ending == suite.Interrupted {
@@ -99,12 +100,12 @@ func (v *View) leaveOutOtherQueues() {
 }
 
 // Repeat runs the schedule until it has run n times, and a failing one at least twice. If a run differs, Result says so.
-func (v *View) Repeat(ctx context.Context, run races.CaseRunner, n int) error {
+func (v *View) Repeat(ctx context.Context, run suite.CaseRunner, n int) error {
 	if v.Test.Failure != nil {
 		n = max(n, 2)
 	}
 	for i := 2; i <= n && v.deviation == "" && v.Run.HasVerdict(); i++ {
-		again, err := v.suite.RunnerFor(v.race, run)(ctx, ViewInvocation(v.suite, v.race))
+		again, err := symptom.RunnerFor(v.suite, v.race, run)(ctx, ViewInvocation(v.suite, v.race))
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return err
 		}

@@ -6,7 +6,7 @@ import (
 )
 
 // ViewOfTest returns the view of one test and its subtests, in a run without faults.
-func ViewOfTest(s *races.BuiltSuite, r *suite.SuiteResult, test *suite.TestRun) *View {
+func ViewOfTest(s *suite.BuiltSuite, r *suite.SuiteResult, test *suite.TestRun) *View {
 	part := *r
 	part.Tests = nil
 	for _, t := range r.Tests {

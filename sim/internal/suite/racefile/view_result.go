@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -22,7 +23,7 @@ const (
 )
 
 // Runs replays a race, and returns View.Runs.
-func Runs(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *races.Race) ([]page.Run, error) {
+func Runs(ctx context.Context, run suite.CaseRunner, s *suite.BuiltSuite, race *races.Race) ([]page.Run, error) {
 	v, err := Replay(ctx, run, s, race)
 	if err != nil {
 		return nil, err
@@ -31,7 +32,7 @@ func Runs(ctx context.Context, run races.CaseRunner, s *races.BuiltSuite, race *
 }
 
 // Runs returns the run with its timeline. If the schedule has faults, a run of the same tests without them follows.
-func (v *View) Runs(ctx context.Context, run races.CaseRunner) ([]page.Run, error) {
+func (v *View) Runs(ctx context.Context, run suite.CaseRunner) ([]page.Run, error) {
 	if len(v.race.Schedule.Faults()) == 0 {
 		return []page.Run{v.PageRun()}, nil
 	}

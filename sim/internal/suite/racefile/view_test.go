@@ -29,7 +29,7 @@ func polling() (*races.Race, *suite.SuiteResult) {
 	for i := range 10 {
 		failing.Operations = append(failing.Operations, get(i+1, time.Duration(4+i)))
 	}
-	race := &races.Race{ID: "0123abcd", Failure: *failing.Failure, Sides: []races.Contender{{Text: "the test gets Pod", Stack: line, Test: markup, Point: "test: get Pod #10"}}}
+	race := &races.Race{ID: "0123abcd", Failure: *failing.Failure, Sides: []races.RaceSide{{Text: "the test gets Pod", Stack: line, Test: markup, Point: "test: get Pod #10"}}}
 	race.Schedule.Entries = []races.FaultedTest{{Name: "earlier"}, {Name: markup}}
 	return race, &suite.SuiteResult{Elapsed: 20, Tests: []*suite.TestRun{
 		{Test: wire.Test{Name: "BeforeSuite", Kind: wire.SuiteNode}, State: wire.Passed, End: 1},
@@ -39,7 +39,7 @@ func polling() (*races.Race, *suite.SuiteResult) {
 
 func pollingView(t *testing.T) *View {
 	race, run := polling()
-	v, err := NewView(&races.BuiltSuite{}, race, run)
+	v, err := NewView(&suite.BuiltSuite{}, race, run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,8 +62,8 @@ func TestRowsHavePredecessorsAndFoldPolling(t *testing.T) {
 
 func TestSidesAreFoundByTestAndPoint(t *testing.T) {
 	race, run := polling()
-	race.Sides = []races.Contender{{Test: markup, Point: "test: get Pod #1"}, {Text: "never sent"}, {Text: "the test fails", Stack: race.Failure.Stack}}
-	v, err := NewView(&races.BuiltSuite{}, race, run)
+	race.Sides = []races.RaceSide{{Test: markup, Point: "test: get Pod #1"}, {Text: "never sent"}, {Text: "the test fails", Stack: race.Failure.Stack}}
+	v, err := NewView(&suite.BuiltSuite{}, race, run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +75,7 @@ func TestSidesAreFoundByTestAndPoint(t *testing.T) {
 func TestAdviceIsNotShownAsAFailedTest(t *testing.T) {
 	race, run := polling()
 	race.Advice = "hot loop"
-	v, err := NewView(&races.BuiltSuite{}, race, run)
+	v, err := NewView(&suite.BuiltSuite{}, race, run)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -113,7 +113,7 @@ func TestATestThatDoesNotRunIsExplained(t *testing.T) {
 	for want, failure := range map[string]*wire.FailedAssertion{"renamed or removed": nil, `"BeforeSuite" fails before it with "no CRDs"`: {Message: "no CRDs\nmore"}} {
 		race, run := polling()
 		run.Tests, run.Tests[0].Failure = run.Tests[:1], failure
-		if _, err := NewView(&races.BuiltSuite{}, race, run); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := NewView(&suite.BuiltSuite{}, race, run); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
 	}

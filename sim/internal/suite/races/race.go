@@ -2,13 +2,85 @@ package races
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
-	"time"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 )
+
+// ClassText is like RaceClass.Text, but speaks of a controller only if requests race. Goroutines may race in any code.
+func (r *Race) ClassText() string {
+	if r.Advice != "" {
+		return "advice"
+	}
+	if r.Schedule.Probe != nil {
+		return r.Class.Text()
+	}
+	if r.IsTimeout {
+		return "timeout"
+	}
+	hasRequest := slices.ContainsFunc(r.Schedule.Faults(), func(f engine.Fault) bool { return !suite.IsStall(f) })
+	if r.Class == ControllerBug && !hasRequest {
+		return "bug of the code"
+	}
+	return r.Class.Text()
+}
+
+// FailedAssertion returns the side of a race that is its failure.
+func FailedAssertion(r *Race) RaceSide {
+	return RaceSide{Text: "the test fails", Stack: r.Failure.Stack}
+}
+
+// AddFailure counts one more failure with the race's cause.
+func (r *Race) AddFailure(test string, place wire.StackLine) {
+	r.Runs++
+	if test != r.Test.Name && !slices.Contains(r.Also, test) {
+		r.Also = append(r.Also, test)
+	}
+	isListed := place == r.Failure.Place || slices.Contains(r.AlsoAt, place)
+	if r.Culprits != nil && place.File != "" && !isListed {
+		r.AlsoAt = append(r.AlsoAt, place)
+	}
+}
+
+// SetFailure replaces the failure. The sides and the cause of a data race follow, since its accesses may come in either order.
+func (r *Race) SetFailure(f *wire.FailedAssertion) {
+	r.Failure = *f
+	if f.DataRace == nil {
+		return
+	}
+	r.Sides = []RaceSide{sideOfAccess("a goroutine", f.DataRace.Accesses[1]), sideOfAccess("another goroutine", f.DataRace.Accesses[0])}
+	r.Cause = cmp.Or(f.Stack...)
+}
+
+func sideOfAccess(subject string, access wire.MemoryAccess) RaceSide {
+	if len(access.Creation) > 0 {
+		subject += fmt.Sprintf(" (started at %s)", access.Creation[0])
+	}
+	text := fmt.Sprintf("%s %ss", subject, access.Kind)
+	switch site := access.Site; {
+	case access.Line().File == "":
+		text += " at a line that the race detector has lost"
+	case len(access.Stack) == 0:
+		text += fmt.Sprintf(" in %s at %s", site.Function, site)
+	case site.File != "" && site.Function != access.Stack[0].Function:
+		text += " through " + site.Function
+	}
+	return RaceSide{Text: text, Stack: access.Stack}
+}
+
+// A ProbeVerdict is what the finding of a probe has beyond a race. Its fields are as in probes.RuleViolation.
+type ProbeVerdict struct {
+	Rule       probes.ProbeRule
+	Title, Fix string
+}
+
+// IsOfFailingTest reports whether a finding is not that of a probe, which is only advice.
+func IsOfFailingTest(r *Race) bool { return r.Schedule.Probe == nil }
 
 // A Race is one cause of failing tests, with its smallest schedule. Its files are relative to the suite's module.
 type Race struct {
@@ -23,7 +95,7 @@ type Race struct {
 	// Trigger describes the schedule, and Evidence what the control runs have shown, with one clause in each entry.
 	Trigger, Evidence []string
 	// Sides are the operations that race, in the order in which the failing run has them.
-	Sides []Contender
+	Sides []RaceSide
 	// Waits says who waits for whom in a deadlock, with one clause for each goroutine.
 	Waits []string
 	// Cause is the line to look at.
@@ -71,8 +143,8 @@ func (c RaceClass) Text() string {
 	return "undecided race"
 }
 
-// A Contender is one of two operations that race.
-type Contender struct {
+// A RaceSide is one of two operations that race.
+type RaceSide struct {
 	// Text is a clause such as "the test gets Pod default/web".
 	Text string
 	// Stack holds the lines of the suite's module, innermost first. It is empty for the request of a library.
@@ -83,7 +155,7 @@ type Contender struct {
 }
 
 // String returns the text with the line and its caller.
-func (s Contender) String() string {
+func (s RaceSide) String() string {
 	text, joint := s.Text, " at "
 	for _, f := range suite.LineAndCaller(s.Stack) {
 		text, joint = text+joint+f.String(), ", called at "
@@ -102,106 +174,14 @@ func Compare(a, b *Race) int {
 	return cmp.Or(cmp.Compare(a.Schedule.BadLuck(), b.Schedule.BadLuck()), cmp.Compare(a.ID, b.ID))
 }
 
-// A SuiteReport is the result of searching one suite.
-type SuiteReport struct {
-	Suite *BuiltSuite
-	// Kubernetes holds the versions of the run without faults.
-	Kubernetes []kubeversion.VersionChoice
-	// Races are sorted by Compare.
-	Races []*Race
-	// NoVerdict, if set, says why the suite could not be searched, or only in part.
-	NoVerdict string
-	// Searched names the tests that have been run under faults. Broken holds those that fail without any, and
-	// are not searched.
-	Searched []string
-	Broken   []Failed
-	// Retried holds the specs that pass without faults only at a later attempt. They are not searched either.
-	Retried []Failed
-	// Unsettled holds failures at lines that no race explains, and whose analysis the end of the search has prevented.
-	// Unrepeatable holds those that the same schedule did not give again.
-	Unsettled, Unrepeatable []Failed
-	// Excused holds failures that are no findings. Each has a reason.
-	Excused []Failed
-	// Rounds counts the runs of all selected tests under faults. Stuck counts those among them that had no verdict.
-	Rounds, Stuck int
-	// Abandoned counts the other runs that had no verdict, such as those of probes and of analyses.
-	Abandoned AbandonedRuns
-	// FirstStuck is nil if Stuck is 0.
-	FirstStuck *StuckRound
-	// Trials counts the schedules that cover each place of each test once, and Tried those of them that have run.
-	Trials, Tried int
-	// StallTrials counts the single stalls that cover the places at which goroutines synchronize, and StallsTried those
-	// of them that have run.
-	StallTrials, StallsTried int
-	// ClockTrials and ClocksTried count the same for the faults of the clock.
-	ClockTrials, ClocksTried int
-	// Probes is what has become of the probes.
-	Probes ProbeCounts
-	// RoundsLeft estimates how many more rounds the untried trials need, in all shards together.
-	RoundsLeft int
-	// Unvaried names the passing tests in which the search has nothing to vary: no request, no second goroutine and no
-	// random choice.
-	Unvaried []string
-	// OnlyParents reports that no test without subtests has run, as when -run has a typing error after its slash.
-	OnlyParents bool
-	// Advice describes hot loops, retries without back-off, recovered panics and missing capabilities.
-	Advice []Caution
-	// Specs names all Ginkgo specs of the suite, whatever the filters select.
-	Specs []string
-}
-
-// AbandonedRuns are runs that have exceeded their bound, or in which the code has computed for too long without waiting.
-type AbandonedRuns struct {
-	Count int
-	// First says during which test the first of them was abandoned, and names the code that was busy.
-	First string
-}
-
-// A Failed is a failure that is not a Race.
-type Failed struct {
-	Test    wire.Test
-	Failure wire.FailedAssertion
-	// NeedsError reports that the run had a failed request, so that the failure is more likely to be excused than not.
-	NeedsError bool
-	Reason     string
-	// Race, if set, lets Finish analyse an unsettled failure. Its ID is provisional.
-	Race *Race
-	// isSequel reports that the reason is an earlier failure.
-	isSequel bool
-}
-
-func failedOf(t *suite.TestRun, reason string) Failed {
-	return Failed{Test: t.Test, Failure: *t.Failure, NeedsError: slices.ContainsFunc(t.Faults, suite.IsError), Reason: reason}
-}
-
-// siteOf returns the line of a failure. A call of os.Exit has none, so its test stands in.
-func siteOf(t wire.Test, f *wire.FailedAssertion) string {
-	if f.DataRace != nil {
-		lines := f.DataRace.Lines()
-		return lines[0] + " and " + lines[1]
+// MayHaveClass reports whether a failure of some class may be the saved race. Another stall may decide what the saved one has not.
+func (r *Race) MayHaveClass(class RaceClass) bool {
+	if r.Class == ControllerBug && class == Undecided && !ChangesTiming(r.Schedule) { // only pinpoint decides the class of a map loop
+		return true
 	}
-	if f.Place.File == "" {
-		return t.Name
+	if r.Class == class {
+		return true
 	}
-	return f.Place.String()
-}
-
-// withFailed adds a failure to a list that has one entry for each line and reason.
-func withFailed(all []Failed, f Failed) []Failed {
-	if slices.ContainsFunc(all, func(known Failed) bool {
-		areBothSequels := known.isSequel && f.isSequel
-		hasSameReason := known.Reason == f.Reason || areBothSequels
-		return siteOf(known.Test, &known.Failure) == siteOf(f.Test, &f.Failure) && hasSameReason && known.NeedsError == f.NeedsError
-	}) {
-		return all
-	}
-	return append(all, f)
-}
-
-// rounded removes the digits of a duration that do not matter to a reader.
-func rounded(d time.Duration) time.Duration {
-	if d >= time.Second {
-		return d.Round(100 * time.Millisecond)
-	}
-	return d.Round(time.Millisecond)
+	mayBeDecidedLater := r.IsUnfinished || r.Schedule.HasOnlyStalls()
+	return r.Class == Undecided && mayBeDecidedLater
 }

@@ -10,6 +10,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
+// HasClockFaults reports whether the schedule changes what the clock shows.
+func (s Schedule) HasClockFaults() bool { return slices.ContainsFunc(s.Faults(), suite.IsOfClock) }
+
+// ChangesTiming reports whether a schedule has more than a seed. The order of a map depends on the virtual time, so a
+// delay may fail a test only because it draws another order.
+func ChangesTiming(s Schedule) bool { return len(s.Faults()) > 0 || s.Goroutines != 0 }
+
+// WithoutTests removes the entries whose names match.
+func (s Schedule) WithoutTests(matches func(name string) bool) Schedule {
+	return s.WithEntries(slices.DeleteFunc(slices.Clone(s.Entries), func(e FaultedTest) bool { return matches(e.Name) }))
+}
+
+// Runs reports whether the schedule has an entry for a test.
+func (s Schedule) Runs(name string) bool {
+	return slices.ContainsFunc(s.Entries, func(e FaultedTest) bool { return e.Name == name })
+}
+
 // A Schedule decides a run of a suite. Its methods return changed copies.
 type Schedule struct {
 	// Seed decides random names and the order of maps. Goroutines is as in suite.FaultPlan.
@@ -47,7 +64,7 @@ func (s Schedule) Plan() *suite.FaultPlan {
 		p.Probe = new(*s.Probe)
 		p.Probe.Test = s.Last().Name
 	}
-	if s.hasStalls() { // the verdict needs the timers of the test that fails, even if the stall is in another
+	if s.HasStalls() { // the verdict needs the timers of the test that fails, even if the stall is in another
 		p.Stalls = map[string]wire.StallPlan{s.Last().Name: {}}
 	}
 	return p
@@ -58,7 +75,7 @@ const errorRarity = time.Second
 
 // BadLuck measures how unlikely the faults are, as a total delay.
 func (s Schedule) BadLuck() time.Duration {
-	luck := s.totalDelay()
+	luck := s.TotalDelay()
 	for _, f := range s.Faults() {
 		if suite.IsError(f) || suite.IsOfClock(f) {
 			luck += errorRarity
@@ -67,14 +84,16 @@ func (s Schedule) BadLuck() time.Duration {
 	return luck
 }
 
-func (s Schedule) totalDelay() (total time.Duration) {
+// TotalDelay adds up the delays, the late replies and the stalls.
+func (s Schedule) TotalDelay() (total time.Duration) {
 	for _, f := range s.Faults() {
 		total += delayOf(f)
 	}
 	return total
 }
 
-func (s Schedule) longestDelay() (longest time.Duration) {
+// LongestDelay returns the longest of the terms of TotalDelay.
+func (s Schedule) LongestDelay() (longest time.Duration) {
 	for _, f := range s.Faults() {
 		longest = max(longest, delayOf(f))
 	}
@@ -89,87 +108,112 @@ func delayOf(f engine.Fault) time.Duration {
 	return f.Lasts()
 }
 
-func (s Schedule) hasErrors() bool { return slices.ContainsFunc(s.Faults(), suite.IsError) }
+// HasErrors reports whether the schedule fails a request.
+func (s Schedule) HasErrors() bool { return slices.ContainsFunc(s.Faults(), suite.IsError) }
 
-func (s Schedule) withEntries(entries ...[]FaultedTest) Schedule {
+// WithEntries replaces the entries with the concatenation of some lists.
+func (s Schedule) WithEntries(entries ...[]FaultedTest) Schedule {
 	s.Entries = slices.Concat(entries...)
 	return s
 }
 
-// reseeded returns the nth other draw of the schedule's random choices.
-func (s Schedule) reseeded(n uint64) Schedule {
+// Reseeded returns the nth other draw of the schedule's random choices.
+func (s Schedule) Reseeded(n uint64) Schedule {
 	return Schedule{Seed: s.Seed + n, Goroutines: s.Goroutines * (n + 1), Entries: s.Entries, Probe: s.Probe}
 }
 
-// withFaults replaces the faults of entry i.
-func (s Schedule) withFaults(i int, faults fault.Schedule) Schedule {
+// WithFaults replaces the faults of entry i.
+func (s Schedule) WithFaults(i int, faults fault.Schedule) Schedule {
 	s.Entries = slices.Clone(s.Entries)
 	s.Entries[i].Faults = faults
 	return s
 }
 
-// with gives the last entry one more fault. A delay at the same point stays.
-func (s Schedule) with(added engine.Fault) Schedule { return s.withIn(len(s.Entries)-1, added) }
+// WithFault gives the last entry one more fault. A delay at the same point stays.
+func (s Schedule) WithFault(added engine.Fault) Schedule {
+	return s.WithFaultIn(len(s.Entries)-1, added)
+}
 
-// withIn is like with, for any entry.
-func (s Schedule) withIn(entry int, added engine.Fault) Schedule {
+// WithFaultIn is like with, for any entry.
+func (s Schedule) WithFaultIn(entry int, added engine.Fault) Schedule {
 	all := slices.Clone(s.Entries[entry].Faults)
 	if i := slices.IndexFunc(all, func(f engine.Fault) bool { return f.Point == added.Point }); i >= 0 {
 		added.Delay += all[i].Delay
 		all = slices.Delete(all, i, i+1)
 	}
-	return s.withFaults(entry, append(all, added))
+	return s.WithFaults(entry, append(all, added))
 }
 
-func (s Schedule) withoutFaults() Schedule {
+// WithoutFaults keeps the tests and the seeds, and removes every fault.
+func (s Schedule) WithoutFaults() Schedule {
 	for i := range s.Entries {
-		s = s.withFaults(i, nil)
+		s = s.WithFaults(i, nil)
 	}
 	return s
 }
 
-// A placedFault is a fault with the index of its entry.
-type placedFault struct {
+// A PlacedFault is a fault with the index of its entry.
+type PlacedFault struct {
 	engine.Fault
-	entry int
+	Entry int
 }
 
-func (s Schedule) placedFaults() (all []placedFault) {
+// PlacedFaults is like Faults, but says to which entry each fault belongs.
+func (s Schedule) PlacedFaults() (all []PlacedFault) {
 	for i, e := range s.Entries {
 		for _, f := range e.Faults {
-			all = append(all, placedFault{f, i})
+			all = append(all, PlacedFault{f, i})
 		}
 	}
 	return all
 }
 
-// withOnly replaces the faults of all entries.
-func (s Schedule) withOnly(faults []placedFault) Schedule {
-	s = s.withoutFaults()
+// WithOnly replaces the faults of all entries.
+func (s Schedule) WithOnly(faults []PlacedFault) Schedule {
+	s = s.WithoutFaults()
 	for _, f := range faults {
-		s.Entries[f.entry].Faults = append(s.Entries[f.entry].Faults, f.Fault)
+		s.Entries[f.Entry].Faults = append(s.Entries[f.Entry].Faults, f.Fault)
 	}
 	return s
 }
 
-// withDelays changes the length of every delay and late reply.
-func (s Schedule) withDelays(change func(time.Duration) time.Duration) Schedule {
+// WithDelays changes the length of every delay and late reply.
+func (s Schedule) WithDelays(change func(time.Duration) time.Duration) Schedule {
 	for i, e := range s.Entries {
 		faults := slices.Clone(e.Faults)
 		for k, f := range faults {
 			if !suite.IsError(f) && !suite.IsOfClock(f) {
-				faults[k] = lasting(f, change(f.Lasts()))
+				faults[k] = Lasting(f, change(f.Lasts()))
 			}
 		}
-		s = s.withFaults(i, faults)
+		s = s.WithFaults(i, faults)
 	}
 	return s
 }
 
-// lasting returns a delay or a late reply with another length.
-func lasting(f engine.Fault, d time.Duration) engine.Fault {
+// Lasting returns a delay or a late reply with another length.
+func Lasting(f engine.Fault, d time.Duration) engine.Fault {
 	if f.Effect == nil {
 		return engine.Fault{Point: f.Point, Delay: d}
 	}
 	return engine.Fault{Point: f.Point, Effect: fault.LateReply(d)}
+}
+
+// MaxShortened is the largest number of delays that are shortened one by one.
+const MaxShortened = 2
+
+// OtherSeeds is how many further seeds a test gets to fail alone. Random choices depend on all that has run before.
+const OtherSeeds = 3
+
+// HasPoint reports whether any of some faults is at a point.
+func HasPoint(faults []engine.Fault, point string) bool {
+	return slices.ContainsFunc(faults, func(f engine.Fault) bool { return f.Point == point })
+}
+
+// HasStalls reports whether the schedule holds a goroutine.
+func (s Schedule) HasStalls() bool { return slices.ContainsFunc(s.Faults(), suite.IsStall) }
+
+// HasOnlyStalls is false for a schedule that needs a late or failed request too, which the control runs for requests judge.
+func (s Schedule) HasOnlyStalls() bool {
+	return s.HasStalls() && !slices.ContainsFunc(s.Faults(), func(f engine.Fault) bool { return !suite.IsStall(f) })
 }

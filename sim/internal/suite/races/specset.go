@@ -17,11 +17,11 @@ func digestOf(name string) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:])[:digestLength]
 }
 
-// otherSpecs returns the specs of a suite that a schedule does not run.
-func otherSpecs(order [][]string, s Schedule) SpecSet {
+// OtherSpecs returns the specs of a suite that a schedule does not run.
+func OtherSpecs(order [][]string, s Schedule) SpecSet {
 	var digests []string
 	for _, name := range slices.Concat(order...) {
-		if !s.runs(name) {
+		if !s.Runs(name) {
 			digests = append(digests, digestOf(name))
 		}
 	}
@@ -29,7 +29,8 @@ func otherSpecs(order [][]string, s Schedule) SpecSet {
 	return SpecSet(strings.Join(slices.Compact(digests), ""))
 }
 
-func (s SpecSet) has(name string) bool {
+// Has reports whether the set has a spec, or another with the same digest.
+func (s SpecSet) Has(name string) bool {
 	wanted := digestOf(name)
 	for digest := range slices.Chunk([]byte(s), digestLength) {
 		if string(digest) == wanted {

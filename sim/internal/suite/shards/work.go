@@ -11,7 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -75,7 +74,7 @@ func (r *ShardRecorder) addRuns(runs []session.SuiteRecord) {
 
 // describeRun leaves out Ginkgo's seed, which the ginkgo command takes from the clock.
 func (r *ShardRecorder) describeRun(run *session.SuiteRecord) string {
-	args := (&races.BuiltSuite{Args: run.Args}).SearchArgs().Without("ginkgo.seed")
+	args := (&suite.BuiltSuite{Args: run.Args}).SearchArgs().Without("ginkgo.seed")
 	return r.portable(slices.Concat([]string{run.Share.Package + ".test"}, args))
 }
 

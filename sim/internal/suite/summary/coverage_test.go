@@ -15,7 +15,7 @@ import (
 // partialSearch has run a quarter of its trials and of its rounds.
 func partialSearch() races.SuiteReport {
 	return races.SuiteReport{
-		Rounds: 10, RoundsLeft: 30, Trials: 10, Tried: 10, StallTrials: 80, StallsTried: 13, ClockTrials: 10, ClocksTried: 2, Searched: []string{"rings"},
+		Rounds: 10, RoundsLeft: 30, Trials: map[races.KindName]races.TrialCount{races.OfRequests: {Planned: 10, Tried: 10}, races.OfStalls: {Planned: 80, Tried: 13}, races.OfClock: {Planned: 10, Tried: 2}}, Searched: []string{"rings"},
 	}
 }
 
@@ -56,7 +56,7 @@ next       to try all planned faults, run the same command with --for 5m
 }
 
 func TestACompleteSearchSaysSo(t *testing.T) {
-	whole := races.SuiteReport{Rounds: 10, Trials: 10, Tried: 10, Searched: []string{"rings"}}
+	whole := races.SuiteReport{Rounds: 10, Trials: map[races.KindName]races.TrialCount{races.OfRequests: {Planned: 10, Tried: 10}}, Searched: []string{"rings"}}
 	timed := findings.Limits{For: time.Minute}
 	expectText(t, concluded(t, collected(t, whole, timed, false, time.Minute), collected(t, whole, timed, false, time.Minute)),
 		"^done nothing was found tried 20 schedules of 2 tests in 2 suites not tried nothing that was planned next .* another --seed$")
@@ -80,7 +80,7 @@ func TestTheResultOfABudgetHasNoWallTime(t *testing.T) {
 func TestOnlyMergedShardsHaveAShare(t *testing.T) {
 	var shards []*finding.Report
 	for shard := 1; shard <= 2; shard++ {
-		found := races.SuiteReport{Rounds: 5, RoundsLeft: 30, ClockTrials: 40, ClocksTried: 5, Searched: []string{"rings"}}
+		found := races.SuiteReport{Rounds: 5, RoundsLeft: 30, Trials: map[races.KindName]races.TrialCount{races.OfClock: {Planned: 40, Tried: 5}}, Searched: []string{"rings"}}
 		out := concluded(t, collected(t, found, findings.Limits{Budget: 10, Shard: shard, Shards: 2}, false, time.Minute))
 		expectText(t, out, `not tried all that is not in shard \d/2 next .* vmreplay merge$`)
 		out.Reports[0].Path = "./till"

@@ -5,6 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/ending"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -34,7 +35,7 @@ func (s *PlainSummary) failures() *overview.Overview {
 			all = append(all, overview.ExaminedFailure{
 				FailedTest:      f,
 				Package:         r.Package,
-				Description:     describeTest(f.Test, s.WorkDir),
+				Description:     ending.DescribeTest(f.Test, s.WorkDir),
 				Repetition:      explainedIn(r, f.Test),
 				ExpectsControls: wantsRepetitions(r) && !r.StartedPrograms(),
 			})

@@ -9,14 +9,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // summaryOf returns the summary of a command that has ended with exit code 0 after some runs of one package.
 func summaryOf(results ...suite.SuiteResult) *PlainSummary {
 	records := new(session.SessionRecords)
 	for _, r := range results {
-		traced := &plainrun.TracedSuite{BuiltSuite: races.BuiltSuite{Dir: "/m/a", Module: suite.Module{Dir: "/m"}}}
+		traced := &plainrun.TracedSuite{BuiltSuite: suite.BuiltSuite{Dir: "/m/a", Module: suite.Module{Dir: "/m"}}}
 		records.Runs = append(records.Runs, session.SuiteRecord{BinaryStart: session.BinaryStart{Package: "./a"}, SuiteResult: r, HasEnded: true, Traced: traced})
 	}
 	return &PlainSummary{Records: records, Verdict: judge.Plain(judge.FinishedCommand{Records: records})}

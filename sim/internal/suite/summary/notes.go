@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/ending"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
@@ -20,8 +21,8 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	if r.FailsForFocus() {
 		add("Ginkgo fails a suite in which some specs have the focus: %s", findings.RemoveFocus)
 	} else if r.Ending != suite.Finished {
-		cause, _, _ := strings.Cut(briefReason(&r.SuiteResult), "\n")
-		add("%s", strings.TrimSuffix(describeEnding(&r.SuiteResult, workDir)+": "+cause, ": "))
+		cause, _, _ := strings.Cut(ending.BriefReason(&r.SuiteResult), "\n")
+		add("%s", strings.TrimSuffix(ending.Describe(&r.SuiteResult, workDir)+": "+cause, ": "))
 	}
 	notes = append(notes, describeHangs(r.Hangs, workDir)...)
 	if wantsRepetitions(r) && r.StartedPrograms() {
@@ -107,7 +108,7 @@ func doubtsAbout(r *session.SuiteRecord, workDir string) (doubts []string) {
 	wanted := r.Kubernetes.Asked()
 	if len(rejected) > 0 && wanted != newest {
 		doubts = append(doubts, fmt.Sprintf("the API server keeps the ungated validation and the wording of Kubernetes %s, not of %s, and rejects an object in %s, such as %s",
-			newest, wanted, render.Plural(len(rejected), "failed test"), describeTest(rejected[0].Test, workDir)))
+			newest, wanted, render.Plural(len(rejected), "failed test"), ending.DescribeTest(rejected[0].Test, workDir)))
 	}
 	if r.Ending == suite.Hung {
 		doubts = append(doubts, "virtual time advances only while every goroutine waits, so pass a longer --stuck if the suite really computes that long")
@@ -120,38 +121,4 @@ func listed(remarks []wire.Remark, kind wire.RemarkKind) string {
 	const most = 8
 	subjects := slices.Compact(slices.Sorted(slices.Values(suite.Subjects(remarks, kind))))
 	return strings.Join(subjects[:min(len(subjects), most)], ", ")
-}
-
-// describeEnding says how and where a run has ended early.
-func describeEnding(r *suite.SuiteResult, workDir string) string {
-	text := map[suite.Ending]string{
-		suite.Exited: "os.Exit was called", suite.Crashed: "the test binary crashed", suite.TimedOut: "-timeout passed in virtual time",
-		suite.Hung: "no verdict: the run got stuck", suite.Abandoned: "no verdict: the run was abandoned", suite.Interrupted: "no verdict: the run was interrupted",
-	}[r.Ending]
-	var tests, places []string
-	for _, t := range r.Unfinished {
-		tests = append(tests, describeTest(t, workDir))
-	}
-	for _, place := range r.Places {
-		places = append(places, suite.RelativeTo(workDir, place))
-	}
-	if tests == nil {
-		text += " outside any test"
-	} else {
-		text += " during " + strings.Join(tests, " and ")
-	}
-	if places != nil {
-		text += ", at " + strings.Join(places, " and ")
-	}
-	return text
-}
-
-func describeTest(t wire.Test, workDir string) string {
-	switch t.Kind {
-	case wire.GoTest:
-		return t.Name
-	case wire.Spec:
-		return fmt.Sprintf("the spec %q (%s)", t.Name, suite.RelativeTo(workDir, t.Place))
-	}
-	return fmt.Sprintf("%s (%s)", t.Name, suite.RelativeTo(workDir, t.Place))
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -22,7 +23,7 @@ func sampleCollector(t *testing.T, j findings.Judging) *findings.SuiteCollector 
 	t.Setenv("HOME", t.TempDir())
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	dir := t.TempDir()
-	return findings.NewCollector(&j, &races.BuiltSuite{Dir: dir + "/till", Module: suite.Module{Dir: dir}})
+	return findings.NewCollector(&j, &suite.BuiltSuite{Dir: dir + "/till", Module: suite.Module{Dir: dir}})
 }
 
 func searchCommand(budget int) string { return fmt.Sprint("vmreplay test --budget ", budget) }
@@ -54,8 +55,8 @@ func TestOutcomeOfASearch(t *testing.T) {
 		code    int
 		pattern string
 	}{
-		{races.SuiteReport{Rounds: 2, Tried: 2, Stuck: 1}, findings.Judging{}, 3, "1 of 2 schedules got stuck.* done no verdict tried .*; 1 schedule that got stuck next remove the reason"},
-		{races.SuiteReport{Rounds: 2, Tried: 2}, findings.Judging{}, 0, "^done nothing was found so far tried 2 schedules of 1 test not tried 78% of the planned faults next .* or select fewer tests$"},
+		{races.SuiteReport{Rounds: 2, Stuck: 1}, findings.Judging{}, 3, "1 of 2 schedules got stuck.* done no verdict tried .*; 1 schedule that got stuck next remove the reason"},
+		{races.SuiteReport{Rounds: 2}, findings.Judging{}, 0, "^done nothing was found so far tried 2 schedules of 1 test not tried 78% of the planned faults next .* or select fewer tests$"},
 		{races.SuiteReport{}, findings.Judging{}, 3, "no schedule with faults has finished.* tried only the run without faults"},
 		{races.SuiteReport{Rounds: 2, Stuck: 2}, findings.Judging{}, 3, "every schedule"},
 		{races.SuiteReport{NoVerdict: "it spins"}, findings.Judging{}, 3, "no verdict it spins"},
@@ -65,9 +66,9 @@ func TestOutcomeOfASearch(t *testing.T) {
 		{races.SuiteReport{Rounds: 2, Unrepeatable: afterError}, findings.Judging{}, 0, "done no finding, but 1 failure did not repeat tried"},
 		{races.SuiteReport{Rounds: 2, Excused: failed}, findings.Judging{}, 0, "done no finding, but the search has excused 1 failure tried"},
 		{races.SuiteReport{Rounds: 2, Retried: failed}, findings.Judging{}, 0, "done no finding, but .*; 1 spec whose first attempt fails"},
-		{races.SuiteReport{Rounds: 2, Advice: []races.Caution{{Text: "a loop"}}}, findings.Judging{}, 0, "done no finding; see the advice above tried"},
+		{races.SuiteReport{Rounds: 2, Advice: []races.ControllerAdvice{{Text: "a loop"}}}, findings.Judging{}, 0, "done no finding; see the advice above tried"},
 		{races.SuiteReport{Rounds: 2, Unrepeatable: failed}, findings.Judging{}, 3, "^not again"},
-		{races.SuiteReport{Rounds: 2, Unsettled: afterError, Excused: failed, Advice: []races.Caution{{Text: "a loop"}}}, findings.Judging{}, 0, "injected error.*it counts calls.*advice a loop"},
+		{races.SuiteReport{Rounds: 2, Unsettled: afterError, Excused: failed, Advice: []races.ControllerAdvice{{Text: "a loop"}}}, findings.Judging{}, 0, "injected error.*it counts calls.*advice a loop"},
 		{races.SuiteReport{Rounds: 2, Races: []*races.Race{rare, likely, bug}, Unsettled: failed}, onlyBugs, 1, "controller c{8}.*error: no occurred.*undecided race b{8}.*race of the test a{8}"},
 		{races.SuiteReport{Rounds: 2, Races: []*races.Race{rare, likely}}, onlyBugs, 0, "lets other races pass"},
 		{races.SuiteReport{Rounds: 2, Races: []*races.Race{bug}}, known, 0, "0 new findings, 1 known"},
@@ -75,7 +76,8 @@ func TestOutcomeOfASearch(t *testing.T) {
 		{races.SuiteReport{Rounds: 1}, known, 0, "not found: c{8}"},
 	} {
 		l := sampleCollector(t, c.judging)
-		c.found.Trials, c.found.Searched = 9, []string{"rings"}
+		c.found.Trials = map[races.KindName]races.TrialCount{races.OfRequests: {Planned: 9, Tried: c.found.Rounds}}
+		c.found.Searched = []string{"rings"}
 		l.AddSearch(&c.found, findings.Limits{For: time.Minute}, false, searchCommand)
 		expectOutcome(t, l, c.code, c.pattern)
 	}
@@ -84,20 +86,20 @@ func TestOutcomeOfASearch(t *testing.T) {
 func TestOutcomeOfAReplay(t *testing.T) {
 	race, moved := sampleRace("aaaaaaaa", races.TestRace, time.Second), []string{"controller: create Job #1"}
 	for _, c := range []struct {
-		replayed races.Replayed
+		replayed replay.Replayed
 		code     int
 		pattern  string
 	}{
-		{races.Replayed{Outcome: nearby.Inconclusive}, 3, "the replay of a{8} got stuck"},
-		{races.Replayed{Outcome: nearby.Absent}, 0, "is gone.* 1 saved finding could not be replayed"},
-		{races.Replayed{Outcome: nearby.Untested, Attempts: nearby.Attempts{Unapplied: moved}}, 0, "tested nothing.* 1 saved finding could not be replayed"},
-		{races.Replayed{Outcome: nearby.Inconclusive, Attempts: nearby.Attempts{Tried: 3, WithoutVerdict: 1}}, 3, "1 of 3 similar schedules had no verdict"},
-		{races.Replayed{Outcome: nearby.Fails, Renamed: []races.RenamedTest{{From: "a", To: "b", Evidence: []string{"the same place"}}}}, 1, `"a" to "b", which has the same place`},
-		{races.Replayed{Outcome: nearby.Absent, Lacks: capability.MissingSet{capability.Specs}}, 0, "the capability specs.* 1 saved finding could not be replayed"},
-		{races.Replayed{Outcome: nearby.Absent, Missing: races.MissingTest{Reason: races.Unfocused}}, 0, "remove FIt.* 1 saved finding could not be replayed"},
-		{races.Replayed{Outcome: nearby.FailsAnyway}, 1, "even without its faults"},
-		{races.Replayed{Outcome: nearby.FailsNearby, Attempts: nearby.Attempts{Unapplied: moved, Tried: 1, Failed: 1}}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},
-		{races.Replayed{Outcome: nearby.Passes, Attempts: nearby.Attempts{Tried: 5, LongestDelay: time.Second}, Other: &race.Failure}, 0, "5 similar schedules .* up to 1s; one fails for another cause"},
+		{replay.Replayed{Outcome: nearby.Inconclusive}, 3, "the replay of a{8} got stuck"},
+		{replay.Replayed{Outcome: nearby.Absent}, 0, "is gone.* 1 saved finding could not be replayed"},
+		{replay.Replayed{Outcome: nearby.Untested, Attempts: nearby.Attempts{Unapplied: moved}}, 0, "tested nothing.* 1 saved finding could not be replayed"},
+		{replay.Replayed{Outcome: nearby.Inconclusive, Attempts: nearby.Attempts{Tried: 3, WithoutVerdict: 1}}, 3, "1 of 3 similar schedules had no verdict"},
+		{replay.Replayed{Outcome: nearby.Fails, Renamed: []replay.RenamedTest{{From: "a", To: "b", Evidence: []string{"the same place"}}}}, 1, `"a" to "b", which has the same place`},
+		{replay.Replayed{Outcome: nearby.Absent, Lacks: capability.MissingSet{capability.Specs}}, 0, "the capability specs.* 1 saved finding could not be replayed"},
+		{replay.Replayed{Outcome: nearby.Absent, Missing: replay.MissingTest{Reason: replay.Unfocused}}, 0, "remove FIt.* 1 saved finding could not be replayed"},
+		{replay.Replayed{Outcome: nearby.FailsAnyway}, 1, "even without its faults"},
+		{replay.Replayed{Outcome: nearby.FailsNearby, Attempts: nearby.Attempts{Unapplied: moved, Tried: 1, Failed: 1}}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},
+		{replay.Replayed{Outcome: nearby.Passes, Attempts: nearby.Attempts{Tried: 5, LongestDelay: time.Second}, Other: &race.Failure}, 0, "5 similar schedules .* up to 1s; one fails for another cause"},
 	} {
 		l := sampleCollector(t, findings.Judging{})
 		c.replayed.Failure, c.replayed.Schedule = &race.Failure, race.Schedule
@@ -109,7 +111,7 @@ func TestOutcomeOfAReplay(t *testing.T) {
 
 func TestAReplayThatSavesDoesNotSuggestSaving(t *testing.T) {
 	race := sampleRace("aaaaaaaa", races.TestRace, time.Second)
-	replayed := races.Replayed{Outcome: nearby.FailsNearby, Race: race, Failure: &race.Failure, Schedule: race.Schedule, Renamed: []races.RenamedTest{{From: "a", To: "b"}}}
+	replayed := replay.Replayed{Outcome: nearby.FailsNearby, Race: race, Failure: &race.Failure, Schedule: race.Schedule, Renamed: []replay.RenamedTest{{From: "a", To: "b"}}}
 	for _, saves := range []bool{false, true} {
 		l := sampleCollector(t, findings.Judging{Save: saves})
 		l.SavesReplayed = saves
@@ -124,7 +126,7 @@ func TestAReplayThatSavesDoesNotSuggestSaving(t *testing.T) {
 func TestOutcomeOfASearchWithoutRequests(t *testing.T) {
 	for pattern, found := range map[string]races.SuiteReport{
 		"^done nothing to vary.* not tried 1 test with nothing to vary next search tests that": {},
-		"not tried 72% of the planned faults; 1 test with nothing to vary next":                {Rounds: 2, StallTrials: 7, StallsTried: 2, Searched: []string{"rings"}},
+		"not tried 72% of the planned faults; 1 test with nothing to vary next":                {Rounds: 2, Trials: map[races.KindName]races.TrialCount{races.OfStalls: {Planned: 7, Tried: 2}}, Searched: []string{"rings"}},
 	} {
 		l := sampleCollector(t, findings.Judging{})
 		found.Unvaried = []string{"adds"}

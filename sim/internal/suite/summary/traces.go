@@ -3,6 +3,7 @@ package summary
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/ending"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
@@ -56,7 +57,7 @@ func explanationOf(r *session.SuiteRecord, test plainrun.TracedTest, workDir str
 		}
 		return e.Report.Lines()
 	case wire.Running:
-		return append([]string{describeEnding(&r.SuiteResult, workDir)}, describeHangs(r.Hangs, workDir)...)
+		return append([]string{ending.Describe(&r.SuiteResult, workDir)}, describeHangs(r.Hangs, workDir)...)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 )
 
 func TestAnUnsettledFailureNamesItsReplay(t *testing.T) {
@@ -22,7 +23,7 @@ func TestReplayedAdviceFailsNothing(t *testing.T) {
 	race.Advice = "hot loop"
 	for outcome, pattern := range map[nearby.ReplayStatus]string{nearby.Fails: `^advice .*Pod.* show a{8}.*; see the advice above$`, nearby.Passes: `no longer shows`} {
 		l := sampleCollector(t, findings.Judging{})
-		l.AddReplayed(l.Built, racefile.Of(l.Built, race), races.Replayed{Outcome: outcome, Race: race, Failure: &race.Failure})
+		l.AddReplayed(l.Built, racefile.Of(l.Built, race), replay.Replayed{Outcome: outcome, Race: race, Failure: &race.Failure})
 		expectOutcome(t, l, 0, pattern)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
 
 // A command may repeat a passing suite to find a flake, as ginkgo --until-it-fails does. With one seed, all those attempts
@@ -19,7 +19,7 @@ type AttemptCounter string
 
 // AttemptsOf returns the counter of a start. env holds the binary's variables.
 func (s *TestSession) AttemptsOf(start BinaryStart, env []string) AttemptCounter {
-	args := (&races.BuiltSuite{Args: start.Args}).SearchArgs().Without("ginkgo.seed") // the ginkgo command takes that from the clock
+	args := (&suite.BuiltSuite{Args: start.Args}).SearchArgs().Without("ginkgo.seed") // the ginkgo command takes that from the clock
 	ofUser := slices.DeleteFunc(slices.Clone(env), func(entry string) bool { return strings.HasPrefix(entry, EnvInvocation+"=") })
 	identity := fmt.Appendf(nil, "%q", []any{start.Dir, start.Build, args, start.Args.Value("ginkgo.parallel.process"), HashVariables(ofUser)})
 	return AttemptCounter(s.Path(fmt.Sprintf("passes-%x", sha256.Sum256(identity))))

@@ -17,7 +17,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // TraceSuite describes a binary that is about to run in the working directory.
@@ -49,13 +48,13 @@ func MayHaveFindings(dir string) bool {
 }
 
 // describeBinary returns the suite of a binary that has been started in the working directory.
-func (s *TestSession) describeBinary(binary string, args suite.Args) (races.BuiltSuite, error) {
+func (s *TestSession) describeBinary(binary string, args suite.Args) (suite.BuiltSuite, error) {
 	here, err := os.Getwd()
-	return races.BuiltSuite{Options: s.Options, Binary: binary, Args: args, Dir: here, Module: suite.ModuleOf(here), BuildFlags: buildFlagsOf(binary)}, err
+	return suite.BuiltSuite{Options: s.Options, Binary: binary, Args: args, Dir: here, Module: suite.ModuleOf(here), BuildFlags: buildFlagsOf(binary)}, err
 }
 
 // keepBinary gives a suite the variables of this process, and a copy of its binary that lasts as long as the session.
-func (s *TestSession) keepBinary(built *races.BuiltSuite) error {
+func (s *TestSession) keepBinary(built *suite.BuiltSuite) error {
 	dir, err := os.MkdirTemp(s.dir, "binary")
 	if err != nil {
 		return err
@@ -70,19 +69,19 @@ func (s *TestSession) keepBinary(built *races.BuiltSuite) error {
 }
 
 // KeptSuites returns one suite for each package and choice of tests, however many processes have run it.
-func (s *TestSession) KeptSuites(folder RecordFolder) ([]*races.BuiltSuite, error) {
-	all, err := load[*races.BuiltSuite](s, folder)
+func (s *TestSession) KeptSuites(folder RecordFolder) ([]*suite.BuiltSuite, error) {
+	all, err := load[*suite.BuiltSuite](s, folder)
 	if slices.Contains(all, nil) {
 		err = errors.New("expected the record of a test binary, found an empty one")
 	}
 	if err != nil {
 		return nil, err
 	}
-	compare := func(a, b *races.BuiltSuite) int {
+	compare := func(a, b *suite.BuiltSuite) int {
 		return cmp.Or(cmp.Compare(a.Dir, b.Dir), slices.Compare(a.SearchArgs(), b.SearchArgs()), slices.Compare(a.BuildFlags, b.BuildFlags))
 	}
 	slices.SortStableFunc(all, compare)
-	return slices.CompactFunc(all, func(a, b *races.BuiltSuite) bool { return compare(a, b) == 0 }), nil
+	return slices.CompactFunc(all, func(a, b *suite.BuiltSuite) bool { return compare(a, b) == 0 }), nil
 }
 
 // buildFlagsOf returns the flags of a binary's build on which its findings depend.

@@ -20,7 +20,7 @@ const (
 	GoTests      RecordFolder = "invocations"   // of GoTestRecord
 	Runs         RecordFolder = "runs"          // of SuiteRecord
 	OrdinaryRuns RecordFolder = "ordinary-runs" // of OrdinaryRecord
-	Suites       RecordFolder = "suites"        // of races.BuiltSuite
+	Suites       RecordFolder = "suites"        // of suite.BuiltSuite
 	ReplayBuilds RecordFolder = "replay-builds" // the same, for the binaries that only saved findings need
 )
 

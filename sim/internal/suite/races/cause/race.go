@@ -1,0 +1,80 @@
+package cause
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+)
+
+// RaceOf names the operations that race, and derives the ID from the code that a fix would change.
+func RaceOf(a *analysis.FailureAnalysis, v analysis.ControlVerdict) *races.Race {
+	f := a.Failing.Failure
+	r := &races.Race{Class: v.Class, Test: a.Failing.Test, Failure: *f, Evidence: v.Evidence, First: a.Seen.Round, Runs: 1, IsUnfinished: a.IsCutShort}
+	versions := a.Result.AllKubernetes()
+	r.Kubernetes = versions[len(versions)-1].Version // the failing test is the last of its run
+	r.Waits = f.Deadlock.Clauses()
+	if d := recorded.DecisiveDeadlock(f, a.Schedule); d != nil && v.TestOperation == nil {
+		explainDeadlock(a, r, d)
+	} else {
+		kinds.Of(a.Schedule).Explain(a, r, v)
+	}
+	return r
+}
+
+// DataRaceOf returns the race of a failure that the race detector has reported.
+func DataRaceOf(a *analysis.FailureAnalysis) *races.Race {
+	versions := a.Result.AllKubernetes()
+	r := &races.Race{
+		ID:           races.IdentifyDataRace(a.Suite(), a.Failing.Failure.DataRace),
+		Class:        races.ControllerBug,
+		Test:         a.Failing.Test,
+		Kubernetes:   versions[len(versions)-1].Version,
+		First:        a.Seen.Round,
+		Runs:         1,
+		IsUnfinished: a.IsCutShort,
+	}
+	r.SetFailure(a.Failing.Failure)
+	for _, access := range r.Failure.DataRace.Accesses {
+		if access.Line().InTestFile() {
+			r.Class = races.TestRace
+		}
+	}
+	return r
+}
+
+// TriggerOf describes the smallest schedule.
+func TriggerOf(a *analysis.FailureAnalysis) (lines []string) {
+	steps := len(a.SiblingsIn(a.Schedule.Entries))
+	if steps > 1 {
+		lines = append(lines, fmt.Sprintf("%d earlier specs of its Ordered container run first", steps))
+	}
+	for _, name := range a.ParallelRivals() {
+		lines = append(lines, fmt.Sprintf("%q runs in parallel", name))
+	}
+	tests := recorded.TreeOf(a.Result)
+	for _, t := range a.Result.Tests {
+		isRival := tests.RivalAround(t.Name, a.Failing.Name) != nil
+		isCountedStep := steps > 1 && slices.Contains(a.Seen.Group, t.Name)
+		isListed := t.Kind != wire.SuiteNode && !isCountedStep
+		if isListed && !isRival && t.Name != a.Failing.Name && !slices.Contains(a.Failing.Parents, t.Name) {
+			lines = append(lines, fmt.Sprintf("%q runs first", t.Name))
+		}
+		for _, kind := range kinds.All {
+			lines = append(lines, kind.Describe(t, isRival)...)
+		}
+	}
+	if a.Schedule.Goroutines != 0 {
+		lines = append(lines, "goroutines run in another order")
+	} else if a.Schedule.Seed != a.Suite().Seed {
+		lines = append(lines, fmt.Sprintf("the seed %d gives other random values and another order of maps", a.Schedule.Seed))
+	}
+	if lines == nil && !a.Seen.IsUnprovoked {
+		return []string{"no other test has run first"}
+	}
+	return lines
+}

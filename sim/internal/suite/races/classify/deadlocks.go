@@ -1,0 +1,51 @@
+package classify
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+)
+
+// judgeDeadlock says whose race a deadlock is. It returns false for a failure that other runs must judge.
+func judgeDeadlock(a *analysis.FailureAnalysis) (analysis.ControlVerdict, bool) {
+	d := recorded.DecisiveDeadlock(a.Failing.Failure, a.Schedule)
+	if d == nil {
+		return analysis.ControlVerdict{}, false
+	}
+	v := analysis.ControlVerdict{Class: classOfDeadlock(d)}
+	plain := a.TestIn(a.Run(a.Plain(a.Schedule)))
+	holderMayGoOn := d.Shape == wire.BlockedHolder && !d.IsHang
+	switch passes := a.GetsFurther(plain); {
+	case passes && a.Schedule.HasStalls():
+		v.Evidence = []string{"the test passes without the stall"}
+	case passes:
+		v.Evidence = []string{analysis.NeedsOnlyChance}
+	case d.Shape == wire.NoLock || holderMayGoOn: // it may wait for something that the run lacks
+		return analysis.ControlVerdict{}, false
+	}
+	return v, true
+}
+
+// classOfDeadlock goes by the files of the waits.
+func classOfDeadlock(d *wire.Deadlock) races.RaceClass {
+	if d.Shape == wire.NoLock {
+		// The goroutine that should end the wait is unknown. It may have exited, and may have run any code.
+		isAmongTests := recorded.HoldsForAll(d.Waits, func(w wire.GoroutineWait) bool { return recorded.IsInTestFile(w.GoroutinePlace) })
+		if isAmongTests && len(d.Waits) > 1 {
+			return races.TestRace
+		}
+		return races.Undecided
+	}
+	causes := recorded.CausesOf(d)
+	isUnderTest := func(p wire.GoroutinePlace) bool { return recorded.InCodeUnderTest(p.Stack) }
+	switch {
+	case recorded.HoldsForAll(causes, recorded.IsInTestFile):
+		return races.TestRace
+	case slices.ContainsFunc(causes, isUnderTest) && !slices.ContainsFunc(causes, recorded.IsInTestFile):
+		return races.ControllerBug
+	}
+	return races.Undecided
+}

@@ -1,0 +1,75 @@
+package clock
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A clockPlanner implements planning.Planner for the faults of the clock.
+type clockPlanner struct {
+	searched *planning.SearchedSuite
+	// untried holds the trials of each test that have not been dealt, the most promising first.
+	untried map[string][]clockTrial
+	// hasDay holds the lines after which some trial ends a day.
+	hasDay map[wire.StackLine]bool
+}
+
+func newClockPlanner(of *planning.SearchedSuite) *clockPlanner {
+	return &clockPlanner{searched: of, untried: map[string][]clockTrial{}, hasDay: map[wire.StackLine]bool{}}
+}
+
+// Add implements planning.Planner.
+func (p *clockPlanner) Add(test *suite.TestRun, _ *suite.SuiteResult) (int, bool) {
+	trials := clockTrialsOf(test, p.hasDay)
+	p.untried[test.Name] = trials
+	return len(trials), len(trials) > 0
+}
+
+func (p *clockPlanner) hasTrialsFor(s *planning.SearchedTest) bool { return len(p.untried[s.Name]) > 0 }
+
+// HasTrials implements planning.Planner.
+func (p *clockPlanner) HasTrials() bool { return p.searched.AnySubject(p.hasTrialsFor) }
+
+// HasRandomFaults implements planning.Planner. A boundary matters only beside a reading, and the trials cover those.
+func (p *clockPlanner) HasRandomFaults() bool { return false }
+
+// RoundsLeft implements planning.Planner. Each end of a day needs a round of its own, and a subtest waits for its parent's trials.
+func (p *clockPlanner) RoundsLeft() int {
+	var longest, days int
+	withParents := map[string]int{}
+	for _, s := range p.searched.Subjects {
+		ownDays := countDays(p.untried[s.Name])
+		days += ownDays
+		withParents[s.Name] = len(p.untried[s.Name]) - ownDays
+		if len(s.Parents) > 0 {
+			withParents[s.Name] += withParents[s.Parents[len(s.Parents)-1]]
+		}
+		longest = max(longest, withParents[s.Name])
+	}
+	return longest + days
+}
+
+// Fill implements planning.Planner. Only one test gets the end of a day, so that no certificate expires. A subtest waits
+// for its parent's trials, whose boundary it would move.
+func (p *clockPlanner) Fill(r planning.SearchRound) planning.SearchRound {
+	r.Plan.Faults = map[string]fault.Schedule{}
+	r.NeedsOwnProcess = true // a repeated test has other times than the reference run
+	hasDay := false
+	for _, s := range p.searched.Narrow(&r, p.hasTrialsFor) {
+		trials := p.untried[s.Name]
+		isInParentsTrial := slices.ContainsFunc(s.Parents, func(parent string) bool { return r.Covers[parent] > 0 })
+		i := slices.IndexFunc(trials, func(t clockTrial) bool { return !hasDay || !t.endsDay() })
+		if isInParentsTrial || i < 0 {
+			continue
+		}
+		hasDay = hasDay || trials[i].endsDay()
+		r.Plan.Faults[s.Name] = trials[i].schedule()
+		r.Covers[s.Name] = 1
+		p.untried[s.Name] = slices.Delete(trials, i, i+1)
+	}
+	return r
+}

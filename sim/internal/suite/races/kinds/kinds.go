@@ -1,0 +1,56 @@
+package kinds
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/clock"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/request"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/stall"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+)
+
+// A FaultKind is one way in which a run can be unlucky. It has all that the stages of a search need to know about such faults.
+type FaultKind interface {
+	// Name identifies the kind in a report.
+	Name() races.KindName
+	// Decides reports whether the failure of a schedule is this kind's to judge, explain and vary.
+	Decides(races.Schedule) bool
+
+	// NewPlanner returns the planner of the kind's trials in one suite.
+	NewPlanner(*planning.SearchedSuite) planning.Planner
+	// planning.RandomFaults returns the faults for a test that only runs beside the searched one, or nil. The test has passed in the run.
+	RandomFaults(*suite.TestRun, *suite.SuiteResult) planning.RandomFaults
+
+	// Simplify adopts milder faults that give the same failure. The shrinker has already removed the needless ones.
+	Simplify(*analysis.FailureAnalysis)
+	// Judge makes the control runs that say whose race the failure is.
+	Judge(*analysis.FailureAnalysis) analysis.ControlVerdict
+
+	// Describe returns a clause for each fault of the kind that a test has had. isRival reports that the test has run in
+	// parallel with the failing one.
+	Describe(test *suite.TestRun, isRival bool) []string
+	// Explain sets the ID, the cause and the sides of a race.
+	Explain(*analysis.FailureAnalysis, *races.Race, analysis.ControlVerdict)
+	// NamesCause reports that Explain has the last word, so that no further run looks for a culprit such as a stale read.
+	NamesCause() bool
+
+	// Similar returns the schedules that a replay tries when the saved one passes, which is the schedule of the analysis.
+	// isUnapplied reports that the run has not come to every saved fault. ok is false if a run that it needs has no verdict.
+	Similar(saved *analysis.FailureAnalysis, isUnapplied bool) (similar []races.Schedule, ok bool)
+}
+
+// All lists the kinds. A later kind decides before an earlier one, and the first decides whatever no other does.
+var All = []FaultKind{request.RequestKind{}, stall.StallKind{}, clock.ClockKind{}}
+
+// Of returns the kind that decides about a schedule.
+func Of(s races.Schedule) FaultKind {
+	for _, kind := range slices.Backward(All[1:]) {
+		if kind.Decides(s) {
+			return kind
+		}
+	}
+	return All[0]
+}

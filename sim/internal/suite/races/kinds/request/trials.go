@@ -1,0 +1,176 @@
+package request
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// A trial is what one round does to one test.
+type trial struct {
+	// place says what the trial covers. Other tests may have trials of the same place.
+	place string
+	// rank puts the trials that find most before the others.
+	rank int
+	// rule may have state, so a trial runs once.
+	rule suite.Rule
+	// blocksList reports that the trial needs a test which the next shortlist leaves out.
+	blocksList bool
+}
+
+// The ranks of trials.
+const (
+	rankBroad  = iota // all operations of one side, one watch, the first attempt at each line that writes, or a conflict with the test
+	rankPlace         // all operations of one name
+	rankSecond        // another type of fault at a place that has had one
+)
+
+// A survey holds what the reference run shows of one test.
+type survey struct {
+	planning.FaultLimits
+	// operations are those that can take a fault, without their changes.
+	operations []*suite.Operation
+	// failable are those among them that have changed something, and that the search may fail.
+	failable  []*suite.Operation
+	conflicts []objectConflict
+}
+
+// maxRepeats is how many operations of one name a survey keeps. Further ones are polls, or the passes of a loop.
+const maxRepeats = 24
+
+func surveyOf(t *suite.TestRun, withErrors bool) *survey {
+	s := &survey{FaultLimits: planning.LimitsOf(t.Waits), conflicts: objectConflictsOf(t.Operations)}
+	for _, o := range t.Operations {
+		if o.Point.Verb == suite.VerbRead || o.Point.N > maxRepeats {
+			continue
+		}
+		kept := *o
+		kept.Changes, s.operations = nil, append(s.operations, &kept)
+		if withErrors && o.MayFail() && len(o.Changes) > 0 && o.Point.Object != suite.Leftover {
+			s.failable = append(s.failable, &kept)
+		}
+	}
+	return s
+}
+
+// trials returns the trials that cover each place of a test once.
+func (s *survey) trials() (all []trial) {
+	seen := map[string]bool{}
+	add := func(rank int, place string, rules ...suite.Rule) {
+		if !seen[place] {
+			seen[place] = true
+			all = append(all, trial{place: place, rank: rank, rule: s.Restrain(recorded.Either(rules...))})
+		}
+	}
+	s.varySpeeds(add)
+	s.failWrites(add)
+	s.delayEach(add)
+	s.reverseWrites(add)
+	return all
+}
+
+type addTrial func(rank int, place string, rules ...suite.Rule)
+
+func (s *survey) has(m recorded.OperationMatcher) bool { return slices.ContainsFunc(s.operations, m) }
+
+// varySpeeds makes the test or the controllers slower as a whole.
+func (s *survey) varySpeeds(add addTrial) {
+	if s.has(recorded.IsControllerWrite) {
+		add(rankBroad, "slow controller", recorded.Late(recorded.IsControllerWrite, s.Long))
+		add(rankPlace, "slightly slow controller", recorded.Late(recorded.IsControllerWrite, s.Short), recorded.Late(recorded.IsEvent, s.Short))
+		add(rankPlace, "events overtake replies", recorded.AnsweredLate(recorded.IsControllerWrite, s.Short))
+	}
+	if s.has(recorded.IsTestWrite) {
+		add(rankBroad, "fast controller", recorded.AnsweredLate(recorded.IsTestWrite, s.Long))
+		add(rankPlace, "slow test", recorded.Late(recorded.ByTest, s.Short))
+	}
+	if s.has(recorded.IsTestUpdate) && s.has(recorded.IsControllerWrite) { // a controller writes between the test's read and its update
+		add(rankBroad, "late updates of the test", recorded.Late(recorded.IsTestUpdate, s.Long), recorded.Late(recorded.IsControllerWrite, s.Short))
+	}
+}
+
+// delayEach delays one watch, or the operations of one name.
+func (s *survey) delayEach(add addTrial) {
+	isReadByTest := func(o *suite.Operation) bool { return o.ByTest() && !o.IsWrite() }
+	for _, o := range s.operations {
+		kind, name := o.Point.Kind, o.Point.Name()
+		switch {
+		case o.Point.Object == suite.Leftover || isReadByTest(o):
+		case o.IsEvent():
+			add(rankBroad, "stale cache of "+kind, recorded.Late(func(o *suite.Operation) bool { return o.IsEvent() && o.Point.Kind == kind }, s.Long))
+			add(rankSecond, "late "+name, recorded.Late(recorded.Named(o.Point), s.Long))
+		case o.ByTest():
+			add(rankSecond, "late "+name, recorded.Late(recorded.Named(o.Point), s.Long))
+		default:
+			add(rankPlace, "late "+name, recorded.Late(recorded.Named(o.Point), s.Long))
+		}
+		if !recorded.IsControllerWrite(o) || o.Point.Object == suite.Leftover || state.IsHeartbeat(o.Object, nil) {
+			continue
+		}
+		add(rankSecond, "late reply to "+name, recorded.AnsweredLate(recorded.Named(o.Point), s.Long))
+		if updatesKind := func(o *suite.Operation) bool { return recorded.IsTestUpdate(o) && o.Point.Kind == kind }; s.has(updatesKind) {
+			add(rankPlace, "conflict with "+name, recorded.Late(recorded.Named(o.Point), s.Long), recorded.Late(updatesKind, s.Long+s.Short))
+		}
+	}
+}
+
+var refusal = engine.Fault{Effect: fault.Status(http.StatusInternalServerError)}
+
+// maxFailedWrites is how many writes fail in one trial. Each failure may double the queue's back-off.
+const maxFailedWrites = 5
+
+// failWrites fails the controllers' writes: first one attempt at every line together, and then each line in other ways.
+func (s *survey) failWrites(add addTrial) {
+	var lines []string
+	writes := map[string][]*suite.Operation{}
+	for _, o := range s.failable {
+		line := recorded.LineOf(o)
+		writes[line] = append(writes[line], o)
+		if len(writes[line]) == 1 {
+			lines = append(lines, line)
+		}
+	}
+	for some := range slices.Chunk(lines, maxFailedWrites) {
+		add(rankBroad, "first attempts up to "+some[len(some)-1], firstAttempts(some).Gets(refusal))
+	}
+	for _, line := range lines {
+		last := writes[line][len(writes[line])-1] // an earlier failure is often repaired by an unrelated event
+		for i, f := range errorsAt(last) {
+			add(min(rankPlace+i, rankSecond), line+" "+f.Effect.(fault.Effect).Text(), recorded.At(last.Point).Gets(f))
+		}
+		// The back-off after an outage is about as long as the outage.
+		add(rankSecond, "outage of "+line, recorded.During(func(o *suite.Operation) bool { return o.MayFail() && recorded.LineOf(o) == line }, s.Long/2).Gets(refusal))
+	}
+}
+
+// firstAttempts matches the first write from each of some lines. The result serves one run.
+func firstAttempts(lines []string) recorded.OperationMatcher {
+	left := slices.Clone(lines)
+	return func(o *suite.Operation) bool {
+		if !o.MayFail() {
+			return false
+		}
+		i := slices.Index(left, recorded.LineOf(o))
+		if i >= 0 {
+			left = slices.Delete(left, i, i+1)
+		}
+		return i >= 0
+	}
+}
+
+// errorsAt returns those faults of package fault for a write that a controller's queue is expected to overcome. The others,
+// such as a crash or an outage of the API server, would hit the test too.
+func errorsAt(o *suite.Operation) (all []engine.Fault) {
+	for _, t := range (fault.Moment{Point: o.Point}).Try() {
+		if t.Effect == refusal.Effect || t.Effect == fault.Lost(true) || t.Effect == fault.ConcurrentWrite(true) {
+			all = append(all, t.Fault)
+		}
+	}
+	return all
+}

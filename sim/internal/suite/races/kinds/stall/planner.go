@@ -1,0 +1,208 @@
+package stall
+
+import (
+	"math/rand/v2"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+)
+
+// fewParallel keeps the subjects in a few of the parallel tests, and all sequential ones. If every parallel test stalls,
+// they all move by about the same time and keep their order.
+func fewParallel(subjects []*planning.SearchedTest, random *rand.Rand) []*planning.SearchedTest {
+	var names []string
+	for _, s := range subjects {
+		if s.ParallelTest != "" && !slices.Contains(names, s.ParallelTest) {
+			names = append(names, s.ParallelTest)
+		}
+	}
+	isSpared := map[string]bool{}
+	for i, rank := range random.Perm(len(names)) {
+		isSpared[names[i]] = rank%planning.RivalsPerFault != 0
+	}
+	return slices.DeleteFunc(slices.Clone(subjects), func(s *planning.SearchedTest) bool { return isSpared[s.ParallelTest] })
+}
+
+// A stallPlanner implements planning.Planner for stalls.
+type stallPlanner struct {
+	searched *planning.SearchedSuite
+	// surveys holds the survey of each test that can stall, by name.
+	surveys map[string]*stallSurvey
+	// dealt counts the rounds with stalls.
+	dealt int
+	// uses counts the trials at each line that have been dealt, in all tests.
+	uses map[wire.StackLine]int
+	// tests counts the tests that have had a trial with each aim.
+	tests map[stallAim]int
+}
+
+func newStallPlanner(of *planning.SearchedSuite) *stallPlanner {
+	return &stallPlanner{searched: of, surveys: map[string]*stallSurvey{}, uses: map[wire.StackLine]int{}, tests: map[stallAim]int{}}
+}
+
+// Add implements planning.Planner.
+func (p *stallPlanner) Add(test *suite.TestRun, reference *suite.SuiteResult) (int, bool) {
+	s := stallSurveyOf(test, reference)
+	if s == nil {
+		return 0, false
+	}
+	p.surveys[test.Name] = s
+	return len(s.untried), true
+}
+
+func (p *stallPlanner) canStall(s *planning.SearchedTest) bool { return p.surveys[s.Name] != nil }
+
+func (p *stallPlanner) hasTrialsFor(s *planning.SearchedTest) bool {
+	return p.canStall(s) && len(p.surveys[s.Name].untried) > 0
+}
+
+// HasTrials implements planning.Planner.
+func (p *stallPlanner) HasTrials() bool { return p.searched.AnySubject(p.hasTrialsFor) }
+
+// HasRandomFaults implements planning.Planner.
+func (p *stallPlanner) HasRandomFaults() bool { return len(p.surveys) > 0 }
+
+// RoundsLeft implements planning.Planner. It counts the rounds with random stalls too, and those that spare a parallel test.
+func (p *stallPlanner) RoundsLeft() (left int) {
+	for _, s := range p.searched.SubjectsThat(p.hasTrialsFor) {
+		needed := planning.DivideUp(p.surveys[s.Name].roundsLeft()*noiseInterval, noiseInterval-1)
+		if s.ParallelTest != "" {
+			needed *= 2
+		}
+		left = max(left, needed)
+	}
+	return left
+}
+
+const (
+	// noiseInterval says which of the rounds with stalls have random ones while trials are left.
+	noiseInterval = 4
+	// usesPerRank is how many trials at a line make the next one there as promising as a first one of the next rank.
+	usesPerRank = 8
+	// A trial goes last once coveringTests tests have had its aim. One is too few, because only some tests notice a given order.
+	coveringTests = 4
+	// coveredPenalty exceeds the score of every other trial.
+	coveredPenalty = 1000
+	// maxPacked is the most trials that one test gets in a round. Shrinking that many takes about five runs.
+	maxPacked = 8
+)
+
+// Fill implements planning.Planner. A test gets as many trials as fit into one round.
+func (p *stallPlanner) Fill(r planning.SearchRound) planning.SearchRound {
+	p.dealt++
+	r.Plan.Stalls = map[string]wire.StallPlan{}
+	isRandom := p.dealt%noiseInterval == 0 || !p.HasTrials()
+	wanted := p.hasTrialsFor
+	if isRandom {
+		wanted = p.canStall
+	}
+	random := rand.New(rand.NewPCG(p.searched.Seed, uint64(r.Number)))
+	stalled := p.searched.Narrow(&r, wanted)
+	if p.dealt%2 == 1 {
+		stalled = fewParallel(stalled, random)
+	}
+	for _, s := range stalled {
+		if isRandom {
+			r.Plan.Stalls[s.Name] = p.surveys[s.Name].randomPlan(random)
+			continue
+		}
+		pack := p.deal(p.surveys[s.Name])
+		r.Plan.Stalls[s.Name] = planOf(pack)
+		r.Covers[s.Name] = len(pack)
+	}
+	if isRandom { // the seed decides each select
+		r.Seed += uint64(r.Number)
+		r.Plan.Goroutines = uint64(r.Number * random.IntN(2))
+	}
+	return r
+}
+
+// deal takes a test's next trial, and with it the most promising ones that fit beside it.
+func (p *stallPlanner) deal(s *stallSurvey) (pack []stallTrial) {
+	scores := map[stallAim]int{}
+	for _, t := range s.untried {
+		scores[t.aim] = p.score(t)
+	}
+	slices.SortStableFunc(s.untried, func(a, b stallTrial) int { return scores[a.aim] - scores[b.aim] })
+	pack, s.untried = s.nextPack(s.untried)
+	for _, t := range pack {
+		p.uses[t.aim.line]++
+		p.tests[t.aim]++
+	}
+	return pack
+}
+
+// nextPack divides trials into the first ones that fit into one round, and the others.
+func (s *stallSurvey) nextPack(trials []stallTrial) (pack, left []stallTrial) {
+	for i, t := range trials {
+		switch {
+		case len(pack) == maxPacked:
+			return pack, append(left, trials[i:]...)
+		case s.fits(t, pack):
+			pack = append(pack, t)
+		default:
+			left = append(left, t)
+		}
+	}
+	return pack, left
+}
+
+func planOf(pack []stallTrial) wire.StallPlan {
+	plan := wire.StallPlan{OnlyStalls: true}
+	for _, t := range pack {
+		plan.Stalls = append(plan.Stalls, t.PlannedStall)
+		if t.aim.hasPartner {
+			plan.Stalls = append(plan.Stalls, t.partner)
+		}
+	}
+	return plan
+}
+
+// fits reports whether a round that has some trials can take one more, without using up the test's time.
+func (s *stallSurvey) fits(t stallTrial, pack []stallTrial) bool {
+	if len(pack) == 0 {
+		return true
+	}
+	total := t.Delay
+	for _, other := range pack {
+		if t.interferes(other) {
+			return false
+		}
+		total += other.Delay
+	}
+	return total <= s.total
+}
+
+// interferes reports whether one of two stalls would probably undo the order that the other is meant to cause.
+func (t stallTrial) interferes(other stallTrial) bool {
+	if t.holdsTest != other.holdsTest || t.SyncPoint == other.SyncPoint { // a late test waits for a late controller
+		return true
+	}
+	apart := (t.at - other.at).Abs()
+	holdsRival := t.goroutine == other.rival || t.rival == other.goroutine
+	if holdsRival {
+		return apart < max(t.Delay, other.Delay)
+	}
+	// After the first of two stalls between one wait and the next, the rival has already passed both.
+	return t.goroutine == other.goroutine && apart < time.Microsecond
+}
+
+// score is lowest for the trial that should go first.
+func (p *stallPlanner) score(t stallTrial) int {
+	score := t.rank*usesPerRank + min(p.uses[t.aim.line], 2*usesPerRank)
+	if p.tests[t.aim] >= coveringTests {
+		score += coveredPenalty
+	}
+	return score
+}
+
+// search.roundsLeft returns about how many rounds with trials the untried ones need.
+func (s *stallSurvey) roundsLeft() (rounds int) {
+	for left := s.untried; len(left) > 0; rounds++ {
+		_, left = s.nextPack(left)
+	}
+	return rounds
+}

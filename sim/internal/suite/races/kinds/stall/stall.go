@@ -1,0 +1,72 @@
+package stall
+
+import (
+	"math/rand/v2"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/request"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+)
+
+// StallKind is the kind of fault that holds a goroutine at a point where it synchronizes with others.
+type StallKind struct{}
+
+// Name implements kinds.kinds.FaultKind.
+func (StallKind) Name() races.KindName { return races.OfStalls }
+
+// Decides implements kinds.kinds.FaultKind.
+func (StallKind) Decides(s races.Schedule) bool { return s.HasOnlyStalls() }
+
+// NewPlanner implements kinds.kinds.FaultKind.
+func (StallKind) NewPlanner(of *planning.SearchedSuite) planning.Planner { return newStallPlanner(of) }
+
+// planning.RandomFaults implements kinds.kinds.FaultKind. A round that has trials of requests has no map for stalls, and gets none.
+func (StallKind) RandomFaults(test *suite.TestRun, r *suite.SuiteResult) planning.RandomFaults {
+	s := stallSurveyOf(test, r)
+	if s == nil {
+		return nil
+	}
+	name := test.Name
+	return func(plan *suite.FaultPlan, random *rand.Rand) {
+		if plan.Stalls != nil {
+			plan.Stalls[name] = s.randomPlan(random)
+		}
+	}
+}
+
+// Simplify implements kinds.kinds.FaultKind. A stall has no milder form than a shorter one, which the shrinker finds itself.
+func (StallKind) Simplify(*analysis.FailureAnalysis) {}
+
+// Judge implements kinds.kinds.FaultKind.
+func (StallKind) Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict { return judgeStalls(a) }
+
+// Describe implements kinds.kinds.FaultKind.
+func (StallKind) Describe(test *suite.TestRun, isRival bool) (clauses []string) {
+	for _, applied := range test.Stalls {
+		clauses = append(clauses, describeStallIn(test, applied, isRival))
+	}
+	return clauses
+}
+
+// Explain implements kinds.kinds.FaultKind. If the control runs have singled out a request of the test, the race is told as one of requests.
+func (StallKind) Explain(a *analysis.FailureAnalysis, r *races.Race, v analysis.ControlVerdict) {
+	if len(a.Stalls()) == 0 || v.TestOperation != nil {
+		request.RequestKind{}.Explain(a, r, v)
+		return
+	}
+	explainStalls(a, r)
+}
+
+// NamesCause implements kinds.kinds.FaultKind.
+func (StallKind) NamesCause() bool { return false }
+
+// Similar implements kinds.kinds.FaultKind.
+func (StallKind) Similar(saved *analysis.FailureAnalysis, isUnapplied bool) ([]races.Schedule, bool) {
+	surveyed := saved.Surveyed(saved.Schedule)
+	if !races.IsConclusive(surveyed, saved.Schedule) || surveyed.Tests == nil {
+		return nil, false
+	}
+	return similarStalls(saved.Schedule, surveyed, isUnapplied), true
+}

@@ -1,0 +1,91 @@
+package planning
+
+import (
+	"math/rand/v2"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+)
+
+// A Planner plans the trials of one kind of fault in one suite. A trial is what one round does to one test.
+type Planner interface {
+	// Add plans the trials of a test that has passed in the reference run, and returns their number. canVary reports whether
+	// the kind has any fault for that test.
+	Add(test *suite.TestRun, reference *suite.SuiteResult) (trials int, canVary bool)
+	// HasTrials reports whether any trial has not been dealt.
+	HasTrials() bool
+	// HasRandomFaults reports whether the planner can fill rounds after its last trial.
+	HasRandomFaults() bool
+	// Fill completes a round: each test gets its next trial, or else random faults. The planner must have one of the two.
+	Fill(SearchRound) SearchRound
+	// RoundsLeft estimates how many of the kind's rounds the trials need that have not been dealt.
+	RoundsLeft() int
+}
+
+// RandomFaults adds faults for one test to the plan of a round.
+type RandomFaults func(*suite.FaultPlan, *rand.Rand)
+
+// A SearchRound is one run of the selected tests, or of those in which it has something to vary. No round has faults of two kinds,
+// apart from those of parallel tests.
+type SearchRound struct {
+	// Number counts from 1.
+	Number int
+	Seed   uint64
+	Plan   *suite.FaultPlan
+	Kind   races.KindName
+	// Covers counts the trials of each test whose faults are not random.
+	Covers map[string]int
+	// Company, if not nil, names the tests of a round that runs more than the searched ones. Such a round has no trials.
+	Company []string
+	// NeedsOwnProcess keeps the round from sharing a process with other rounds.
+	NeedsOwnProcess bool
+	// IsRest reports that the round has the trials which an earlier part of it has not reached.
+	IsRest bool
+	// IsNarrowed reports that the round leaves out the tests in which it has nothing to vary.
+	IsNarrowed bool
+	// WasStuck reports that an earlier part of the round had no verdict.
+	WasStuck bool
+}
+
+// ChanceInterval says which rounds have no faults, but another order of specs, goroutines and maps. Once all places are
+// covered, every round has another order.
+const ChanceInterval = 8
+
+// A SearchedSuite is what the planners of one suite share.
+type SearchedSuite struct {
+	Seed     uint64
+	Subjects []*SearchedTest
+	// Units is nil unless the suite has no requests. Most tests of such a suite have nothing to vary, and no cluster connects them.
+	Units map[string]*TestUnit
+	// HasSpecs reports that the seed shuffles the tests, which a round that names its tests would prevent.
+	HasSpecs bool
+	// MayFailWrites is false in the search for a reported failure, because real envtest fails no request.
+	MayFailWrites bool
+}
+
+// A SearchedTest is a test that passes without faults.
+type SearchedTest struct {
+	Name    string
+	Parents []string
+	// ParallelTest names the innermost parallel test that is or contains the test, or is "".
+	ParallelTest string
+}
+
+// AnySubject reports whether any test matches.
+func (all *SearchedSuite) AnySubject(matches func(*SearchedTest) bool) bool {
+	return slices.ContainsFunc(all.Subjects, matches)
+}
+
+// SubjectsThat returns the tests that match.
+func (all *SearchedSuite) SubjectsThat(matches func(*SearchedTest) bool) []*SearchedTest {
+	return slices.DeleteFunc(slices.Clone(all.Subjects), func(s *SearchedTest) bool { return !matches(s) })
+}
+
+// IsSubject reports whether the test with a name gets faults.
+func (all *SearchedSuite) IsSubject(name string) bool {
+	return all.AnySubject(func(one *SearchedTest) bool { return one.Name == name })
+}
+
+// DivideUp divides, and rounds up.
+func DivideUp(a, b int) int { return (a + b - 1) / b }

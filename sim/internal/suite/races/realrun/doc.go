@@ -1,0 +1,2 @@
+// Package realrun runs a schedule on real envtest, in real time.
+package realrun

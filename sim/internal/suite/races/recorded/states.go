@@ -1,0 +1,99 @@
+package recorded
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
+	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+)
+
+// objectsAfter returns the last revision of each object that some operations have changed and not deleted, by kind.
+func objectsAfter(all []*suite.Operation) map[string][]engine.Revision {
+	writes := Filter(all, ChangesState)
+	slices.SortStableFunc(writes, func(a, b *suite.Operation) int { return cmp.Compare(a.At, b.At) })
+	latest := map[engine.Ref]engine.Revision{}
+	for _, w := range writes {
+		for _, c := range w.Changes {
+			latest[c.Ref] = c.After
+		}
+	}
+	objects := map[string][]engine.Revision{}
+	for _, ref := range slices.SortedFunc(maps.Keys(latest), state.CompareRefs) {
+		if latest[ref] != nil {
+			objects[ref.Kind] = append(objects[ref.Kind], latest[ref])
+		}
+	}
+	return objects
+}
+
+// StateDifference describes one way in which the cluster at a failure differs from that of a passing run, or returns "".
+func StateDifference(failing, passing *suite.TestRun) string {
+	own, usual := objectsAfter(failing.Operations), objectsAfter(counterpart(failing, passing))
+	kinds := slices.Concat(slices.Sorted(maps.Keys(own)), slices.Sorted(maps.Keys(usual)))
+	if read := Last(failing.Operations, IsTestRead); read != nil {
+		kinds = slices.Insert(kinds, 0, read.Object.Kind)
+	}
+	for _, kind := range kinds {
+		if len(own[kind]) != len(usual[kind]) {
+			return fmt.Sprintf("the number of %s objects is %d instead of %d", kind, len(own[kind]), len(usual[kind])) + heldDeletion(own[kind], usual[kind])
+		}
+		if text := fieldDifference(own[kind], usual[kind]); text != "" {
+			return text
+		}
+	}
+	return ""
+}
+
+// heldDeletion returns a clause about a surplus object that finalizers keep, or "".
+func heldDeletion(own, usual []engine.Revision) string {
+	isHeld := func(r engine.Revision) bool { return len(state.AwaitedFinalizers(r)) > 0 }
+	i := slices.IndexFunc(own, isHeld)
+	if i < 0 || len(own) < len(usual) || slices.ContainsFunc(usual, isHeld) {
+		return ""
+	}
+	return fmt.Sprintf(", and the deletion of %s waits for the finalizer %s", own[i].Ref().Name, strings.Join(state.AwaitedFinalizers(own[i]), " and "))
+}
+
+// fieldDifference compares two lists of equally many objects, whose generated names may have put them in different orders.
+func fieldDifference(own, usual []engine.Revision) string {
+	var left []map[string]string
+	for _, r := range usual {
+		left = append(left, fieldsOf(r))
+	}
+	var odd engine.Revision
+	for _, r := range own {
+		fields := fieldsOf(r)
+		if i := slices.IndexFunc(left, func(other map[string]string) bool { return maps.Equal(fields, other) }); i >= 0 {
+			left = slices.Delete(left, i, i+1)
+		} else if odd == nil {
+			odd = r
+		}
+	}
+	if odd == nil {
+		return ""
+	}
+	has, wants := fieldsOf(odd), left[0]
+	for _, path := range slices.Concat(slices.Sorted(maps.Keys(wants)), slices.Sorted(maps.Keys(has))) {
+		if has[path] != wants[path] && len(has) > 0 && len(wants) > 0 {
+			return fmt.Sprintf("%s of %s is %.80s instead of %.80s", path, odd.Ref(), shownValue(odd, path, has[path]), shownValue(odd, path, wants[path]))
+		}
+	}
+	if len(has) == 0 {
+		return odd.Ref().String() + " is still terminating"
+	}
+	return odd.Ref().String() + " has not been deleted"
+}
+
+// shownValue returns the value of a field as a finding may print it, which hides the data of a Secret.
+func shownValue(object engine.Revision, path, value string) any {
+	if value == "" {
+		return "absent"
+	}
+	return secretdata.Field(object.Ref(), path, value)
+}

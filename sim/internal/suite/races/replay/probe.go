@@ -1,0 +1,64 @@
+package replay
+
+import (
+	"cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
+)
+
+// violating returns the replay of a probe that shows a finding.
+func (r Replayed) violating(outcome nearby.ReplayStatus, found *races.Race) Replayed {
+	r.Violation = found
+	return r.failing(outcome, found.Schedule, &found.Failure)
+}
+
+// judgeSavedProbe completes the replay of a probe. result comes from symptom.seekingViolation.
+func judgeSavedProbe(t *loop.T, s *replayer, r Replayed, result *suite.SuiteResult) Replayed {
+	saved := r.Race.Schedule
+	name := saved.Last().Name
+	failure := result.Test(name).Failure
+	why := probes.WhyNotProbed(result, name)
+	found := symptom.ViolatedBy(s.runner.Suite, r.Race, saved, result)
+	switch {
+	case found != nil:
+		return r.violating(nearby.Fails, found)
+	case why == probes.FailsAlone:
+		return r.failing(nearby.FailsAnyway, saved, failure)
+	case why != probes.Probed:
+		r.Outcome = nearby.Untested
+		r.NotProbed = cmp.Or(result.Probe.Obstacle, string(why))
+	case saved.Probe.Action == wire.ProbeEnqueue && len(result.Probe.Panics) > 0: // a reconcile that panics makes no late write
+		r.Outcome = nearby.Untested
+		r.NotProbed = "the controller panics"
+	default:
+		return judgeOtherTargets(t, s, r, probes.OtherTargets(result))
+	}
+	return r
+}
+
+// judgeOtherTargets completes the replay of a probe that has found nothing wrong. The saved number means another object
+// once the code creates its objects in another order, so the probe is repeated for the other objects of the kind. Those
+// may have mistakes of their own, so only the saved ID counts.
+func judgeOtherTargets(t *loop.T, s *replayer, r Replayed, targets []wire.ProbeTarget) Replayed {
+	for _, target := range targets {
+		similar := r.Race.Schedule
+		similar.Probe = new(*similar.Probe)
+		similar.Probe.Target = target
+		result := s.runner.One(t, s.runner.Suite.Case(similar.Seed, similar.Plan()))
+		if result == nil {
+			return r
+		}
+		found := symptom.ViolatedBy(s.runner.Suite, r.Race, similar, result)
+		if found != nil && found.ID == r.Race.ID {
+			return r.violating(nearby.FailsNearby, found)
+		}
+	}
+	r.Outcome = nearby.Passes
+	return r
+}

@@ -1,0 +1,118 @@
+package replay
+
+import (
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/classify"
+)
+
+// maxSimilarIfUnfinished bounds the similar schedules of a race that was not shrunk. Each may run the whole suite.
+const maxSimilarIfUnfinished = 24
+
+// affordable returns the similar schedules of a race that a replay runs. The last ones vary the test that fails.
+func affordable(near []races.Schedule, race *races.Race) []races.Schedule {
+	if race.IsUnfinished && len(near) > maxSimilarIfUnfinished {
+		const half = maxSimilarIfUnfinished / 2
+		return slices.Concat(near[:half], near[len(near)-half:])
+	}
+	return near
+}
+
+// judgeSimilar completes a replay whose saved schedule has not shown the race.
+func (s *replayer) judgeSimilar(t *loop.T, r Replayed, near []races.Schedule) Replayed {
+	attempts := nearby.Try(r.Unapplied, &suiteSchedules{task: t, runner: s.runner, replayed: &r, left: affordable(near, r.Race)})
+	r.Attempts = attempts
+	r.Outcome = attempts.Status()
+	return r
+}
+
+// suiteSchedules implements nearby.SimilarSchedules for a saved race.
+type suiteSchedules struct {
+	task   *loop.T
+	runner *analysis.SuiteRunner
+	// replayed gets the failures that the runs show.
+	replayed *Replayed
+	left     []races.Schedule
+}
+
+// Next returns all schedules at once, because none depends on the run of another.
+func (s *suiteSchedules) Next() []races.Schedule {
+	all := s.left
+	s.left = nil
+	return all
+}
+
+// Run returns nil for each run that an interrupt has ended.
+func (s *suiteSchedules) Run(all []races.Schedule) (results []*suite.SuiteResult) {
+	var cases []loop.Case
+	for _, schedule := range all {
+		cases = append(cases, s.runner.Case(s.task, s.runner.Suite.Case(schedule.Seed, schedule.Plan())))
+	}
+	for _, ran := range s.task.Run(cases...) {
+		results = append(results, s.runner.ResultOf(s.task, ran))
+	}
+	return results
+}
+
+// LongestDelay implements nearby.SimilarSchedules.
+func (s *suiteSchedules) LongestDelay(schedule races.Schedule) time.Duration {
+	return schedule.LongestDelay()
+}
+
+// Judge implements nearby.SimilarSchedules.
+func (s *suiteSchedules) Judge(schedule races.Schedule, result *suite.SuiteResult) nearby.Sighting {
+	if result == nil {
+		return nearby.Interrupted
+	}
+	hangsOutsideTests := result.Ending == suite.TimedOut && len(result.EndedBy) == 0
+	if !result.HasVerdict() || hangsOutsideTests {
+		return nearby.Stuck
+	}
+	test := result.Test(schedule.Last().Name)
+	if test == nil || test.State == wire.Skipped { // an earlier test has failed
+		return nearby.Irrelevant
+	}
+	sighting := nearby.LacksBug
+	if test.Failure != nil {
+		sighting = s.judgeFailure(schedule, result, test.Failure)
+	}
+	if sighting == nearby.ShowsBug {
+		s.replayed.Schedule = schedule
+		s.replayed.Failure = test.Failure
+	}
+	hasFault := len(schedule.Unapplied(result)) < len(schedule.Faults())
+	if sighting == nearby.LacksBug && len(s.replayed.Unapplied) > 0 && !hasFault { // another seed alone replaces no fault
+		return nearby.Irrelevant
+	}
+	return sighting
+}
+
+// judgeFailure decides whether the failure of a similar schedule is the saved race.
+func (s *suiteSchedules) judgeFailure(schedule races.Schedule, result *suite.SuiteResult, failure *wire.FailedAssertion) nearby.Sighting {
+	if failure.DataRace != nil {
+		return nearby.ShowsBug
+	}
+	if s.replayed.Race.Failure.DataRace != nil {
+		s.replayed.Other = failure
+		return nearby.LacksBug
+	}
+	a := analysis.OfSchedule(s.task, s.runner, schedule, result)
+	v := classify.Judge(a)
+	isSaved := s.replayed.recognizes(a, v)
+	switch {
+	case a.IsCutShort:
+		return nearby.Interrupted
+	case isSaved:
+		return nearby.ShowsBug
+	case v.Excuse == "":
+		s.replayed.Other = failure
+	}
+	return nearby.LacksBug
+}

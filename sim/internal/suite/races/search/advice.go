@@ -1,0 +1,28 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
+)
+
+// noteAdvice adds the new advice of a round to the report.
+func noteAdvice(s *suiteSearch, of planning.SearchRound, r *suite.SuiteResult) {
+	for _, c := range symptom.AdviceOf(r, s.Suite.Module) {
+		if slices.ContainsFunc(s.Advice, func(known races.ControllerAdvice) bool { return known.Kind == c.Kind && known.Place == c.Place }) {
+			continue
+		}
+		if tests := recorded.TestsThatRan(r); len(tests) > 0 {
+			whole := races.Schedule{Seed: of.Seed, Goroutines: of.Plan.Goroutines, Entries: recorded.EntriesFor(tests, r)}
+			c.Race = unfinishedRace(s, tests[len(tests)-1].Test, symptom.FailureOfAdvice(c), whole)
+			c.Race.ID = symptom.IDOfAdvice(c, s.Suite)
+			c.Race.Class = races.ControllerBug
+			c.Race.Advice = c.Kind
+		}
+		s.Advice = append(s.Advice, c)
+	}
+}

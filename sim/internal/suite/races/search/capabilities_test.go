@@ -1,0 +1,109 @@
+package search
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
+)
+
+// without returns the runner of a model whose binary lacks a capability.
+func (m *model) without(missing capability.Capability) suite.CaseRunner {
+	return func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		r, err := m.run(ctx, c)
+		r.Missing = capability.MissingSet{missing}
+		return r, err
+	}
+}
+
+func TestSearchWithoutACapability(t *testing.T) {
+	for _, c := range []struct {
+		missing    capability.Capability
+		spec       func(*play)
+		races      int
+		hasVerdict bool
+	}{
+		{capability.Specs, hastySpec, 0, false},
+		{capability.SpecFailures, hastySpec, 0, false},
+		{capability.WaitLimits, hastySpec, 0, false},
+		{capability.QueueTracing, soundSpec, 0, false},
+		{capability.QueueTracing, hastySpec, 1, false},
+		{capability.Resync, soundSpec, 0, true},
+		{capability.Resync, countingSpec, 0, false},
+		{capability.CacheReads, soundSpec, 0, true},
+		{capability.CacheReads, hastySpec, 1, false},
+		{capability.LeakChecks, hastySpec, 1, true},
+	} {
+		t.Run(string(c.missing), func(t *testing.T) {
+			m := newModel(t, modelSpec{"spec", c.spec})
+			r := m.search(Options{Run: m.without(c.missing), Budget: ampleBudget})
+			racestest.ExpectEqual(t, "races", len(r.Races), c.races)
+			racestest.ExpectEqual(t, "has a verdict", r.NoVerdict == "", c.hasVerdict)
+			text := r.NoVerdict
+			for _, a := range r.Advice {
+				text += a.Text
+			}
+			racestest.ExpectEqual(t, "mentions", strings.Count(text, "the capability "+string(c.missing)), 1)
+		})
+	}
+}
+
+func TestEvidenceSaysWhetherKeysWereEnqueued(t *testing.T) {
+	for _, c := range []struct {
+		keys    int
+		missing capability.Capability
+		want    string
+	}{
+		{1, capability.Profilers, "again does not repair it"},
+		{0, capability.Profilers, "no key was enqueued again"},
+		{0, capability.Resync, "lacks the capability resync"},
+	} {
+		neverRetries := func(p *play) {
+			write, _ := p.request(wire.ActorController, "create", "Service", "tryService", p.order())
+			p.expect(write, 5*time.Second)
+			if p.Failure != nil && p.plan.ResyncAt > 0 {
+				p.Failure.ResyncedKeys = c.keys
+			}
+		}
+		m := newModel(t, modelSpec{"spec", neverRetries})
+		r := m.search(Options{Run: m.without(c.missing), Budget: ampleBudget})
+		if len(r.Races) != 1 {
+			t.Fatalf("want one race, got %+v", r)
+		}
+		racestest.ExpectEqual(t, "class", r.Races[0].Class, races.ControllerBug)
+		if evidence := strings.Join(r.Races[0].Evidence, "; "); !strings.Contains(evidence, c.want) {
+			t.Errorf("want %q in %q", c.want, evidence)
+		}
+	}
+}
+
+func TestReplayWithoutACapability(t *testing.T) {
+	for _, c := range []struct {
+		missing       capability.Capability
+		before, after func(*play)
+		want          nearby.ReplayStatus
+	}{
+		{capability.Specs, hastySpec, soundSpec, nearby.Absent},
+		{capability.WaitLimits, hastySpec, soundSpec, nearby.Absent},
+		{capability.WaitLimits, hastySpec, hastySpec, nearby.Fails},
+		{capability.QueueTracing, hastySpec, soundSpec, nearby.Passes},
+		{capability.QueueTracing, swallowingController, swallowingController, nearby.Absent},
+		{capability.Resync, swallowingController, swallowingController, nearby.Fails},
+		{capability.Resync, swallowingController, countingSpec, nearby.Absent},
+	} {
+		t.Run(string(c.missing), func(t *testing.T) {
+			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
+			m := newModel(t, modelSpec{"spec", c.after})
+			r := m.replay(saved, m.without(c.missing))
+			racestest.ExpectEqual(t, "outcome", r.Outcome, c.want)
+			racestest.ExpectEqual(t, "names the capability", r.Lacks.Contains(c.missing), c.want == nearby.Absent)
+		})
+	}
+}

@@ -1,0 +1,140 @@
+package search
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/request"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/story/fault"
+)
+
+// rounds deals the rounds of a suite. They depend only on runs without faults, so shards can divide them by number.
+type rounds struct {
+	*planning.SearchedSuite
+	planners map[races.KindName]planning.Planner
+	// requests is the planner of every round that no other kind takes.
+	requests *request.RequestPlanner
+	dealt    int
+	// company, if set, returns other tests for a round to run, or nil.
+	company func(number int) []string
+	// tests names the only tests that run, or is nil.
+	tests []string
+	// sharesProcesses reports that most rounds run in batches, and so cost a fraction of the others.
+	sharesProcesses bool
+}
+
+func newRounds(of *planning.SearchedSuite) *rounds {
+	all := &rounds{SearchedSuite: of, planners: map[races.KindName]planning.Planner{}}
+	for _, kind := range kinds.All {
+		all.planners[kind.Name()] = kind.NewPlanner(of)
+	}
+	all.requests = all.planners[races.OfRequests].(*request.RequestPlanner)
+	return all
+}
+
+func (all *rounds) next() planning.SearchRound {
+	all.dealt++
+	r := planning.SearchRound{Number: all.dealt, Seed: all.Seed, Kind: races.OfRequests, Plan: &suite.FaultPlan{Rules: map[string]suite.Rule{}}, Covers: map[string]int{}}
+	r.Plan.Tests = all.tests
+	r.Company = all.companyOf(r.Number)
+	if r.Company == nil {
+		r.Kind = all.kindOfRound(r.Number)
+	}
+	r = all.planners[r.Kind].Fill(r)
+	if len(r.Covers) > 0 && !aimsAtTimes(r) && all.reseedsTrials(r.Number) {
+		r.Seed = all.Seed + uint64(r.Number)
+	}
+	return r
+}
+
+// aimsAtTimes reports whether a round's faults are computed from the times or counts of the reference run. Another seed, or
+// another test beside the searched ones, would move those.
+func aimsAtTimes(r planning.SearchRound) bool { return r.Plan.Faults != nil }
+
+// reseedsTrials reports whether the trials of a round get a seed of their own. A race may also need a certain order of
+// generated names or UIDs, and with one seed all trials would miss it together. The seed must not shuffle any specs.
+func (all *rounds) reseedsTrials(number int) bool {
+	shufflesSpecs := all.HasSpecs && len(all.Subjects) > 1
+	return number > requestRounds && !shufflesSpecs && all.requests.HasRandomFaults()
+}
+
+// freshShare is the factor by which rounds with other tests become rarer if the other rounds run in batches.
+const freshShare = 4
+
+// companyOf returns the tests of a round that runs more than the searched ones, or nil.
+func (all *rounds) companyOf(number int) []string {
+	switch {
+	case all.company == nil:
+		return nil
+	case !all.sharesProcesses:
+		return all.company(number)
+	}
+	// The count goes on from where it was when the batches began.
+	if since := number - freshRounds; since%freshShare == 0 {
+		return all.company(freshRounds + since/freshShare)
+	}
+	return nil
+}
+
+// rest returns a round with the trials that another one has not reached, as after a failure in an Ordered container.
+func (all *rounds) rest(of planning.SearchRound, order [][]string) planning.SearchRound {
+	rules := of.Plan.Rules
+	stalls := of.Plan.Stalls
+	faults := maps.Clone(of.Plan.Faults)
+	maps.DeleteFunc(faults, func(name string, _ fault.Schedule) bool { return of.Covers[name] == 0 })
+	of.Plan = &suite.FaultPlan{Rules: map[string]suite.Rule{}, Faults: faults}
+	of.IsRest = true
+	if stalls != nil {
+		of.Plan.Stalls = maps.Clone(stalls)
+		maps.DeleteFunc(of.Plan.Stalls, func(name string, _ wire.StallPlan) bool { return of.Covers[name] == 0 })
+	}
+	isListed := map[*planning.TestUnit]bool{}
+	for _, s := range all.Subjects {
+		if slices.ContainsFunc(append(recorded.GroupOf(s.Name, order), s.Name), func(name string) bool { return of.Covers[name] > 0 }) {
+			of.Plan.Tests = append(append(of.Plan.Tests, s.Parents...), s.Name)
+		}
+		if of.Covers[s.Name] > 0 {
+			of.Plan.Rules[s.Name] = rules[s.Name]
+		}
+		if u := all.Units[s.Name]; u != nil && of.Covers[s.Name] > 0 && !isListed[u] {
+			isListed[u] = true
+			of.Plan.Tests = append(of.Plan.Tests, u.Tests...)
+		}
+	}
+	return of
+}
+
+// Only two kinds of runs may take a wire.Shortcut: the rounds, and the runs that shrink a failure. Both only propose
+// schedules. The reference run, the run that confirms a schedule, the control runs and the replays take none.
+
+// caseOfRound returns the run of a round.
+func (s *suiteSearch) caseOfRound(t *loop.T, r planning.SearchRound) loop.Case {
+	r.Plan.AllowsShortcuts = true
+	return s.runner.Case(t, s.Suite.Case(r.Seed, r.Plan))
+}
+
+// checkUnits makes every round run all tests if one that can stall fails without the others, because it builds on them.
+func checkUnits(t *loop.T, s *suiteSearch) {
+	units := planning.UnitsFor(s.rounds.SubjectsThat(func(one *planning.SearchedTest) bool { return s.variedBy[races.OfStalls][one.Name] }), s.rounds.Units)
+	units = slices.DeleteFunc(units, func(u *planning.TestUnit) bool { return u.Points > planning.PointsPerRound })
+	distinct := map[*planning.TestUnit]bool{}
+	for _, u := range s.rounds.Units {
+		distinct[u] = true
+	}
+	if len(units) == 0 || len(units) == len(distinct) {
+		return
+	}
+	plan := &suite.FaultPlan{}
+	plan.Tests = planning.TestsIn(units)
+	r := s.runner.One(t, s.Suite.Case(s.Suite.Seed, plan))
+	if r != nil && s.rounds.FailsSubject(r) {
+		s.rounds.Units = nil
+	}
+}

@@ -1,0 +1,343 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+)
+
+// Options are the settings of a search.
+type Options struct {
+	Run  suite.CaseRunner
+	Jobs int
+	// Budget is the number of rounds for each suite, in all shards together. With 0, only the context ends the search.
+	Budget int
+	// Shard, from 1 to Shards, selects a part of the rounds. Both are 0 for all rounds.
+	Shard, Shards int
+	// Goal, if set, replaces the filters of the suite.
+	Goal *races.ReportedFailure
+	// Found, if set, is called for each new race.
+	Found func(*suite.BuiltSuite, *races.Race)
+}
+
+// Run searches suites side by side, and returns a report for each. ctx carries the stages of package stop.
+func Run(ctx context.Context, suites []*suite.BuiltSuite, o Options) ([]*races.SuiteReport, error) {
+	var searches []*suiteSearch
+	err := (&loop.Loop{Jobs: o.Jobs}).Do(ctx, func(t *loop.T) {
+		for _, s := range suites {
+			one := newSearch(s, o)
+			searches = append(searches, one)
+			if len(suites) > 1 {
+				one.roundsPerTurn = sharedRoundsPerTurn
+			}
+			t.Spawn(loop.SuiteRound, one.explore)
+		}
+	})
+	reports := make([]*races.SuiteReport, len(searches))
+	for i, s := range searches {
+		reports[i] = s.conclude()
+	}
+	return reports, err
+}
+
+// sharedRoundsPerTurn is how many rounds a suite runs before the suite that has cost least gets its turn.
+const sharedRoundsPerTurn = 2
+
+// A suiteSearch is the state that the tasks of one suite share.
+type suiteSearch struct {
+	races.SuiteReport
+	options   Options
+	runner    *analysis.SuiteRunner
+	knowledge *analysis.SuiteKnowledge
+	rounds    *rounds
+	// variedBy holds the names of the tests for which each kind has faults.
+	variedBy      map[races.KindName]map[string]bool
+	roundsPerTurn int
+	rivals        parallelCompany
+	repeater      *repeater
+	// cost is that of all rounds so far.
+	cost int
+	// isUnvaried holds races.SuiteReport.Unvaried, and the parents of subtests that have nothing to vary themselves.
+	isUnvaried map[string]bool
+	// missing holds the capabilities that the search runs without.
+	missing capability.MissingSet
+	backlog
+}
+
+func newSearch(s *suite.BuiltSuite, o Options) *suiteSearch {
+	return &suiteSearch{
+		SuiteReport:   races.SuiteReport{Suite: s, Trials: map[races.KindName]races.TrialCount{}},
+		knowledge:     analysis.NewKnowledge(o.Goal),
+		variedBy:      map[races.KindName]map[string]bool{},
+		options:       o,
+		runner:        analysis.NewRunner(s, o.Run),
+		roundsPerTurn: math.MaxInt,
+		isUnvaried:    map[string]bool{},
+		rounds:        newRounds(&planning.SearchedSuite{Seed: s.Seed, MayFailWrites: o.Goal == nil}),
+		backlog:       backlog{analysed: map[string]int{}, explained: map[string]*races.Race{}, finished: map[failureSort]int{}},
+	}
+}
+
+// explore is the task that makes the reference run and the rounds.
+func (s *suiteSearch) explore(t *loop.T) {
+	canSearch := s.prepare(t)
+	if !canSearch {
+		return
+	}
+	for !t.Stopped() && s.hasBudget() {
+		t.Reorder(loop.SuiteRound.InTurn(s.cost))
+		if s.rounds.requests.IsShortlistDue(s.rounds.dealt) {
+			s.rounds.requests.CheckShortlist(t, s.runner)
+		}
+		if s.repeater.isCheckDue(s.rounds.dealt) {
+			s.repeater.check(t)
+		}
+		var asked []batch
+		cases := func(yield func(loop.Case) bool) {
+			for b := range s.repeater.batchesOfTurn {
+				asked = append(asked, b)
+				if !yield(s.repeater.caseOf(t, b)) {
+					return
+				}
+			}
+		}
+		for _, result := range t.Each(cases) {
+			s.repeater.examine(t, asked[0], result)
+			asked = asked[1:]
+			s.awaitAnalysts(t)
+		}
+	}
+}
+
+func (s *suiteSearch) hasBudget() bool {
+	return s.options.Budget == 0 || s.rounds.dealt < s.options.Budget
+}
+
+// prepare makes the reference run, and reports whether any test can be searched.
+func (s *suiteSearch) prepare(t *loop.T) bool {
+	r := s.withoutFatalTests(t, s.reference(t))
+	if r == nil {
+		s.NoVerdict = "the search ended before the run without faults did: select fewer tests, or allow more time"
+		return false
+	}
+	if missing := races.MissingForSearch(r); missing != nil {
+		s.NoVerdict = missing.Explain()
+		return false
+	}
+	s.missing = r.Missing
+	if !r.HasVerdict() {
+		s.runner.AccountFor(r)
+		s.NoVerdict = "the run without faults got stuck: " + r.Detail
+		return false
+	}
+	s.Kubernetes = r.AllKubernetes()
+	s.Specs = slices.Concat(r.Order...)
+	s.runner.BoundBy(r)
+	noteAdvice(s, s.referenceRound(), r)
+	for _, test := range r.Tests {
+		if test.FailedAttempt != nil {
+			s.Retried = append(s.Retried, races.FailedOf(test.FailedAttempt, ""))
+		}
+		if test.Failure != nil {
+			s.noteBroken(t, r, test)
+		}
+	}
+	s.chooseSubjects(r)
+	s.fileDataRaces(t, s.referenceRound(), r)
+	failsOutsideTests := r.ExitCode != 0 && len(s.Broken) == 0
+	if r.Ending != suite.Finished || failsOutsideTests {
+		s.NoVerdict = fmt.Sprintf("the run without faults has failed outside its tests or ended early, with exit code %d: run vmreplay test without a search to see why", r.ExitCode)
+		if needs := suite.OutsideNeeds(r.Remarks); needs != "" {
+			s.NoVerdict += "; " + needs
+		}
+		return false
+	}
+	if missing := r.NeverStarted(); missing != nil && len(s.Broken) == 0 {
+		s.NoVerdict = fmt.Sprintf("the run without faults has ended before %q started: check that TestMain calls m.Run", missing[0].Name)
+		return false
+	}
+	s.repeater = newRepeater(s, r)
+	if g := s.options.Goal; g != nil {
+		s.rivals = s.surveyRivals(t, r)
+		spawnSlowSearch(t, s, r)
+		s.rounds.company = earlierSpecsFor(g, r.Order, s.Suite.Seed)
+		return s.rounds.IsSubject(g.TestName())
+	}
+	checkUnits(t, s)
+	spawnProbes(t, s, r)
+	return len(s.rounds.Subjects) > 0
+}
+
+func (s *suiteSearch) referenceRound() planning.SearchRound {
+	return planning.SearchRound{Seed: s.Suite.Seed, Plan: &suite.FaultPlan{}}
+}
+
+// noteBroken reports a test that has failed in the reference run.
+func (s *suiteSearch) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.TestRun) {
+	if test.Kind != wire.SuiteNode && !test.HasSpecs && len(s.Broken) < maxUnprovoked {
+		found := newSuspect(s.referenceRound(), r, test, len(s.Broken) > 0)
+		t.Spawn(loop.UnprovokedSuspect, func(t *loop.T) { s.settleUnprovoked(t, found) })
+	}
+	s.knowledge.IsBroken[test.Test] = true
+	s.Broken = append(s.Broken, races.FailedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test))))
+}
+
+// chooseSubjects surveys the tests that have passed in the reference run.
+func (s *suiteSearch) chooseSubjects(r *suite.SuiteResult) {
+	hasGoal := s.options.Goal != nil
+	tests := recorded.TreeOf(r)
+	hasSubtests := map[string]bool{}
+	for _, test := range r.Tests {
+		for _, parent := range test.Parents {
+			hasSubtests[parent] = true
+		}
+	}
+	for _, test := range r.Tests {
+		passesAtOnce := test.State == wire.Passed && test.Failure == nil && test.FailedAttempt == nil
+		isParent := test.State == wire.Failed && test.Failure == nil // only a subtest has failed
+		isSound := passesAtOnce || isParent
+		if test.Kind == wire.SuiteNode || test.HasSpecs || r.Test(test.Name) != test || !isSound {
+			continue
+		}
+		hasFaults := s.planTrials(test, r)
+		canVary := hasFaults || dependsOnChance(test)
+		if !hasGoal && !canVary {
+			s.isUnvaried[test.Name] = true
+			if !hasSubtests[test.Name] {
+				s.Unvaried = append(s.Unvaried, test.Name) // a parent counts through its subtests
+			}
+			continue
+		}
+		s.knowledge.IsSearched[test.Name] = true
+		s.rounds.Subjects = append(s.rounds.Subjects, &planning.SearchedTest{Name: test.Name, Parents: test.Parents, ParallelTest: tests.InnermostParallel(test.Name)})
+	}
+	s.OnlyParents = r.Counts.SelectedTests+r.Counts.SelectedSpecs == 0
+	s.rounds.HasSpecs = len(r.Order) > 0
+	switch {
+	case hasGoal:
+	case r.Operations == 0 && !s.rounds.requests.HasRandomFaults():
+		s.rounds.Units = planning.UnitsOf(r, planning.SyncPointsOf)
+	default:
+		s.rounds.requests.AllowShortlists(r)
+	}
+}
+
+// planTrials gives a test of the reference run r to the planner of each kind, and reports whether any has faults for it.
+func (s *suiteSearch) planTrials(test *suite.TestRun, r *suite.SuiteResult) (hasFaults bool) {
+	for name, planner := range s.rounds.planners {
+		trials, canVary := planner.Add(test, r)
+		count := s.Trials[name]
+		count.Planned += trials
+		s.Trials[name] = count
+		if s.variedBy[name] == nil {
+			s.variedBy[name] = map[string]bool{}
+		}
+		s.variedBy[name][test.Name] = canVary
+		hasFaults = hasFaults || canVary
+	}
+	return hasFaults
+}
+
+// dependsOnChance reports whether another seed may change a test: it draws a number or an order, or its place among the
+// other tests is drawn.
+func dependsOnChance(test *suite.TestRun) bool {
+	return test.Sync == nil || test.Sync.Draws || test.Sync.IsParallel || test.Kind == wire.Spec
+}
+
+// reference runs the selected tests without faults. A goal's spec that fails alone gets the earlier specs of its Ordered container.
+func (s *suiteSearch) reference(t *loop.T) *suite.SuiteResult {
+	run := func(tests []string) *suite.SuiteResult {
+		s.rounds.tests = tests
+		settings := wire.SearchSettings{Tests: tests, SurveysStalls: true, ReportsPlan: tests == nil}
+		return s.runner.One(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{SearchSettings: settings, KeepsPassed: true}))
+	}
+	g := s.options.Goal
+	if g == nil {
+		return run(nil)
+	}
+	r := recorded.WithFailedAttempts(run(g.Tests)) // the log may show any attempt
+	if r == nil {
+		return nil
+	}
+	if _, earlier := positionOfGoal(g, r.Order); len(earlier) > 0 && cmp.Or(r.Test(g.TestName()), new(suite.TestRun)).Failure != nil {
+		return recorded.WithFailedAttempts(run(testsAfter(g, earlier)))
+	}
+	return r
+}
+
+// examine counts the trials of a round, and passes its failures on to the analysts.
+func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.SuiteResult) {
+	noteAdvice(s, of, r)
+	if !r.HasVerdict() {
+		s.noteStuck(&of, r)
+	}
+	s.fileDataRaces(t, of, r)
+	r = recorded.WithFailedAttempts(r)
+	followsFailure, dealt := of.IsRest, len(of.Covers)
+	var lastFailure wire.StackLine
+	for _, test := range r.Tests {
+		failsUnvaried := test.Failure != nil && s.isUnvaried[test.Name] // as after a stall in its parent
+		if !s.rounds.IsSubject(test.Name) && !failsUnvaried {
+			isSetUp := test.Kind == wire.SuiteNode || test.HasSpecs
+			if isSetUp && test.Failure != nil && !slices.ContainsFunc(s.Broken, func(f races.Failed) bool { return f.Test == test.Test }) {
+				s.Excused = races.WithFailed(s.Excused, races.FailedOf(test, "the set-up and the clean-up of a suite are not searched"))
+			}
+			continue
+		}
+		if !failsUnvaried && !slices.Contains(s.Searched, test.Name) {
+			s.Searched = append(s.Searched, test.Name)
+		}
+		s.countTrials(of.Kind, of.Covers[test.Name])
+		delete(of.Covers, test.Name)
+		if test.Failure != nil {
+			found := newSuspect(of, r, test, followsFailure)
+			found.earlierFailure = lastFailure
+			s.file(t, found)
+			followsFailure = true
+			lastFailure = test.Failure.Place
+		}
+	}
+	if left := len(of.Covers); left > 0 && left < dealt {
+		s.awaitAnalysts(t)
+		rest := s.rounds.rest(of, r.Order)
+		if r := s.runner.ResultOf(t, t.One(s.caseOfRound(t, rest))); r != nil {
+			s.examine(t, rest, r)
+		}
+	}
+}
+
+func (s *suiteSearch) countTrials(kind races.KindName, tried int) {
+	if tried > 0 {
+		count := s.Trials[kind]
+		count.Tried += tried
+		s.Trials[kind] = count
+	}
+}
+
+// conclude completes the report when all tasks have ended.
+func (s *suiteSearch) conclude() *races.SuiteReport {
+	listUnsettled(s)
+	s.Abandoned = s.runner.Abandoned()
+	s.RoundsLeft = roundsLeft(s)
+	isExplained := func(f races.Failed) bool { return s.explained[races.SiteOf(f.Test, &f.Failure)] != nil }
+	s.Unsettled = slices.DeleteFunc(s.Unsettled, isExplained)
+	s.Unrepeatable = slices.DeleteFunc(s.Unrepeatable, isExplained)
+	s.Excused = slices.DeleteFunc(s.Excused, isExplained)
+	slices.SortFunc(s.Races, races.Compare)
+	s.accountForMissing()
+	if s.options.Goal == nil { // another failure at the same line must not displace the reported one
+		listOnce(&s.SuiteReport)
+	}
+	return &s.SuiteReport
+}

@@ -1,0 +1,25 @@
+package search
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+)
+
+// noteStuck records a run of a round that has no verdict. The round counts once, however many of its parts get stuck.
+func (s *suiteSearch) noteStuck(of *planning.SearchRound, r *suite.SuiteResult) {
+	s.runner.AccountFor(r)
+	if !of.WasStuck {
+		s.Stuck++
+	}
+	of.WasStuck = true
+	if s.FirstStuck == nil {
+		schedule := races.Schedule{Seed: of.Seed, Goroutines: of.Plan.Goroutines, Entries: recorded.EntriesFor(recorded.TestsThatRan(r), r)}
+		s.FirstStuck = &races.StuckRound{Number: of.Number, Detail: r.Detail, Tests: r.Unfinished, Schedule: schedule}
+	}
+	for _, test := range r.Unfinished {
+		s.Excused = races.WithFailed(s.Excused, races.Failed{Test: test, Failure: wire.FailedAssertion{Message: r.Detail}, Reason: "the simulation got stuck, so the test has no verdict"})
+	}
+}
