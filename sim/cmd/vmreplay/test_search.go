@@ -45,7 +45,8 @@ type suiteFlags struct {
 func (a *app) addSuiteFlags(c *cobra.Command, s *suiteFlags) {
 	f := c.Flags()
 	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build")
-	f.IntVar(&s.limits.Budget, "budget", 0, "search with this many rounds for each suite; a round runs each selected test once")
+	f.IntVar(&s.limits.Budget, "budget", 0, "search with this many schedules for each suite; a schedule runs each selected test once")
+	f.BoolVar(&s.limits.ProbesFirst, "probes", false, "run the probes of a search first; with --for, they otherwise get only the time that the planned faults leave")
 	f.IntVar(&s.session.Jobs, "jobs", runtime.NumCPU(), "the number of parallel runs of a search or a replay")
 	f.StringVar(&s.shard, "shard", "", "run the i-th of n parts of the tests, or of a --budget, as `i/n`; vmreplay merge joins the folders of --out, or a search's --format json")
 	f.StringVar(&s.out, "out", "", "the `folder` in which a shard of a plain run records its results for vmreplay merge")
@@ -88,9 +89,10 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.searches() && s.limits.Budget == 0, "shards divide a fixed search, so give them a --budget", "shard")
 	reject(!s.dividesTests(f), "expected --shard I/N, without a search, because only the shard of a plain run takes this flag; put a flag of the tests after -args", "out", "undivided")
 	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "update-baseline")
+	reject(!s.searches(), "expected a search with this flag, found none: add --for or --budget", "probes")
 	if err == nil && f.Changed("shard") && s.searches() {
 		s.limits.Shard, s.limits.Shards, err = parseShard(s.shard)
-		reject(s.limits.Budget < s.limits.Shards, fmt.Sprintf("expected a round for each of %d shards, found %d", s.limits.Shards, s.limits.Budget), "budget")
+		reject(s.limits.Budget < s.limits.Shards, fmt.Sprintf("expected a schedule for each of %d shards, found %d", s.limits.Shards, s.limits.Budget), "budget")
 		reject(true, "a shard has only some of the findings: pass the flag to vmreplay merge", "update-baseline")
 	}
 	return err

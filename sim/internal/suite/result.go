@@ -59,6 +59,8 @@ type SuiteResult struct {
 	Isolated bool
 	// Elapsed is the virtual time that the run has taken.
 	Elapsed time.Duration
+	// Took is the real time that the run has taken. Nothing but a message about speed may depend on it.
+	Took time.Duration `json:"-"`
 	// Hash covers the traces of all clusters, and the verdict of each test.
 	Hash uint64
 

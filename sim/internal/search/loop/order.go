@@ -149,6 +149,8 @@ var (
 	FamiliarSuspect = Order{Class: Analysis, Priority: 1}
 	// SuiteRound runs a suite with faults. The Turn is the suite's cost so far, so that a slow suite starves no other.
 	SuiteRound = Order{Class: Faults}
+	// WantedProbe is a planned probe if the user has asked for those first.
+	WantedProbe = Order{Class: First}
 	// NovelProbe is a probe that tests what no earlier one does. The Turn is as in SuiteRound.
 	NovelProbe = Order{Class: Probes}
 	// FurtherProbe is a probe that only has another test.

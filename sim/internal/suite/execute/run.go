@@ -38,6 +38,7 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 			o.Programs[fake.Process] = d.programOf(fake)
 		}
 	}
+	began := time.Now()
 	report := ensemble.Run(func(time.Time) lockstep.Engine { return d.lockstepEngine() }, o)
 	for _, e := range d.environments {
 		d.closeLog(e)
@@ -53,6 +54,7 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 	if c.NoCluster {
 		r.Missing = r.Missing.Among(capability.UsedWithoutCluster()...)
 	}
+	r.Took = time.Since(began)
 	r.Isolated = isolatedProcess() != nil
 	err = entries.addTo(r, &c, d.journalEnd)
 	closeDetectorLog(&c, r, cmd, entries)

@@ -19,6 +19,7 @@ type Limits struct {
 	// For is the time for all suites together, or 0. The other fields are as in search.Options.
 	For                   time.Duration
 	Budget, Shard, Shards int
+	ProbesFirst           bool
 }
 
 // rounds returns how many rounds of the budget belong to the shard.

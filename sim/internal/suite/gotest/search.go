@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
@@ -63,7 +65,8 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchT
 	}
 	took := time.Since(began)
 	for i, r := range searched {
-		all[i].AddSearch(r, l, ctx.Err() != nil, o.searchCommand)
+		all[i].AddSearch(r, l, ctx.Err() != nil, func(budget int) string { return o.searchCommand(budget, l.ProbesFirst) })
+		sayYields(&o, r)
 		all[i].RecordDuration(took, l)
 	}
 	if ctx.Err() == nil && !slices.ContainsFunc(searched, selectsTests) {
@@ -72,6 +75,19 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchT
 	all[0].NoteNotRun(built.Total)
 	out := summary.OfSearch(findings.Conclude(ctx, &o.Judging, all))
 	return out, nil
+}
+
+// sayYields prints how a search has divided its time, if the user has asked for details. It uses standard error, as sayPace does.
+func sayYields(o *Options, r *races.SuiteReport) {
+	if !o.Layout.Verbose || len(r.Yields) == 0 {
+		return
+	}
+	var clauses []string
+	for _, kind := range slices.Sorted(maps.Keys(r.Yields)) {
+		y := r.Yields[kind]
+		clauses = append(clauses, fmt.Sprintf("%s %.1fs in %s for %s", kind, y.Took.Seconds(), render.Plural(y.Runs, "run"), render.Plural(y.Findings, "finding")))
+	}
+	console.Say(o.Stderr, "time of "+r.Suite.Package()+": "+strings.Join(clauses, ", "))
 }
 
 // Merge returns the outcome of the merged reports of shards.
@@ -92,7 +108,7 @@ func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suit
 		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
 		console.Say(o.Stderr, fmt.Sprintf("%.0fs: %s", time.Since(began).Seconds(), findings.Announcement(r)))
 	}
-	return search.Run(ctx, built, search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Found: announce})
+	return search.Run(ctx, built, search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, ProbesFirst: l.ProbesFirst, Found: announce})
 }
 
 func selectsTests(r *races.SuiteReport) bool {
@@ -104,8 +120,11 @@ func selectsTests(r *races.SuiteReport) bool {
 }
 
 // searchCommand returns the command that repeats a search with a budget.
-func (o *Options) searchCommand(budget int) string {
+func (o *Options) searchCommand(budget int, probesFirst bool) string {
 	command := fmt.Sprintf("vmreplay test --budget %d %s", budget, o.repeatFlags())
+	if probesFirst {
+		command += " --probes"
+	}
 	if o.Command != nil {
 		command += " --"
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -66,6 +67,8 @@ type SuiteReport struct {
 	FirstStuck *StuckRound
 	// Trials has an entry for each kind of fault.
 	Trials map[KindName]TrialCount
+	// Yields says what each kind has cost and found. A process with several rounds counts for the kind of its first.
+	Yields map[KindName]KindYield
 	// Probes is what has become of the probes.
 	Probes ProbeCounts
 	// RoundsLeft estimates how many more rounds the untried trials need, in all shards together.
@@ -140,6 +143,16 @@ const (
 	OfStalls   KindName = "stalls"
 	OfClock    KindName = "clock"
 )
+
+// OfProbes stands for the probes in SuiteReport.Yields. They have no faults, and no trials.
+const OfProbes KindName = "probes"
+
+// A KindYield compares the cost of one kind's runs with their use. The analyses of failures are not counted.
+type KindYield struct {
+	Runs, Findings int
+	// Took is the real time of those runs, so it differs between two equal searches.
+	Took time.Duration
+}
 
 // A TrialCount says how far a search has come with one kind of fault.
 type TrialCount struct {

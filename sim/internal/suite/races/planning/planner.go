@@ -15,6 +15,8 @@ type Planner interface {
 	Add(test *suite.TestRun, reference *suite.SuiteResult) (trials int, canVary bool)
 	// HasTrials reports whether any trial has not been dealt.
 	HasTrials() bool
+	// HasBroadTrials reports whether the next trial is one of the kind's few broad ones, which find most for their cost.
+	HasBroadTrials() bool
 	// HasRandomFaults reports whether the planner can fill rounds after its last trial.
 	HasRandomFaults() bool
 	// Fill completes a round: each test gets its next trial, or else random faults. The planner must have one of the two.

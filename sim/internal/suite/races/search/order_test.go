@@ -1,7 +1,9 @@
 package search
 
 import (
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -62,7 +64,7 @@ func TestStallsHaveAQuarterOfTheRoundsBesideRequests(t *testing.T) {
 		point := engine.Point{Process: wire.ActorController, Verb: "create", Kind: string(rune('A' + kind)), N: 1}
 		test.Operations = append(test.Operations, &suite.Operation{Point: point, Origin: &wire.Origin{Actor: wire.ActorController}})
 	}
-	s := searchAfter(test)
+	s := searchAfter(test, racestest.SurveyedTest("TestB", racestest.LockPlace("own", true)))
 	var stalled []int
 	for range 32 {
 		r := s.rounds.next()
@@ -71,4 +73,43 @@ func TestStallsHaveAQuarterOfTheRoundsBesideRequests(t *testing.T) {
 		}
 	}
 	racestest.ExpectEqual(t, "rounds with stalls", stalled, []int{17, 21, 25, 29})
+}
+
+// readingAndWritingTest has faults of every kind: three watches, twenty writes, a lock and two readings of the clock.
+func readingAndWritingTest(name string) *suite.TestRun {
+	test := racestest.SurveyedTest(name, racestest.LockPlace("own", true))
+	test.Sync.Readings = []wire.SurveyedReading{racestest.ReadingAt("a_test.go", 1, 0), racestest.ReadingAt("b_test.go", 1, time.Second)}
+	for kind := range 23 {
+		point := engine.Point{Process: wire.ActorController, Verb: "create", Kind: string(rune('A' + kind)), N: 1}
+		if kind < 3 {
+			point.Verb = engine.VerbDeliver
+		}
+		test.Operations = append(test.Operations, &suite.Operation{Point: point, Origin: &wire.Origin{Actor: wire.ActorController}})
+	}
+	return test
+}
+
+func kindsOfRounds(s *suiteSearch, count int) (all []races.KindName) {
+	for range count {
+		all = append(all, s.rounds.next().Kind)
+	}
+	return all
+}
+
+func TestOneTestGetsTheBroadTrialsOfEveryKindFirst(t *testing.T) {
+	s := searchAfter(readingAndWritingTest("TestA"))
+	narrow := s.Trials[races.OfRequests].Planned - 4 // one trial slows the controller, and three make a cache stale
+	var dealt []races.KindName
+	for len(s.rounds.kindsThat(planning.Planner.HasBroadTrials)) > 0 {
+		dealt = append(dealt, s.rounds.next().Kind)
+	}
+	racestest.ExpectEqual(t, "narrow trials of requests that are left", s.rounds.requests.RoundsLeft(), narrow)
+	racestest.ExpectEqual(t, "first kind", dealt[0], races.OfRequests)
+	racestest.ExpectEqual(t, "stalls have had a round", slices.Contains(dealt, races.OfStalls), true)
+	racestest.ExpectEqual(t, "the clock has had a round", slices.Contains(dealt, races.OfClock), true)
+}
+
+func TestSeveralTestsBeginWithRequests(t *testing.T) {
+	s := searchAfter(readingAndWritingTest("TestA"), readingAndWritingTest("TestB"))
+	racestest.ExpectEqual(t, "kinds", slices.Compact(kindsOfRounds(s, requestRounds)), []races.KindName{races.OfRequests})
 }

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
@@ -9,13 +10,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
 )
 
 // A prober is the task that runs the probes of one suite.
 //
-// The loop gives the probes their share of the time. They also cost at most as much as the rounds, by estimates from
-// the reference run. So the probes of a search follow from its number of rounds, and --budget repeats them.
+// Probes find less than the planned trials, so a search for some time begins them only when all suites have had those trials.
+// A search with a budget runs them beside the rounds. Either way they cost at most as much as the rounds, by estimates from
+// the reference run. Options.ProbesFirst lifts both limits for the planned probes.
 type prober struct {
 	search *suiteSearch
 	// left holds the probes that have not been dealt.
@@ -71,15 +74,11 @@ func operationsOfSetUp(r *suite.SuiteResult) (count int) {
 
 func (p *prober) run(t *loop.T) {
 	for len(p.left) > 0 && !t.Stopped() {
-		mayGoOn := t.Await(p.canAfford)
+		mayGoOn := t.Await(p.isDue)
 		if !mayGoOn {
 			return
 		}
-		order := loop.FurtherProbe
-		if p.left[0].isNovel {
-			order = loop.NovelProbe
-		}
-		t.Reorder(order.InTurn(p.dealtCost))
+		t.Reorder(p.nextPlace().InTurn(p.dealtCost))
 		dealt := p.deal()
 		var cases []loop.Case
 		for _, probe := range dealt {
@@ -95,13 +94,41 @@ func (p *prober) run(t *loop.T) {
 	}
 }
 
+// isAskedFor reports whether the user wants the next probe before the planned trials.
+func (p *prober) isAskedFor() bool { return p.search.options.ProbesFirst && p.left[0].isNovel }
+
+// nextPlace returns the place of the next probe in the loop's queue.
+func (p *prober) nextPlace() loop.Order {
+	switch {
+	case p.isAskedFor():
+		return loop.WantedProbe
+	case p.left[0].isNovel:
+		return loop.NovelProbe
+	}
+	return loop.FurtherProbe
+}
+
+// isDue reports whether the next probe may run. Even a probe that the user has asked for waits for one round, without which the
+// search would have no verdict, and for the analysis of that round's failures.
+func (p *prober) isDue() bool {
+	s := p.search
+	if p.isAskedFor() {
+		hasRound := s.Rounds > 0 || s.hasEnded
+		return hasRound && !s.isBehind()
+	}
+	if s.options.Budget > 0 {
+		return p.canAfford()
+	}
+	return p.canAfford() && !s.isBehind() && recorded.HoldsForAll(s.allSuites, (*suiteSearch).hasRunAllTrials)
+}
+
 // canAfford reports whether the rounds pay for another probe. A search with a budget knows their number in advance.
 func (p *prober) canAfford() bool {
 	rounds := p.search.options.Budget
 	if rounds == 0 {
 		rounds = max(p.search.Rounds, 1)
 	}
-	return p.dealtCost < rounds*p.roundCost
+	return p.isAskedFor() || p.dealtCost < rounds*p.roundCost
 }
 
 // deal takes the next probes of one sort, and returns those of this shard.
@@ -137,6 +164,7 @@ func (p *prober) caseOf(t *loop.T, s races.Schedule) loop.Case {
 
 // examine counts the run of a probe, and confirms what the rules suspect in it.
 func (p *prober) examine(t *loop.T, probe numberedProbe, r *suite.SuiteResult) {
+	p.search.charge(races.OfProbes, r)
 	counts := &p.search.Probes
 	if probe.isNovel {
 		counts.Tried++
@@ -181,8 +209,10 @@ func (p *prober) settle(t *loop.T, probe numberedProbe, v probes.RuleViolation, 
 	for _, attempt := range []races.Schedule{schedule.Reseeded(1), schedule} {
 		r := p.search.runner.ResultOf(t, t.One(p.caseOf(t, attempt)))
 		if r == nil {
+			s.Advice = append(s.Advice, races.ControllerAdvice{Kind: unconfirmedProbe, Place: v.Lines[0], Text: describeUnconfirmed(probe.Test, v)})
 			return
 		}
+		s.charge(races.OfProbes, r)
 		again := probes.Judge(r)
 		i := slices.IndexFunc(again, func(other probes.RuleViolation) bool { return symptom.IdentifyViolation(s.Suite, other) == id })
 		if i < 0 {
@@ -197,4 +227,11 @@ func (p *prober) settle(t *loop.T, probe numberedProbe, v probes.RuleViolation, 
 	if s.options.Found != nil {
 		s.options.Found(s.Suite, race)
 	}
+}
+
+// unconfirmedProbe is the kind of the advice about a violation that the search had no time to repeat.
+const unconfirmedProbe = "unconfirmed probe"
+
+func describeUnconfirmed(test string, v probes.RuleViolation) string {
+	return fmt.Sprintf("the search ended before it had repeated a probe of %q, in which %s, at %s", test, v.Title, v.Lines[0])
 }

@@ -123,6 +123,7 @@ func (p *repeater) examine(t *loop.T, rounds batch, result loop.CaseResult) {
 		return
 	}
 	s.cost += result.Cost
+	s.charge(rounds[0].Kind, r)
 	if len(rounds) == 1 {
 		s.Rounds++
 		s.examine(t, rounds[0], r)

@@ -21,7 +21,11 @@ type rounds struct {
 	planners map[races.KindName]planning.Planner
 	// requests is the planner of every round that no other kind takes.
 	requests *request.RequestPlanner
-	dealt    int
+	// dealt counts the rounds, and dealtOf those of each kind. lastWithTrials is the number of the last one that had any trial.
+	dealt, lastWithTrials int
+	dealtOf               map[races.KindName]int
+	// hasOneTest reports that only one test is searched, apart from the Go tests around it.
+	hasOneTest bool
 	// company, if set, returns other tests for a round to run, or nil.
 	company func(number int) []string
 	// tests names the only tests that run, or is nil.
@@ -31,7 +35,7 @@ type rounds struct {
 }
 
 func newRounds(of *planning.SearchedSuite) *rounds {
-	all := &rounds{SearchedSuite: of, planners: map[races.KindName]planning.Planner{}}
+	all := &rounds{SearchedSuite: of, planners: map[races.KindName]planning.Planner{}, dealtOf: map[races.KindName]int{}}
 	for _, kind := range kinds.All {
 		all.planners[kind.Name()] = kind.NewPlanner(of)
 	}
@@ -48,6 +52,10 @@ func (all *rounds) next() planning.SearchRound {
 		r.Kind = all.kindOfRound(r.Number)
 	}
 	r = all.planners[r.Kind].Fill(r)
+	all.dealtOf[r.Kind]++
+	if len(r.Covers) > 0 {
+		all.lastWithTrials = r.Number
+	}
 	if len(r.Covers) > 0 && !aimsAtTimes(r) && all.reseedsTrials(r.Number) {
 		r.Seed = all.Seed + uint64(r.Number)
 	}

@@ -25,6 +25,8 @@ type Options struct {
 	Budget int
 	// Shard, from 1 to Shards, selects a part of the rounds. Both are 0 for all rounds.
 	Shard, Shards int
+	// ProbesFirst runs the planned probes before the planned trials. Without it and without a budget, they come after those.
+	ProbesFirst bool
 	// Goal, if set, replaces the filters of the suite.
 	Goal *races.ReportedFailure
 	// Found, if set, is called for each new race.
@@ -42,6 +44,9 @@ func Run(ctx context.Context, suites []*suite.BuiltSuite, o Options) ([]*races.S
 				one.roundsPerTurn = sharedRoundsPerTurn
 			}
 			t.Spawn(loop.SuiteRound, one.explore)
+		}
+		for _, one := range searches {
+			one.allSuites = searches
 		}
 	})
 	reports := make([]*races.SuiteReport, len(searches))
@@ -66,6 +71,9 @@ type suiteSearch struct {
 	roundsPerTurn int
 	rivals        parallelCompany
 	repeater      *repeater
+	// allSuites holds the searches that share the time, including this one. hasEnded reports that this one makes no more rounds.
+	allSuites []*suiteSearch
+	hasEnded  bool
 	// cost is that of all rounds so far.
 	cost int
 	// isUnvaried holds races.SuiteReport.Unvaried, and the parents of subtests that have nothing to vary themselves.
@@ -77,7 +85,7 @@ type suiteSearch struct {
 
 func newSearch(s *suite.BuiltSuite, o Options) *suiteSearch {
 	return &suiteSearch{
-		SuiteReport:   races.SuiteReport{Suite: s, Trials: map[races.KindName]races.TrialCount{}},
+		SuiteReport:   races.SuiteReport{Suite: s, Trials: map[races.KindName]races.TrialCount{}, Yields: map[races.KindName]races.KindYield{}},
 		knowledge:     analysis.NewKnowledge(o.Goal),
 		variedBy:      map[races.KindName]map[string]bool{},
 		options:       o,
@@ -91,6 +99,7 @@ func newSearch(s *suite.BuiltSuite, o Options) *suiteSearch {
 
 // explore is the task that makes the reference run and the rounds.
 func (s *suiteSearch) explore(t *loop.T) {
+	defer func() { s.hasEnded = true }()
 	canSearch := s.prepare(t)
 	if !canSearch {
 		return
@@ -222,6 +231,8 @@ func (s *suiteSearch) chooseSubjects(r *suite.SuiteResult) {
 		s.knowledge.IsSearched[test.Name] = true
 		s.rounds.Subjects = append(s.rounds.Subjects, &planning.SearchedTest{Name: test.Name, Parents: test.Parents, ParallelTest: tests.InnermostParallel(test.Name)})
 	}
+	isLeaf := func(test *planning.SearchedTest) bool { return !hasSubtests[test.Name] }
+	s.rounds.hasOneTest = hasGoal || len(s.rounds.SubjectsThat(isLeaf)) == 1
 	s.OnlyParents = r.Counts.SelectedTests+r.Counts.SelectedSpecs == 0
 	s.rounds.HasSpecs = len(r.Order) > 0
 	switch {
@@ -329,6 +340,7 @@ func (s *suiteSearch) countTrials(kind races.KindName, tried int) {
 func (s *suiteSearch) conclude() *races.SuiteReport {
 	listUnsettled(s)
 	s.Abandoned = s.runner.Abandoned()
+	s.countYields()
 	s.RoundsLeft = roundsLeft(s)
 	isExplained := func(f races.Failed) bool { return s.explained[races.SiteOf(f.Test, &f.Failure)] != nil }
 	s.Unsettled = slices.DeleteFunc(s.Unsettled, isExplained)

@@ -34,6 +34,13 @@ func (p *clockPlanner) hasTrialsFor(s *planning.SearchedTest) bool { return len(
 // HasTrials implements planning.Planner.
 func (p *clockPlanner) HasTrials() bool { return p.searched.AnySubject(p.hasTrialsFor) }
 
+// HasBroadTrials implements planning.Planner. Those are about the test's own readings, and the timestamps of its objects.
+func (p *clockPlanner) HasBroadTrials() bool {
+	return p.searched.AnySubject(func(s *planning.SearchedTest) bool {
+		return p.hasTrialsFor(s) && p.untried[s.Name][0].rank <= rankStamps
+	})
+}
+
 // HasRandomFaults implements planning.Planner. A boundary matters only beside a reading, and the trials cover those.
 func (p *clockPlanner) HasRandomFaults() bool { return false }
 

@@ -44,6 +44,12 @@ func (p *RequestPlanner) hasTrialsFor(s *planning.SearchedTest) bool {
 // HasTrials implements planning.Planner.
 func (p *RequestPlanner) HasTrials() bool { return p.searched.AnySubject(p.hasTrialsFor) }
 
+// HasBroadTrials implements planning.Planner.
+func (p *RequestPlanner) HasBroadTrials() bool {
+	isBroad := func(t trial) bool { return t.rank == rankBroad }
+	return p.searched.AnySubject(func(s *planning.SearchedTest) bool { return slices.ContainsFunc(p.tests[s.Name].untried, isBroad) })
+}
+
 // HasRandomFaults implements planning.Planner. Without any request, Fill can still vary the seed.
 func (p *RequestPlanner) HasRandomFaults() bool {
 	return p.searched.AnySubject(func(s *planning.SearchedTest) bool { return len(p.tests[s.Name].operations) > 0 })

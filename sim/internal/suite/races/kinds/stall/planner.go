@@ -62,6 +62,12 @@ func (p *stallPlanner) hasTrialsFor(s *planning.SearchedTest) bool {
 // HasTrials implements planning.Planner.
 func (p *stallPlanner) HasTrials() bool { return p.searched.AnySubject(p.hasTrialsFor) }
 
+// broadRounds is how many rounds hold the most promising stalls. Each has up to maxPacked of them.
+const broadRounds = 2
+
+// HasBroadTrials implements planning.Planner.
+func (p *stallPlanner) HasBroadTrials() bool { return p.dealt < broadRounds && p.HasTrials() }
+
 // HasRandomFaults implements planning.Planner.
 func (p *stallPlanner) HasRandomFaults() bool { return len(p.surveys) > 0 }
 
