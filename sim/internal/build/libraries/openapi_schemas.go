@@ -39,26 +39,30 @@ func vmreplayResolve(found, target interface{}) bool {
 		return false
 	}
 	var c vmreplayCopier
-	result := c.schema(&source)
+	result := c.schema(source)
 	if !c.hasFailed {
-		*into = result
+		*into = &result
 	}
 	return !c.hasFailed
 }
 
 // A vmreplayCopier copies the common fields of schemas, with the changes that JSON makes to them. For example, an empty list
 // becomes nil. It fails at a value that JSON might change in another way, such as an int in an interface.
-type vmreplayCopier struct{ hasFailed bool }
+type vmreplayCopier struct {
+	hasFailed bool
+	// scratch saves hasRareFields an allocation. A Schema is large, and fresh memory is most of the cost of a copy.
+	scratch Schema
+}
 
 func (c *vmreplayCopier) require(condition bool) { c.hasFailed = c.hasFailed || !condition }
 
-func (c *vmreplayCopier) schema(s *Schema) *Schema {
-	out := new(Schema)
-	if vmreplayHasRareFields(*s) {
-		text, err := json.Marshal(s)
-		c.require(err == nil && json.Unmarshal(text, out) == nil)
-		return out
+func (c *vmreplayCopier) schema(s Schema) (out Schema) {
+	if c.hasRareFields(s) {
+		return c.throughJSON(s)
 	}
+	out.Nullable = s.Nullable
+	out.UniqueItems = s.UniqueItems
+	out.Pattern = c.text(s.Pattern)
 	out.Description = c.text(s.Description)
 	out.Format = c.text(s.Format)
 	out.Title = c.text(s.Title)
@@ -75,8 +79,25 @@ func (c *vmreplayCopier) schema(s *Schema) *Schema {
 	return out
 }
 
-// vmreplayHasRareFields reports whether a schema has a field that the copier does not know, perhaps one of a later release.
-func vmreplayHasRareFields(s Schema) bool {
+func (c *vmreplayCopier) pointer(s *Schema) *Schema {
+	out := c.schema(*s)
+	return &out
+}
+
+func (c *vmreplayCopier) throughJSON(s Schema) (out Schema) {
+	text, err := json.Marshal(s)
+	if err == nil {
+		err = json.Unmarshal(text, &out)
+	}
+	c.require(err == nil)
+	return out
+}
+
+// hasRareFields reports whether a schema has a field that the copier does not know, perhaps one of a later release.
+func (c *vmreplayCopier) hasRareFields(s Schema) bool {
+	s.Nullable = false
+	s.UniqueItems = false
+	s.Pattern = ""
 	s.Description = ""
 	s.Format = ""
 	s.Title = ""
@@ -90,7 +111,8 @@ func vmreplayHasRareFields(s Schema) bool {
 	s.Items = nil
 	s.AdditionalProperties = nil
 	s.AdditionalItems = nil
-	return !reflect.ValueOf(&s).Elem().IsZero()
+	c.scratch = s
+	return !reflect.ValueOf(&c.scratch).Elem().IsZero()
 }
 
 func (c *vmreplayCopier) properties(all map[string]Schema) map[string]Schema {
@@ -98,10 +120,9 @@ func (c *vmreplayCopier) properties(all map[string]Schema) map[string]Schema {
 		return nil
 	}
 	out := make(map[string]Schema, len(all))
-	for name := range all {
+	for name, property := range all {
 		c.require(strings.IndexFunc(name, vmreplayNeedsEscape) < 0) // the library does not escape names
-		property := all[name]
-		out[c.text(name)] = *c.schema(&property)
+		out[c.text(name)] = c.schema(property)
 	}
 	return out
 }
@@ -114,7 +135,7 @@ func (c *vmreplayCopier) items(items *SchemaOrArray) *SchemaOrArray {
 	}
 	var out SchemaOrArray
 	for i := range items.Schemas {
-		out.Schemas = append(out.Schemas, *c.schema(&items.Schemas[i]))
+		out.Schemas = append(out.Schemas, c.schema(items.Schemas[i]))
 	}
 	if out.Schemas != nil {
 		return &out
@@ -122,7 +143,7 @@ func (c *vmreplayCopier) items(items *SchemaOrArray) *SchemaOrArray {
 	if items.Schema == nil {
 		return nil
 	}
-	return &SchemaOrArray{Schema: c.schema(items.Schema)}
+	return &SchemaOrArray{Schema: c.pointer(items.Schema)}
 }
 
 func (c *vmreplayCopier) schemaOrBool(s *SchemaOrBool) *SchemaOrBool {
@@ -132,7 +153,7 @@ func (c *vmreplayCopier) schemaOrBool(s *SchemaOrBool) *SchemaOrBool {
 	case s.Schema == nil:
 		return &SchemaOrBool{Allows: s.Allows}
 	}
-	return &SchemaOrBool{Allows: true, Schema: c.schema(s.Schema)}
+	return &SchemaOrBool{Allows: true, Schema: c.pointer(s.Schema)}
 }
 
 func (c *vmreplayCopier) ref(r Ref) Ref {

@@ -109,8 +109,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 	for _, name := range s.Unset {
 		os.Unsetenv(name)
 	}
-	samples := newSampler(s.SampleFile)
-	out := newOutside(samples)
+	out := newOutside(newSampler(s.SampleFile))
 	stopProfile, err := startProfile(s.CPUProfile)
 	if err != nil {
 		return err
@@ -128,8 +127,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		}
 		l.Enter(env, s.Isolated, s.PrivateFiles)
 		entries.start = timerTime()
-		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed)}
-		h.samples = samples
+		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed), samples: out.samples}
 		h.shortcuts = newShortcuts(s.Search, entries)
 		if s.Search == nil || s.Search.ReportsPlan {
 			h.planner = installPlanner(func(part wire.PlanPart) { entries.write(wire.JournalEntry{Plan: &part}) })

@@ -8,13 +8,14 @@ import (
 
 // An outside runs functions outside the bubble, in real time. It must be created there too.
 type outside struct {
-	jobs chan func()
-	done chan struct{}
+	jobs    chan func()
+	done    chan struct{}
+	samples *sampler
 }
 
 // newOutside also drives a sampler, so that the suite has the same number of goroutines with and without one.
 func newOutside(samples *sampler) *outside {
-	o := &outside{make(chan func(), 64), make(chan struct{})}
+	o := &outside{make(chan func(), 64), make(chan struct{}), samples}
 	go func() {
 		for {
 			select {

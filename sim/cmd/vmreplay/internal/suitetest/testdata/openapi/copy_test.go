@@ -14,8 +14,8 @@ const common = `{
 	"description": "a <b>", "title": "T", "type": "object", "required": ["a", "b", "c"], "additionalProperties": false,
 	"x-kubernetes-list-map-keys": ["a", {"b": null}],
 	"properties": {
-		"a": {"type": ["string", "null"], "format": "byte", "default": "", "enum": ["x", 1.5, true, null]},
-		"b": {"type": "array", "items": {"type": "object", "default": {}}, "additionalItems": true},
+		"a": {"type": ["string", "null"], "format": "byte", "pattern": "a", "nullable": true, "default": "", "enum": ["x", 1.5, true, null]},
+		"b": {"type": "array", "uniqueItems": true, "items": {"type": "object", "default": {}}, "additionalItems": true},
 		"c": {"items": [{"type": "string"}, {}], "additionalProperties": {"type": "integer", "default": 0}}
 	}
 }`
@@ -46,7 +46,7 @@ func TestCopyEqualsDecodedJSON(t *testing.T) {
 	for name, change := range map[string]func(s *spec.Schema){
 		"common fields":     func(*spec.Schema) {},
 		"rare field":        func(s *spec.Schema) { s.WithMaximum(3, true) },
-		"rare field inside": func(s *spec.Schema) { s.Properties["d"] = parse(t, `{"pattern": "a", "other": 1, "allOf": [{}]}`) },
+		"rare field inside": func(s *spec.Schema) { s.Properties["d"] = parse(t, `{"minLength": 1, "other": 1, "allOf": [{}]}`) },
 		"empty list":        func(s *spec.Schema) { s.Required = []string{} },
 		"empty map":         func(s *spec.Schema) { s.Properties = spec.SchemaProperties{} },
 		"empty items":       func(s *spec.Schema) { s.Items = &spec.SchemaOrArray{} },
