@@ -31,7 +31,7 @@ setup() {
 @test "the README's commands for a checkout" {
   cd "$checkout"
   rm -f out/report.html
-  run_part README.md '' 'What `make run` shows: two bugs in VM controllers'
+  run_part README.md '' 'Find a race in unchanged tests'
   assert [ -s "$checkout/out/report.html" ]
 }
 
