@@ -1,7 +1,10 @@
 # Installs vmreplay and runs it: `uses: vmreplay/vmreplay/hack/action@REF`. At a release tag it
 # downloads that release; at a commit or branch it builds vmreplay from that revision.
 # Run actions/checkout first. Building, and commands that compile your operator, also need
-# actions/setup-go.
+# actions/setup-go. A self-hosted runner must have version 2.327.1 or later. The job's `defaults` do not
+# apply to an action, so set the input `working-directory` instead. A search that has neither flag gets
+# `--format summary --report github`. On the default branch, `diff` fills the caches only if the project has
+# scenarios. The scripts are tested, but the action has not run on GitHub yet.
 name: vmreplay
 description: Finds and replays the schedules that break a Kubernetes controller
 inputs:

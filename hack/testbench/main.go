@@ -6,7 +6,19 @@
 //	KUBEBUILDER_ASSETS=DIR go run ./hack/testbench -dir CHECKOUT -- ./internal/... -tags=integration
 //
 // Write the flags of go test as -name=value, because every word without a dash is a package.
-// docs/contributing/testing.md describes the method.
+// make bench-test supplies the servers of KUBEBUILDER_ASSETS, or else those of the conformance tests.
+//
+// The table has these cases:
+//   - cold runs all packages, with an empty build cache and an empty cache of vmreplay. Modules are downloaded beforehand.
+//   - edited repeats the command after a statement is added to the longest Reconcile that the first suite depends on.
+//     Go may reuse the results of unaffected packages.
+//   - unchanged repeats the command with -count=1. The row "without builds" sums the times of this case's test binaries.
+//   - focused runs one spec of the first suite.
+//
+// Each row has the wall time, the CPU time and the peak memory of the whole process tree, including kube-apiserver and etcd.
+// Memory is the sum of resident sizes, sampled five times a second. The row also compares the verdicts of tests and specs,
+// except those that both sides skip. For that, each package with Ginkgo v2 gets one more test file in the copy, which sets
+// the seed to 1 and prints the verdicts. A failing build ends the benchmark, but a failing test does not.
 package main
 
 import (

@@ -37,7 +37,36 @@
 // send the requests one at a time, translate the values that each server issues, and answer the real server's
 // webhook calls from the log. Responses, watch events and admission reviews are compared with the masks of the API
 // cases. A kind of difference fails the test unless suiteDifferences lists it with a reason.
-// docs/contributing/testing.md says how to compare any checkout.
+// A kind is a resource and a field, and is reported once, with a count and its first request.
+//
+// `make conformance-suite` compares any checkout, `make conformance` the fixture "controller", and
+// `make night-conformance` all of realFixtures. The real server is that of KUBEBUILDER_ASSETS, if set. It gets the
+// suite's flags, except those that make it contact other hosts or write logs, such as --oidc-issuer-url. It gets
+// --emulated-version if the suite has had an earlier version. A log holds the simulated answers, so record again after
+// a correction of the server. A log also holds the suite's Secrets and the files that the server's flags name.
+//
+// The comparison bridges these differences between the two sides:
+//   - It learns each pair of UIDs, resourceVersions, tokens, and addresses and ports of Services from two answers, and
+//     translates later requests. A write must give an object a new resourceVersion on both servers or on neither.
+//   - It sends the simulated server's generated name with a create, and masks timestamps.
+//   - The suite's webhooks are not running, so every connection of the real server goes to a local socket, which
+//     answers from the log. Each caBundle gains that socket's certificate.
+//   - A real server establishes CRDs, and picks up webhook configurations, policies and roles, a moment later. The
+//     comparison waits after such a write, and repeats a differing read or a refused write for up to 2 seconds.
+//   - If only one server accepts a write, that write is reported, and the later differences of its object are only
+//     counted. For a CRD or an admission configuration, the comparison of the log ends.
+//
+// The comparison has these limits, and the last lines of its output count what was not compared:
+//   - It takes the first 5,000 requests of each environment, unless MAX_REQUESTS says otherwise. A log ends after
+//     20,000 requests, or after 256 MB before compression. It leaves out a read that repeats an earlier one with no
+//     write in between.
+//   - Of paths outside /api and /apis, only the status code is compared.
+//   - A real server may ask for a conversion that the suite's webhook has never made. The differences of that object
+//     are then only counted.
+//   - The comparison of a log ends where the suite registers an aggregated API server. A run with --fakes is refused.
+//   - Events are matched object by object, so the order between two objects is not compared.
+//   - If a suite restarts its API server, or starts several on one etcd, all requests go to one real server with the
+//     flags of the first.
 //
 // # Scenarios
 //

@@ -61,4 +61,21 @@
 // The cases that aim at the change extend samples. A spec gets only a failed request, and a scenario only the general
 // faults. A change of a file is not mapped to functions if the code computes that file's name. Git LFS files of the
 // base come from the working tree or the local store. Parallel Go tests run one at a time.
+//
+// # Cases
+//
+// The cases come from these sources, in this order: the project's scenarios; its envtest specs, nearest first, which run
+// even if main cannot start; the scenarios of a pack; the samples of the kinds that lead to the change; cases that aim at
+// the change; and the general histories and faults of try. The base gets the guesses of the working tree. The limits
+// count steps of the simulation, so they are the same on every machine, and they are lower once there is one example.
+// --for, or a --budget other than the default, replaces them. A change of only documentation, comments or tests gets no
+// search. A blocked kind gets a question only if it may lead to a function without an example.
+//
+// # The upgrade
+//
+// An upgrade is tested after the old operator has converged, and in other runs while that operator is still working. Both
+// operators run together for nine seconds, unless the Deployment has the strategy Recreate. If a sample waits for the answer
+// to a question and is not ready on the base either, the operator may be holding its work back. A hot loop, a child that is
+// left behind and another end state are then doubtful. A hazard is not saved as a scenario, so only the command on its
+// Replay line repeats it.
 package diff

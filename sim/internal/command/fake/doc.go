@@ -11,4 +11,8 @@
 //     cluster.
 //  4. Write adds a fake of Status to db/vmreplay_fakes.go. The fake returns a value in which Healthy is true and no
 //     pointer is nil.
+//
+// A search delays the calls of such a fake, and crashes the operator before or after them. If the function's last result
+// is an error, the search also makes calls fail, before or after the fake has run. diff and the upgrade test use the fakes
+// for an older revision that has none, if the signatures fit.
 package fake

@@ -4,4 +4,7 @@
 //
 // Generated values are harmless: hosts are under example.com, paths are under /dev/null/, and commands never come from
 // the repository.
+//
+// To add values for a type, add an entry to shapes_types.go or shapes_fields.go. TestBuiltinKindsAcceptEmbeddedValues
+// validates each value in a built-in object.
 package values

@@ -14,6 +14,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
+// Patch sets share a run only if package tripwire can show that their programs would do the same. A scenario therefore
+// runs again if:
+//   - the sets differ in a constant, variable, type, signature or compiler directive, or in what a package imports;
+//   - only one set has some init function, exported method, or function whose name the package already uses;
+//   - the sets differ in a function that the initializer of a variable in its package refers to;
+//   - the sets differ in an added, deleted, generated, vendored or embedded file, or in go.mod;
+//   - the user passes --no-reuse, --plain-go or --real, or asks for an HTML or trace report.
+//
+// The messages of a reused run have the line numbers of the set that ran.
+
 // runPatchSets is Run for a plan whose variants are patch sets. It also returns how many results it has taken from the run
 // of another set.
 func (r *PlanRunner) runPatchSets(g *Gate, p *scenario.Plan) (_ []page.Run, reused int) {
