@@ -77,7 +77,8 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchT
 	return out, nil
 }
 
-// sayYields prints how a search has divided its time, if the user has asked for details. It uses standard error, as sayPace does.
+// sayYields prints how a search has divided its time, if the user has asked for details. It uses standard error, so that two
+// searches with one budget have the same standard output.
 func sayYields(o *Options, r *races.SuiteReport) {
 	if !o.Layout.Verbose || len(r.Yields) == 0 {
 		return

@@ -62,6 +62,36 @@ func TestACompleteSearchSaysSo(t *testing.T) {
 		"^done nothing was found tried 20 schedules of 2 tests in 2 suites not tried nothing that was planned next .* another --seed$")
 }
 
+func ofRequests(planned, tried int) map[races.KindName]races.TrialCount {
+	return map[races.KindName]races.TrialCount{races.OfRequests: {Planned: planned, Tried: tried}}
+}
+
+func TestTheNextStepFollowsWhatIsLeft(t *testing.T) {
+	// Each search has run 4 schedules, and one of its 100 trials.
+	for name, c := range map[string]struct {
+		tests      []string
+		roundsLeft int
+		limits     findings.Limits
+		took       time.Duration
+		want       string
+	}{
+		"minutes":              {[]string{"a", "b"}, 36, findings.Limits{For: time.Minute}, time.Minute, "all planned faults, run the same command with --for 11m$"},
+		"days":                 {[]string{"a", "b"}, 4000, findings.Limits{For: time.Minute}, 2 * time.Minute, "select fewer tests, .* --for 10m$"},
+		"days for one test":    {[]string{"a"}, 4000, findings.Limits{For: time.Minute}, 2 * time.Minute, "more faults, run the same command with --for 10m$"},
+		"a long search of one": {[]string{"a"}, 4000, findings.Limits{For: time.Hour}, time.Hour, "another --seed$"},
+		"the rest of a night":  {[]string{"a", "b"}, 2, findings.Limits{For: time.Hour}, time.Hour, "all planned faults, run the same command with --for 99m$"},
+		"a huge budget":        {[]string{"a", "b"}, 40_000, findings.Limits{Budget: 4}, time.Minute, "select fewer tests, .* --for 10m$"},
+		"a budget of one test": {[]string{"a"}, 40_000, findings.Limits{Budget: 4}, time.Minute, "--for 10m without --budget$"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			found := races.SuiteReport{Rounds: 4, RoundsLeft: c.roundsLeft, Trials: ofRequests(100, 1), Searched: c.tests}
+			expectText(t, concluded(t, collected(t, found, c.limits, false, c.took)), "not tried 99% of the planned faults next .*"+c.want)
+		})
+	}
+	onlyProbes := races.SuiteReport{Rounds: 4, Trials: ofRequests(1, 1), Probes: races.ProbeCounts{Planned: 3}}
+	expectText(t, concluded(t, collected(t, onlyProbes, findings.Limits{For: time.Minute}, false, time.Minute)), "not tried 3 probes next .* --probes$")
+}
+
 func TestAnInterruptedSearchSaysSo(t *testing.T) {
 	expectText(t, concluded(t, collected(t, partialSearch(), findings.Limits{Budget: 20}, true, 10*time.Second)),
 		"^done .*; the search was stopped early .* --for 44s without --budget$")

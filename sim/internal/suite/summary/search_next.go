@@ -63,6 +63,8 @@ func (out *SearchText) nextWithoutFinding() string {
 		return "search tests that make requests, start goroutines or read the clock"
 	case out.Coverage().IsPartial():
 		return out.Coverage().Advice()
+	case out.totals().probesLeft > 0:
+		return "to run the remaining probes, run the same command with --probes"
 	}
 	return "to try other random faults, run the same command with another --seed"
 }
