@@ -136,7 +136,7 @@
   inside:
     runtime/pprof: [TestDo, TestSetGoroutineLabels]
 
-- reason: Unlike trace.Start, the flight recorder is not moved out of the bubble.
+- reason: The flight recorder runs outside the bubble, so its window follows real time and not the clock of the test.
   inside:
     runtime/trace: [TestFlightRecorder*, TestSubscribers]
 
