@@ -111,6 +111,14 @@ func (l *SuiteCollector) addRace(r *races.Race) {
 	l.add(f, failingRun{l.Built, r})
 }
 
+// addAdvice enters finished advice as a finding that fails nothing. No test objects to it, so it is never saved.
+func (l *SuiteCollector) addAdvice(r *races.Race) {
+	f := Finding(l.Built, r)
+	f.Race.Culprits = r.Culprits
+	f.Race.IsAdvice = true
+	l.add(f, failingRun{l.Built, r})
+}
+
 // save writes a finding into the package's testdata, and returns the path, or "" after an error.
 func (l *SuiteCollector) save(f *racefile.RaceFile) string {
 	path, err := f.Save()

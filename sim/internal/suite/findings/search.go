@@ -112,6 +112,9 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	for _, a := range found.Advice {
 		l.note(NoteAdvice, verdict.Passed, "%s", a.Text)
 		l.offerReplay(a.Race, "shows its trigger")
+		if a.Race != nil && !a.Race.IsUnfinished {
+			l.addAdvice(a.Race)
+		}
 	}
 	// The findings come last, because a full cache drops its oldest entries.
 	for _, race := range found.Races {

@@ -209,7 +209,7 @@ func (s *queueStates) reconciles() {
 
 // fail completes a failure, on the goroutine that fails.
 func (s *queueStates) fail(f *wire.FailedAssertion) {
-	if w := s.working[goroutine()]; w != nil {
+	if w := s.working[goroutine()]; w != nil && !slices.ContainsFunc(callers(), runsTest) { // a test may take a key itself
 		w.failure = f
 		f.Reconcile = &wire.FailedReconcile{Queue: w.queue.name, Key: w.key.text}
 	}

@@ -18,6 +18,7 @@ type ControllerAdvice struct {
 	Place wire.StackLine
 	Text  string
 	// Race, if set, replays the conduct. It has a whole run, which Finish shrinks, so advice costs the search no time.
+	// Only a panic that needs a fault is finished by the search itself.
 	Race *Race
 }
 
@@ -26,10 +27,15 @@ const (
 	HotLoop        = "hot loop"
 	NoBackOff      = "no back-off"
 	RecoveredPanic = "recovered panic"
+	// Crash is advice only after an injected error. Any other crash is a finding.
+	Crash = "crash"
 )
 
 // AdviceKinds lists the values of Race.Advice, which are stored in files.
-var AdviceKinds = []string{HotLoop, NoBackOff, RecoveredPanic}
+var AdviceKinds = []string{HotLoop, NoBackOff, RecoveredPanic, Crash}
+
+// IsPanic reports whether a kind of advice is about a panic.
+func IsPanic(kind string) bool { return kind == RecoveredPanic || kind == Crash }
 
 // ProbeCounts say how far a search has come with its probes.
 type ProbeCounts struct {

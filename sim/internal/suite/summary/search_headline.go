@@ -37,7 +37,10 @@ func (out *SearchText) somethingFound() (clauses []string) {
 		counts += fmt.Sprintf(", %d doubtful", doubtful)
 	}
 	if advice := render.CountAdvice(out.Summary); advice > 0 {
-		counts += fmt.Sprintf(", %d as advice, which fails nothing until it is saved", advice)
+		counts += fmt.Sprintf(", %d as advice, which fails nothing", advice)
+		if slices.ContainsFunc(out.Summary.Findings, out.canBeSaved) {
+			counts += " until it is saved"
+		}
 	}
 	if !out.Verdict.Result().HasRun() {
 		clauses = append(clauses, "no verdict")

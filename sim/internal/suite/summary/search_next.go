@@ -42,6 +42,12 @@ func (out *SearchText) isSaved(id string) bool {
 	return out.Judging.Save || slices.ContainsFunc(out.Reports, func(r *finding.Report) bool { return slices.ContainsFunc(r.Findings, hasFile) })
 }
 
+// canBeSaved reports whether a finding is advice from a probe. A panic to which no test objects has no verdict to save.
+func (out *SearchText) canBeSaved(advice render.Description) bool {
+	isOfProbe := func(f finding.Finding) bool { return f.ID == advice.ID && f.Race != nil && f.Race.Rule != "" }
+	return advice.IsAdvice && slices.ContainsFunc(out.Reports, func(r *finding.Report) bool { return slices.ContainsFunc(r.Findings, isOfProbe) })
+}
+
 // nextWithoutFinding puts a failure that the search has seen before any further search.
 func (out *SearchText) nextWithoutFinding() string {
 	unsettledID := out.firstUnsettledID()
@@ -55,6 +61,8 @@ func (out *SearchText) nextWithoutFinding() string {
 		return `remove the reason for "no verdict" above, and run the same command again`
 	case out.Judging.AcceptsAll && len(out.Summary.Findings) > 0:
 		return "commit the baseline, and search without --update-baseline from now on"
+	case advice >= 0 && !out.canBeSaved(out.Summary.Findings[advice]):
+		return showCommand(&out.Summary.Findings[advice])
 	case advice >= 0:
 		return showCommand(&out.Summary.Findings[advice]) + "; if it is a bug, add --save to its replay"
 	case out.totals().shard != "":

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -23,25 +24,36 @@ func (a *FailureAnalysis) GetsFurther(t *suite.TestRun) bool {
 // Paused makes the failed assertion patient, whichever library it uses: the reply to the test's last write before the
 // failure is late. A test without a write waits before its first request.
 func (a *FailureAnalysis) Paused(s races.Schedule, length time.Duration) races.Schedule {
-	var pause engine.Fault
-	if w := recorded.Last(a.Failing.Operations, recorded.IsTestWrite); w != nil {
-		pause = engine.Fault{Point: w.Point.String(), Effect: fault.LateReply(length)}
-	} else if r := recorded.First(a.Failing.Operations, recorded.IsTestRequest); r != nil {
-		pause = engine.Fault{Point: r.Point.String(), Delay: length}
-	}
-	if pause.Point == "" || length == 0 {
+	at := recorded.PausedOperation(a.Failing)
+	switch {
+	case at == nil || length == 0:
 		return s
+	case at.IsWrite():
+		return s.WithFault(engine.Fault{Point: at.Point.String(), Effect: fault.LateReply(length)})
 	}
-	return s.WithFault(pause)
+	return s.WithFault(engine.Fault{Point: at.Point.String(), Delay: length})
 }
 
-// Resynced runs a schedule in which the controllers enqueue their keys again at some time. The result is empty if the binary
+// ShortPause is a little longer than the delays of the schedule.
+func (a *FailureAnalysis) ShortPause() time.Duration {
+	return recorded.Rounded(min(a.Schedule.TotalDelay()+planning.UsualDelay, Patience/3))
+}
+
+// Resynced runs a schedule in which the keys of a scope are enqueued again at some time. The result is empty if the binary
 // cannot do that.
-func (a *FailureAnalysis) Resynced(s races.Schedule, at time.Duration) *suite.TestRun {
+func (a *FailureAnalysis) Resynced(s races.Schedule, at time.Duration, scope wire.ResyncScope) *suite.TestRun {
 	if a.Result.Missing.Contains(capability.Resync) {
 		return &suite.TestRun{}
 	}
-	return a.TestIn(a.RunChanged(s, func(c *suite.Invocation) { c.Plan.ResyncAt = at }))
+	return a.TestIn(a.RunChanged(s, Resyncing(at, scope)))
+}
+
+// Resyncing returns the change that Resynced makes to a run.
+func Resyncing(at time.Duration, scope wire.ResyncScope) func(*suite.Invocation) {
+	return func(c *suite.Invocation) {
+		c.Plan.ResyncAt = at
+		c.Plan.ResyncScope = scope
+	}
 }
 
 // Patience is how long a test waits in a control run before a state counts as staying wrong.

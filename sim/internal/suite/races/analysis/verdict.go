@@ -1,6 +1,10 @@
 package analysis
 
 import (
+	"cmp"
+	"fmt"
+	"time"
+
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
@@ -17,7 +21,14 @@ type ControlVerdict struct {
 	EndsRight bool
 	// Excuse, if set, says why the failure is no finding.
 	Excuse string
+	// IsOfState reports that the verdict is about a state that a further reconcile might repair, unlike a deadlock.
+	IsOfState bool
+	// ForID, if set, is the verdict that this one corrects. The ID digests that one, because baselines have that ID.
+	ForID *ControlVerdict
 }
+
+// Identified returns the verdict that the ID digests.
+func (v ControlVerdict) Identified() *ControlVerdict { return cmp.Or(v.ForID, &v) }
 
 // ClearsController reports that the runs have shown the controller to be right, which is more than not having shown it to be wrong.
 func (v ControlVerdict) ClearsController() bool { return v.Class == races.TestRace || v.EndsRight }
@@ -27,6 +38,32 @@ const NeedsOnlyChance = "it needs no delay, and passes with the usual seed and o
 
 // RejectsOwnWrite is the evidence for a test that fails at a conflict of its own write.
 const RejectsOwnWrite = "the API server rejects the test's own write, which the test does not repeat with a current object"
+
+// ExpectsTransient is the evidence for a test that passes only while the controllers are still at work.
+const ExpectsTransient = "the test expects a transient state: without any fault, it fails if it looks later"
+
+// NeedsError is the excuse for a failure after an injected error, if the controller is not to blame.
+const NeedsError = "it needs an injected error, and no run shows that the cluster stays wrong"
+
+// CuredBy returns the evidence for a test that passes after a wait.
+func CuredBy(wait time.Duration) string {
+	return fmt.Sprintf("the state becomes right by itself: the test passes if it waits %v before it looks", wait)
+}
+
+// BlameHaste judges a test that passes in a control run in which it waits. If the test has waited already, and needs a long
+// further wait, the controller may be at fault instead.
+func (a *FailureAnalysis) BlameHaste(patient *suite.TestRun, evidence string, wait time.Duration) ControlVerdict {
+	passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
+	v := a.BlameTest(recorded.FailedRead(a.Failing), patient, evidence)
+	if waited := recorded.Rounded(a.Failing.End - recorded.QuietSince(a.Failing)); wait > a.ShortPause() && waited > time.Second {
+		v.Class = races.Undecided
+		v.EndsRight = true
+		v.Evidence = append(v.Evidence, fmt.Sprintf("the test has already waited %v after the fault, so the controller may be too slow to recover", waited))
+	} else if polled := recorded.ExhaustedWait(a.Failing, passing.Waits.ShortestLimit); polled > 0 {
+		v.Evidence = append(v.Evidence, fmt.Sprintf("it already polls there for %v, so that limit may be too short", recorded.Rounded(polled)))
+	}
+	return v
+}
 
 // BlameTest returns the verdict for a race of the test. racing is the test's operation that races, or nil.
 func (a *FailureAnalysis) BlameTest(racing *suite.Operation, passing *suite.TestRun, evidence ...string) ControlVerdict {

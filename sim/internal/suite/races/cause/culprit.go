@@ -8,13 +8,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 )
 
-// FindCulprit replaces the cause of a race with the thing to change, if the runs show one: a stale read, a loop over a map, an object that
-// an earlier test has left, an error that every retry returns, or a read that comes too early. The ID stays, because saved files
-// and baselines have it.
+// FindCulprit replaces the cause of a race with the thing to change, if the runs show one, such as a panic, a stale read or
+// an error that every retry returns. The ID stays, because saved files and baselines have it.
 func FindCulprit(a *analysis.FailureAnalysis, r *races.Race) {
 	if r.Failure.DataRace != nil {
 		r.Culprits = racingVariables(a.Suite(), r.Failure.DataRace)
 		return
+	}
+	if races.IsPanic(r.Advice) {
+		explainPanic(a, r)
 	}
 	if len(r.Waits) > 0 || r.Advice != "" { // a deadlock and advice already name their lines
 		return
@@ -26,12 +28,17 @@ func FindCulprit(a *analysis.FailureAnalysis, r *races.Race) {
 		withdrawGuess(a.Schedule, r)
 		return
 	}
-	for _, explain := range []func(*analysis.FailureAnalysis, *races.Race) bool{explainStaleRead, explainMapLoop, explainLeftover, explainRetries, explainEarlyRead} {
+	for _, explain := range explanations {
 		isExplained := explain(a, r)
 		if isExplained {
 			return
 		}
 	}
+}
+
+// explanations are tried in this order. Each reports whether it has found the culprit.
+var explanations = []func(*analysis.FailureAnalysis, *races.Race) bool{
+	explainInterference, explainPanic, explainStaleRead, explainMapLoop, explainLeftover, explainRetries, explainEarlyRead, explainHandlerRead,
 }
 
 // withdrawGuess removes a cause that is merely the first of several faults, of which most may be needless.

@@ -23,6 +23,9 @@ func RaceOf(a *analysis.FailureAnalysis, v analysis.ControlVerdict) *races.Race 
 	} else {
 		kinds.Of(a.Schedule).Explain(a, r, v)
 	}
+	if v.ForID != nil {
+		r.ID = RaceOf(a, *v.ForID).ID
+	}
 	return r
 }
 

@@ -34,11 +34,21 @@ func objectsAfter(all []*suite.Operation) map[string][]engine.Revision {
 
 // StateDifference describes one way in which the cluster at a failure differs from that of a passing run, or returns "".
 func StateDifference(failing, passing *suite.TestRun) string {
-	own, usual := objectsAfter(failing.Operations), objectsAfter(counterpart(failing, passing))
-	kinds := slices.Concat(slices.Sorted(maps.Keys(own)), slices.Sorted(maps.Keys(usual)))
+	var readKind string
 	if read := Last(failing.Operations, IsTestRead); read != nil {
-		kinds = slices.Insert(kinds, 0, read.Object.Kind)
+		readKind = read.Object.Kind
 	}
+	return differenceOf(objectsAfter(failing.Operations), objectsAfter(counterpart(failing, passing)), readKind)
+}
+
+// EndAlike reports whether two runs that fail at the same assertion leave the same objects.
+func EndAlike(a, b *suite.TestRun) bool {
+	return differenceOf(objectsAfter(a.Operations), objectsAfter(b.Operations), "") == ""
+}
+
+// differenceOf compares two results of objectsAfter, beginning with one kind.
+func differenceOf(own, usual map[string][]engine.Revision, firstKind string) string {
+	kinds := slices.Concat([]string{firstKind}, slices.Sorted(maps.Keys(own)), slices.Sorted(maps.Keys(usual)))
 	for _, kind := range kinds {
 		if len(own[kind]) != len(usual[kind]) {
 			return fmt.Sprintf("the number of %s objects is %d instead of %d", kind, len(own[kind]), len(usual[kind])) + heldDeletion(own[kind], usual[kind])

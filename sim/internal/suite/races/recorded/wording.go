@@ -18,10 +18,10 @@ func SenderOf(o *suite.Operation) string {
 	switch {
 	case o.ByTest():
 		return "the test"
-	case o.Queue != "":
-		return "the controller " + o.Queue
+	case o.HandlesEvent:
+		return "the map function or predicate of a watch"
 	}
-	return "a controller"
+	return ControllerNamed(o.Queue)
 }
 
 // ObjectOf leaves out the namespace, which most suites generate.

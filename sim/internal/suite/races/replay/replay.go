@@ -193,6 +193,7 @@ func (r Replayed) recognizes(a *analysis.FailureAnalysis, v analysis.ControlVerd
 	if r.Race.MayHaveClass(found.Class) {
 		return true
 	}
-	cause.FindCulprit(a, found) // the saved class may be one that pinpoint has corrected
+	found = cause.RaceOf(a, classify.Review(a, v)) // the saved class may be one that these two steps have corrected
+	cause.FindCulprit(a, found)
 	return found.Class == r.Race.Class
 }

@@ -10,9 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
 )
 
-// noteAdvice adds the new advice of a round to the report.
-func noteAdvice(s *suiteSearch, of planning.SearchRound, r *suite.SuiteResult) {
+// noteAdvice adds the new advice of a round to the report, and returns that advice.
+func noteAdvice(s *suiteSearch, of planning.SearchRound, r *suite.SuiteResult) (added []races.ControllerAdvice) {
+	endsAfterError := slices.ContainsFunc(r.EndedBy, func(t *suite.TestRun) bool { return slices.ContainsFunc(t.Faults, suite.IsError) })
 	for _, c := range symptom.AdviceOf(r, s.Suite.Module) {
+		if c.Kind == races.Crash && !endsAfterError {
+			continue
+		}
 		if slices.ContainsFunc(s.Advice, func(known races.ControllerAdvice) bool { return known.Kind == c.Kind && known.Place == c.Place }) {
 			continue
 		}
@@ -22,7 +26,10 @@ func noteAdvice(s *suiteSearch, of planning.SearchRound, r *suite.SuiteResult) {
 			c.Race.ID = symptom.IDOfAdvice(c, s.Suite)
 			c.Race.Class = races.ControllerBug
 			c.Race.Advice = c.Kind
+			c.Race.First = of.Number
 		}
 		s.Advice = append(s.Advice, c)
+		added = append(added, c)
 	}
+	return added
 }

@@ -213,7 +213,7 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 			return
 		}
 	}
-	v := classify.Judge(a)
+	v := classify.Review(a, classify.Judge(a))
 	isForgiven := found.passesLater() && !s.meetsGoal(found)
 	mayRepeatKnownRace := slices.ContainsFunc(s.Races, races.IsOfFailingTest) && !s.meetsGoal(found)
 	needsWholeAnalysis := a.Schedule.HasErrors() || isForgiven || mayRepeatKnownRace

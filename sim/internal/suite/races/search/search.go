@@ -289,7 +289,7 @@ func (s *suiteSearch) reference(t *loop.T) *suite.SuiteResult {
 
 // examine counts the trials of a round, and passes its failures on to the analysts.
 func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.SuiteResult) {
-	noteAdvice(s, of, r)
+	analysePanics(t, s, noteAdvice(s, of, r), r)
 	if !r.HasVerdict() {
 		s.noteStuck(&of, r)
 	}
@@ -347,6 +347,7 @@ func (s *suiteSearch) conclude() *races.SuiteReport {
 	s.Unrepeatable = slices.DeleteFunc(s.Unrepeatable, isExplained)
 	s.Excused = slices.DeleteFunc(s.Excused, isExplained)
 	slices.SortFunc(s.Races, races.Compare)
+	listPanicsOnce(&s.SuiteReport)
 	s.accountForMissing()
 	if s.options.Goal == nil { // another failure at the same line must not displace the reported one
 		listOnce(&s.SuiteReport)

@@ -20,6 +20,7 @@ import (
 // counts only if the cluster stays wrong.
 func judgeRequests(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	v := control(a)
+	v.IsOfState = true
 	if missing := a.Result.Missing.Among(capability.CacheReads, capability.QueueTracing); missing != nil {
 		v.Evidence = append(v.Evidence, "the named operations may be the wrong ones: "+missing.Problem())
 	}
@@ -35,7 +36,7 @@ func judgeRequests(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 		return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{lack}}
 	}
 	if v.Class != races.ControllerBug && a.Schedule.HasErrors() {
-		v.Excuse = "it needs an injected error, and no run shows that the cluster stays wrong"
+		v.Excuse = analysis.NeedsError
 	}
 	return v
 }
@@ -63,19 +64,12 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	if w := recorded.UnexpectedRejection(a.Failing, passing); w != nil {
 		return a.BlameTest(w, passing, analysis.RejectsOwnWrite)
 	}
-	short := recorded.Rounded(min(a.Schedule.TotalDelay()+planning.UsualDelay, analysis.Patience/3))
+	short := a.ShortPause()
 	var pause time.Duration
 	for _, longer := range []time.Duration{short, analysis.Patience} {
 		patient := a.TestIn(a.Run(a.Paused(a.Schedule, longer)))
 		if a.GetsFurther(patient) {
-			v := a.BlameTest(recorded.FailedRead(a.Failing), patient, curedBy(longer))
-			if waited := recorded.Rounded(a.Failing.End - recorded.QuietSince(a.Failing)); longer == analysis.Patience && waited > time.Second {
-				v.Class, v.EndsRight = races.Undecided, true
-				v.Evidence = append(v.Evidence, fmt.Sprintf("the test has already waited %v after the fault, so the controller may be too slow to recover", waited))
-			} else if polled := recorded.ExhaustedWait(a.Failing, passing.Waits.ShortestLimit); polled > 0 {
-				v.Evidence = append(v.Evidence, fmt.Sprintf("it already polls there for %v, so that limit may be too short", recorded.Rounded(polled)))
-			}
-			return v
+			return a.BlameHaste(patient, analysis.CuredBy(longer), longer)
 		}
 		if a.FailsAgain(patient) {
 			pause = longer
@@ -87,7 +81,7 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	if pause > 0 {
 		later := a.TestIn(a.Run(a.Paused(plain, short)))
 		if a.FailsAgain(later) {
-			return a.BlameTest(recorded.FailedRead(a.Failing), passing, "the test expects a transient state: without any fault, it fails if it looks later")
+			return a.BlameTest(recorded.FailedRead(a.Failing), passing, analysis.ExpectsTransient)
 		}
 	}
 	if w := racesOutsideCluster(a); w != nil {
@@ -95,7 +89,7 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	}
 	for _, pause := range []time.Duration{pause, min(pause, short), 0} { // a long pause may exceed a timeout of the test
 		if settled := a.Run(a.Paused(plain, pause)); a.GetsFurther(a.TestIn(settled)) {
-			return controlLasting(a, a.Paused(a.Schedule, pause), a.StoryIn(settled), short)
+			return controlLasting(a, a.Paused(a.Schedule, pause), a.StoryIn(settled))
 		}
 	}
 	return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{"no control run passes"}}
@@ -103,7 +97,7 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 
 // controlLasting judges a failure that waiting does not cure. patient is the schedule with the wait, and passing is a run
 // with the same wait and no fault.
-func controlLasting(a *analysis.FailureAnalysis, patient races.Schedule, passing *suite.TestRun, short time.Duration) analysis.ControlVerdict {
+func controlLasting(a *analysis.FailureAnalysis, patient races.Schedule, passing *suite.TestRun) analysis.ControlVerdict {
 	stuck := a.StoryIn(a.Run(patient))
 	quiet := recorded.QuietSince(stuck)
 	wrong := recorded.StateDifference(stuck, passing)
@@ -114,15 +108,49 @@ func controlLasting(a *analysis.FailureAnalysis, patient races.Schedule, passing
 	if stuck.End-quiet < planning.UsualDelay {
 		return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{"no control run could make the test wait before it fails"}}
 	}
-	slowsOnlyTest := len(a.Schedule.Faults()) > 0 && !slices.ContainsFunc(a.Schedule.Faults(), func(f engine.Fault) bool { return f.Process() != wire.ActorTest })
-	if slowsOnlyTest && !recorded.DelaysAWrite(a.Failing) {
+	if isOnlyTestLate(a.Schedule) && !recorded.DelaysAWrite(a.Failing) {
 		return a.BlameTest(recorded.Last(a.Operations(), recorded.HasFault), passing, "only the test is late, and it writes nothing afterwards: it relies on being faster than the controller")
 	}
-	resynced := a.Resynced(patient, (quiet+stuck.End)/2)
+	resynced := a.Resynced(patient, (quiet+stuck.End)/2, wire.ResyncControllerRuntime)
 	if a.GetsFurther(resynced) {
-		return analysis.ControlVerdict{Class: races.ControllerBug, Evidence: append(stays, "the test passes if every key is enqueued again, so nothing makes the controller look again: neither a watch nor a returned error")}
+		return analysis.ControlVerdict{Class: races.ControllerBug, Evidence: append(stays, losesWakeUp)}
 	}
-	stays = append(stays, describeResync(a, resynced))
+	if hasOtherQueues(stuck) {
+		resynced = a.Resynced(patient, (quiet+stuck.End)/2, wire.ResyncAllQueues)
+	}
+	if !a.GetsFurther(resynced) {
+		return controlWrites(a, patient, passing, append(stays, describeResync(a, resynced)))
+	}
+	v := controlWrites(a, patient, passing, stays)
+	if v.Class == races.TestRace {
+		return v
+	}
+	bug := analysis.ControlVerdict{Class: races.ControllerBug, Evidence: []string{stays[0], losesWakeUp}}
+	if !a.Schedule.HasErrors() { // released IDs do not depend on other queues; with an error, v would have been no finding
+		bug.ForID = &v
+	}
+	return bug
+}
+
+const losesWakeUp = "the test passes if every key is enqueued again, so nothing makes the controller look again: neither a watch nor a returned error"
+
+// hasOtherQueues reports whether a failing run has a work queue that does not belong to controller-runtime.
+func hasOtherQueues(t *suite.TestRun) bool {
+	return t.Failure != nil && slices.ContainsFunc(t.Failure.Queues, func(q wire.QueueState) bool { return !q.OfControllerRuntime })
+}
+
+func isOnlyTestLate(s races.Schedule) bool {
+	all := s.Faults()
+	return len(all) > 0 && recorded.HoldsForAll(all, func(f engine.Fault) bool { return f.Process() == wire.ActorTest })
+}
+
+// controlWrites continues controlLasting. It asks whether the test's own writes have led to the wrong state. stays is the
+// evidence so far.
+func controlWrites(a *analysis.FailureAnalysis, patient races.Schedule, passing *suite.TestRun, stays []string) analysis.ControlVerdict {
+	stuck := a.StoryIn(a.Run(patient))
+	wrong := recorded.StateDifference(stuck, passing)
+	slowsOnlyTest := isOnlyTestLate(a.Schedule)
+	short := a.ShortPause()
 	other, racing := recorded.OtherWrite(stuck, passing), recorded.OvertakingWrite(stuck, passing)
 	switch {
 	case slowsOnlyTest && other != nil:
@@ -169,13 +197,9 @@ func describeResync(a *analysis.FailureAnalysis, resynced *suite.TestRun) string
 	case resynced.Failure == nil || resynced.Failure.Place.File == "": // only a failure with a place reports the count
 		return unknown
 	case resynced.Failure.ResyncedKeys == 0:
-		return unknown + ": no key was enqueued again, because no controller of controller-runtime had reconciled one"
+		return unknown + ": no key was enqueued again, because no work queue had handed one out"
 	}
-	return "enqueuing every key of controller-runtime's controllers again does not repair it"
-}
-
-func curedBy(wait time.Duration) string {
-	return fmt.Sprintf("the state becomes right by itself: the test passes if it waits %v before it looks", wait)
+	return "enqueuing every key again does not repair it"
 }
 
 // controlEarlyReads looks for a read that has misled the test: if the test waits before that read, it writes something

@@ -29,7 +29,7 @@ func controlUnprovoked(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 		return controlOrders(a)
 	}
 	if patient := a.TestIn(a.Run(a.Paused(a.Schedule, planning.UsualDelay))); a.GetsFurther(patient) {
-		return a.BlameTest(recorded.FailedRead(a.Failing), patient, curedBy(planning.UsualDelay))
+		return a.BlameTest(recorded.FailedRead(a.Failing), patient, analysis.CuredBy(planning.UsualDelay))
 	}
 	if v, ok := controlEarlyReads(a, a.Schedule, a.Failing, nil, planning.UsualDelay); ok {
 		return v

@@ -169,9 +169,9 @@ func judgeLastingStall(a *analysis.FailureAnalysis, stalls []wire.AppliedStall, 
 	if limit > 0 && a.Failing.End > over {
 		evidence = append(evidence, fmt.Sprintf("the test times out after %v, and also fails with a longer time limit", limit))
 		if len(a.Failing.Operations) > 0 {
-			resynced := a.Resynced(a.Schedule, (over+a.Failing.End)/2)
+			resynced := a.Resynced(a.Schedule, (over+a.Failing.End)/2, wire.ResyncControllerRuntime)
 			if a.GetsFurther(resynced) && !stallsOnlyTest(stalls) {
-				return analysis.ControlVerdict{Class: races.ControllerBug, Evidence: append(evidence, "the test passes if every key is enqueued again, so nothing makes the controller look again")}
+				return analysis.ControlVerdict{Class: races.ControllerBug, IsOfState: true, Evidence: append(evidence, "the test passes if every key is enqueued again, so nothing makes the controller look again")}
 			}
 		}
 	}
@@ -183,7 +183,7 @@ func judgeLastingStall(a *analysis.FailureAnalysis, stalls []wire.AppliedStall, 
 	case stallsOnlyTest(stalls) && recorded.HoldsForAll(stalls, isInTests):
 		return analysis.ControlVerdict{Class: races.TestRace, Evidence: append(evidence, "only the test is late: it relies on being faster than a goroutine or a timer")}
 	case recorded.HoldsForAll(stalls, isBetweenWorkers) && a.Failing.End >= over:
-		return analysis.ControlVerdict{Class: races.ControllerBug, Evidence: append(evidence, "two goroutines of the code under test only change their order, and the test fails when both have gone on")}
+		return analysis.ControlVerdict{Class: races.ControllerBug, IsOfState: true, Evidence: append(evidence, "two goroutines of the code under test only change their order, and the test fails when both have gone on")}
 	}
 	if evidence == nil {
 		evidence = []string{"the test passes without the stall, and no run shows that waiting would cure it"}

@@ -1,0 +1,187 @@
+package classify
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+)
+
+// Review lets a controller keep the blame only if the state is wrong while the controllers are at rest. It is a step of its
+// own because IDs and the verdicts of saved findings come from the verdict of Judge, and so stay as they were released.
+func Review(a *analysis.FailureAnalysis, v analysis.ControlVerdict) analysis.ControlVerdict {
+	if !needsReview(a, v) {
+		return v
+	}
+	corrected, isDoubtful := doubtBlame(a)
+	isCorrection := v.Class == races.ControllerBug || corrected.Class == races.TestRace
+	if !isDoubtful || !isCorrection {
+		return v
+	}
+	corrected.ForID = v.Identified()
+	return corrected
+}
+
+// excusedAfterError takes the verdict on a controller that soon recovers. Judge excuses those too if they need an error.
+func excusedAfterError(a *analysis.FailureAnalysis, v analysis.ControlVerdict) analysis.ControlVerdict {
+	if a.Schedule.HasErrors() {
+		v.Excuse = analysis.NeedsError
+	}
+	return v
+}
+
+// needsReview also selects an undecided failure whose longest control run was cut short while a key was pending.
+func needsReview(a *analysis.FailureAnalysis, v analysis.ControlVerdict) bool {
+	switch {
+	case v.Excuse != "" || !v.IsOfState || a.Failing.Failure.IsCrash:
+		return false
+	case v.Class == races.Undecided:
+		return !a.Schedule.HasOnlyStalls() && len(recorded.PendingKeys(a.Failing)) > 0 && longestWait(a) < analysis.Patience
+	}
+	return v.Class == races.ControllerBug
+}
+
+func undecided(evidence ...string) analysis.ControlVerdict {
+	return analysis.ControlVerdict{Class: races.Undecided, Evidence: evidence}
+}
+
+// doubtBlame returns another verdict, if a run speaks against a bug of the controller.
+func doubtBlame(a *analysis.FailureAnalysis) (_ analysis.ControlVerdict, ok bool) {
+	if found, ok := recorded.InterferenceIn(a.Result, a.Failing); ok {
+		return undecided(found.Text), true
+	}
+	if missing := a.Result.Missing.Among(capability.QueueTracing); missing != nil {
+		return undecided("no run shows whether a retry is still due: " + missing.Problem()), true
+	}
+	if a.Schedule.HasOnlyStalls() { // a pause could keep the stall from having its effect
+		return doubtRest(a, a.Schedule)
+	}
+	wait := longestWait(a)
+	patient := a.Paused(a.Schedule, wait)
+	stuck := a.TestIn(a.Run(patient))
+	switch {
+	case a.GetsFurther(stuck):
+		return excusedAfterError(a, a.BlameHaste(stuck, analysis.CuredBy(wait), wait)), true
+	case !a.FailsAgain(stuck):
+		patient = a.Schedule
+	}
+	if v, ok := doubtRest(a, patient); ok {
+		return v, true
+	}
+	return doubtExpectation(a, patient, a.Paused(a.Plain(a.Schedule), wait))
+}
+
+// longestWait returns the longest of a few pauses that the test's own deadline allows, or 0.
+func longestWait(a *analysis.FailureAnalysis) time.Duration {
+	for _, wait := range []time.Duration{analysis.Patience, analysis.Patience / 3, analysis.Patience / 10, analysis.Patience / 30} {
+		if recorded.WaitsInFull(a.TestIn(a.Run(a.Paused(a.Schedule, wait))), a.Failing) {
+			return wait
+		}
+	}
+	return 0
+}
+
+// doubtRest looks at the work queues at the failure of a schedule.
+func doubtRest(a *analysis.FailureAnalysis, s races.Schedule) (_ analysis.ControlVerdict, ok bool) {
+	stuck := a.TestIn(a.Run(s))
+	if stuck.Failure == nil { // the search has ended
+		return undecided(), true
+	}
+	if found, ok := recorded.InterferenceIn(a.Run(s), stuck); ok {
+		return undecided(found.Text), true
+	}
+	if queue, isStopped := recorded.StoppedEarly(stuck); isStopped {
+		return undecided(recorded.ControllerNamed(queue) + " stops before it has reconciled all its keys, so no control run shows that the state stays wrong"), true
+	}
+	keys := recorded.PendingKeys(stuck)
+	if len(keys) == 0 {
+		return analysis.ControlVerdict{}, false
+	}
+	pending := "when the test fails, " + keys[0].Describe(stuck.End)
+	if !a.Schedule.HasOnlyStalls() {
+		longer := a.Paused(a.Schedule, longestPause)
+		outlasting := a.TestIn(a.Run(longer))
+		if a.GetsFurther(outlasting) {
+			return recoversLate(pending, fmt.Sprintf("the test passes if it waits %v", longestPause)), true
+		}
+		if a.FailsAgain(outlasting) && recorded.WaitsInFull(outlasting, a.Failing) {
+			s, stuck = longer, outlasting
+		}
+	}
+	return doubtWaitingKeys(a, s, stuck)
+}
+
+// longestPause outlasts the usual intervals of controllers that poll, and stays below the timeout of a test.
+const longestPause = 2 * time.Minute
+
+// doubtWaitingKeys judges the keys that no pause can outlast, by enqueuing them early. stuck is the test in the run of s.
+func doubtWaitingKeys(a *analysis.FailureAnalysis, s races.Schedule, stuck *suite.TestRun) (_ analysis.ControlVerdict, ok bool) {
+	keys := recorded.PendingKeys(stuck)
+	if len(keys) == 0 {
+		return analysis.ControlVerdict{}, false
+	}
+	pending := "the state is wrong while " + keys[0].Describe(stuck.End)
+	if keys[0].State != wire.KeyWaiting {
+		return undecided(pending), true
+	}
+	hurried := a.Resynced(s, (recorded.QuietSince(stuck)+stuck.End)/2, wire.ResyncWaitingKeys)
+	const cure = "the test passes if that reconcile comes early"
+	if a.GetsFurther(hurried) && keys[0].Due-recorded.QuietSince(stuck) <= analysis.Patience {
+		return excusedAfterError(a, a.BlameHaste(hurried, pending+", and "+cure, analysis.Patience)), true
+	}
+	if a.GetsFurther(hurried) {
+		return recoversLate(pending, cure), true
+	}
+	// A routine reconcile that has come early without helping belongs to other work.
+	isTested := a.FailsAgain(hurried) && hurried.Failure.ResyncedKeys > 0
+	if isTested && recorded.HoldsForAll(slices.Concat(keys, recorded.PendingKeys(hurried)), recorded.UnfinishedKey.IsRoutine) {
+		return analysis.ControlVerdict{}, false
+	}
+	return undecided(pending), true
+}
+
+func recoversLate(pending, cure string) analysis.ControlVerdict {
+	v := undecided(pending, cure+", so the controller recovers, but perhaps too slowly")
+	v.EndsRight = true
+	return v
+}
+
+// doubtExpectation asks whether the test accepts the state in which the controllers come to rest without any fault. The two
+// schedules have the same pause, and the test fails in patient.
+func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule) (_ analysis.ControlVerdict, ok bool) {
+	stuck := a.StoryIn(a.Run(patient))
+	settled := a.StoryIn(a.Run(plain))
+	if a.FailsAgain(settled) && recorded.WaitsInFull(a.TestIn(a.Run(plain)), a.Failing) {
+		if !recorded.EndAlike(stuck, settled) {
+			return analysis.ControlVerdict{}, false
+		}
+		passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
+		const isAlike = "the cluster ends in the same state with and without the fault"
+		return excusedAfterError(a, a.BlameTest(recorded.FailedRead(a.Failing), passing, analysis.ExpectsTransient, isAlike)), true
+	}
+	if len(a.Failing.Failure.Queues) == 0 || !a.GetsFurther(a.TestIn(a.Run(plain))) {
+		return analysis.ControlVerdict{}, false
+	}
+	if at := middleOfPause(settled); at > 0 {
+		r := a.RunChanged(plain, analysis.Resyncing(at, wire.ResyncControllerRuntime))
+		if a.FailsAgain(a.TestIn(r)) && recorded.EndAlike(stuck, a.StoryIn(r)) {
+			return undecided("without any fault, one more reconcile leads to the same state and fails the test too, so the test may expect a state that does not last"), true
+		}
+	}
+	return analysis.ControlVerdict{}, false
+}
+
+// middleOfPause returns a time at which the test of a run without faults waits, or 0.
+func middleOfPause(t *suite.TestRun) time.Duration {
+	pause := recorded.Last(t.Operations, recorded.HasFault)
+	if pause == nil {
+		return 0
+	}
+	return pause.Raised + pause.Fault.Lasts()/2
+}

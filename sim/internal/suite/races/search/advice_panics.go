@@ -1,0 +1,66 @@
+package search
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
+)
+
+// analysePanics starts an analysis for each panic among some advice, which the run r has shown under faults.
+func analysePanics(t *loop.T, s *suiteSearch, advice []races.ControllerAdvice, r *suite.SuiteResult) {
+	for _, c := range advice {
+		if !races.IsPanic(c.Kind) || c.Race == nil || s.options.Goal != nil {
+			continue
+		}
+		alone := c.Race.Schedule.WithEntries(recorded.EntriesFor(testsAtPanic(r, c), r))
+		t.Spawn(loop.NewSuspect, func(t *loop.T) { analysePanic(t, s, c.Race, alone) })
+	}
+}
+
+// testsAtPanic returns the innermost test that was running when a controller panicked, or nothing.
+func testsAtPanic(r *suite.SuiteResult, c races.ControllerAdvice) []*suite.TestRun {
+	for _, p := range recorded.PanicsOf(r) {
+		for _, t := range slices.Backward(recorded.TestsThatRan(r)) {
+			if p.Stack[0].String() == c.Place.String() && t.Start <= p.At {
+				return []*suite.TestRun{t}
+			}
+		}
+	}
+	return nil
+}
+
+// analysePanic finishes the race of a panic, if the panic needs a fault. It first tries the schedule alone, which has only
+// the test of the panic and so costs far less than the whole round.
+func analysePanic(t *loop.T, s *suiteSearch, race *races.Race, alone races.Schedule) {
+	own := newSearch(s.Suite, Options{})
+	own.runner = s.runner.Through(func(run suite.CaseRunner) suite.CaseRunner { return symptom.RunnerFor(s.Suite, race, run) })
+	for _, schedule := range []races.Schedule{alone, race.Schedule} {
+		if len(schedule.Faults()) == 0 || len(own.Races) > 0 {
+			continue
+		}
+		attempt := *race
+		attempt.Schedule = schedule
+		finishAdvice(t, own, &attempt, runSchedule(t, own, schedule))
+	}
+	if len(own.Races) > 0 && len(own.Races[0].Sides) > 0 {
+		own.Races[0].First = race.First
+		*race = *own.Races[0]
+	}
+}
+
+// listPanicsOnce removes the advice on a crash that is a race, and the excuse of a crash that is advice.
+func listPanicsOnce(r *races.SuiteReport) {
+	r.Advice = slices.DeleteFunc(r.Advice, func(c races.ControllerAdvice) bool {
+		return c.Kind == races.Crash && slices.ContainsFunc(r.Races, func(race *races.Race) bool { return race.Failure.Place.String() == c.Place.String() })
+	})
+	r.Excused = slices.DeleteFunc(r.Excused, func(f races.Failed) bool {
+		isOfSameCrash := func(c races.ControllerAdvice) bool {
+			return c.Kind == races.Crash && c.Place.String() == f.Failure.Place.String()
+		}
+		return f.Failure.IsCrash && slices.ContainsFunc(r.Advice, isOfSameCrash)
+	})
+}
