@@ -41,6 +41,10 @@ var realFixtures = []realFixture{
 	},
 	{folder: "testdata/blame", leftOut: map[string]string{"TestMapFunction": "it has a race, which a real server decides at random"}},
 	{folder: "testdata/dataraces"},
+	{
+		folder: "testdata/earlier", env: []string{"FIXED=all"},
+		leftOut: map[string]string{"TestVersionStaysNear": "a real server's own writes decide it at random"},
+	},
 	{folder: "testdata/hotloop", sample: ".", failing: []string{"TestStaysQuiet"}},
 	{
 		folder: "testdata/lookalikes", args: []string{"-ginkgo.label-filter=sound || advice"},

@@ -13,7 +13,7 @@ type FaultPlan struct {
 	wire.SearchSettings
 	// Goroutines, if not 0, seeds a random order of goroutines.
 	Goroutines uint64
-	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point, or else see IsStall and IsOfClock.
+	// Faults holds the schedule of each test, by name. Its points are those of Operation.Point, or else see IsStall, IsOfClock and IsOfVersion.
 	Faults map[string]fault.Schedule
 	// Rules choose the faults at all other points.
 	Rules map[string]Rule
@@ -36,6 +36,8 @@ type FaultPlan struct {
 	Shown []string
 	// FailsAny lets a fault fail any request, whatever Operation.MayFail says.
 	FailsAny bool
+	// KeepsVersionOrder is for a control run. A fault of the resource version then skips to a version that is also greater as text.
+	KeepsVersionOrder bool
 	// KeepsPassed keeps the operations of the tests that pass too, and KeepsTrace sets TestRun.Trace.
 	KeepsPassed, KeepsTrace bool
 	// KeepsPathRequests sets TestRun.PathRequests. It needs KeepsTrace.

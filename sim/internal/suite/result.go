@@ -33,6 +33,9 @@ type SuiteResult struct {
 	Planned []wire.Test `json:",omitempty"`
 	// Deselected holds the Go tests that the command line selects, and that a filter of TestMain's own leaves out.
 	Deselected []wire.Test `json:",omitempty"`
+	// Declared names all top-level Go tests and examples of the binary in their order, whatever its flags select. It is set
+	// whenever Planned is.
+	Declared []string `json:"-"`
 	// Share is nil unless the run had one. Planned and Deselected then lack the tests of other shards.
 	Share *ShareOfRun `json:",omitempty"`
 	// Successes holds the tests that have passed. Containers holds those among them that Counts leaves out: tests with

@@ -44,6 +44,8 @@ type TestRun struct {
 	Sync   *wire.SyncSummary
 	// Clock describes the faults of the clock among those faults.
 	Clock []wire.AppliedClockFault
+	// Digits describes the faults of the resource version among those faults.
+	Digits []GainedDigit
 	// Repetition is 0 unless the test has followed one of FaultPlan.Later. It is then the index there plus 1.
 	Repetition int
 	// Trace is the whole trace of the cluster that the test has used last.

@@ -47,6 +47,7 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 	defer func() { // also if a later entry is cut off
 		r.Planned = plan.tests()
 		r.Deselected = plan.deselected()
+		r.Declared = plan.goTests
 		applyShare(r, c.Share, plan.divisions)
 	}()
 	for decoder := json.NewDecoder(io.LimitReader(j, end-start)); decoder.More(); {

@@ -47,7 +47,10 @@ func Finding(s *suite.BuiltSuite, r *races.Race) *finding.Finding {
 		e.Omitted = finding.Shrinking
 	}
 	f := finding.New(e)
-	f.Runs, f.First, f.Schedule = max(r.Runs, 1), r.First, append(f.Schedule, r.Schedule.Faults()...)
+	f.Runs = max(r.Runs, 1)
+	f.First = r.First
+	// Each entry of that list needs a delay or an effect, so only the story and the file have the faults of the resource version.
+	f.Schedule = append(f.Schedule, slices.DeleteFunc(r.Schedule.Faults(), suite.IsOfVersion)...)
 	for _, place := range stated.Code {
 		if len(place.At) > 1 {
 			f.Why = append(f.Why, place.What+" at "+strings.Join(place.At, ", called at "))
@@ -101,8 +104,8 @@ func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
 	r.Schedules.Random, s.Command = found.Rounds, command
 	s.Tests = len(found.Searched)
 	s.Stuck = found.Stuck
-	s.Trials = found.Trials[races.OfRequests].Planned
-	s.Tried = found.Trials[races.OfRequests].Tried
+	s.Trials = found.Trials[races.OfRequests].Planned + found.Trials[races.OfVersions].Planned
+	s.Tried = found.Trials[races.OfRequests].Tried + found.Trials[races.OfVersions].Tried
 	s.StallTrials = found.Trials[races.OfStalls].Planned
 	s.StallsTried = found.Trials[races.OfStalls].Tried
 	s.ClockTrials = found.Trials[races.OfClock].Planned

@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/clock"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/version"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -123,7 +124,7 @@ func raceNow(r replay.Replayed) *races.Race {
 	if r.Outcome == nearby.FailsNearby && len(r.Schedule.Faults()) > 0 {
 		race.Trigger = nil
 		for _, f := range r.Schedule.Faults() {
-			race.Trigger = append(race.Trigger, cmp.Or(clock.DescribePoint(f), cause.DescribeFault(f)))
+			race.Trigger = append(race.Trigger, cmp.Or(clock.DescribePoint(f), version.DescribePoint(f), cause.DescribeFault(f)))
 		}
 	}
 	if !slices.EqualFunc(r.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {

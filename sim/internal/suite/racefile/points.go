@@ -22,6 +22,9 @@ func checkFault(f engine.Fault) error {
 	if suite.IsOfClock(f) {
 		return checkClockFault(f)
 	}
+	if write, isOfVersion := suite.WriteAfterDigit(f); isOfVersion && f == suite.DigitBefore(write) {
+		return nil // its own field has checked it
+	}
 	if f.Point != "" && !requestPoint.MatchString(f.Point) {
 		return pointError("controller: create Pod #1", f.Point)
 	}

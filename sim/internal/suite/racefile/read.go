@@ -116,6 +116,7 @@ func (r reader) entry(e *races.FaultedTest) syntax.Mapping {
 				}
 			}
 		}),
+		r.digits(e),
 	}}
 }
 

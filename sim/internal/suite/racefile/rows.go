@@ -83,7 +83,7 @@ func (r *Row) Stack() []wire.StackLine {
 // isLocal reports whether the row never reaches the API server.
 func (r *Row) isLocal() bool {
 	isInBinary := r.Point.Process == wire.StallProcess || r.Point.Process == wire.ClockProcess
-	return isInBinary || slices.Contains([]string{suite.VerbRead, verbBegin, verbEnd, verbHeld}, r.Point.Verb)
+	return isInBinary || slices.Contains([]string{suite.VerbRead, suite.VerbGainsDigit, verbBegin, verbEnd, verbHeld}, r.Point.Verb)
 }
 
 func (r *Row) isFailure() bool { return r.Point.Verb == verbEnd && r.Test.Failure != nil }
@@ -163,7 +163,7 @@ func (c *collector) addTest(t *suite.TestRun, end time.Duration) {
 		}
 		c.rows, c.unplaced[key] = append(c.rows, row), append(c.unplaced[key], row)
 	}
-	c.rows = slices.Concat(c.rows, stallRows(t, end), clockRows(t), accessRows(t, end))
+	c.rows = slices.Concat(c.rows, stallRows(t, end), clockRows(t), digitRows(t), accessRows(t, end))
 	if t.Failure != nil {
 		boundary(verbEnd, end, wire.Failed)
 	} else if t.State != wire.Running {

@@ -51,6 +51,7 @@ type document struct {
 type scheduled struct {
 	Test     text           `yaml:"test"`
 	Schedule fault.Schedule `yaml:"schedule,omitempty"`
+	Digits   []string       `yaml:"versionGainsDigitBefore,omitempty"`
 }
 
 type observed struct {
@@ -110,7 +111,7 @@ func (f *RaceFile) Text() string {
 	d.Probe = probeOf(r.Schedule.Probe)
 	d.Observed.Source = text(f.causeText)
 	for _, e := range r.Schedule.Entries {
-		d.Tests = append(d.Tests, scheduled{text(e.Name), e.Faults})
+		d.Tests = append(d.Tests, scheduledOf(e))
 	}
 	var b strings.Builder
 	e := yaml.NewEncoder(&b)

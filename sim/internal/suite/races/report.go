@@ -148,6 +148,7 @@ const (
 	OfRequests KindName = "requests"
 	OfStalls   KindName = "stalls"
 	OfClock    KindName = "clock"
+	OfVersions KindName = "versions"
 )
 
 // OfProbes stands for the probes in SuiteReport.Yields. They have no faults, and no trials.

@@ -13,6 +13,9 @@ import (
 // HasClockFaults reports whether the schedule changes what the clock shows.
 func (s Schedule) HasClockFaults() bool { return slices.ContainsFunc(s.Faults(), suite.IsOfClock) }
 
+// HasVersionFaults reports whether the schedule makes the resource version gain a digit.
+func (s Schedule) HasVersionFaults() bool { return slices.ContainsFunc(s.Faults(), suite.IsOfVersion) }
+
 // ChangesTiming reports whether a schedule has more than a seed. The order of a map depends on the virtual time, so a
 // delay may fail a test only because it draws another order.
 func ChangesTiming(s Schedule) bool { return len(s.Faults()) > 0 || s.Goroutines != 0 }
@@ -70,14 +73,14 @@ func (s Schedule) Plan() *suite.FaultPlan {
 	return p
 }
 
-// errorRarity is the delay that is taken to be as rare as a failed request, or as a fault of the clock.
+// errorRarity is the delay that is taken to be as rare as a failed request, or as a fault of the clock or of the resource version.
 const errorRarity = time.Second
 
 // BadLuck measures how unlikely the faults are, as a total delay.
 func (s Schedule) BadLuck() time.Duration {
 	luck := s.TotalDelay()
 	for _, f := range s.Faults() {
-		if suite.IsError(f) || suite.IsOfClock(f) {
+		if suite.IsError(f) || suite.IsOfClock(f) || suite.IsOfVersion(f) {
 			luck += errorRarity
 		}
 	}
@@ -182,7 +185,7 @@ func (s Schedule) WithDelays(change func(time.Duration) time.Duration) Schedule 
 	for i, e := range s.Entries {
 		faults := slices.Clone(e.Faults)
 		for k, f := range faults {
-			if !suite.IsError(f) && !suite.IsOfClock(f) {
+			if !suite.IsError(f) && !suite.IsOfClock(f) && !suite.IsOfVersion(f) {
 				faults[k] = Lasting(f, change(f.Lasts()))
 			}
 		}

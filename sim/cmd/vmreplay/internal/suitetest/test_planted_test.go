@@ -22,9 +22,15 @@ func (r testRun) searched(code int) *finding.Report {
 	r.t.Helper()
 	r.Args = append(r.Args, "--format=json")
 	out, _ := r.expect(code)
+	return reportIn(r.t, out)
+}
+
+// reportIn reads the JSON of a search of one suite.
+func reportIn(t *testing.T, out string) *finding.Report {
+	t.Helper()
 	var reports []*finding.Report
 	if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports) != 1 {
-		r.t.Fatalf("want one report, got the error %v for\n%s", err, out)
+		t.Fatalf("want one report, got the error %v for\n%s", err, out)
 	}
 	return reports[0]
 }

@@ -67,6 +67,12 @@ func (s *server) Described() engine.RequestInfo { return s.described }
 // Origin implements recorder.RequestSource.
 func (s *server) Origin() string { return s.origin }
 
+// Version implements recorder.RequestSource.
+func (s *server) Version() uint64 { return s.api.Version() }
+
+// SkipVersions implements recorder.RequestSource.
+func (s *server) SkipVersions(next uint64) { s.api.SkipVersions(next) }
+
 // Touch implements engine.Toucher.
 func (s *server) Touch(ref engine.Ref) (uint64, error) { return s.api.Touch(ref) }
 

@@ -30,6 +30,7 @@ type recording struct {
 	steps     int
 	described engine.RequestInfo
 	origin    string
+	version   uint64
 }
 
 func newRecording(p suite.FaultPlan) *recording {
@@ -41,6 +42,8 @@ func newRecording(p suite.FaultPlan) *recording {
 
 func (r *recording) Described() engine.RequestInfo { return r.described }
 func (r *recording) Origin() string                { return r.origin }
+func (r *recording) Version() uint64               { return r.version }
+func (r *recording) SkipVersions(next uint64)      { r.version = next - 1 }
 
 func (r *recording) report(kind wire.TestKind, name string, states ...wire.TestState) {
 	for _, state := range states {

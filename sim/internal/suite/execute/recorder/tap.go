@@ -31,6 +31,9 @@ type RequestSource interface {
 	Described() engine.RequestInfo
 	// Origin returns the wire.HeaderOrigin of the request that is being served, or "".
 	Origin() string
+	// Version and SkipVersions are as in apiserver.Server.
+	Version() uint64
+	SkipVersions(next uint64)
 }
 
 // NewTap returns the tap of one environment. It works once it has an engine: see Attach.
@@ -73,6 +76,7 @@ func (t *ClusterTap) Inject(p engine.Point, request *engine.Request) engine.Faul
 	o := &suite.Operation{Point: engine.Point(point), Step: p, Object: object, Origin: origin, Raised: t.engine.Elapsed()}
 	s.Operations = append(s.Operations, o)
 	t.chooseFault(s, o)
+	t.gainDigit(s, o)
 	t.pending[p] = o
 	if t.KeepsTrace {
 		s.Trace = t.engine.Trace()

@@ -9,7 +9,7 @@ import (
 // SearchSettings holds the settings of a run that belongs to a search. Only such a run reports the Origin of each request, its reads
 // from caches, and the details of a failure.
 type SearchSettings struct {
-	// ReportsPlan makes the binary say which tests it is going to run, as it does in a plain run. Tests must be nil.
+	// ReportsPlan makes the binary say which tests it is going to run, as it does in a plain run. That plan ignores Tests.
 	ReportsPlan bool `json:",omitempty"`
 	// AsPlain keeps the timing of a plain run: no time passes for new CRDs, parallel tests resume at once, and ResyncAt has
 	// no effect.

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/clock"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/request"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/stall"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/version"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
 
@@ -43,7 +44,7 @@ type FaultKind interface {
 }
 
 // All lists the kinds. A later kind decides before an earlier one, and the first decides whatever no other does.
-var All = []FaultKind{request.RequestKind{}, stall.StallKind{}, clock.ClockKind{}}
+var All = []FaultKind{request.RequestKind{}, stall.StallKind{}, clock.ClockKind{}, version.VersionKind{}}
 
 // Of returns the kind that decides about a schedule.
 func Of(s races.Schedule) FaultKind {

@@ -58,6 +58,8 @@ const ChanceInterval = 8
 type SearchedSuite struct {
 	Seed     uint64
 	Subjects []*SearchedTest
+	// Module holds the source of the tests.
+	Module suite.Module
 	// Units is nil unless the suite has no requests. Most tests of such a suite have nothing to vary, and no cluster connects them.
 	Units map[string]*TestUnit
 	// HasSpecs reports that the seed shuffles the tests, which a round that names its tests would prevent.

@@ -92,7 +92,7 @@ func newSearch(s *suite.BuiltSuite, o Options) *suiteSearch {
 		runner:        analysis.NewRunner(s, o.Run),
 		roundsPerTurn: math.MaxInt,
 		isUnvaried:    map[string]bool{},
-		rounds:        newRounds(&planning.SearchedSuite{Seed: s.Seed, MayFailWrites: o.Goal == nil}),
+		rounds:        newRounds(&planning.SearchedSuite{Seed: s.Seed, Module: s.Module, MayFailWrites: o.Goal == nil}),
 		backlog:       backlog{analysed: map[string]int{}, explained: map[string]*races.Race{}, finished: map[failureSort]int{}},
 	}
 }
@@ -177,6 +177,7 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 		return false
 	}
 	s.repeater = newRepeater(s, r)
+	spawnPredecessors(t, s, r)
 	if g := s.options.Goal; g != nil {
 		s.rivals = s.surveyRivals(t, r)
 		spawnSlowSearch(t, s, r)

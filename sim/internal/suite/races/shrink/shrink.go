@@ -59,7 +59,7 @@ func bisectDelays(a *analysis.FailureAnalysis) {
 	bisect(start.LongestDelay(), func(most time.Duration) bool {
 		return a.AdoptIfFails(start.WithDelays(func(d time.Duration) time.Duration { return min(d, most) }))
 	})
-	if len(start.Faults()) == races.MaxShortened && !start.HasClockFaults() {
+	if len(start.Faults()) == races.MaxShortened && !start.HasClockFaults() && !start.HasVersionFaults() {
 		last := len(start.Entries) - 1
 		for i, f := range a.Schedule.Last().Faults {
 			bisect(f.Lasts(), func(d time.Duration) bool {

@@ -1,0 +1,48 @@
+package racefile
+
+import (
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/story/syntax"
+)
+
+// scheduledOf returns an entry as a file holds it. The faults of the resource version have a field of their own, because
+// each item of a schedule needs a delay or an effect.
+func scheduledOf(e races.FaultedTest) scheduled {
+	s := scheduled{Test: text(e.Name)}
+	for _, f := range e.Faults {
+		if write, isOfVersion := suite.WriteAfterDigit(f); isOfVersion {
+			s.Digits = append(s.Digits, write)
+		} else {
+			s.Schedule = append(s.Schedule, f)
+		}
+	}
+	return s
+}
+
+// digits declares the field scheduled.Digits.
+func (r reader) digits(e *races.FaultedTest) syntax.Field {
+	return r.list(r.scalar("versionGainsDigitBefore", `the point of a write, such as "test: update Pod #1"`, func(point string) bool {
+		isValid := isPointOfWrite(point)
+		if isValid {
+			e.Faults = append(e.Faults, suite.DigitBefore(point))
+		}
+		return isValid
+	}))
+}
+
+func isPointOfWrite(point string) bool {
+	write := engine.Fault{Point: point}
+	return requestPoint.MatchString(point) && engine.IsWrite(write.Verb())
+}
+
+// digitRows returns the rows of a test's faults of the resource version.
+func digitRows(t *suite.TestRun) (rows []*Row) {
+	for i, d := range t.Digits {
+		point := engine.Point{Process: suite.VersionProcess, Verb: suite.VerbGainsDigit, Object: d.Write.Point.Action(), N: i + 1}
+		step := engine.Step{Point: point, Raised: d.Write.Raised, At: d.Write.Raised, Outcome: d.String()}
+		rows = append(rows, &Row{Test: t, Step: step})
+	}
+	return rows
+}
