@@ -8,7 +8,7 @@ setup_file() {
   pages=$BATS_FILE_TMPDIR/pages
   export OUTCOMES=$BATS_FILE_TMPDIR/outcomes
   mkdir -p "$pages"
-  "$VMREPLAY" run scenarios/deckhouse/wrong-affinity.yaml scenarios/ovn/{target-pod-not-created,stolen-lease}.yaml \
+  "$VMREPLAY" run scenarios/deckhouse/{wrong-affinity,node-selector-edited-after}.yaml scenarios/ovn/{target-pod-not-created,stolen-lease}.yaml \
     --quiet --report "html=$pages/pack.html" 2>"$BATS_FILE_TMPDIR/stderr"
   "$VMREPLAY" explore scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 5 --jobs 1 --quiet --report "html=$pages/found.html" >"$BATS_FILE_TMPDIR/found.out" || [[ $? == 1 ]]
   tried_page "$BATS_FILE_TMPDIR" "$pages/tried.html"
@@ -125,11 +125,11 @@ passed() {
   [[ ! -s $OUTCOMES/$1 ]] || { cat "$OUTCOMES/$1"; return 1; }
 }
 
-@test "the page of three scenarios is below 400 kB" { (($(stat -c %s "$BATS_FILE_TMPDIR/pages/pack.html") < 400000)); }
+@test "the page of four scenarios is below 400 kB" { (($(stat -c %s "$BATS_FILE_TMPDIR/pages/pack.html") < 400000)); }
 
 # bats test_tags=night,commands
 @test "the page of all built-in scenarios is below 5 MB, opens, fits a narrow screen and is accessible" {
-  local checks=(opens opens-a-run-from-the-matrix keyboard narrow accessible accessible-in-the-dark) name browser=$BATS_TEST_DIRNAME/../browser
+  local checks=(opens opens-on-the-featured-bugs opens-a-run-from-the-matrix keyboard narrow accessible accessible-in-the-dark) name browser=$BATS_TEST_DIRNAME/../browser
   cd "$BATS_TEST_TMPDIR"
   "$VMREPLAY" run --quiet --jobs 2 --report html=pack.html
   (($(stat -c %s pack.html) < 5000000))
@@ -138,6 +138,8 @@ passed() {
 }
 
 @test "the page opens with summary, matrix and a timeline" { passed opens; }
+@test "the first screen has the featured bugs with their timelines, in both themes" { passed opens-on-the-featured-bugs; }
+@test "a featured bug fits a phone, and leads to the comparison with its fix" { passed leads-from-a-featured-bug-to-its-fix; }
 @test "a cell of the matrix opens its run" { passed opens-a-run-from-the-matrix; }
 @test "every process, informer and queue has its lane" { passed lanes; }
 @test "each replica has its own lane, and a stolen lease is not shown as a dropped key" { passed replicas; }

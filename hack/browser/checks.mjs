@@ -46,7 +46,7 @@ export const checks = {
     const cells = await page.locator('.cell').count();
     const runs = Number(/(\d+) runs/.exec(await page.textContent('.sum'))[1]);
     assert.equal(cells, runs, 'every run has its cell in the matrix');
-    assert.ok(await marks(page) > 5, 'a timeline is drawn');
+    assert.ok(await page.locator('#viewer .chart svg [data-sort]').count() > 5, 'a timeline is drawn');
     await shot(page, 'open');
   },
 

@@ -2,6 +2,7 @@ apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:
   name: node-selector-edited-after
+  labels: [featured]
 description: |
   A VM's node selector matches no node and is corrected a minute later. By then every
   component has seen that the VM is unschedulable. Its pod keeps the old rules and must

@@ -2,7 +2,7 @@ apiVersion: vmreplay/v1alpha1
 kind: Scenario
 metadata:
   name: target-pod-not-created
-  labels: [tour]
+  labels: [tour, featured]
 description: |
   Kube-OVN sees a live migration ten seconds before its target pod. The pod is already
   bound when it appears, and the migration gets no further events. A handler that

@@ -50,6 +50,8 @@ type Result struct {
 	About       string `json:"-"` // a short description of the variant
 	// IsTest reports that Scenario names a Go test or a spec, and Controller its package.
 	IsTest bool `json:"-"`
+	// Featured reports that the scenario has the label "featured", so the HTML page opens on its bug.
+	Featured bool `json:"-"`
 
 	Verdict  string `json:"verdict"` // Pass or Fail
 	Expected string `json:"expected"`

@@ -66,6 +66,7 @@ func Write(w io.Writer, runs []Run, o Options) error {
 		}
 	}
 	view.Failures = groupFailures(view.Runs)
+	view.Featured = featuredBugs(view.Runs)
 	var err error
 	if view.Bundles, err = bundles.pack(); err != nil {
 		return err
@@ -105,6 +106,7 @@ type view struct {
 	Unexpected int
 	LeftOut    int // the number of timelines that were dropped to fit the size limit
 	Failures   []*failure
+	Featured   []featuredBug
 	Found      *searchView
 	Baseline   []entry // the runs that have remarks from the baseline file of known findings
 	Index      string
@@ -141,7 +143,7 @@ var layout = sync.OnceValue(func() *template.Template {
 	// Like the JavaScript function of the same name, visible escapes invisible characters, so that
 	// a name cannot be disguised.
 	funcs := template.FuncMap{"visible": report.Printable, "count": count}
-	return template.Must(template.New("page").Funcs(funcs).Parse(string(slices.Concat(asset("page.html"), asset("search.html"), asset("finding.html"), asset("coverage.html"), asset("tests.html")))))
+	return template.Must(template.New("page").Funcs(funcs).Parse(string(slices.Concat(asset("page.html"), asset("search.html"), asset("finding.html"), asset("coverage.html"), asset("tests.html"), asset("featured.html")))))
 })
 
 // asset returns an embedded file. It panics if the file is missing, which is a build error.

@@ -19,6 +19,7 @@ if (document.body.dataset.live) Object.assign(viewer.state, JSON.parse(sessionSt
 function openFromURL(first) {
   if (searchPage && showOverview(first)) return;
   const to = parseHash(location.hash);
+  showFeatured(!to);
   const lost = to && to.run < 0 ? to.anchor : '';
   viewer.open(to && !lost ? to : { run: worst(), other: -1, filter: {} }, lost).then(() => {
     if (to && !first) byID('viewer-title').focus({ preventScroll: true });
@@ -36,7 +37,7 @@ function worst() {
 
 loadIndex().then(() => {
   addEventListener('hashchange', () => openFromURL(false));
-  if (pack.runs.length || searchPage) { openFromURL(true); drawPreviews(); }
+  if (pack.runs.length || searchPage) { openFromURL(true); drawPreviews('.preview:not(#featured *)', preview); }
 });
 
 // The page of `vmreplay watch` polls for a newer version while it is open.

@@ -2,9 +2,20 @@
 // around the steps that caused the failure.
 const MAX_PREVIEWS = 6; // more would make the page slow to open
 
-function drawPreviews() {
-  for (const link of [...document.querySelectorAll('.preview')].slice(0, MAX_PREVIEWS)) {
-    load(parseHash(link.hash).run).then((run) => run.record && link.append(preview(run)));
+// showFeatured shows or hides the cards of the featured bugs. They introduce the page, so a link to a run skips them.
+function showFeatured(isShown) {
+  const section = byID('featured');
+  if (!section) return;
+  section.hidden = !isShown;
+  if (!isShown || section.dataset.drawn) return;
+  section.dataset.drawn = 'true';
+  drawPreviews('#featured .preview', wholeRun);
+  section.append(legend());
+}
+
+function drawPreviews(selector, draw) {
+  for (const link of [...document.querySelectorAll(selector)].slice(0, MAX_PREVIEWS)) {
+    load(parseHash(link.hash).run).then((run) => run.record && link.append(draw(run)));
   }
 }
 
@@ -12,16 +23,35 @@ function preview(run) {
   const r = run.record, decisive = decisiveSteps(r);
   const process = decisive.length ? r.steps[decisive[0]].process : '';
   const state = { process: process === pack.user ? '' : process, logs: false };
-  const chart = new Chart('', r, { run: run.anchor, mode: 'compact', arrows: false, filter: makeFilter(state), select() {} });
-  chart.surface.removeAttribute('tabindex'); // only the enclosing link takes focus
-  chart.surface.removeAttribute('role');
-  chart.surface.removeAttribute('aria-label');
+  const chart = stillChart(run, makeFilter(state));
   if (decisive.length) {
     const written = decisive.map((i) => r.steps[i].from).filter((i) => i >= 0); // the write can be much earlier if its event was delayed
     const places = [...decisive, ...written].map((i) => chart.scale.step(i));
     chart.show(Math.min(...places) - 12, Math.max(...places) + 12);
   }
   return chart.root;
+}
+
+// wholeRun draws a featured bug from its start to the failed check. To stay small, it has only the scenario's events, the
+// writes in the API server, and the lanes of the process that has a decisive step, if there is one.
+function wholeRun(run) {
+  const r = run.record, process = r.steps[decisiveSteps(r)[0]]?.process;
+  return stillChart(run, {
+    any: true,
+    change: () => true,
+    step: (s) => s.process === pack.user || s.process === process,
+    note: () => false,
+    attempt: (a) => a.k.process === process,
+  }).root;
+}
+
+// stillChart returns a chart that takes no input.
+function stillChart(run, filter) {
+  const chart = new Chart('', run.record, { run: run.anchor, mode: 'compact', arrows: false, filter, select() {} });
+  chart.surface.removeAttribute('tabindex'); // only the enclosing link takes focus
+  chart.surface.removeAttribute('role');
+  chart.surface.removeAttribute('aria-label');
+  return chart;
 }
 
 // decisiveSteps returns the steps with an injected fault, or else the first event that should have

@@ -1,0 +1,42 @@
+// The browser checks of the first screen of a page whose scenarios have the label "featured".
+import assert from 'node:assert/strict';
+import { assertFits, serious } from './asserts.mjs';
+
+const LAPTOP = { width: 1440, height: 900 };
+
+// openDrawn opens the page, and waits for the timelines of both cards.
+async function openDrawn({ open, settled }, options) {
+  const page = await open('pack', options);
+  await page.waitForFunction(() => [...document.querySelectorAll('#featured .preview')].every((p) => p.querySelector('[data-sort]')));
+  await settled(page);
+  return page;
+}
+
+export const featuredChecks = {
+  async 'opens-on-the-featured-bugs'(tools) {
+    for (const scheme of ['light', 'dark']) {
+      const page = await openDrawn(tools, { ...LAPTOP, scheme });
+      await tools.shot(page, `featured-${scheme}`);
+      const cards = page.locator('#featured article');
+      assert.deepEqual(await cards.locator('h3').allTextContents(), ['deckhouse: node-selector-edited-after', 'kube-ovn: target-pod-not-created']);
+      assert.match(await cards.last().textContent(), /should have enqueued default\/migration/);
+      assert.equal(await page.locator('#featured .violation').count(), 2, 'each timeline shows when its check fails');
+      const last = await cards.last().boundingBox();
+      assert.ok(last.y + last.height <= LAPTOP.height, `the cards end at ${last.y + last.height} pixels, below the first screen`);
+      assert.ok((await page.locator('.matrix').first().boundingBox()).y > last.y, 'the matrix follows the cards');
+      assert.deepEqual(await serious(page), [], scheme);
+    }
+  },
+
+  async 'leads-from-a-featured-bug-to-its-fix'(tools) {
+    const page = await openDrawn(tools, { width: 360, height: 800 });
+    await assertFits(page);
+    await page.locator('#featured .fixed').last().click();
+    await page.waitForFunction(() => document.body.dataset.ready === location.hash);
+    assert.deepEqual(await page.locator('#viewer .chart .name').allTextContents(),
+      ['target-pod-not-created, variant none (red)', 'target-pod-not-created, variant target-pod-retry (green)']);
+    await page.goBack();
+    await page.waitForSelector('#featured .preview .chart');
+    assert.equal(await page.locator('#featured .chart').count(), 2, 'each timeline is drawn once');
+  },
+};
