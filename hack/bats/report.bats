@@ -194,6 +194,25 @@ rejects() {
   done < <(tr -d '\r' <<<"$output" | sed 's/\x1b\[[0-9;]*m//g' | grep -v '^\[')
 }
 
+@test "show offers the page of a finding on a terminal, and writes it" {
+  cd "$BATS_TEST_TMPDIR"
+  export XDG_CACHE_HOME=$PWD/cache
+  vmreplay run scenarios/ovn/live-migration.yaml --variant scheduling-retry --budget 5 --jobs 1
+  local id offer
+  id=$(sed -n 's/^ *Replay  *vmreplay run //p' <<<"$output")
+  offer="vmreplay show $id --report html=finding.html"
+  run script -qec "TERM=xterm '$VMREPLAY' show $id --brief" /dev/null
+  assert_output --partial "$offer"
+
+  vmreplay ${offer#vmreplay }
+  assert_exit 1
+  assert_equal "$stderr" 'wrote finding.html'
+  page_data finding.html | grep -q '"scenario":"live-migration'
+  vmreplay show "$id" --report html=finding.html --object Pod
+  assert_exit 2
+  assert_regex "$stderr" 'found --object'
+}
+
 @test "a timeline is printed as paragraphs on a 40-column terminal" {
   run script -qec "stty cols 40; '$VMREPLAY' show '${one_run[0]}' --variant none" /dev/null
   local line count=0

@@ -27,7 +27,9 @@ Secrets is always hidden.
 
 For a finding of vmreplay test, by its ID or its file, show prints the steps of the failing
 test, and marks the faults and the operations that race. For the TRACE that vmreplay test has
-printed, it repeats that run, and prints the steps of the first failed test or of --test.`
+printed, it repeats that run, and prints the steps of the first failed test or of --test.
+
+With --report html=FILE, show writes a finding or a scenario as a page for a browser instead.`
 
 func (a *app) showCommand() *cobra.Command {
 	var s scenario.Selection
@@ -43,9 +45,13 @@ func (a *app) showCommand() *cobra.Command {
 		Long:  showHelp,
 		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
   vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s
-  vmreplay show 3f9a12c4 --object 'Deployment default/shop' --at 57`,
+  vmreplay show 3f9a12c4 --object 'Deployment default/shop' --at 57
+  vmreplay show 3f9a12c4 --report html=finding.html`,
 		Args: exactlyOne(aFinding),
 		RunE: func(_ *cobra.Command, paths []string) error {
+			if len(a.reportSpecs) > 0 {
+				return a.replay(r, &s, paths, a.table)
+			}
 			p, err := a.planFindings(&s, paths)
 			if err != nil {
 				return err
@@ -86,19 +92,26 @@ func (a *app) showCommand() *cobra.Command {
 	completeSelection(c)
 	a.takesScenarios(c, &s, runScenarios, saved.ScenariosOrFinding)
 	a.takesSaved(c, &s, suiteCommand{
-		flags: []string{"brief", "code", "points", "steps", "quiet", "object", "at"},
+		flags: []string{"report", "brief", "code", "points", "steps", "quiet", "object", "at"},
 		race: func(f namedRace) error {
+			if len(a.reportSpecs) > 0 {
+				return a.runRace(f, r, nil)
+			}
 			if objects.IsSet() {
 				return a.showRaceObjects(f, objects)
 			}
 			return a.showRace(f, options())
 		},
 		test: func(test *plainrun.ChosenTest, build launch.Options) error {
+			if len(a.reportSpecs) > 0 {
+				return errReportOfTrace
+			}
 			if objects.IsSet() {
 				return a.showTestObjects(test, build, objects)
 			}
 			return a.showTest(test, build, options())
 		},
 	})
+	a.offersPage(c)
 	return c
 }
