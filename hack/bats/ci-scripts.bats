@@ -1,4 +1,4 @@
-# The scripts of the GitHub action, of the workflow that init prints and of the Kubernetes example, with fakes of the
+# The scripts of the GitHub action, of the workflow that init writes and of the Kubernetes example, with fakes of the
 # programs that they call.
 # release.bats and docs.bats run the action with the real vmreplay.
 
@@ -114,10 +114,10 @@ fake_kernel() {
 
 action_namespaces() { step namespaces.sh PATH="$PWD/fakes" "$@"; }
 
-# workflow_namespaces runs the step of the printed workflow with sh, as a job in a container does.
+# workflow_namespaces runs the step of init's workflow with sh, as a job in a container does.
 workflow_namespaces() {
   local script
-  script=$(sed -n '/- name: Allow user namespaces/,/- uses:/p' "$checkout/sim/internal/command/setup.txt" | sed '1,/run: |/d;$d')
+  script=$(sed -n '/- name: Allow user namespaces/,/- uses:/p' "$checkout/sim/internal/command/init_workflow.yaml.txt" | sed '1,/run: |/d;$d')
   run --separate-stderr env PATH="$PWD/fakes" "$@" /bin/sh -ec "$script"
 }
 
@@ -128,7 +128,7 @@ assert_kernel() {
   if [[ -n ${2:-} ]]; then assert_output --regexp "^::notice[^:]*::[^:]*$2"; else assert_output ''; fi
 }
 
-@test "the action and the printed workflow allow user namespaces where they can, and otherwise go on with a notice" {
+@test "the action and init's workflow allow user namespaces where they can, and otherwise go on with a notice" {
   local allow
   for allow in 'action_namespaces RUNNER_ENVIRONMENT=github-hosted' 'workflow_namespaces ALLOW=true'; do
     fake_kernel 1 && $allow
@@ -163,7 +163,7 @@ assert_kernel() {
   action_namespaces RUNNER_ENVIRONMENT=github-hosted ALLOW=no
   assert_exit 2
   assert_regex "$stderr" "expected auto, true or false, found 'no'"
-  assert grep -qF "ALLOW: \${{ runner.environment == 'github-hosted' }}" "$checkout/sim/internal/command/setup.txt"
+  assert grep -qF "ALLOW: \${{ runner.environment == 'github-hosted' }}" "$checkout/sim/internal/command/init_workflow.yaml.txt"
   workflow_namespaces ALLOW=false
   assert_kernel 1 'stays on'
   assert [ ! -s sudo ]

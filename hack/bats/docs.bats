@@ -88,11 +88,17 @@ setup() {
   [[ $stderr == *'::error file=internal/controller/webapp.go,'* ]] || fail "expected an annotation in: $stderr"
 }
 
+@test "docs/guides/ci.md: setting up" {
+  run_part docs/guides/ci.md '' 'Envtest suites'
+  assert grep -qx ' *vmreplay test --suites --strict -tags made ./...' .github/workflows/vmreplay.yaml
+}
+
 # In make test: tutorial.bats has init, the check, the reports and the action; grouping.bats has --update-baseline.
 # bats test_tags=night,guides
 @test "docs/guides/ci.md, and the command of its workflow for the action" {
   run_part docs/guides/ci.md '' Sharding
   assert_equal "$(ls out)" "$(printf '%s\n' junit.xml report.html summary.md)"
+  assert grep -q 'budget: 10' vmreplay/baseline.yaml
   local workflow_command
   workflow_command=$(sed -n 's/^ *run: //p' .github/workflows/vmreplay.yaml)
 

@@ -25,9 +25,10 @@ follow_tutorial() {
   # The commits hold every file that the check read, so CI would see the same repository.
   assert_equal "$(git status --porcelain)" ""
 
-  # The red check and the green check are the command of the workflow that init printed.
+  # The red check and the green check are the command of the workflow that init wrote.
   check=$(sed -n 's/^ *\(vmreplay run --strict .*\)$/\1/p' "$checkout/$page")
   assert [ -n "$check" ]
+  assert grep -qF "$check" .github/workflows/vmreplay.yaml
   assert_equal "$(grep -cF "\$ $check" "$checkout/$page")" 2
 
   # The files that vmreplay wrote do not disturb the user's own tools.

@@ -14,6 +14,8 @@ and the files of its repository that git does not ignore. "vmreplay try FILE" se
 file on a machine that has the same version of vmreplay, and neither Go, git nor a checkout.
 A later version needs Go, to build the programs again from the sources in the file.
 
+A bundle leaves out vendor and files over 16 MB. It does not support patches, debug or --write.
+
 GOOS and GOARCH select the platform. CGO_ENABLED is 0 unless it is set, so that the programs
 run in an image without a C library. See docs/guides/ci.md#sharding.`
 

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"strings"
@@ -9,26 +11,34 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
+	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func (a *app) initCommand() *cobra.Command {
 	o := a.tryOptions()
 	var folder string
+	var onlySuites bool
 	c := &cobra.Command{
 		Use:   "init [DIR] [-- ARGS]",
-		Short: "set up an operator's repository for CI: " + project.Name + ", scenarios and a baseline",
+		Short: "set up an operator's repository for CI: a workflow, " + project.Name + ", scenarios and a baseline",
 		Long: `init discovers and builds the operator as try does, and runs each generated scenario
 without faults to learn its checks. It writes ` + project.Name + `, the scenarios, an empty
-baseline and, for your review, vmreplay.guesses.yaml, and prints a GitHub workflow. After
+baseline and, for your review, vmreplay.guesses.yaml, and a workflow in .github/workflows. After
 that, no command needs a flag in the repository. It then runs the scenarios that it wrote, and
 exits with 1 if one fails, or with 2 if the operator does not start.
+
+With --suites, or in a module without a main function, init builds nothing. It writes only a
+workflow that runs the envtest suites and replays their saved findings.
 
 Run it again whenever the operator changes on purpose. It updates what it generated and
 keeps everything that you edited. Arguments after "--" are passed to the operator.
 See docs/guides/ci.md.`,
 		Example: `  vmreplay init
+  vmreplay init --suites
   vmreplay init ~/widget-operator --main cmd/manager`,
 	}
 	takesOperator(c, o, &o.Dir, func() error {
@@ -41,7 +51,10 @@ See docs/guides/ci.md.`,
 		a.calmScreen(c.Name(), a.out, o)
 		ctx, stop := a.untilSignal()
 		defer stop()
-		setup, failed, err := command.Init(ctx, o, folder)
+		if flag := otherFlag(c, []string{"suites", "verbose"}); onlySuites && flag != "" {
+			return fmt.Errorf("--suites: expected no flag about the operator, found --%s: remove one of the two", flag)
+		}
+		setup, failed, err := initialize(ctx, o, folder, onlySuites)
 		if ctx.Err() != nil {
 			return a.interrupted("run vmreplay init again")
 		}
@@ -58,11 +71,31 @@ See docs/guides/ci.md.`,
 			replay.RecordResults(&a.record, failed...)
 			return nil
 		}
+		if err := setup.WriteWorkflow(); err != nil {
+			return err
+		}
 		a.screen.Close("\n" + setup.Instructions())
 		return nil
 	})
 	c.Flags().StringVar(&folder, "folder", "vmreplay", "the folder of the repository for scenarios, findings and the baseline")
-	c.Flags().IntVar(&o.Search.Options.Budget, "budget", campaign.DefaultBudget, "the number of schedules per scenario in the printed workflow")
+	c.Flags().IntVar(&o.Search.Options.Budget, "budget", campaign.DefaultBudget, "the number of schedules per scenario in the workflow")
+	c.Flags().BoolVar(&onlySuites, "suites", false, "set up only the envtest suites, and do not build or run the operator")
 	c.Flags().BoolVarP(&a.verbose, "verbose", "v", false, "also print each scenario and every guess")
 	return c
+}
+
+// initialize sets up the operator. It sets up only the suites if the user asks for that, or if the module has no operator.
+func initialize(ctx context.Context, o *pipeline.Options, folder string, onlySuites bool) (_ *command.InitSetup, failed []report.Result, _ error) {
+	if onlySuites {
+		setup, err := command.InitSuites(ctx, o.Dir)
+		return setup, nil, err
+	}
+	setup, failed, err := command.Init(ctx, o, folder)
+	if !errors.Is(err, discover.ErrNoProgram) {
+		return setup, failed, err
+	}
+	if suites, lacking := command.InitSuites(ctx, o.Dir); lacking == nil {
+		return suites, nil, nil
+	}
+	return nil, nil, err
 }

@@ -16,8 +16,9 @@ func TestInit(t *testing.T) {
 	r := newRepository(t, "").withoutEdits()
 	r.write("Makefile", "build:\n\tgo build -tags=widgets ./cmd\n")
 	r.replace("go.mod", "go 1.25", "go 1.24.0")
-	expect(t, []string{"init", r.dir, "--", "-hooks=false"}, exitOK, "vmreplay try --baseline vmreplay/baseline.yaml", `go-version: "1.26"`)
+	expect(t, []string{"init", r.dir, "--", "-hooks=false"}, exitOK, "vmreplay try --baseline vmreplay/baseline.yaml")
 	for file, texts := range map[string][]string{
+		".github/workflows/vmreplay.yaml":        {`go-version: "1.26"`, "vmreplay run --strict", "vmreplay diff --baseline vmreplay/baseline.yaml"},
 		"vmreplay.yaml":                          {`hooks.widgets.svc:443: "9443"`, "buildFlags: [-tags=widgets]", "- -hooks=false\n", "crds: [config/crd]"},
 		"vmreplay.guesses.yaml":                  {"from: config/samples/widget.yaml", "guess: Secret default/label", "text: name"},
 		"vmreplay/scenarios/widget-created.yaml": {"name: no-more-than-needed", "name: same-end", "../../config/crd"},
@@ -54,6 +55,31 @@ func TestInit(t *testing.T) {
 	})
 	if diff := cmp.Diff(first, r.files()); diff != "" {
 		t.Errorf("repeating init and try changed files:\n%s", diff)
+	}
+}
+
+// The example of the tutorial has envtest suites, and no main function.
+func TestInitWithOnlySuites(t *testing.T) {
+	r := &repository{t, filepath.Join(t.TempDir(), "suite")}
+	if err := os.CopyFS(r.dir, os.DirFS("../../../fixtures/examples/suite")); err != nil {
+		t.Fatal(err)
+	}
+	const workflow, command = ".github/workflows/vmreplay.yaml", "vmreplay test --suites --strict"
+	expect(t, []string{"init", r.dir}, exitOK, "Commit "+workflow, command, "vmreplay test --suites --for 5m")
+	text := r.read(workflow)
+	needsOperator := strings.Contains(text, "vmreplay run") || strings.Contains(text, "vmreplay diff")
+	if needsOperator || !strings.Contains(text, command) {
+		t.Errorf("want a workflow that runs only the suites, got\n%s", text)
+	}
+
+	r.write("main.go", "package main\n\nfunc main() {}\n")
+	before := r.files()
+	expect(t, []string{"init", "--suites", r.path("controller")}, exitOK, command)
+	expect(t, []string{"init", "--suites", "--kind", "Pass", r.dir}, exitBadInput, "found --kind")
+	expect(t, []string{"init", "--suites", t.TempDir()}, exitBadInput, "whose tests use envtest, found none")
+	expect(t, []string{"init", t.TempDir()}, exitBadInput, "found no main function")
+	if diff := cmp.Diff(before, r.files()); diff != "" {
+		t.Errorf("files changed:\n%s", diff)
 	}
 }
 

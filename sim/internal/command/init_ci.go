@@ -35,8 +35,11 @@ var setupText string
 
 // An InitSetup describes how CI runs vmreplay in a repository that init has set up.
 type InitSetup struct {
-	// Test runs the envtest suites, and Diff compares a pull request with its base. Try searches all of the code.
-	Test, Diff, Try string
+	// Run replays the scenarios, Test runs the envtest suites, and Diff compares a pull request with its base.
+	// Run and Diff are empty if init has set up only the suites.
+	Run, Test, Diff string
+	// Search looks for bugs in all of the code.
+	Search string
 	// HasSuites reports that the module has an envtest suite.
 	HasSuites bool
 	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
@@ -52,6 +55,11 @@ type InitSetup struct {
 	GoMod string
 	// Branches names the default branch, as the items of a YAML list.
 	Branches string
+	// OwnWorkflow is the user's workflow that init has left in place of its own, relative to the root of the git repository.
+	OwnWorkflow string
+
+	// root is the root of the git repository.
+	root string
 }
 
 func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
@@ -69,15 +77,31 @@ func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
 	if p.Options.RBAC == setup.RBACOn || p.Options.RBAC == setup.RBACOff {
 		args = append(args, "--rbac", p.Options.RBAC)
 	}
-	root, module := render.RepositoryRoot(dir), source.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
-	suites := packages.SelectSuites(p.Scope.Context(), module)
+	module := source.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
+	s := suitesSetup(p.Scope.Context(), dir, module)
+	s.Run = "vmreplay run --strict --report github"
+	s.Diff = "vmreplay diff" + scenario.ShellArgs(args) + " --fail-on " + consequence.Regression.String() +
+		` --report github --format summary >> "$GITHUB_STEP_SUMMARY"`
+	s.Search = "vmreplay try" + scenario.ShellArgs(args)
+	s.Scenarios = report.Quote(run.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep)))
+	return s
+}
+
+// suitesSetup returns the setup that runs only the suites of a module, with commands that start in dir.
+func suitesSetup(ctx context.Context, dir, module string) *InitSetup {
+	root := render.RepositoryRoot(dir)
+	suites := packages.SelectSuites(ctx, module)
+	test := testCommand(run.SeenFrom(dir, module), suites)
 	return &InitSetup{
-		Test: testCommand(run.SeenFrom(dir, module), suites), HasSuites: len(suites) > 0,
-		Diff: "vmreplay diff" + scenario.ShellArgs(args) + " --fail-on " + consequence.Regression.String(),
-		Try:  "vmreplay try" + scenario.ShellArgs(args), Dir: run.SeenFrom(root, dir),
-		Scenarios: report.Quote(run.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep))),
-		Go:        goRelease(module), Version: ownVersion(),
-		GoMod: run.SeenFrom(root, filepath.Join(module, "go.mod")), Branches: defaultBranches(p.Scope.Context(), dir),
+		Test:      test,
+		Search:    strings.Replace(test, " --strict", " --for 5m", 1),
+		HasSuites: len(suites) > 0,
+		Dir:       run.SeenFrom(root, dir),
+		Go:        goRelease(module),
+		Version:   ownVersion(),
+		GoMod:     run.SeenFrom(root, filepath.Join(module, "go.mod")),
+		Branches:  defaultBranches(ctx, dir),
+		root:      root,
 	}
 }
 
@@ -132,13 +156,17 @@ func ownVersion() string {
 	return "latest"
 }
 
-// Instructions returns the GitHub workflow and the pre-commit hook for the user to add.
-func (s *InitSetup) Instructions() string {
+// Instructions says which commands check a pull request, and what else the user can add.
+func (s *InitSetup) Instructions() string { return s.fill(setupText) }
+
+// fill executes one of the embedded templates.
+func (s *InitSetup) fill(text string) string {
 	var b strings.Builder
 	// A workflow uses double braces for its own expressions, in which a string has single quotes.
 	expression := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-	if err := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"expression": expression}).Parse(setupText)).Execute(&b, s); err != nil {
-		panic(fmt.Sprint("cannot render the instructions of vmreplay init (setup.txt): ", err))
+	parsed := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"expression": expression}).Parse(text))
+	if err := parsed.Execute(&b, s); err != nil {
+		panic(fmt.Sprint("cannot render a template of vmreplay init: ", err))
 	}
 	return b.String()
 }

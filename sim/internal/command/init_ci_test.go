@@ -19,20 +19,20 @@ type workflowStep struct {
 	With              struct{ Path, Key string }
 }
 
-// printedSteps returns the steps of the workflow that init prints.
-func printedSteps(t *testing.T, s *InitSetup) []workflowStep {
+// workflowSteps returns the steps of the workflow that init writes.
+func workflowSteps(t *testing.T, s *InitSetup) []workflowStep {
 	t.Helper()
 	var workflow struct {
 		Jobs map[string]struct{ Steps []workflowStep }
 	}
-	if err := yaml.Unmarshal([]byte(strings.Split(s.Instructions(), "\n\n")[1]), &workflow); err != nil {
+	if err := yaml.Unmarshal([]byte(s.fill(workflowText)), &workflow); err != nil {
 		t.Fatal(err)
 	}
 	return workflow.Jobs["vmreplay"].Steps
 }
 
 func TestWorkflowSavesWhatItRestores(t *testing.T) {
-	steps := printedSteps(t, &InitSetup{Dir: "it's: #1", GoMod: "it's: #1/go.mod", Version: "latest", Branches: "main"})
+	steps := workflowSteps(t, &InitSetup{Dir: "it's: #1", GoMod: "it's: #1/go.mod", Version: "latest", Branches: "main"})
 	var keys []string
 	for i, restore := range steps {
 		if !strings.HasPrefix(restore.Uses, "actions/cache/restore@") {
@@ -51,8 +51,14 @@ func TestWorkflowSavesWhatItRestores(t *testing.T) {
 }
 
 func TestWorkflowSavesTheBuildAfterAFinding(t *testing.T) {
+	const last = "check() { return $CODE; }; check"
+	t.Run("with an operator", func(t *testing.T) { checkSavesTheBuild(t, &InitSetup{Diff: last, Dir: "op"}) })
+	t.Run("with only suites", func(t *testing.T) { checkSavesTheBuild(t, &InitSetup{Test: last, HasSuites: true, Dir: "op"}) })
+}
+
+func checkSavesTheBuild(t *testing.T, s *InitSetup) {
 	for code, want := range []string{"built=true\n", "built=true\n", ""} {
-		steps := printedSteps(t, &InitSetup{Diff: "check() { return $CODE; }; check", Dir: "op"})
+		steps := workflowSteps(t, s)
 		check, save := steps[len(steps)-2], steps[len(steps)-1]
 		output := filepath.Join(t.TempDir(), "output")
 		cmd := exec.Command("bash", "-ec", check.Run)
@@ -76,7 +82,7 @@ func TestWorkflowRunsOnTheDefaultBranch(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
-	if got := (&InitSetup{Branches: defaultBranches(t.Context(), dir)}).Instructions(); unknown != "main, master" || !strings.Contains(got, `push: {branches: ["trunk"]}`) {
+	if got := (&InitSetup{Branches: defaultBranches(t.Context(), dir)}).fill(workflowText); unknown != "main, master" || !strings.Contains(got, `push: {branches: ["trunk"]}`) {
 		t.Errorf("got %q without a remote, and with one:\n%s", unknown, got)
 	}
 }
@@ -90,5 +96,39 @@ func TestTheCommandForSuites(t *testing.T) {
 		if got := testCommand("op", selections); got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
+	}
+}
+
+func TestWorkflowRespectsTheUsersFiles(t *testing.T) {
+	root := t.TempDir()
+	write := func(dir, test string) (own, text string) {
+		s := &InitSetup{root: root, Dir: dir, Test: test}
+		if err := s.WriteWorkflow(); err != nil {
+			t.Fatal(err)
+		}
+		content, _ := os.ReadFile(filepath.Join(root, s.WorkflowFile()))
+		return s.OwnWorkflow, string(content)
+	}
+	save := func(name, text string) {
+		if err := os.WriteFile(filepath.Join(root, workflowFolder, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write(".", "first-command")
+	save("lint.yaml", "run: make lint")
+	_, updated := write(".", "second-command")
+	if !strings.Contains(updated, "second-command") {
+		t.Errorf("want an updated workflow, got\n%s", updated)
+	}
+	save("vmreplay.yaml", updated+"# mine\n")
+	if own, text := write(".", "third-command"); own != ".github/workflows/vmreplay.yaml" || text != updated+"# mine\n" {
+		t.Errorf("want the edited workflow kept and named, got %q and\n%s", own, text)
+	}
+	if own, text := write("operators/a", "other-command"); own != "" || !strings.Contains(text, "other-command") {
+		t.Errorf("want a second workflow for another operator, got %q and\n%s", own, text)
+	}
+	save("tests.yml", "run: vmreplay test ./...")
+	if own, text := write("operators/b", "last-command"); own != ".github/workflows/tests.yml" || text != "" {
+		t.Errorf("want no workflow beside the user's own, got %q and\n%s", own, text)
 	}
 }
