@@ -4,8 +4,9 @@
 #   make night   what is too slow for every change
 # Every target builds the Go tools that it needs. hack/ci/programs.sh installs or names other missing programs.
 
-SHELL := bash
-.SHELLFLAGS := -eu -o pipefail -c
+# The options are part of SHELL, because the make of macOS (3.81) ignores .SHELLFLAGS.
+STRICT_BASH := bash -eu -o pipefail
+SHELL := $(STRICT_BASH)
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
 .NOTPARALLEL:

@@ -21,6 +21,13 @@ programs() { run --separate-stderr env -u CHROMIUM PATH="$PWD/path" "$checkout/h
 
 usual=(go git npm curl gzip tar xmllint flock setpriv script pgrep)
 
+@test "a failure before a pipe fails a recipe, even if make ignores .SHELLFLAGS as on macOS" {
+  printf 'include Makefile\npiped:\n\t@false | cat\n' >"$BATS_TEST_TMPDIR/piped.mk"
+  run make --no-print-directory -C "$checkout" -f "$BATS_TEST_TMPDIR/piped.mk" .SHELLFLAGS=-c piped
+  assert_failure
+  assert_output --partial 'piped] Error 1'
+}
+
 @test "all missing programs are named at once, with their packages" {
   machine 1000 "${usual[@]}" apt-get
   programs gcc:build-essential

@@ -12,9 +12,11 @@ base=${BASE:-$(git merge-base HEAD origin/main 2>/dev/null || git merge-base HEA
 added=$(git ls-files --others --exclude-standard)
 edited=$(git diff --name-only --no-renames --diff-filter=d "$base" --)
 deleted=$(git diff --name-only --no-renames --diff-filter=D "$base" --)
-mapfile -t files < <(printf '%s\n' "$added" "$edited" | grep '\.go$')
+# The bash of macOS (3.2) has no mapfile.
+files=() packages=()
+while IFS= read -r file; do files+=("$file"); done < <(printf '%s\n' "$added" "$edited" | grep '\.go$')
 changed=$(printf '%s\n' "$added" "$edited" "$deleted" | hack/ci/changed-packages.sh)
-mapfile -t packages < <(grep . <<<"$changed")
+while IFS= read -r package; do packages+=("$package"); done < <(grep . <<<"$changed")
 
 step "format of ${#files[@]} changed files"
 if ((${#files[@]})); then

@@ -9,7 +9,7 @@ NIGHT_PARTS := $(NIGHT_COMPUTING) $(NIGHT_WAITING)
 .PHONY: night night-parts $(NIGHT_PARTS)
 
 # However a part ends, its servers and operators end with it.
-night $(NIGHT_PARTS): private SHELL := hack/night/contain.sh bash
+night $(NIGHT_PARTS): private SHELL := hack/night/contain.sh $(STRICT_BASH)
 
 # A real server that gets no CPU answers late, which a comparison would report as a difference. So the other parts yield.
 night: programs build $(BATS) $(GOTESTSUM) ## all parts of the nightly run; a failing part does not stop the others

@@ -70,8 +70,3 @@ func FlagName(arg string) string {
 	name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
 	return name
 }
-
-// OnlyLists reports whether the binary names its tests in place of running them.
-func (a Args) OnlyLists() bool {
-	return slices.ContainsFunc(a, func(arg string) bool { return FlagName(arg) == "test.list" || FlagName(arg) == "ginkgo.dry-run" })
-}

@@ -36,6 +36,8 @@ type SuiteResult struct {
 	// Declared names all top-level Go tests and examples of the binary in their order, whatever its flags select. It is set
 	// whenever Planned is.
 	Declared []string `json:"-"`
+	// ListsTests reports that the binary of a plain run has parsed a -test.list that is not empty.
+	ListsTests bool `json:",omitempty"`
 	// Share is nil unless the run had one. Planned and Deselected then lack the tests of other shards.
 	Share *ShareOfRun `json:",omitempty"`
 	// Successes holds the tests that have passed. Containers holds those among them that Counts leaves out: tests with
@@ -44,6 +46,9 @@ type SuiteResult struct {
 	Containers []wire.Test `json:",omitempty"`
 	// Skips holds the tests that have skipped themselves, or that Ginkgo has left out.
 	Skips []wire.Test `json:",omitempty"`
+	// SkipRemarks names what the skipped tests, or the set-up before them, could not reach. RemarkedSkips counts those tests.
+	SkipRemarks   []wire.Remark `json:",omitempty"`
+	RemarkedSkips int           `json:",omitempty"`
 	// Begun holds the tests and specs in the order of their starts.
 	Begun []wire.Test
 	// Remarks are in the order of their first occurrences.
@@ -130,9 +135,17 @@ func (r *SuiteResult) HasVerdict() bool { return r.Ending < Hung }
 // Passed reports whether the suite has run to its end and passed.
 func (r *SuiteResult) Passed() bool { return r.Ending == Finished && r.ExitCode == 0 }
 
+// OnlyListed reports whether the binary has named its tests, and has run none of them.
+func (r *SuiteResult) OnlyListed() bool {
+	hasListed := r.ListsTests || r.Counts.Listed > 0
+	return hasListed && r.Counts.Passed+r.Counts.Failed == 0
+}
+
 // Totals are the numbers of specs and tests that have ended. A test with subtests or specs counts only if it fails by itself.
 type Totals struct {
 	Passed, Failed, Skipped int
+	// Listed counts the specs that a dry run of Ginkgo has named in place of running them.
+	Listed int `json:",omitempty"`
 	// SelectedTests and SelectedSpecs count what the filters have let through, even if it has then skipped itself.
 	SelectedTests, SelectedSpecs int
 }

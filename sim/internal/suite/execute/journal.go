@@ -46,6 +46,7 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 	plan := testPlan{args: c.Args}
 	defer func() { // also if a later entry is cut off
 		r.Planned = plan.tests()
+		r.ListsTests = plan.parsed.Value("test.list") != ""
 		r.Deselected = plan.deselected()
 		r.Declared = plan.goTests
 		applyShare(r, c.Share, plan.divisions)

@@ -18,12 +18,16 @@ type progress struct {
 	awaited []wire.Test
 	end     *wire.End
 	retries laterPasses
+	// setUpRemarks are those from outside all tests, and from Ginkgo's set-up.
+	setUpRemarks []wire.Remark
 }
 
 // An activeTest has begun and not ended.
 type activeTest struct {
 	suite.FailedTest
 	paused, hasSpecs, partFailed bool
+	// ownRemarks lacks the remarks from the time of the test's subtests and specs.
+	ownRemarks []wire.Remark
 }
 
 // contains reports whether another test is a part of this one.
@@ -52,6 +56,10 @@ func (p *progress) observe(change wire.TestProgress) {
 			outer.hasSpecs = outer.hasSpecs || a.Kind != wire.GoTest
 			outer.partFailed = outer.partFailed || change.State == wire.Failed
 		}
+	}
+	if change.IsListed {
+		p.countListed(a.Test, began)
+		return
 	}
 	p.count(a, change, began)
 	p.retries.observe(change)
@@ -90,15 +98,58 @@ func (p *progress) count(a *activeTest, end wire.TestProgress, began bool) {
 		p.Counts.Passed++
 	default:
 		p.Counts.Skipped++
+		p.explainSkip(a)
 	}
+}
+
+// countListed takes a spec or a set-up node that has not run, although one of its reporting nodes may have begun.
+func (p *progress) countListed(test wire.Test, began bool) {
+	if test.Kind != wire.Spec {
+		return
+	}
+	p.Counts.Listed++
+	p.Counts.SelectedSpecs++
+	if began {
+		p.Begun = slices.DeleteFunc(p.Begun, func(other wire.Test) bool { return other == test })
+	}
+}
+
+// explainSkip keeps the addresses that a skipped test may have needed. What another test could not reach is no reason to skip.
+func (p *progress) explainSkip(a *activeTest) {
+	remarks := slices.Concat(p.setUpRemarks, a.ownRemarks)
+	for _, outer := range p.active {
+		if outer.contains(a.Test) {
+			remarks = append(remarks, outer.ownRemarks...)
+		}
+	}
+	remarks = slices.DeleteFunc(remarks, func(r wire.Remark) bool { return r.Kind != wire.NoNetwork })
+	if len(remarks) > 0 {
+		p.RemarkedSkips++
+	}
+	for _, r := range remarks {
+		p.SkipRemarks = withRemark(p.SkipRemarks, r)
+	}
+}
+
+// isInnermost reports whether a test runs, and none of its parts does.
+func (p *progress) isInnermost(a *activeTest) bool {
+	return !a.paused && !slices.ContainsFunc(p.active, func(inner *activeTest) bool { return !inner.paused && a.contains(inner.Test) })
 }
 
 func (p *progress) remark(r wire.Remark) {
 	p.Remarks = withRemark(p.Remarks, r)
+	isInSetUp := len(p.active) == 0
 	for _, a := range p.active {
 		if !a.paused {
 			a.Remarks = withRemark(a.Remarks, r)
 		}
+		if p.isInnermost(a) {
+			a.ownRemarks = withRemark(a.ownRemarks, r)
+		}
+		isInSetUp = isInSetUp || a.Kind == wire.SuiteNode
+	}
+	if isInSetUp {
+		p.setUpRemarks = withRemark(p.setUpRemarks, r)
 	}
 }
 
@@ -146,7 +197,7 @@ func onTestGoroutine(callers []string) bool {
 func (p *progress) result() *suite.SuiteResult {
 	r := p.SuiteResult
 	for _, a := range p.active {
-		if !a.paused && !slices.ContainsFunc(p.active, func(inner *activeTest) bool { return !inner.paused && a.contains(inner.Test) }) {
+		if p.isInnermost(a) {
 			r.Unfinished = append(r.Unfinished, a.Test)
 			r.UnfinishedRemarks = append(r.UnfinishedRemarks, a.Remarks...)
 		}

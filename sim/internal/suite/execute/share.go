@@ -17,8 +17,9 @@ func applyShare(r *suite.SuiteResult, share *wire.BinaryShare, divisions []wire.
 	var runners []string
 	for _, d := range divisions {
 		if d.OfSpecs {
-			r.Share.Specs = suite.DividedTests{Digest: d.Digest, Selected: slices.Concat(d.Own, d.Others)}
-			runners = d.Shared
+			r.Share.Specs.Digest += d.Digest // a binary may reset Ginkgo and run further specs
+			r.Share.Specs.Selected = slices.Concat(r.Share.Specs.Selected, d.Own, d.Others)
+			runners = append(runners, d.Shared...)
 			continue
 		}
 		r.Share.GoTests.Digest = d.Digest

@@ -112,6 +112,11 @@ func (l *SuiteCollector) leavesOut(ctx context.Context, s *suite.BuiltSuite, sch
 
 // NoteOutsideSuites enters the saved findings of the folders in which the session has built no suite into the first collector.
 func NoteOutsideSuites(s *session.TestSession, all []*SuiteCollector, left packages.Omissions) error {
+	for _, path := range left.Misplaced {
+		result := nearby.Absent.Result(nearby.ReplayPolicy{Strict: all[0].Judging.Strict})
+		all[0].note(NoteUntested, result, "%s was not replayed, because only the files directly in a package's %s are read: move it there, or delete it",
+			userfile.Relative(path), racefile.Folder)
+	}
 	for _, dir := range left.WithFindings {
 		if slices.ContainsFunc(all, func(l *SuiteCollector) bool { return len(l.kept) > 0 && userfile.RealPath(l.Built.Dir) == dir }) {
 			continue

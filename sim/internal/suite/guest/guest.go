@@ -161,8 +161,8 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 			raceAcquire(unsafe.Pointer(&libraryInitialized))
 			initialize()
 			l.ReportPanics()
-			takeShare(h, s.Share)
 			testing.Init()
+			takeShare(h, s.Share)
 			for name, value := range s.Defaults {
 				setDefault(name, value)
 			}
@@ -199,7 +199,9 @@ type host struct {
 	// probeStops is nil unless the run has a probe.
 	probeStops *probeStops
 	// planner is nil if the run belongs to a search.
-	planner   *planner
+	planner *planner
+	// divider is nil unless the run belongs to a shard.
+	divider   *divider
 	shortcuts *shortcuts
 	// remarkedRaces is the number of the race detector's reports at the last call of remarkRaces.
 	remarkedRaces int
@@ -242,6 +244,7 @@ func (h *host) progress(p wire.TestProgress) {
 	enterSimulator()
 	defer leaveSimulator()
 	h.planner.reportFlags()
+	h.divider.watchDeclarations()
 	h.remarkRaces()
 	h.hangs.restart()
 	h.workload.restart()

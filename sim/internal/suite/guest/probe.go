@@ -11,9 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-//go:linkname onSpecBodyEnd github.com/onsi/ginkgo/v2/internal.vmreplayOnBodyEnd
-var onSpecBodyEnd func()
-
 //go:linkname onTestReturn testing.vmreplayReturn
 var onTestReturn func()
 

@@ -1,6 +1,7 @@
 package guest
 
 import (
+	"flag"
 	"slices"
 	"strings"
 	"testing"
@@ -28,6 +29,10 @@ type divider struct {
 	host *host
 	// shared is as in wire.TestDivision.
 	shared []string
+	// isWatching reports that hasSpecs stands only for the declarations since the start of the first test.
+	isWatching bool
+	// hasRunSpecs reports that RunSpecs has been called.
+	hasRunSpecs bool
 }
 
 // takeShare implements wire.BinarySettings.Share. It must run after the packages are initialized, and before main reads the lists of tests.
@@ -40,12 +45,32 @@ func takeShare(h *host, share *wire.BinaryShare) {
 	d := &divider{BinaryShare: share, host: h}
 	d.divideGoTests()
 	divideHook = d.divideSpecs
+	h.divider = d
 }
 
-// runsSpecs reports whether a Go test is known to run Ginkgo. If any other test does, its shard runs all specs.
+// runsSpecs reports whether a Go test is known to run Ginkgo. Such a test runs in every shard, even before any spec is
+// declared, because the test itself may declare them. If any other test runs Ginkgo, its shard runs all specs.
 func (d *divider) runsSpecs(name string) bool {
-	isRunner := len(declaredTests) == 1 || slices.Contains(d.Runners, name)
-	return hasSpecs && isRunner
+	isOnlyCandidate := hasSpecs && len(declaredTests) == 1
+	return isOnlyCandidate || slices.Contains(d.Runners, name)
+}
+
+// watchDeclarations must be called at the start of each test. d may be nil.
+func (d *divider) watchDeclarations() {
+	if d != nil && !d.isWatching {
+		d.isWatching = true
+		hasSpecs = false
+	}
+}
+
+// reportStrandedSpecs must be called at the end of the process. If a Go test has declared specs for a runner that another
+// shard has, no shard can run those specs. They are therefore planned as one piece, which merge will miss. d may be nil.
+func (d *divider) reportStrandedSpecs() {
+	if d == nil || !d.isWatching || !hasSpecs || d.hasRunSpecs {
+		return
+	}
+	stranded := wire.Test{Kind: wire.Spec, Name: "the specs that a Go test declares"}
+	d.report(wire.TestDivision{OfSpecs: true, Digest: "stranded", Others: []wire.Test{stranded}})
 }
 
 func (d *divider) divideGoTests() {
@@ -79,17 +104,29 @@ func (d *divider) divideGoTests() {
 	declaredExamples = slices.DeleteFunc(declaredExamples, func(e testing.InternalExample) bool { return isForeign[e.Name] })
 	declaredFuzzTargets = slices.DeleteFunc(declaredFuzzTargets, func(f testing.InternalFuzzTarget) bool { return isForeign[f.Name] })
 	d.report(division)
+	isIdle := len(division.Own)+len(d.shared) == 0 && len(division.Others) > 0
+	if isIdle && d.HidesIdleness {
+		setDefault("test.bench", "^$") // package testing does not warn if it was asked for benchmarks, and this pattern selects none
+	}
 }
 
 // divideSpecs implements divideHook.
 func (d *divider) divideSpecs(textsAndPlaces [][2]string, groups []uint, isSelected []bool) (isOwn []bool) {
 	enterSimulator()
 	defer leaveSimulator()
+	all := slices.Repeat([]bool{true}, len(groups))
+	if isPreview() {
+		return all
+	}
+	d.hasRunSpecs = true
+	if f := flag.Lookup("ginkgo.dry-run"); f != nil && f.Value.String() == "true" { // a script may use the list
+		return all
+	}
 	division := wire.TestDivision{OfSpecs: true}
 	if caller := d.host.scopes.all[*testOfGoroutine()]; caller != nil { // TestMain may call RunSpecs too
 		top, _, _ := strings.Cut(caller.Name, "/")
 		if !slices.Contains(d.shared, top) {
-			return slices.Repeat([]bool{true}, len(groups))
+			return all
 		}
 		division.Shared = []string{caller.Name}
 	}

@@ -26,12 +26,6 @@ var timeoutHook func()
 //go:linkname exitHook os.vmreplayExit
 var exitHook func(code int)
 
-// specHook is called before each node of a spec, and after the spec. nodeType and state are Ginkgo's names, and state
-// is empty until the spec has ended.
-//
-//go:linkname specHook github.com/onsi/ginkgo/v2/internal.vmreplayOnSpec
-var specHook func(nodeType, text, place, state string)
-
 //go:linkname sharingHook github.com/onsi/ginkgo/v2/internal.vmreplayOnSharing
 var sharingHook func()
 
@@ -48,6 +42,7 @@ func installTests(h *host, beforeExit func()) {
 		enterSimulator()
 		defer leaveSimulator()
 		h.planner.reportFlags()
+		h.divider.reportStrandedSpecs()
 		h.remarkRaces()
 		end := &wire.End{ByFramework: frameworkExits(callers())}
 		if place := ownPlace(callers()); place != "" {
@@ -76,19 +71,7 @@ func installProgress(report func(wire.TestProgress)) {
 		defer leaveSimulator()
 		report(wire.TestProgress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)})
 	}
-	var last wire.TestProgress
-	specHook = func(nodeType, text, place, state string) {
-		enterSimulator()
-		defer leaveSimulator()
-		spec := wire.TestProgress{Test: wire.Test{Kind: wire.Spec, Name: text, Place: place}, State: stateOfSpec(state)}
-		if nodeType != "It" {
-			spec.Kind, spec.Name = wire.SuiteNode, nodeType
-		}
-		if spec != last || spec.State != wire.Running {
-			last = spec
-			report(spec)
-		}
-	}
+	installSpecProgress(report)
 }
 
 func hasSubtests(t *testing.T) bool {
@@ -108,16 +91,4 @@ func stateOfTest(t *testing.T, change int) wire.TestState {
 		return wire.Skipped
 	}
 	return wire.Passed
-}
-
-func stateOfSpec(state string) wire.TestState {
-	switch state {
-	case "":
-		return wire.Running
-	case "passed":
-		return wire.Passed
-	case "skipped", "pending":
-		return wire.Skipped
-	}
-	return wire.Failed
 }

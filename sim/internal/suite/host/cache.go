@@ -53,7 +53,7 @@ func (c *cachedRun) update(s *session.TestSession, binary string, r *session.Sui
 		return
 	}
 	goWorkFolder := filepath.Dir(filepath.Dir(c.testLog)) // holds the files of -cover
-	inputs, err := resultcache.ReadInputs(c.inputLog(), c.began, []string{s.Path(""), goWorkFolder, binary})
+	inputs, err := resultcache.ReadInputs(c.inputLog(), c.began, r.Traced.Module.Dir, []string{s.Path(""), goWorkFolder, binary})
 	if err != nil {
 		return
 	}

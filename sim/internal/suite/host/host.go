@@ -63,16 +63,12 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, e
 // runBinary makes the run and explains its failures. It completes the record unless it returns an error.
 func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary, inputLog string, streams console.Streams, record *session.SuiteRecord) error {
 	args := record.Args
-	if session.MayHaveFindings(".") && !args.OnlyLists() && s.ReplaysFindingsOf(".") {
-		if err := s.Keep(session.Suites, binary, args); err != nil {
-			return err
-		}
-	}
+	undivided := *s // a saved finding may need the tests of any shard
 	share, err := s.ShareOf(binary, args)
 	if err != nil {
 		return err
 	}
-	s.Share = share // after Keep, because a saved finding may need the tests of any shard
+	s.Share = share
 	traced, err := s.TraceSuite(binary, args)
 	if err != nil {
 		return err
@@ -96,6 +92,11 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	endSamples()
 	if err != nil {
 		return err
+	}
+	if session.MayHaveFindings(".") && !r.OnlyListed() && s.ReplaysFindingsOf(".") {
+		if err := undivided.Keep(session.Suites, binary, args); err != nil {
+			return err
+		}
 	}
 	if r.Ending == suite.Interrupted && ctx.Err() == nil {
 		r.Ending = suite.Abandoned

@@ -180,7 +180,7 @@ func TestOnlyTheSameTestWithTheSameSetupForgives(t *testing.T) {
 			r.Args = suite.Args{"-test.skip=TestOpens/late"}
 		}, false},
 		"another test":       {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Successes = []wire.Test{rings} }, false},
-		"a list":             {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Args = suite.Args{"-ginkgo.dry-run"} }, false},
+		"a list":             {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Successes = nil }, false},
 		"another build":      {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Build = "without -race" }, false},
 		"another seed":       {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.Args = suite.Args{"-ginkgo.seed=2"} }, false},
 		"another attempt":    {func(_ *session.GoTestRecord, r *session.SuiteRecord) { r.EarlierPasses = 1 }, false},

@@ -25,10 +25,8 @@ func (j *judgement) enterSuites() {
 	for i := range j.Records.Runs {
 		run := &j.Records.Runs[i]
 		j.enterBinary(run, i)
-		if !run.Args.OnlyLists() {
-			tests.enterRetried(run)
-			tests.enter(run, i)
-		}
+		tests.enterRetried(run)
+		tests.enter(run, i)
 	}
 }
 

@@ -60,7 +60,7 @@ func (c *FinishedCommand) Facts() RunFacts {
 }
 
 func passesATest(r *session.SuiteRecord) bool {
-	return r.Counts.Passed > 0 && !r.Args.OnlyLists() && !r.HidesSpecs()
+	return r.Counts.Passed > 0 && !r.HidesSpecs()
 }
 
 func withUse(uses []FilterUse, flags []string, selects bool) []FilterUse {

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -41,6 +40,7 @@ func (p *process) takePart(g goargs.GoTestArgs, all []packages.GoListEntry, s pa
 	whole := s.InOrder(all)
 	kept := part.tested.InOrder(all)
 	record.Sharded = &session.ShardedCommand{Description: p.describe(g, whole), Placed: placed, Tested: kept}
+	record.Sharded.Sources = p.session.HashFurtherModules(placed)
 	if len(kept) < len(whole) { // otherwise the patterns stay, because they decide how go test prints
 		part.args.Packages = kept
 		part.isEmpty = len(kept) == 0
@@ -65,7 +65,10 @@ func (p *process) describe(g goargs.GoTestArgs, importPaths []string) string {
 		return isMadeUp || slices.Contains(goargs.ProfileFlags, name)
 	})
 	words := slices.Concat([]string{"go", "test"}, settings, g.InEffect("run", "skip", "count"), forBinaries)
-	flags := strings.ReplaceAll(quoteAll(words), p.session.WorkDir+"/", "./")
+	for i, word := range words {
+		words[i] = session.WithoutFolder(word, p.session.WorkDir)
+	}
+	flags := quoteAll(words)
 	if len(importPaths) == 1 {
 		return flags + " for " + importPaths[0]
 	}

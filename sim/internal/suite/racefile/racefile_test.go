@@ -153,6 +153,7 @@ func TestDamagedFilesAreReportedAndKept(t *testing.T) {
 		{content, "", "empty"}, {"v1alpha1", "v2", "expected apiVersion"}, {"seed:", "sead:", "sead"}, {"goroutines: 7", "goroutines: -7", "whole number"},
 		{id, "../../x", "hexadecimal"}, {"./till", "../till", "folder of the module"}, {"-tags=", "-toolexec=", "-tags=LIST"}, {"2026-05", "2026-15", "century"},
 		{"class: test", "class: best", "best"}, {"kubelet", "cubelet", "name of a fake"}, {"delay: ", "delay: soon", "delay"}, {"till.go:3", "till.go", "FILE:LINE"},
+		{"class:", "accepted: no\nclass:", "remove the line"}, {"class:", "accepted: 'False'\nclass:", "remove the line"},
 		{content[strings.Index(content, "\ntests:")+1:], "tests: []", "at least the test"},
 		{content[strings.Index(content, "\ntests:")+1:], "tests: [{test: rings}]", "cut off"}, {"controller: ", "controller: re", "point: expected"},
 	} {

@@ -63,7 +63,7 @@ func (r reader) file(f *RaceFile) syntax.Mapping {
 			f.Race.ID = id
 			return idPattern.MatchString(id)
 		}).Needed(),
-		r.in.Text("accepted", "why the finding fails nothing", &f.Accepted),
+		r.in.Text("accepted", "why the finding fails nothing", &f.Accepted).Then(r.rejectRefusal),
 		r.in.Word("class", "whose race it is", "class", (*string)(&f.Race.Class), []string{string(races.ControllerBug), string(races.TestRace), string(races.Undecided)}).Needed(),
 		r.scalar("package", "a folder of the module, such as ./internal/controller", func(dir string) bool {
 			f.Package = dir
@@ -104,6 +104,15 @@ func (r reader) file(f *RaceFile) syntax.Mapping {
 		r.probe(s),
 		r.in.Mapping("observed", "what the search has seen", r.observed(&f.Race, &f.causeText)),
 	)}
+}
+
+// rejectRefusal rejects "accepted: no", which would accept the finding with the reason "no".
+func (r reader) rejectRefusal(n *yaml.Node) {
+	var isAccepted bool
+	err := yaml.Unmarshal([]byte(strings.ToLower(n.Value)), &isAccepted)
+	if err == nil && !isAccepted && n.Value != "" {
+		r.in.Errorf(r.in.Pos(n), "accepted: expected the reason why the finding fails nothing, found %q: remove the line to let the finding fail", n.Value)
+	}
 }
 
 func (r reader) entry(e *races.FaultedTest) syntax.Mapping {

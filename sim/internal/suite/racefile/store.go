@@ -110,6 +110,22 @@ func Saved(dir string) (all []*RaceFile, _ error) {
 	return all, damaged.OrNil()
 }
 
+// MisplacedIn returns the folder in whose testdata a finding lies where Saved does not look, or "" for any other file of a module.
+func MisplacedIn(module, path string) string {
+	dir, within, isTestData := strings.Cut(strings.TrimPrefix(path, module), "/testdata/")
+	isYAML := filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml"
+	if !isTestData || !isYAML || packageOf(path) != "" {
+		return ""
+	}
+	isBelowFolder := strings.HasPrefix("testdata/"+within, Folder+"/")
+	isNamedByID := idPattern.MatchString(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)))
+	mayBeFinding := isBelowFolder || isNamedByID // the other files are too many to read
+	if !mayBeFinding || !isFinding(path) {
+		return ""
+	}
+	return module + dir
+}
+
 // Find returns the finding that the argument of a command names: a path, or an ID in the testdata of this module or in the
 // cache. It returns nil and no error if the argument names no finding of a suite.
 func Find(arg string) (*RaceFile, error) {

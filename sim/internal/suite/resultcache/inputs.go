@@ -12,6 +12,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -27,8 +29,11 @@ var replacedVariables = []string{"KUBECONFIG", "PWD", "TMPDIR"}
 // sessionPrefix begins the variables that vmreplay sets for each command.
 const sessionPrefix = "VMREPLAY_TEST_"
 
-// systemFolders hold no files of a project, and change all the time. go test ignores them too.
+// systemFolders change all the time, and hold no ordinary files apart from those in sharedMemory.
 var systemFolders = []string{"/dev", "/proc", "/sys"}
+
+// sharedMemory is a file system in memory, in which some CI runners keep their checkouts.
+const sharedMemory = "/dev/shm"
 
 // RunInputs are the variables and files that a run has read.
 type RunInputs struct {
@@ -38,14 +43,16 @@ type RunInputs struct {
 }
 
 // ReadInputs reads the file wire.BinarySettings.InputLog of a run that has begun at a certain time. It leaves out own,
-// the files and folders that the command has made for the run. It fails if the result must not be cached.
-func ReadInputs(log string, began time.Time, own []string) (*RunInputs, error) {
+// the files and folders that the command has made for the run. module is the folder of the suite's module, whose files count
+// wherever it is. ReadInputs fails if the result must not be cached.
+func ReadInputs(log string, began time.Time, module string, own []string) (*RunInputs, error) {
 	text, err := os.ReadFile(log)
 	if err != nil {
 		return nil, err
 	}
 	in := &RunInputs{began: began, variables: slices.Clone(hiddenVariables), files: map[fileUse]bool{}}
-	ignored := withRealPaths(slices.Concat(systemFolders, own)...)
+	ignored := withRealPaths(own...)
+	ordinary := withRealPaths(sharedMemory, module)
 	for entry := range strings.SplitSeq(string(text), wire.InputEnd) {
 		if entry == "" {
 			continue
@@ -57,7 +64,8 @@ func ReadInputs(log string, began time.Time, own []string) (*RunInputs, error) {
 		case wire.ReadsVariable:
 			in.addVariable(name)
 		case wire.OpensFile, wire.StatsFile:
-			if !isInAny(name, ignored) {
+			isOfSystem := isInAny(name, systemFolders) && !isInAny(name, ordinary)
+			if !isOfSystem && !isInAny(name, ignored) {
 				in.files[fileUse{Path: name, IsOpened: kind == wire.OpensFile}] = true
 			}
 		default:
@@ -107,32 +115,57 @@ func (in *RunInputs) states() (all []fileState, _ error) {
 
 // hasChanged reports whether the suite or the user may have changed the state of a file since the run began.
 func (in *RunInputs) hasChanged(use fileUse) bool {
-	info, err := os.Stat(use.Path)
+	var info unix.Stat_t
+	err := unix.Stat(use.Path, &info)
 	switch {
+	case in.isRedirected(use.Path):
+		return true
 	case err != nil:
 		return in.hasParentChanged(use.Path) // the file may have been removed
-	case info.IsDir() && !use.IsOpened: // only its existence counts, and creating a folder changes the parent too
-		return in.isRecent(info) && in.hasParentChanged(use.Path)
+	case info.Mode&unix.S_IFMT == unix.S_IFDIR && !use.IsOpened: // only its existence counts, and creating a folder changes the parent too
+		return in.isTouched(&info) && in.hasParentChanged(use.Path)
 	}
-	return in.isRecent(info)
+	return in.isTouched(&info)
+}
+
+// isRedirected reports whether a link on a path is new, or a folder on it has been moved there. Neither changes a time of the
+// file itself. A move changes only the folder's change time, whereas a new entry changes its modification time too.
+func (in *RunInputs) isRedirected(path string) bool {
+	for path = filepath.Clean(path); path != filepath.Dir(path); path = filepath.Dir(path) {
+		var info unix.Stat_t
+		if err := unix.Lstat(path, &info); err != nil || !in.isRecent(info.Ctim) {
+			continue
+		}
+		if info.Mode&unix.S_IFMT == unix.S_IFLNK || !in.isRecent(info.Mtim) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasParentChanged reports whether the nearest folder above a path that exists has gained or lost an entry.
 func (in *RunInputs) hasParentChanged(path string) bool {
 	parent := filepath.Dir(filepath.Clean(path))
-	info, err := os.Stat(parent)
+	var info unix.Stat_t
+	err := unix.Stat(parent, &info)
 	if errors.Is(err, fs.ErrNotExist) {
 		return in.hasParentChanged(parent)
 	}
-	return err == nil && in.isRecent(info)
+	return err == nil && in.isTouched(&info)
 }
 
-func (in *RunInputs) isRecent(info fs.FileInfo) bool {
+// isTouched also looks at the change time, because mv, cp -p and tar give a file an old modification time.
+func (in *RunInputs) isTouched(info *unix.Stat_t) bool {
+	return in.isRecent(info.Mtim) || in.isRecent(info.Ctim)
+}
+
+func (in *RunInputs) isRecent(stamp unix.Timespec) bool {
+	at := time.Unix(stamp.Unix())
 	resolution := 10 * time.Millisecond // the kernel's clock for files advances in ticks
-	if info.ModTime().Nanosecond() == 0 {
+	if at.Nanosecond() == 0 {
 		resolution = 2 * time.Second // the coarsest of any file system
 	}
-	return info.ModTime().Add(resolution).After(in.began)
+	return at.Add(resolution).After(in.began)
 }
 
 // withRealPaths adds the paths that the working directory has in some folders. Those differ behind a link, as on macOS.

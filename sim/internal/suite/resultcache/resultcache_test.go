@@ -11,10 +11,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
-// A project is a folder with the file crds/a.yaml, which is older than any run.
+// A project is a folder with the files crds/a.yaml and other/a.yaml, which are older than any run.
 type project struct {
 	*testing.T
 	dir, testLog string
+	// began is the start of the run.
+	began time.Time
 }
 
 func newProject(t *testing.T) project {
@@ -23,10 +25,11 @@ func newProject(t *testing.T) project {
 	p := project{T: t, dir: t.TempDir(), testLog: filepath.Join(t.TempDir(), "testlog.txt")}
 	os.Mkdir(p.path("crds"), 0o700)
 	p.write("crds/a.yaml", "one")
-	old := time.Now().Add(-time.Hour)
-	for _, name := range []string{"crds/a.yaml", "crds", "."} {
-		os.Chtimes(p.path(name), old, old)
-	}
+	os.Mkdir(p.path("other"), 0o700)
+	p.write("other/a.yaml", "two")
+	os.Symlink("crds", p.path("link"))
+	time.Sleep(30 * time.Millisecond) // no call can set a change time back
+	p.began = time.Now()
 	return p
 }
 
@@ -52,7 +55,7 @@ func (p project) isCached(settings string) bool {
 	return string(slot.Result) == `"passed"`
 }
 
-// save acts as the host of a run that has begun a minute ago, and has written some entries.
+// save acts as the host of a run that has written some entries.
 func (p project) save(entries ...string) error {
 	slot := p.lock("seed 1")
 	defer slot.Unlock()
@@ -61,7 +64,7 @@ func (p project) save(entries ...string) error {
 	own := TakeSlot(p.dir)
 	log := p.testLog + ".inputs"
 	os.WriteFile(log, []byte(strings.Join(entries, wire.InputEnd)+wire.InputEnd), 0o600)
-	inputs, err := ReadInputs(log, time.Now().Add(-time.Minute), nil)
+	inputs, err := ReadInputs(log, p.began, p.dir, nil)
 	if err != nil {
 		return err
 	}
@@ -116,6 +119,20 @@ func TestARunThatMayNotRepeatLeavesNoLog(t *testing.T) {
 		"creates a folder": func(p project) string {
 			os.Mkdir(p.path("out"), 0o700)
 			return entry(wire.StatsFile, p.path("out"))
+		},
+		"moves an older file in": func(p project) string {
+			os.Rename(p.path("other/a.yaml"), p.path("crds/a.yaml"))
+			return entry(wire.OpensFile, p.path("crds/a.yaml"))
+		},
+		"moves an older folder in": func(p project) string {
+			os.RemoveAll(p.path("crds"))
+			os.Rename(p.path("other"), p.path("crds"))
+			return entry(wire.OpensFile, p.path("crds/a.yaml"))
+		},
+		"points a link at older files": func(p project) string {
+			os.Remove(p.path("link"))
+			os.Symlink("other", p.path("link"))
+			return entry(wire.OpensFile, p.path("link/a.yaml"))
 		},
 		"says so": func(project) string { return entry(wire.Unrepeatable, "a spec is flaky") },
 	} {
@@ -172,5 +189,21 @@ func TestWhatRemovesAResult(t *testing.T) {
 				t.Error("expected no result, found one")
 			}
 		})
+	}
+}
+
+func TestWhichFilesBelowSystemFoldersCount(t *testing.T) {
+	for path, counts := range map[string]bool{
+		"/dev/shm/checkout/input.txt": true, "/dev/disk2/module/input.txt": true, "/dev/null": false, "/proc/self/status": false,
+	} {
+		log := filepath.Join(t.TempDir(), "inputs")
+		os.WriteFile(log, []byte(entry(wire.OpensFile, path)), 0o600)
+		inputs, err := ReadInputs(log, time.Now(), "/dev/disk2/module", nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := inputs.files[fileUse{Path: path, IsOpened: true}]; got != counts {
+			t.Errorf("expected %s to count: %v, found %v", path, counts, got)
+		}
 	}
 }

@@ -45,7 +45,8 @@ func Begin(ctx context.Context, o Options, scope packages.ShardScope, command []
 		Version: o.Version, Flags: r.portable(o.Flags), Command: r.portable(command), Strict: strict,
 		Commit: commitOf(ctx, workDir), Sources: map[string]string{},
 	}
-	r.addSource(userfile.RealPath(workDir))
+	module := suite.ModuleOf(userfile.RealPath(workDir))
+	r.Sources[module.Path] = source.Digest(module.Dir)
 	if _, err := r.write(r.out); err != nil {
 		return nil, fmt.Errorf("--out: %w", err)
 	}
@@ -56,7 +57,7 @@ func Begin(ctx context.Context, o Options, scope packages.ShardScope, command []
 func (r *ShardRecorder) portable(words []string) string {
 	var quoted []string
 	for _, word := range words {
-		quoted = append(quoted, report.Quote(strings.ReplaceAll(word, r.workDir+"/", "./")))
+		quoted = append(quoted, report.Quote(session.WithoutFolder(word, r.workDir)))
 	}
 	return strings.Join(quoted, " ")
 }
@@ -68,13 +69,6 @@ func commitOf(ctx context.Context, dir string) string {
 	}
 	head, _ := repository.Resolve(ctx, "HEAD") // a new repository has no commit
 	return head.Commit
-}
-
-func (r *ShardRecorder) addSource(dir string) {
-	module := suite.ModuleOf(dir)
-	if _, isKnown := r.Sources[module.Path]; !isKnown {
-		r.Sources[module.Path] = source.Digest(module.Dir)
-	}
 }
 
 // A FinishedShard is a shard whose tests and replays have ended.

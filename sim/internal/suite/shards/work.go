@@ -38,8 +38,10 @@ func (r *ShardRecorder) addCommands(commands []session.GoTestRecord) {
 		}
 		r.Steps = append(r.Steps, step{Description: command.Sharded.Description, MayBeRerun: hasFailed})
 		hasFailed = hasFailed || command.ExitCode != 0
+		for module, digest := range command.Sharded.Sources {
+			r.Sources[module] = cmp.Or(r.Sources[module], digest)
+		}
 		for _, p := range command.Sharded.Placed {
-			r.addSource(p.Dir)
 			if p.IsDivided {
 				continue
 			}
@@ -81,8 +83,10 @@ func (r *ShardRecorder) describeRun(run *session.SuiteRecord) string {
 // addTests takes what has run from the progress of the binary, and not from its division.
 func (r *ShardRecorder) addTests(run *session.SuiteRecord, kind wire.TestKind, divided suite.DividedTests) {
 	list := r.listOf(run.Share.Package, string(kind)+" "+divided.Digest)
-	for _, test := range divided.Selected {
-		list.Planned = append(list.Planned, test.PortableName())
+	nameOf := map[wire.Test]string{}
+	for i, name := range wire.PortableNames(divided.Selected) {
+		nameOf[divided.Selected[i]] = name
+		list.Planned = append(list.Planned, name)
 	}
 	for _, test := range slices.Concat(run.Begun, run.Skips) {
 		if test.Kind != kind || run.Share.IsShared(test) {
@@ -91,7 +95,11 @@ func (r *ShardRecorder) addTests(run *session.SuiteRecord, kind wire.TestKind, d
 		if kind == wire.GoTest {
 			test.Name, _, _ = strings.Cut(test.Name, "/")
 		}
-		list.Ran = append(list.Ran, test.PortableName())
+		if name, isPlanned := nameOf[test]; isPlanned {
+			list.Ran = append(list.Ran, name)
+		} else if kind == wire.GoTest { // the plan lacks fuzz targets
+			list.Ran = append(list.Ran, test.Name)
+		}
 	}
 }
 
@@ -100,7 +108,7 @@ func (r *ShardRecorder) addTests(run *session.SuiteRecord, kind wire.TestKind, d
 func (r *ShardRecorder) addFindings(records *session.SessionRecords, replayed []string) {
 	dirs := slices.Clone(records.Total().Omissions.WithFindings)
 	for i := range records.Runs {
-		if run := &records.Runs[i]; !run.Args.OnlyLists() {
+		if run := &records.Runs[i]; !run.OnlyListed() {
 			dirs = append(dirs, run.Dir)
 		}
 	}

@@ -77,10 +77,12 @@ func (s *PlainSummary) countTests(all session.GoTestRecord) string {
 	var elapsed time.Duration
 	folders := map[string]bool{}
 	skipped := 0
+	listed := 0
 	for _, r := range s.Records.Runs {
 		folders[r.Package] = true
 		elapsed += r.Elapsed
 		skipped += r.Counts.Skipped
+		listed += r.Counts.Listed
 	}
 	if len(folders) == 0 && len(all.Omissions.BuiltForReplays) > 0 {
 		return "only saved findings run in the simulation"
@@ -91,6 +93,9 @@ func (s *PlainSummary) countTests(all session.GoTestRecord) string {
 	tests := s.Verdict.Count(verdict.Test)
 	text := fmt.Sprintf("%s in %v of virtual time: %d passed, %d failed, %d skipped",
 		render.Plural(len(folders), "suite"), elapsed.Round(time.Second), tests.Passed, tests.Failed, skipped)
+	if listed > 0 {
+		text += fmt.Sprintf(", %d only listed by a dry run", listed)
+	}
 	if tests.NoVerdict > 0 {
 		text += fmt.Sprintf(", %d unfinished", tests.NoVerdict)
 	}

@@ -58,9 +58,9 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	if !hasFailureToExplain(r) { // otherwise the summary begins with these
 		notes = append(notes, serverGaps(r)...)
 	}
-	if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Counts.Skipped > 0 {
-		add("the suite has no network and could not reach %s, which may be why it skips %s", addresses, render.Plural(r.Counts.Skipped, "test"))
-	} else if addresses != "" && r.Passed() {
+	if addresses := suite.Unreachable(r.SkipRemarks); addresses != "" {
+		add("the suite has no network and could not reach %s, which may be why it skips %s", addresses, render.Plural(r.RemarkedSkips, "test"))
+	} else if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Passed() {
 		add("the suite passes, but it has no network and could not reach %s", addresses)
 	}
 	doubts := doubtsAbout(r, workDir)

@@ -24,7 +24,7 @@ func (s *PlainSummary) TracedCommand(withForgiven bool) *plainrun.TracedCommand 
 	c := &plainrun.TracedCommand{Trace: s.trace(), Overview: s.failures().Listing()}
 	for i := range s.Records.Runs {
 		r := &s.Records.Runs[i]
-		if r.Args.OnlyLists() || r.Traced == nil {
+		if r.OnlyListed() || r.Traced == nil {
 			continue
 		}
 		traced := *r.Traced

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"path"
 	"slices"
+	"strings"
 )
 
 // A BinaryShare is the part of a test binary that one shard of a plain run takes.
@@ -17,6 +18,9 @@ type BinaryShare struct {
 	Package string
 	// Runners names the functions of the package's tests that call Ginkgo's RunSpecs.
 	Runners []string `json:",omitempty"`
+	// HidesIdleness keeps a binary whose Go tests all belong to other shards from printing "no tests to run", which the
+	// ginkgo command may take for a failure.
+	HidesIdleness bool `json:",omitempty"`
 }
 
 // A TestDivision says how a binary has divided its top-level Go tests, or its specs.
@@ -31,12 +35,35 @@ type TestDivision struct {
 	Shared []string
 }
 
-// PortableName identifies a test on every machine, wherever the checkout and the module cache are.
-func (t Test) PortableName() string {
-	if t.Place == "" {
-		return t.Name
+// PortableNames identifies each test on every machine and in every run. The text of a spec may hold a path, a time or an
+// address, so it only tells apart the specs that one line declares.
+func PortableNames(tests []Test) []string {
+	declaredAt := map[string]int{}
+	for _, test := range tests {
+		declaredAt[path.Base(test.Place)]++
 	}
-	return fmt.Sprintf("%s (%s)", t.Name, path.Base(t.Place))
+	names := make([]string, len(tests))
+	for i, test := range tests {
+		switch place := path.Base(test.Place); {
+		case test.Place == "":
+			names[i] = test.Name
+		case declaredAt[place] == 1:
+			names[i] = "the spec at " + place
+		default:
+			names[i] = fmt.Sprintf("%s (%s)", withoutAddresses(test.Name), place)
+		}
+	}
+	return names
+}
+
+// withoutAddresses removes the digits after each "0x". Ginkgo names an entry of a table after its arguments, and prints a
+// pointer, a function or a channel as an address.
+func withoutAddresses(text string) string {
+	parts := strings.Split(text, "0x")
+	for i := 1; i < len(parts); i++ {
+		parts[i] = strings.TrimLeft(parts[i], "0123456789abcdef")
+	}
+	return strings.Join(parts, "0x")
 }
 
 // Deal returns the shard, from 1 to count, of each piece of work. The heaviest piece goes first, and each goes to the shard
@@ -73,13 +100,14 @@ func Deal(salt string, weights []int, count int) []int {
 }
 
 // Assign returns the shard of each test. Tests with the same group stay together, and so do tests with the same
-// PortableName, which no report could tell apart.
+// portable name, which no report could tell apart.
 //
 // The result depends neither on the order of the tests nor on the values of the groups, because a loop over a map may declare
 // the specs. It does not depend on any filter either, so the rerun of a failed test finds that test in the same shard.
 func (s *BinaryShare) Assign(tests []Test, groups []uint) (shards []int, digest string) {
-	order := sortedByPlace(tests)
-	leaders := joinNamesakes(tests, groups)
+	names := PortableNames(tests)
+	order := sortedByPlace(tests, names)
+	leaders := joinNamesakes(names, groups)
 	pieceOf := map[uint]int{}
 	var weights []int
 	hash := fnv.New64a()
@@ -91,7 +119,7 @@ func (s *BinaryShare) Assign(tests []Test, groups []uint) (shards []int, digest 
 			weights = append(weights, 0)
 		}
 		weights[piece]++
-		fmt.Fprintf(hash, "%d %q\n", piece, tests[i].PortableName())
+		fmt.Fprintf(hash, "%d %q\n", piece, names[i])
 	}
 	dealt := Deal(s.Package, weights, s.Count)
 	for _, leader := range leaders {
@@ -101,7 +129,7 @@ func (s *BinaryShare) Assign(tests []Test, groups []uint) (shards []int, digest 
 }
 
 // sortedByPlace returns the indexes of the tests. Of two places in one file, the shorter has the smaller line number.
-func sortedByPlace(tests []Test) []int {
+func sortedByPlace(tests []Test, names []string) []int {
 	order := make([]int, len(tests))
 	for i := range order {
 		order[i] = i
@@ -109,17 +137,16 @@ func sortedByPlace(tests []Test) []int {
 	slices.SortStableFunc(order, func(i, j int) int {
 		a := path.Base(tests[i].Place)
 		b := path.Base(tests[j].Place)
-		return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b), cmp.Compare(tests[i].Name, tests[j].Name))
+		return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b), cmp.Compare(names[i], names[j]))
 	})
 	return order
 }
 
-// joinNamesakes returns the groups after it has united those that have a PortableName in common.
-func joinNamesakes(tests []Test, groups []uint) []uint {
+// joinNamesakes returns the groups after it has united those that have a name in common.
+func joinNamesakes(names []string, groups []uint) []uint {
 	joined := slices.Clone(groups)
 	firstWith := map[string]int{}
-	for i, test := range tests {
-		name := test.PortableName()
+	for i, name := range names {
 		first, isKnown := firstWith[name]
 		if !isKnown {
 			firstWith[name] = i

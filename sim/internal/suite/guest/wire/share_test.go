@@ -72,3 +72,17 @@ func TestAssignKeepsTheGroupsOfNamesakesTogether(t *testing.T) {
 		t.Errorf("expected one shard for the first four tests, and another for the last, found %v", shards)
 	}
 }
+
+func TestAssignIgnoresWhatVariesInTheTextOfASpec(t *testing.T) {
+	assign := func(first, second, folder string) string {
+		tests := []Test{
+			{Name: "Entry: " + first, Place: "a_test.go:1"}, {Name: "Entry: " + second, Place: "a_test.go:1"},
+			{Name: "Entry: 3", Place: "a_test.go:1"}, {Name: "reads " + folder, Place: "a_test.go:2"},
+		}
+		shards, digest := (&BinaryShare{Count: 3}).Assign(tests, []uint{1, 2, 3, 4})
+		return fmt.Sprint(shards, digest, PortableNames(tests))
+	}
+	if one, other := assign("0xc0001", "0xc0a02", "/tmp/1"), assign("0xd9f", "0xd10", "/tmp/2"); one != other {
+		t.Errorf("two divisions differ:\n%s\n%s", one, other)
+	}
+}

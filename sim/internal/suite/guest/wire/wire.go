@@ -110,6 +110,8 @@ type TestProgress struct {
 	State TestState
 	// HasSubtests reports that a Go test has called Run, even if the filters have let no subtest through.
 	HasSubtests bool `json:",omitempty"`
+	// IsListed reports that Ginkgo calls a spec or a set-up node passed without having run it, as in a dry run.
+	IsListed bool `json:",omitempty"`
 	// Waits are those of the test so far, in the run of a search.
 	Waits Waits `json:",omitzero"`
 	// Queued is how long a parallel test has waited for other tests, as the delay of a stall at ParallelResume.

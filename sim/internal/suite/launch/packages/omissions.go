@@ -27,6 +27,8 @@ type Omissions struct {
 	Tagged    []TaggedFile
 	// WithFindings holds the folders that have a racefile.Folder. commonOmissions removes the simulated ones.
 	WithFindings []string
+	// Misplaced holds the saved findings that are in a testdata folder, but not in a racefile.Folder.
+	Misplaced []string
 	// BuiltForReplays holds the folders that were built only for the replay of their saved findings.
 	BuiltForReplays []string
 }
@@ -57,6 +59,7 @@ func (p PackageLister) FindOmissions(ctx context.Context, g goargs.GoTestArgs, a
 			o.Tagged = append(o.Tagged, quiet.taggedFiles(ctx, inventory.Read(dir, g.Tags(), nil), g)...)
 		}
 		o.WithFindings = append(o.WithFindings, foldersWithFindings(unread, files, g.Packages)...)
+		o.Misplaced = append(o.Misplaced, misplacedFindings(unread, files, g.Packages)...)
 	}
 	return o
 }
@@ -104,6 +107,16 @@ func foldersWithFindings(m *inventory.SourceModule, files, patterns []string) (d
 	return dirs
 }
 
+func misplacedFindings(m *inventory.SourceModule, files, patterns []string) (paths []string) {
+	for _, file := range files {
+		dir := racefile.MisplacedIn(m.Dir, file)
+		if dir != "" && source.ModuleOf(filepath.Dir(file)) == m.Dir && matchesPatterns(patterns, m, suite.RelativeTo(m.Dir, dir)) {
+			paths = append(paths, file)
+		}
+	}
+	return paths
+}
+
 // matchesPatterns reports whether the patterns of go test would match a folder of a module, if that folder had a Go file to build.
 func matchesPatterns(patterns []string, m *inventory.SourceModule, folder string) bool {
 	if len(patterns) == 0 {
@@ -141,11 +154,13 @@ func CommonOmissions(all []Omissions) (common Omissions) {
 		common.Simulated = append(common.Simulated, one.Simulated...)
 		common.Tagged = append(common.Tagged, one.Tagged...)
 		common.WithFindings = append(common.WithFindings, one.WithFindings...)
+		common.Misplaced = append(common.Misplaced, one.Misplaced...)
 		common.BuiltForReplays = append(common.BuiltForReplays, one.BuiltForReplays...)
 	}
 	for _, one := range all {
 		common.Tagged = slices.DeleteFunc(common.Tagged, one.builds)
 	}
+	common.Misplaced = slices.Compact(slices.Sorted(slices.Values(common.Misplaced)))
 	slices.Sort(common.WithFindings)
 	common.WithFindings = slices.DeleteFunc(slices.Compact(common.WithFindings), func(dir string) bool { return slices.Contains(common.Simulated, dir) })
 	return common

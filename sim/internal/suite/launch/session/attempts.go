@@ -33,7 +33,7 @@ func (c AttemptCounter) Passes() uint64 {
 
 // Count adds a run that has ended, if it has passed.
 func (c AttemptCounter) Count(r *SuiteRecord) error {
-	if !r.IsFlawless() || r.Args.OnlyLists() {
+	if !r.IsFlawless() || r.OnlyListed() {
 		return nil
 	}
 	file, err := os.OpenFile(string(c), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)

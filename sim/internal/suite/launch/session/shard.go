@@ -3,9 +3,12 @@ package session
 import (
 	"debug/buildinfo"
 	"fmt"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
@@ -19,6 +22,38 @@ type ShardedCommand struct {
 	Placed      []packages.Placement
 	// Tested holds the import paths that this shard has kept.
 	Tested []string
+	// Sources holds a hash of the Go files of each module that this command is the first to reach, by the module's path.
+	Sources map[string]string `json:",omitempty"`
+}
+
+// HashFurtherModules returns ShardedCommand.Sources. It must be called before the tests run, because a test may write Go files.
+// The module of the working directory has been hashed at the start of the shard.
+func (s *TestSession) HashFurtherModules(placed []packages.Placement) map[string]string {
+	isHashed := map[string]bool{suite.ModuleOf(userfile.RealPath(s.WorkDir)).Path: true}
+	commands, _ := load[GoTestRecord](s, GoTests) // the verdict reports a damaged record
+	for _, command := range commands {
+		if command.Sharded == nil {
+			continue
+		}
+		for path := range command.Sharded.Sources {
+			isHashed[path] = true
+		}
+	}
+	sources := map[string]string{}
+	for _, p := range placed {
+		if module := suite.ModuleOf(p.Dir); !isHashed[module.Path] {
+			isHashed[module.Path] = true
+			sources[module.Path] = source.Digest(module.Dir)
+		}
+	}
+	return sources
+}
+
+// WithoutFolder replaces a folder by "." wherever a word names it or a path below it, so that shards in different checkouts
+// describe one command alike.
+func WithoutFolder(word, dir string) string {
+	endOfName := regexp.MustCompile(regexp.QuoteMeta(strings.ToValidUTF8(dir, "")) + `($|[^\pL\pN._-])`)
+	return endOfName.ReplaceAllString(word, ".$1")
 }
 
 // Divides reports whether each shard runs only a part of a suite. c may be nil.
@@ -55,7 +90,7 @@ func (s *TestSession) ReplaysFindingsOf(dir string) bool {
 // ShareOf returns the part of a test binary that is about to run in the working directory, or nil if all its tests run.
 // A binary that no command of the session has built is divided, because every shard starts it.
 func (s *TestSession) ShareOf(binary string, args suite.Args) (*wire.BinaryShare, error) {
-	if !s.Shard.IsShard() || args.OnlyLists() {
+	if !s.Shard.IsShard() || args.Value("test.list") != "" { // a script may use the list
 		return nil, nil
 	}
 	info, err := buildinfo.ReadFile(binary)
@@ -74,5 +109,7 @@ func (s *TestSession) ShareOf(binary string, args suite.Args) (*wire.BinaryShare
 	case packages.MatchesAny(s.Shard.Undivided, userfile.Absolute(dir)):
 		return nil, fmt.Errorf("--undivided: expected the command to compile the tests of %s, found a binary that was built before: let the command build it", importPath)
 	}
-	return &wire.BinaryShare{Index: s.Shard.Index, Count: s.Shard.Count, Package: importPath, Runners: packages.SpecRunners(dir)}, nil
+	share := &wire.BinaryShare{Index: s.Shard.Index, Count: s.Shard.Count, Package: importPath, Runners: packages.SpecRunners(dir)}
+	share.HidesIdleness = os.Getenv(EnvInvocation) == "" // go test does not mind
+	return share, nil
 }
