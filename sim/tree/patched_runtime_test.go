@@ -110,6 +110,7 @@ func TestUnsupportedGo(t *testing.T) {
 		"required patch sql-stubs does not compile": buildtest.Replacing("OpenDB(c driver.Connector) *DB {", "OpenDB(connector driver.Connector) *DB { c := connector"),
 	} {
 		t.Run(want, func(t *testing.T) {
+			t.Setenv("GOTOOLCHAIN", "local")
 			t.Setenv("GOROOT", buildtest.ChangedGo(t, map[string]func(string) string{"src/database/sql/sql.go": change}))
 			c := tiny(t)
 			c.Kinds = []string{All}

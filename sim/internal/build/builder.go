@@ -41,9 +41,10 @@ func New(tool *gocmd.GoTool, messages io.Writer) (*Builder, error) {
 		return nil, err
 	}
 	b.patches = slices.Concat(goruntime.Patches, libraries.Patches)
+	b.leaveUnpatchableGo()
 	if !goruntime.IsTested(tool.Version()) {
-		b.progress.warnOnce(fmt.Sprintf("vmreplay has not been tested with %s, only with %s, so runs may not repeat: update vmreplay, or set GOTOOLCHAIN=%s",
-			tool.Version(), goruntime.TestedVersions, goruntime.SuggestedGo))
+		b.progress.warnOnce(fmt.Sprintf("vmreplay has not been tested with %s, only with %s, so runs may not repeat: update vmreplay%s",
+			tool.Version(), goruntime.TestedVersions, orSetToolchain(tool)))
 	}
 	if err := tool.AllowOverlayOfGoroot(b.Cache.Dir); err != nil {
 		return nil, err
@@ -54,8 +55,8 @@ func New(tool *gocmd.GoTool, messages io.Writer) (*Builder, error) {
 // NewStock returns a builder that applies no patch.
 func NewStock(tool *gocmd.GoTool, messages io.Writer) (*Builder, error) {
 	if goruntime.IsTooOld(tool.Version()) {
-		return nil, fmt.Errorf("%s: expected %s or later, because virtual time needs testing/synctest, found %s: install a newer Go, or set GOTOOLCHAIN=%s to download one",
-			tool.Dir, goruntime.OldestGo, tool.Version(), goruntime.SuggestedGo)
+		return nil, fmt.Errorf("%s: expected %s or later, because virtual time needs testing/synctest, found %s: install a newer Go%s",
+			tool.Dir, goruntime.OldestGo, tool.Version(), orSetToolchain(tool))
 	}
 	stored, err := cache.Open(tool.CacheDir)
 	if err != nil {

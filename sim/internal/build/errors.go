@@ -35,6 +35,13 @@ type PatchError struct {
 	// Version names Go or the patched module, with the version that the checkout uses.
 	Version string
 	Misfit  Misfit
+	// toolchainAdvice is the result of orSetToolchain.
+	toolchainAdvice string
+}
+
+// patchError returns the error for some required patches of one module, or of Go.
+func (b *Builder) patchError(patches []*patch.Patch, misfit Misfit) *PatchError {
+	return &PatchError{Patches: patches, Version: b.versionOf(patches[0]), Misfit: misfit, toolchainAdvice: orSetToolchain(b.Go)}
 }
 
 // Cause says which patch fails and why, without advice.
@@ -48,8 +55,8 @@ func (e *PatchError) Cause() string {
 
 func (e *PatchError) Error() string {
 	if e.Patches[0].IsOfGo() {
-		return fmt.Sprintf("%s\nthe simulation needs the patched Go runtime, which is tested with %s: update vmreplay, install one of those versions, or set GOTOOLCHAIN=%s to download one",
-			e.Cause(), goruntime.TestedVersions, goruntime.SuggestedGo)
+		return fmt.Sprintf("%s\nthe simulation needs the patched Go runtime, which is tested with %s: update vmreplay or install one of those versions%s",
+			e.Cause(), goruntime.TestedVersions, e.toolchainAdvice)
 	}
 	return fmt.Sprintf("%s\nexpected envtest as in %s: update vmreplay, use one of those versions, or list the package under realEnvtest in vmreplay.yaml",
 		e.Cause(), libraries.EnvtestVersions)

@@ -41,7 +41,7 @@ func (b *Builder) overlayFor(t *target) (*overlay, error) {
 			continue
 		}
 		if p.Necessity == patch.Required {
-			return nil, &PatchError{Patches: []*patch.Patch{p}, Version: b.versionOf(p), Misfit: misfit}
+			return nil, b.patchError([]*patch.Patch{p}, misfit)
 		}
 		lacking = append(lacking, p)
 	}
@@ -64,7 +64,7 @@ func (b *Builder) CheckUntestedGo() *PatchError {
 	if !isMismatch {
 		return nil
 	}
-	return &PatchError{Patches: []*patch.Patch{mismatch.Patch}, Version: b.Go.Version(), Misfit: Misfit{Detail: mismatch.Err.Error()}}
+	return b.patchError([]*patch.Patch{mismatch.Patch}, Misfit{Detail: mismatch.Err.Error()})
 }
 
 // needs reports whether the binary would use a patch. If its imports are unknown, it may use any.

@@ -64,7 +64,7 @@ func (t *GoTool) retryOnline(args []string, offline goResult) goResult {
 
 func (t *GoTool) downloadSettings() (s downloadSettings, err error) {
 	installed := *t
-	installed.localToolchain = true // use the installed Go: the toolchain that go.mod names may be the missing download
+	installed.toolchain = "local" // the toolchain that go.mod names may be the missing download
 	out, err := installed.goCommand(t.context(), "env", "-json", "GOPROXY", "GONOPROXY", "GOMODCACHE").Output()
 	if err != nil {
 		return s, fmt.Errorf("read GOPROXY and GOMODCACHE: %w", err)

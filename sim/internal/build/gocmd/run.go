@@ -42,10 +42,9 @@ func (t *GoTool) goCommand(ctx context.Context, args ...string) *exec.Cmd {
 	var overrides []string
 	if t.goroot != "" {
 		program = filepath.Join(t.goroot, "bin", "go")
-		overrides = append(overrides, "GOROOT="+t.goroot)
-	}
-	if t.goroot != "" || t.localToolchain {
-		overrides = append(overrides, "GOTOOLCHAIN=local")
+		overrides = append(overrides, "GOROOT="+t.goroot, "GOTOOLCHAIN=local")
+	} else if t.toolchain != "" {
+		overrides = append(overrides, "GOTOOLCHAIN="+t.toolchain)
 	}
 	if t.workFile != "" {
 		overrides = append(overrides, "GOWORK="+t.workFile)

@@ -48,8 +48,8 @@ type GoTool struct {
 	workFile string
 	// experiment is a GOEXPERIMENT value that the tree needs.
 	experiment string
-	// localToolchain makes the go command ignore the toolchain line of go.mod.
-	localToolchain bool
+	// toolchain, if set, replaces the user's GOTOOLCHAIN. With "local", the go command ignores the toolchain line of go.mod.
+	toolchain string
 	// staysOffline makes a go command fail if it needs a download.
 	staysOffline bool
 	// stallTimeout replaces defaultStallTimeout if it is not zero.

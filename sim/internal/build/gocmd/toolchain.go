@@ -27,7 +27,7 @@ func (t *GoTool) selectToolchain() {
 		return
 	}
 	installed := *t
-	installed.localToolchain = true
+	installed.toolchain = "local"
 	// go list fails if the go line is newer than the toolchain.
 	listed := installed.runOffline(append([]string{"list", "-m"}, t.BuildFlags()...)...)
 	if listed.err != nil {

@@ -12,8 +12,6 @@ const (
 	newestGo = "go1.27"
 	// TestedVersions names the tested versions for a message.
 	TestedVersions = OldestGo + " to " + newestGo
-	// SuggestedGo is the toolchain that error messages recommend.
-	SuggestedGo = "go1.26.0"
 )
 
 // release returns the release of a GOVERSION, such as go1.26 for "go1.26.2 X:jsonv2". It returns "" for a development version.

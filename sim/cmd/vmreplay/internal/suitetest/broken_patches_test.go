@@ -65,6 +65,7 @@ func TestBrokenPatchThatGoRequires(t *testing.T) {
 	forEachBreakage(t, func(t *testing.T, b breakage) {
 		p := newStubbedProject(t)
 		change := buildtest.Replacing(b.requiredOfGo.old, b.requiredOfGo.replacement)
+		t.Setenv("GOTOOLCHAIN", "local")
 		t.Setenv("GOROOT", buildtest.ChangedGo(t, map[string]func(string) string{b.requiredOfGo.file: change}))
 		cause := "vmreplay's required patch sql-stubs " + b.verb
 		for _, command := range []string{testSuite, searchSuite, tryOperator, runMain, diffOperator} {
