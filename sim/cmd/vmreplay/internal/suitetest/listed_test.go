@@ -58,13 +58,13 @@ func TestASavedFindingIsReplayedOrNamed(t *testing.T) {
 	plain := func(flag string) testRun {
 		return vmreplayTest(t, dir, "--simulate", flag, "./ordinary", "-run=HopesForTheWorker")
 	}
-	plain("-list=").expect(exitFailed, `saved in`)
+	plain("-list=").expect(exitFailed, `saved in`, `^vmreplay: failed: 1 saved finding, see above\n\z`)
 
 	saved := filepath.Join(dir, "ordinary/testdata/vmreplay")
 	moved := filepath.Join(dir, "ordinary/testdata/old")
 	os.Rename(saved, moved)
 	const note = `ordinary/testdata/.*\.yaml\s+was\s+not\s+replayed`
-	plain("--strict=false").expect(exitOK, note)
+	plain("--strict=false").expect(exitOK, note, `^vmreplay: passed\n\z`)
 	os.Mkdir(saved, 0o777)
 	os.Rename(moved, filepath.Join(saved, "old"))
 	plain("--strict").expect(exitFailed, note)
