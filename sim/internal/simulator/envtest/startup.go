@@ -9,10 +9,17 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/spf13/pflag"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
+	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/component-base/featuregate"
 	netutils "k8s.io/utils/net"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/runtimeconfig"
@@ -167,19 +174,54 @@ func (f knownFlags) checkAuthorization() error {
 
 func (f knownFlags) checkGates() error {
 	for _, setting := range f.list("feature-gates") {
-		name, value, _ := strings.Cut(setting, "=")
-		name = strings.TrimSpace(name)
-		if component, gate, found := strings.Cut(name, ":"); found && (component == "kube" || component == "") {
-			name = strings.TrimSpace(gate)
-		}
+		name, value := splitGate(setting)
 		if !isKnownGate(name) {
 			return fmt.Errorf("--feature-gates: unrecognized feature gate: %s", name)
 		}
-		if _, err := strconv.ParseBool(strings.TrimSpace(value)); err != nil {
+		if _, err := strconv.ParseBool(value); err != nil {
 			return fmt.Errorf("--feature-gates: expected true or false for %s, found %q", name, value)
 		}
 	}
 	return nil
+}
+
+// splitGate takes an element of --feature-gates.
+func splitGate(setting string) (name, value string) {
+	name, value, _ = strings.Cut(setting, "=")
+	if component, gate, found := strings.Cut(strings.TrimSpace(name), ":"); found && (component == "kube" || component == "") {
+		name = gate
+	}
+	return strings.TrimSpace(name), strings.TrimSpace(value)
+}
+
+// CheckLockedGates returns an error if the flags args, which have passed CheckStart, change a gate that kube-apiserver 1.minor
+// has locked.
+func CheckLockedGates(args []string, minor int) error {
+	f, _ := parseKnownFlags(args) // CheckStart reports the error
+	for _, setting := range f.list("feature-gates") {
+		name, value := splitGate(setting)
+		isEnabled, _ := strconv.ParseBool(value) // likewise
+		if isLockedTo(name, !isEnabled, minor) {
+			return fmt.Errorf("kube-apiserver 1.%d would not start, so correct the flags of the Environment: --feature-gates: %s is locked to %v",
+				minor, name, !isEnabled)
+		}
+	}
+	return nil
+}
+
+func isLockedTo(gate string, value bool, minor int) bool {
+	for since, settings := range unlinkedLocks {
+		if since <= minor && slices.Contains(strings.Fields(settings), gate+"="+strconv.FormatBool(value)) {
+			return true
+		}
+	}
+	var current featuregate.FeatureSpec
+	for _, spec := range feature.DefaultMutableFeatureGate.GetAllVersioned()[featuregate.Feature(gate)] { // the oldest first
+		if version.MajorMinor(1, uint(minor)).AtLeast(spec.Version) {
+			current = spec
+		}
+	}
+	return current.LockToDefault && current.Default == value
 }
 
 func isKnownGate(name string) bool {
@@ -191,8 +233,33 @@ func isKnownGate(name string) bool {
 	return slices.Contains(unlinkedGates, name)
 }
 
-// shortGroups are the first elements of the keys of --runtime-config that do not end in ".k8s.io".
-var shortGroups = []string{"", "api", "apps", "autoscaling", "batch", "extensions", "policy", "v1"}
+// otherGroups are the first elements of the keys of --runtime-config that kube-apiserver knows and client-go does not.
+var otherGroups = strings.Fields(`api v1 admission.k8s.io apidiscovery.k8s.io apiextensions.k8s.io apiregistration.k8s.io imagepolicy.k8s.io`)
+
+// builtinScheme is not client-go's own scheme, to which other packages add their groups.
+var builtinScheme = sync.OnceValue(func() *runtime.Scheme {
+	builtin := runtime.NewScheme()
+	utilruntime.Must(scheme.AddToScheme(builtin))
+	return builtin
+})
+
+// checkAPI refuses a key of --runtime-config that names no built-in group, or a stable version that its group has never had. An
+// unknown alpha or beta version may be that of an older release.
+func checkAPI(builtin *runtime.Scheme, key string) error {
+	group, rest, _ := strings.Cut(key, "/")
+	name, _, _ := strings.Cut(rest, "/")
+	if slices.Contains(otherGroups, group) {
+		return nil
+	}
+	if !builtin.IsGroupRegistered(group) {
+		return fmt.Errorf("expected an API group that is built into Kubernetes, found %q: a CRD needs no flag", group)
+	}
+	isPrerelease := strings.Contains(name, "alpha") || strings.Contains(name, "beta")
+	if name != "" && !isPrerelease && !builtin.IsVersionRegistered(schema.GroupVersion{Group: group, Version: name}) {
+		return fmt.Errorf("expected a version that the group %q has, found %s", group, name)
+	}
+	return nil
+}
 
 func (f knownFlags) checkRuntimeConfig() error {
 	settings := f.list("runtime-config")
@@ -201,9 +268,8 @@ func (f knownFlags) checkRuntimeConfig() error {
 	}
 	for _, setting := range settings {
 		key, _, _ := strings.Cut(setting, "=")
-		group, _, _ := strings.Cut(strings.TrimSpace(key), "/")
-		if !strings.HasSuffix(group, ".k8s.io") && !slices.Contains(shortGroups, group) {
-			return fmt.Errorf("--runtime-config: expected an API group of Kubernetes, found %q", group)
+		if err := checkAPI(builtinScheme(), strings.TrimSpace(key)); err != nil {
+			return fmt.Errorf("--runtime-config: %w", err)
 		}
 	}
 	if _, err := runtimeconfig.Parse(strings.Join(settings, ",")); err != nil {

@@ -92,3 +92,20 @@ var unlinkedGates = strings.Fields(`
 	StrictCostEnforcementForVAP StrictCostEnforcementForWebhooks StructuredAuthenticationConfiguration StructuredAuthorizationConfiguration
 	TopologyAwareHints UserNamespacesPodSecurityStandards ValidatingAdmissionPolicy VolumeCapacityPriority WatchBookmark
 	WatchFromStorageWithoutResourceVersion WorkloadAwarePreemption ZeroLimitedNominalConcurrencyShares`)
+
+// unlinkedLocks holds, by minor version, the settings to which that release has locked gates of unlinkedGates. The list comes
+// from the sources of 1.34 and 1.36, so it lacks the gates that were removed before 1.34.
+var unlinkedLocks = map[int]string{
+	31: `LogarithmicScaleDown=true`,
+	32: `AllowServiceLBStatusOnNonLB=false CronJobsScheduledAnnotation=true LoadBalancerIPMode=true MemoryManager=true
+		PodIndexLabel=true RetryGenerateName=true SizeMemoryBackedVolumes=true StatefulSetAutoDeletePVC=true
+		StrictCostEnforcementForVAP=true StrictCostEnforcementForWebhooks=true StructuredAuthorizationConfiguration=true`,
+	33: `AnyVolumeDataSource=true BtreeWatchCache=true CSIMigrationPortworx=true HonorPVReclaimPolicy=true
+		JobBackoffLimitPerIndex=true JobSuccessPolicy=true ServiceTrafficDistribution=true SidecarContainers=true
+		TopologyAwareHints=true WatchFromStorageWithoutResourceVersion=false`,
+	34: `APIServerTracing=true AnonymousAuthConfigurableEndpoints=true AuthorizeNodeWithSelectors=true AuthorizeWithSelectors=true
+		ConsistentListFromCache=true JobPodReplacementPolicy=true OrderedNamespaceDeletion=true PodLifecycleSleepAction=true
+		PodLifecycleSleepActionAllowZero=true ProbeHostPodSecurityStandards=true RelaxedDNSSearchValidation=true
+		ResilientWatchCacheInitialization=true SchedulerQueueingHints=true StreamingCollectionEncodingToJSON=true
+		StreamingCollectionEncodingToProtobuf=true StructuredAuthenticationConfiguration=true`,
+}

@@ -34,6 +34,9 @@ func TestCheckStart(t *testing.T) {
 		{"--runtime-config=api/beta", "expected true or false"},
 		{"--runtime-config=batch/v1/Jobs=false", "in lower case"},
 		{"--runtime-config=a.example/v1=true", "expected an API group"},
+		{"--runtime-config=gateway.networking.k8s.io/v1=true", "expected an API group"},
+		{"--runtime-config=batch/v2=true", "expected a version"},
+		{"--runtime-config=autoscaling/v2=true,api/v1=true,v1=true,/v1/pods=true,apiextensions.k8s.io/v1=true", accepted},
 		{"--service-cluster-ip-range=x", "invalid CIDR"},
 		{"--service-cluster-ip-range=10.0.0.0/30", "at least 8"},
 		{"--service-cluster-ip-range=10.0.0.0/24,10.1.0.0/24", "each IP family"},
@@ -47,6 +50,17 @@ func TestCheckStart(t *testing.T) {
 		args := strings.Fields("--authorization-mode=RBAC --disable-admission-plugins=ServiceAccount " + c[0])
 		expect(t, fmt.Sprint(c[0], " gives ", CheckStart(args, files)), c[1])
 	}
+}
+
+func TestALockedGateKeepsTheServerFromStarting(t *testing.T) {
+	check := func(setting string, minor int) string {
+		return fmt.Sprint(CheckLockedGates([]string{"--feature-gates=" + setting}, minor))
+	}
+	expect(t, check("SidecarContainers=false", 34), "SidecarContainers is locked to true")
+	expect(t, check("kube:DynamicResourceAllocation=false", 37), "is locked to true")
+	expect(t, check("DynamicResourceAllocation=false", 33), "<nil>")
+	expect(t, check("SidecarContainers=true", 34), "<nil>")
+	expect(t, check("SidecarContainers=false", 32), "<nil>")
 }
 
 // A newer Kubernetes may add flags and plugins, and remove feature gates: update startup_names.go with it.

@@ -40,6 +40,11 @@ func (d *driver) startAPIServer(s *wire.Server) error {
 			return err
 		}
 	}
+	if kubernetes.Asked() == kubernetes.Version.String() {
+		if err := envtest.CheckLockedGates(s.Args, kubernetes.Version.Minor()); err != nil {
+			return err
+		}
+	}
 	for _, e := range d.environments {
 		if e.HasDataOf(s) {
 			e.StartAPIServer(s, kubernetes)
