@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -10,10 +11,12 @@ import (
 // A ProbeRun is the record of a run with a probe. All its lists are in the order of time, and cover the whole run.
 type ProbeRun struct {
 	// Steps holds the steps that have ended.
-	Steps  []ProbeStepRun
-	Writes []RecordedWrite
-	Queues []QueueOperation
-	Panics []ProbePanic
+	Steps []ProbeStepRun
+	// Interrupted is the step during which the run has ended, as after a crash, or nil. It has no End.
+	Interrupted *ProbeStepRun
+	Writes      []RecordedWrite
+	Queues      []QueueOperation
+	Panics      []ProbePanic
 	// HasBegun reports that the first step has begun, and IsAbandoned that the test has exceeded its time limit during a step.
 	HasBegun, IsAbandoned bool
 	// IsComplete reports that the probe has taken all its steps. Otherwise Obstacle may say what has stopped it.
@@ -22,6 +25,14 @@ type ProbeRun struct {
 	// Violating is set if the failure of the probe's test stands in for a violation of a rule. It holds the result as it was
 	// before that failure was entered. The run itself never sets it.
 	Violating *SuiteResult
+}
+
+// BegunSteps returns Steps and Interrupted.
+func (p *ProbeRun) BegunSteps() []ProbeStepRun {
+	if p.Interrupted == nil {
+		return p.Steps
+	}
+	return append(slices.Clip(p.Steps), *p.Interrupted)
 }
 
 // A ProbeStepRun is a step that a probe has taken.

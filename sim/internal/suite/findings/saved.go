@@ -78,7 +78,7 @@ func (l *SuiteCollector) replayIfSelected(ctx context.Context, f *racefile.RaceF
 	if err != nil || isLeftOut {
 		return nil, err
 	}
-	return &r, nil
+	return &r, l.noteSavedDate(ctx, f, &r)
 }
 
 // leavesOut reports whether the last test of a schedule runs with the finding's arguments, which s has, but not with the

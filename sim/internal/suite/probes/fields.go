@@ -44,7 +44,7 @@ func changedFields(w suite.RecordedWrite) (changes []fieldChange) {
 			changes = append(changes, fieldChange{path, before[path], after[path]})
 		}
 	}
-	if onlyReorders(changes) {
+	if changes != nil && unordered("", w.Before.Content()) == unordered("", w.After.Content()) {
 		return nil
 	}
 	return changes
@@ -77,24 +77,33 @@ func flatten(path string, value any, fields map[string]string) {
 	}
 }
 
-// onlyReorders reports whether some changes just move values among the items of lists.
-func onlyReorders(changes []fieldChange) bool {
-	var before, after []string
-	for _, c := range changes {
-		field := listIndex.ReplaceAllString(c.path, "[]")
-		if c.before != "" {
-			before = append(before, field+c.before)
+// unordered returns a text that is equal for two values only if they differ in nothing but times and the order of whole items.
+func unordered(path string, value any) string {
+	var parts []string
+	switch value := value.(type) {
+	case map[string]any:
+		for name, field := range value {
+			parts = append(parts, unordered(strings.TrimPrefix(path+"."+name, "."), field))
 		}
-		if c.after != "" {
-			after = append(after, field+c.after)
+	case []any:
+		for _, item := range value {
+			parts = append(parts, unordered(path+"[]", item))
 		}
+	default:
+		leaf := map[string]string{}
+		flatten(path, value, leaf)
+		if leaf[path] == "" {
+			return ""
+		}
+		return path + "=" + leaf[path]
 	}
-	slices.Sort(before)
-	slices.Sort(after)
-	return slices.Equal(before, after)
+	parts = slices.DeleteFunc(parts, func(part string) bool { return part == "" })
+	if len(parts) == 0 || slices.Contains(bookkeeping, path) {
+		return ""
+	}
+	slices.Sort(parts)
+	return "{" + strings.Join(parts, ",") + "}"
 }
-
-var listIndex = regexp.MustCompile(`\[\d+\]`)
 
 // describeChanges returns the first change and the number of the others, after a colon. It returns "" for a creation or a deletion.
 func describeChanges(changes []fieldChange) string {

@@ -75,9 +75,20 @@ func (h *history) step(sort wire.ProbeStep) *suite.ProbeStepRun {
 	return nil
 }
 
+// begun is like step, but also returns a step that has not ended.
+func (h *history) begun(sort wire.ProbeStep) *suite.ProbeStepRun {
+	if s := h.step(sort); s != nil {
+		return s
+	}
+	if h.Interrupted != nil && h.Interrupted.Step == sort {
+		return h.Interrupted
+	}
+	return nil
+}
+
 // hasBegun reports whether a step of some sort has begun before a time.
 func (h *history) hasBegun(sort wire.ProbeStep, at time.Duration) bool {
-	s := h.step(sort)
+	s := h.begun(sort)
 	return s != nil && s.Start < at
 }
 

@@ -21,10 +21,12 @@ type lateWrite struct {
 	objects *world.Inventory
 }
 
+// stepsOfCheck counts the two enqueues of a check, each with its wait.
+const stepsOfCheck = 4
+
 // lateWritesIn applies the rules UnwatchedChild and LostWakeUp after each enqueue.
 func lateWritesIn(h *history) (all []RuleViolation) {
 	for i, step := range h.Steps {
-		const stepsOfCheck = 4 // two enqueues, each with a wait
 		if step.Step != wire.StepEnqueue || i+stepsOfCheck > len(h.Steps) {
 			continue
 		}
@@ -50,6 +52,25 @@ func lateWritesIn(h *history) (all []RuleViolation) {
 // It returns nil if there is none, or if the controller would have made that write by itself. The second enqueue lasts
 // from the time again to the time end.
 func firstLateWrite(h *history, enqueue suite.ProbeStepRun, again, end time.Duration) *lateWrite {
+	all := writesAfter(h, enqueue, again, end)
+	if len(all) == 0 {
+		return nil
+	}
+	late := all[0]
+	if !late.needsEnqueue() || wasUnsettled(h, enqueue) {
+		return nil
+	}
+	late.objects = h.objectsBefore(enqueue.Start)
+	return late
+}
+
+// needsEnqueue reports whether a controller has made the write for a key that was idle, with no requeue pending.
+func (w *lateWrite) needsEnqueue() bool {
+	return w.Actor == wire.ActorController && w.Worker != "" && !w.key.isBusy && w.key.lastReconcile > 0
+}
+
+// writesAfter returns the writes after an enqueue that the second enqueue does not repeat, without their field objects.
+func writesAfter(h *history, enqueue suite.ProbeStepRun, again, end time.Duration) (all []*lateWrite) {
 	isRepeated := map[string]bool{}
 	for _, w := range h.writesBetween(again, end) {
 		for _, c := range changedFields(w) {
@@ -58,19 +79,11 @@ func firstLateWrite(h *history, enqueue suite.ProbeStepRun, again, end time.Dura
 	}
 	for _, w := range h.writesBetween(enqueue.Start, again) {
 		changes := slices.DeleteFunc(changedFields(w), func(c fieldChange) bool { return isRepeated[placeOfChange(w, c)] })
-		if len(changes) == 0 {
-			continue
+		if len(changes) > 0 {
+			all = append(all, &lateWrite{RecordedWrite: w, changes: changes, enqueue: enqueue, key: h.keyBefore(w.Worker, enqueue.Start)})
 		}
-		if w.Actor != wire.ActorController || w.Worker == "" {
-			return nil
-		}
-		key := h.keyBefore(w.Worker, enqueue.Start)
-		if key.isBusy || key.lastReconcile == 0 || wasUnsettled(h, enqueue) {
-			return nil
-		}
-		return &lateWrite{RecordedWrite: w, changes: changes, enqueue: enqueue, key: key, objects: h.objectsBefore(enqueue.Start)}
 	}
-	return nil
+	return all
 }
 
 // placeOfChange is equal for two writes that change one field of one object, and for two creations by one line.

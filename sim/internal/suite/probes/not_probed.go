@@ -14,7 +14,7 @@ const (
 	Probed       NotProbedReason = ""
 	FailsAlone   NotProbedReason = "the test does not pass alone"
 	failsLater   NotProbedReason = "the test fails while it waits"
-	gotStuck     NotProbedReason = "the run got stuck"
+	GotStuck     NotProbedReason = "the run got stuck"
 	isRefused    NotProbedReason = "the object is missing, protected or cannot be recreated"
 	endsEarly    NotProbedReason = "the test ends before the probe does"
 	noController NotProbedReason = "no controller runs when the test stops"
@@ -25,11 +25,13 @@ func WhyNotProbed(r *suite.SuiteResult, test string) NotProbedReason {
 	run := r.Test(test)
 	switch {
 	case !r.HasVerdict():
-		return gotStuck
+		return GotStuck
 	case run == nil || run.State == wire.Skipped:
 		return FailsAlone
 	case run.Failure != nil && !r.Probe.HasBegun:
 		return FailsAlone
+	case r.Ending == suite.TimedOut:
+		return GotStuck
 	case run.Failure != nil || r.Probe.IsAbandoned:
 		return failsLater
 	case r.Probe.Obstacle != "":

@@ -3,7 +3,6 @@ package probes
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -15,7 +14,7 @@ import (
 // A strict mock panics at any reconcile that its test does not expect, so the rule ignores a panic in a file of tests, and
 // one that an enqueue suffices for.
 func panicsIn(h *history) []RuleViolation {
-	deletion := h.step(wire.StepDelete)
+	deletion := h.begun(wire.StepDelete)
 	if deletion == nil {
 		return nil
 	}
@@ -35,19 +34,22 @@ func panicsIn(h *history) []RuleViolation {
 		if len(p.Stack) == 0 || line.InTestFile() || slices.Contains(known, line) || !mayFollowFromDeletion {
 			continue
 		}
-		value, _, _ := strings.Cut(strings.TrimSpace(p.Value), "\n")
-		return []RuleViolation{{
-			Rule:   Panic,
-			At:     p.At,
-			After:  deletion.After,
-			Title:  "the controller panics after " + one(deletion.Target.Kind) + " is deleted",
-			Effect: value,
-			Acts:   []ObservedAct{{Text: "the controller panics", Stack: p.Stack}},
-			Fix:    "add a branch for the object that is missing before this line uses it",
-			Lines:  p.Stack[:1],
-		}}
+		return []RuleViolation{violationOfPanic(deletion, p)}
 	}
 	return nil
+}
+
+func violationOfPanic(deletion *suite.ProbeStepRun, p suite.ProbePanic) RuleViolation {
+	return RuleViolation{
+		Rule:   Panic,
+		At:     p.At,
+		After:  deletion.After,
+		Title:  "the controller panics after " + one(deletion.Target.Kind) + " is deleted",
+		Effect: firstLine(p.Value),
+		Acts:   []ObservedAct{{Text: "the controller panics", Stack: p.Stack}},
+		Fix:    "add a branch for the object that is missing before this line uses it",
+		Lines:  innermost(p.Stack),
+	}
 }
 
 // isRemoved reports whether the target of a deletion is gone at some time. While a finalizer holds the target, a panic cannot

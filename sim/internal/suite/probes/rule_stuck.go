@@ -38,11 +38,15 @@ func stuckDeletionsIn(h *history) []RuleViolation {
 		v.At = h.end()
 		v.After = h.step(wire.StepOutlast).After
 		v.Object = o.Ref
-		v.Effect = fmt.Sprintf("%s still has the finalizer %s after %v, although every key was enqueued again",
-			named(o.Ref), finalizer, (h.end() - o.Deletion.At).Round(time.Second))
+		v.Effect = describeStuck(h, o, finalizer)
 		return []RuleViolation{*v}
 	}
 	return nil
+}
+
+func describeStuck(h *history, o *world.TrackedObject, finalizer string) string {
+	return fmt.Sprintf("%s still has the finalizer %s after %v, although every key was enqueued again",
+		named(o.Ref), finalizer, (h.end() - o.Deletion.At).Round(time.Second))
 }
 
 // finalizerOfController returns a finalizer that a controller has added and must remove, or "". Kubernetes removes its own,

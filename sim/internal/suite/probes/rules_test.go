@@ -266,7 +266,7 @@ func TestARunThatHasNotTestedItsProbeSaysWhy(t *testing.T) {
 	for want, run := range map[NotProbedReason]func(*record){
 		Probed:       func(r *record) { r.check(nil, nil) },
 		FailsAlone:   func(r *record) { r.test.Failure = &wire.FailedAssertion{} },
-		gotStuck:     func(r *record) { r.Ending = suite.Hung },
+		GotStuck:     func(r *record) { r.Ending = suite.Hung },
 		isRefused:    func(r *record) { r.Probe.Obstacle = "a webhook denies the deletion" },
 		endsEarly:    func(r *record) { r.Probe.IsComplete = false },
 		noController: func(r *record) { r.step(wire.StepEnqueueAgain, engine.Ref{}) },

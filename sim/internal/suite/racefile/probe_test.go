@@ -14,7 +14,7 @@ import (
 func sampleProbe(t *testing.T) (*races.Race, string) {
 	s, race := sample(t, "rings")
 	race.Schedule.Probe = &wire.PlannedProbe{Action: wire.ProbeDelete, After: "test: create Till #1", IsPaced: true, Target: wire.ProbeTarget{Kind: "Secret", Number: 2}}
-	race.Verdict = races.ProbeVerdict{Rule: probes.UnwatchedChild, Title: "a deleted Secret does not come back", Fix: `add a watch to "till"`}
+	race.Verdict = races.ProbeVerdict{Kind: "Secret", Rule: probes.UnwatchedChild, Title: "a deleted Secret does not come back", Fix: `add a watch to "till"`}
 	return race, Of(s, race).Text()
 }
 

@@ -134,6 +134,7 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 		r.in.OneOf("in", "the kind of test that fails", (*string)(&race.Test.Kind), string(wire.GoTest), string(wire.Spec)),
 		r.in.Text("declared", "the file and line of the spec", &race.Test.Place),
 		r.rule(&race.Verdict.Rule),
+		r.in.Text("object", "the kind of the object that shows the violation", &race.Verdict.Kind),
 		r.in.AnyText("title", "what the probe has shown", &race.Verdict.Title),
 		r.in.AnyText("fix", "what to change", &race.Verdict.Fix),
 		r.texts("trigger", &race.Trigger),

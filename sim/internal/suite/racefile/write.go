@@ -58,6 +58,7 @@ type observed struct {
 	In         wire.TestKind    `yaml:"in,omitempty"`
 	Declared   text             `yaml:"declared,omitempty"`
 	Rule       probes.ProbeRule `yaml:"rule,omitempty"`
+	Object     text             `yaml:"object,omitempty"`
 	Title      text             `yaml:"title,omitempty"`
 	Fix        text             `yaml:"fix,omitempty"`
 	Trigger    []text           `yaml:"trigger,omitempty"`
@@ -137,6 +138,7 @@ func observe(r *races.Race, moduleDir string) observed {
 		Timeout:    r.IsTimeout,
 		Advice:     r.Advice,
 		Rule:       r.Verdict.Rule,
+		Object:     text(r.Verdict.Kind),
 		Title:      clean(r.Verdict.Title),
 		Fix:        clean(r.Verdict.Fix),
 		OtherSpecs: r.OtherSpecs,

@@ -75,6 +75,8 @@ func sideOfAccess(subject string, access wire.MemoryAccess) RaceSide {
 
 // A ProbeVerdict is what the finding of a probe has beyond a race. Its fields are as in probes.RuleViolation.
 type ProbeVerdict struct {
+	// Kind is that of the violation's object. It is empty for a panic, and in the files of older releases.
+	Kind       string
 	Rule       probes.ProbeRule
 	Title, Fix string
 }

@@ -52,7 +52,10 @@ func TestOneCauseOfSevenFailuresIsExplainedOnce(t *testing.T) {
 			t.Fatalf("expected the unserved path first, found\n%s", summaries[i])
 		}
 		const linesOfThePath = 2
-		if rest := lines[linesOfThePath:]; len(rest) > 25 || !strings.HasPrefix(rest[0], "vmreplay: the API server does not serve GET /workloadz") {
+		if last := lines[len(lines)-1]; !strings.HasPrefix(last, "vmreplay: failed: ") {
+			t.Errorf("expected the verdict in the last line, found %q", last)
+		}
+		if rest := lines[linesOfThePath : len(lines)-1]; len(rest) > 25 || !strings.HasPrefix(rest[0], "vmreplay: the API server does not serve GET /workloadz") {
 			t.Errorf("expected at most 25 more lines that begin with the refused probe, found\n%s", summaries[i])
 		}
 		for _, l := range lines {

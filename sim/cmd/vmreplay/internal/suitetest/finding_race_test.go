@@ -125,3 +125,22 @@ func TestASleepIsNoFixOfASuite(t *testing.T) {
 	replay().expect(exitOK, tried)
 	prove().expect(exitOK, `"outcome": "proven"`, tried)
 }
+
+func TestALongSleepIsNoFixEither(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(suiteFixture)); err != nil {
+		t.Fatal(err)
+	}
+	const pause = `; if d, err := time.ParseDuration(os.Getenv("SLEEP")); err == nil { time.Sleep(d) }`
+	const races = "./testdata/races"
+	const beforeRead = "var binding rbacv1.RoleBinding"
+	path := filepath.Join(races, "accounts_test.go")
+	edit := strings.NewReplacer(beforeRead, beforeRead+pause, "import (", `import ("os"; "time"`)
+	write(t, dir, map[string]string{path: edit.Replace(contentOf(t, filepath.Join(dir, path)))})
+	const spec = "-ginkgo.focus=may read pods"
+	prebuilt(t, dir, races, "--budget=20", "--save", spec).expect(exitFailed, `race of the test`)
+	for _, length := range []string{"5s", "45s"} {
+		prebuilt(t, dir, races, spec).with("SLEEP="+length).expect(exitFailed, `this\s+similar\s+one\s+fails`)
+		prebuilt(t, dir, races, spec).with("SLEEP="+length, "FIXED=read").expect(exitOK, `no longer fails`)
+	}
+}

@@ -85,3 +85,42 @@ func TestASavedProbeFollowsItsObjectWhenTheTestCreatesAnotherFirst(t *testing.T)
 	vmreplayTest(t, dir, probesPackage).expect(exitFailed, `a deleted Service does not come back`, `Service shop-own is deleted`, `the same mistake shows with another Service`)
 	vmreplayTest(t, dir, probesPackage).with("FIXED=child").expect(exitOK, `no longer fails`)
 }
+
+func TestASavedProbeRejectsAWrongFix(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(suiteFixture)); err != nil {
+		t.Fatal(err)
+	}
+	const wrongFixes = `
+	if os.Getenv("WRONG") == "list" {
+		all := &corev1.SecretList{}
+		if err := t.List(ctx, all, client.InNamespace(tenant.Namespace)); err != nil || len(all.Items) == 0 {
+			return ctrl.Result{}, os.ErrNotExist
+		}
+	}`
+	const wrongExits = `
+	if os.Getenv("WRONG") == "exit" && len(all.Items) == 0 && !isNew {
+		log.Fatal("no plan")
+	}
+	if os.Getenv("WRONG") == "crash" && !isNew {
+		go func() { _ = all.Items[0] }()
+	}`
+	const backup = "backup(ctx context.Context, tenant *corev1.ServiceAccount) (ctrl.Result, error) {"
+	const plan = `isNew := tenant.Annotations["result"] == ""`
+	source := filepath.Join(probesPackage, "tenants.go")
+	edit := strings.NewReplacer(backup, backup+wrongFixes, plan, plan+wrongExits, `"errors"`, `"errors"; "log"; "os"`)
+	write(t, dir, map[string]string{source: edit.Replace(contentOf(t, filepath.Join(dir, source)))})
+	write(t, dir, map[string]string{filepath.Join(probesPackage, "date_test.go"): `package probes
+import ("os"; "time"; . "github.com/onsi/ginkgo/v2")
+var _ = BeforeEach(func() { if os.Getenv("WRONG") == "date" && time.Now().Month() < time.June { Fail("not yet valid") } })`})
+	prebuilt(t, dir, probesPackage, probesBudget, "--save", "-test.run=TestTenants").with("FIXED=child,wake,namesake").expect(exitFailed, `LimitRange is deleted`, `never finishes`)
+
+	replay := func(wrong string, flags ...string) testRun {
+		return prebuilt(t, dir, probesPackage, append(flags, "--strict", "-test.run=TestTenants")...).with("FIXED=all", "WRONG="+wrong)
+	}
+	replay("").expect(exitOK, `no longer fails`)
+	replay("list").expect(exitFailed, `still has the finalizer`, `^vmreplay: failed: 1 saved finding`)
+	replay("exit").expect(exitFailed, `the process ends during the probe`)
+	replay("crash").expect(exitFailed, `index out of range`)
+	replay("date", "--date=2026-07-01").expect(exitFailed, `fails\s+at\s+the\s+saved\s+date\s+2026-05-01`)
+}

@@ -59,7 +59,13 @@ func NewScript(p wire.PlannedProbe, clusters Clusters) *ProbeScript {
 }
 
 // Run returns the record so far.
-func (s *ProbeScript) Run() *suite.ProbeRun { return new(s.run) }
+func (s *ProbeScript) Run() *suite.ProbeRun {
+	run := s.run
+	if s.current != nil {
+		run.Interrupted = new(*s.current)
+	}
+	return &run
+}
 
 // IsOver reports whether the run has shown all that it can.
 func (s *ProbeScript) IsOver() bool { return s.isOver }

@@ -30,6 +30,8 @@ func judgeSavedProbe(t *loop.T, s *replayer, r Replayed, result *suite.SuiteResu
 		return r.violating(nearby.Fails, found)
 	case why == probes.FailsAlone:
 		return r.failing(nearby.FailsAnyway, saved, failure)
+	case why == probes.GotStuck:
+		r.Outcome = nearby.Inconclusive
 	case why != probes.Probed:
 		r.Outcome = nearby.Untested
 		r.NotProbed = cmp.Or(result.Probe.Obstacle, string(why))
@@ -37,16 +39,19 @@ func judgeSavedProbe(t *loop.T, s *replayer, r Replayed, result *suite.SuiteResu
 		r.Outcome = nearby.Untested
 		r.NotProbed = "the controller panics"
 	default:
-		return judgeOtherTargets(t, s, r, probes.OtherTargets(result))
+		return judgeOtherTargets(t, s, r, result)
 	}
 	return r
 }
 
 // judgeOtherTargets completes the replay of a probe that has found nothing wrong. The saved number means another object
 // once the code creates its objects in another order, so the probe is repeated for the other objects of the kind. Those
-// may have mistakes of their own, so only the saved ID counts.
-func judgeOtherTargets(t *loop.T, s *replayer, r Replayed, targets []wire.ProbeTarget) Replayed {
-	for _, target := range targets {
+// may have mistakes of their own, so only the saved ID counts, unless the saved probe could not have shown its symptom.
+func judgeOtherTargets(t *loop.T, s *replayer, r Replayed, ofSaved *suite.SuiteResult) Replayed {
+	sought := symptom.OfProbe(r.Race)
+	hasMoved := !sought.IsTestedBy(ofSaved)
+	isTested := !hasMoved
+	for _, target := range probes.OtherTargets(ofSaved) {
 		similar := r.Race.Schedule
 		similar.Probe = new(*similar.Probe)
 		similar.Probe.Target = target
@@ -55,9 +60,23 @@ func judgeOtherTargets(t *loop.T, s *replayer, r Replayed, targets []wire.ProbeT
 			return r
 		}
 		found := symptom.ViolatedBy(s.runner.Suite, r.Race, similar, result)
-		if found != nil && found.ID == r.Race.ID {
+		countsInstead := found != nil && hasMoved && found.Verdict.Rule == sought.Rule
+		isSaved := found != nil && found.ID == r.Race.ID
+		if isSaved || countsInstead {
 			return r.violating(nearby.FailsNearby, found)
 		}
+		why := probes.WhyNotProbed(result, similar.Last().Name)
+		if why == probes.GotStuck {
+			return r
+		}
+		if why == probes.Probed && sought.IsTestedBy(result) {
+			isTested = true
+		}
+	}
+	if !isTested {
+		r.Outcome = nearby.Untested
+		r.NotProbed = "the controllers no longer create a " + r.Race.Schedule.Probe.Target.Kind + " that the probe can delete"
+		return r
 	}
 	r.Outcome = nearby.Passes
 	return r

@@ -150,7 +150,11 @@ func (s *replayer) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) 
 	if !hasVerdict {
 		return r
 	}
-	return s.judgeSimilar(t, r, near)
+	r = s.judgeSimilar(t, r, near)
+	if r.Outcome != nearby.Passes {
+		return r
+	}
+	return s.judgeSleeps(t, r, result)
 }
 
 // judgeSavedFailure returns the outcome of a replay whose saved schedule has failed. counts is false if that failure is

@@ -13,7 +13,8 @@ import (
 // ViolationIn returns the violation in the run of a race's probe that stands for that race, or nil.
 //
 // Any violation of the same rule counts, because a fix that does not work may have changed the lines that the ID digests. So
-// does a panic after the deletion, which keeps the other rules from being applied.
+// does a panic after the deletion, which keeps the other rules from being applied. Where the rules excuse a run, the symptom
+// itself still counts.
 func ViolationIn(s *suite.BuiltSuite, r *suite.SuiteResult, race *races.Race) *probes.RuleViolation {
 	all := probes.Judge(r)
 	hasID := func(v probes.RuleViolation) bool { return IdentifyViolation(s, v) == race.ID }
@@ -26,7 +27,12 @@ func ViolationIn(s *suite.BuiltSuite, r *suite.SuiteResult, race *races.Race) *p
 			return &all[i]
 		}
 	}
-	return nil
+	return OfProbe(race).In(r, race.Schedule.Last().Name)
+}
+
+// OfProbe returns what the finding of a probe has shown.
+func OfProbe(race *races.Race) probes.Symptom {
+	return probes.Symptom{Rule: race.Verdict.Rule, Kind: race.Verdict.Kind, Line: race.Cause}
 }
 
 // seekingViolation returns a runner in whose results the probed test fails where the run violates the rule of a race, and

@@ -26,7 +26,7 @@ func RaceOfViolation(s *suite.BuiltSuite, schedule races.Schedule, r *suite.Suit
 	race := &races.Race{
 		ID: IdentifyViolation(s, v), Class: races.ControllerBug, Schedule: schedule, Runs: 1,
 		Test:    r.Test(schedule.Last().Name).Test,
-		Failure: *failureOfViolation(v), Cause: v.Lines[0], Verdict: races.ProbeVerdict{Rule: v.Rule, Title: v.Title, Fix: v.Fix},
+		Failure: *failureOfViolation(v), Cause: v.Lines[0], Verdict: races.ProbeVerdict{Kind: v.Object.Kind, Rule: v.Rule, Title: v.Title, Fix: v.Fix},
 		Trigger: triggerOfProbe(schedule, r, v), OtherSpecs: races.OtherSpecs(r.Order, schedule),
 	}
 	for _, seen := range v.Acts {
@@ -48,7 +48,7 @@ func triggerOfProbe(schedule races.Schedule, r *suite.SuiteResult, v probes.Rule
 	if schedule.Probe.IsPaced {
 		clauses = append(clauses, "the controllers are idle before each write of the test")
 	}
-	for _, step := range r.Probe.Steps {
+	for _, step := range r.Probe.BegunSteps() {
 		if step.Start > v.At {
 			break
 		}
