@@ -26,7 +26,7 @@ setup() {
 }
 
 # In make test: "the README's examples...". The Ginkgo suite in scenarios has the runs of `make run`, page.bats
-# its page, and "docs/start/test.md: running the tests" a part of `vmreplay test ./...`.
+# its page, and "docs/start/test.md" a part of `vmreplay test ./...`.
 # bats test_tags=night,guides
 @test "the README's commands for a checkout" {
   cd "$checkout"
@@ -35,22 +35,36 @@ setup() {
   assert [ -s "$checkout/out/report.html" ]
 }
 
-@test "docs/start/test.md: running the tests" { run_part docs/start/test.md '' '2. Read a failure'; }
+@test "docs/start/test.md" {
+  # The page commits, which must not depend on the user's git settings.
+  export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_NOSYSTEM=1
+  export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.com GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.com
+  run_page docs/start/test.md
+  assert [ -s race.html ]
+  assert [ -s .github/workflows/vmreplay.yaml ]
+}
 
-# In make test: the test above, the README's search, and docs/guides/reproduce.md, which saves a finding.
-# bats test_tags=night,guides
-@test "docs/start/test.md" { run_page docs/start/test.md; }
+@test "docs/start/findings.md: the finding of a suite" {
+  run_part docs/start/findings.md '' Debugging
+  assert [ -s finding.html ]
+}
 
-@test "docs/start/findings.md: the example" {
+@test "docs/guides/probes.md" { run_page docs/guides/probes.md; }
+
+@test "docs/start/findings.md: the example of try" {
+  cd fixtures/examples/suite
   # 18 histories change every field. The next test runs the command without these flags.
   add_flags 'vmreplay try' --scenario webapp-created --budget 1 --histories 18 --jobs 1
-  run_part docs/start/findings.md '' Causes
+  run_part docs/start/findings.md Ranks 'Exporting a finding'
   assert_line --regexp '^done +1 new finding,' # no oracle objects to the rest of the operator
 }
 
 # In make test: the test above.
 # bats test_tags=night,guides
-@test "docs/start/findings.md: the example, with all its histories" { run_part docs/start/findings.md '' Causes; }
+@test "docs/start/findings.md: the example of try, with all its histories" {
+  cd fixtures/examples/suite
+  run_part docs/start/findings.md Ranks 'Exporting a finding'
+}
 
 # bats test_tags=night,guides
 @test "docs/start/try.md, after its tutorial" {

@@ -65,7 +65,7 @@ func (s *Session) Describe(r *report.Result, found *finding.Report, f *finding.F
 	r.Detail, r.Cause, r.Why, r.Baseline = f.Title(), f.ID, f.Why, f.Baseline()
 	r.Doubt = found.View(f).DoubtLines()
 	if finding.IsAdvice(f) {
-		r.Advice = "advice, which fails nothing until it is saved: " + f.Title()
+		r.Advice = "advice, which fails nothing: " + f.Title()
 	}
 	r.CodeFile, r.CodeLine = found.Line(f)
 	r.Replay = cmp.Or(found.ReplayCommand(f), found.View(f).Elsewhere)

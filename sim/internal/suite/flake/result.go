@@ -28,7 +28,7 @@ import (
 // A FlakeVerdict says whether the log's failure was reproduced.
 type FlakeVerdict string
 
-// The values of FlakeVerdict, which docs/guides/reproduce.md explains.
+// The values of FlakeVerdict, which docs/reference/verdict.md explains.
 const (
 	Reproduced         FlakeVerdict = "reproduced"
 	FailsWithoutFaults FlakeVerdict = "fails-without-faults"
