@@ -29,7 +29,7 @@ func (b *Builder) findBrokenPatches(t *target) (misfits, error) {
 		if t.isSuite && strings.HasPrefix(failure.importPath, libraryFolder+"/") && failure.messages != "" {
 			// These packages use Go's internals, as the code of a patch does.
 			own := &patch.Patch{Name: failure.importPath}
-			return nil, b.patchError([]*patch.Patch{own}, Misfit{Matches: true, Detail: failure.messages})
+			return nil, patchError(b, []*patch.Patch{own}, Misfit{Matches: true, Detail: failure.messages})
 		}
 		suspects := slices.DeleteFunc(slices.Clone(inUse), func(p *patch.Patch) bool { return !p.Changes(failure.importPath) })
 		if len(suspects) > 0 {
@@ -71,7 +71,7 @@ func (b *Builder) brokenAmong(t *target, importPath string, suspects []*patch.Pa
 		if len(unpatchedFailures) > 0 {
 			return nil, nil
 		}
-		return nil, b.patchError(required, Misfit{Matches: true, Detail: failures[0].messages})
+		return nil, patchError(b, required, Misfit{Matches: true, Detail: failures[0].messages})
 	}
 	// The optional patches return one at a time, and each stays if the package still compiles.
 	broken := misfits{}

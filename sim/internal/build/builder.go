@@ -41,7 +41,7 @@ func New(tool *gocmd.GoTool, messages io.Writer) (*Builder, error) {
 		return nil, err
 	}
 	b.patches = slices.Concat(goruntime.Patches, libraries.Patches)
-	b.leaveUnpatchableGo()
+	leaveUnpatchableGo(b)
 	if !goruntime.IsTested(tool.Version()) {
 		b.progress.warnOnce(fmt.Sprintf("vmreplay has not been tested with %s, only with %s, so runs may not repeat: update vmreplay%s",
 			tool.Version(), goruntime.TestedVersions, orSetToolchain(tool)))

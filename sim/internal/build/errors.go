@@ -40,7 +40,7 @@ type PatchError struct {
 }
 
 // patchError returns the error for some required patches of one module, or of Go.
-func (b *Builder) patchError(patches []*patch.Patch, misfit Misfit) *PatchError {
+func patchError(b *Builder, patches []*patch.Patch, misfit Misfit) *PatchError {
 	return &PatchError{Patches: patches, Version: b.versionOf(patches[0]), Misfit: misfit, toolchainAdvice: orSetToolchain(b.Go)}
 }
 

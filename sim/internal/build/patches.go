@@ -41,7 +41,7 @@ func (b *Builder) overlayFor(t *target) (*overlay, error) {
 			continue
 		}
 		if p.Necessity == patch.Required {
-			return nil, b.patchError([]*patch.Patch{p}, misfit)
+			return nil, patchError(b, []*patch.Patch{p}, misfit)
 		}
 		lacking = append(lacking, p)
 	}
@@ -64,7 +64,7 @@ func (b *Builder) CheckUntestedGo() *PatchError {
 	if !isMismatch {
 		return nil
 	}
-	return b.patchError([]*patch.Patch{mismatch.Patch}, Misfit{Detail: mismatch.Err.Error()})
+	return patchError(b, []*patch.Patch{mismatch.Patch}, Misfit{Detail: mismatch.Err.Error()})
 }
 
 // needs reports whether the binary would use a patch. If its imports are unknown, it may use any.

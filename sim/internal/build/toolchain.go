@@ -11,17 +11,17 @@ import (
 
 // leaveUnpatchableGo changes to a supported toolchain if a required patch does not match the selected Go, and if go.mod and
 // GOTOOLCHAIN allow that. Otherwise the build reports the patch.
-func (b *Builder) leaveUnpatchableGo() {
-	misfit := b.unmatchedPatchOfGo()
+func leaveUnpatchableGo(b *Builder) {
+	misfit := unmatchedPatchOfGo(b)
 	if misfit == nil {
 		return
 	}
 	unpatchable := b.Go.Version()
-	supported := b.Go.SupportedToolchain()
-	if supported == "" || !b.Go.MayChooseToolchain() {
+	supported := gocmd.SupportedToolchain(b.Go)
+	if supported == "" || !gocmd.MayChooseToolchain(b.Go) {
 		return
 	}
-	if err := b.Go.UseToolchain(supported); err != nil {
+	if err := gocmd.UseToolchain(b.Go, supported); err != nil {
 		b.progress.warnOnce(fmt.Sprintf("vmreplay cannot patch %s, and could not get %s in its place: %v", unpatchable, supported, err))
 		return
 	}
@@ -30,7 +30,7 @@ func (b *Builder) leaveUnpatchableGo() {
 
 // unmatchedPatchOfGo returns the first required patch that does not match the selected Go, or nil. It shares the cached places
 // with the build, so only the first command parses Go's files.
-func (b *Builder) unmatchedPatchOfGo() *patch.Patch {
+func unmatchedPatchOfGo(b *Builder) *patch.Patch {
 	patcher := openPatcher(filepath.Join(b.Go.Goroot(), "src"), b.newOverlay())
 	defer patcher.save()
 	for _, p := range goruntime.Patches {
@@ -44,7 +44,7 @@ func (b *Builder) unmatchedPatchOfGo() *patch.Patch {
 
 // orSetToolchain returns the end of some advice, or "" if the checkout allows no supported toolchain.
 func orSetToolchain(tool *gocmd.GoTool) string {
-	if name := tool.SupportedToolchain(); name != "" {
+	if name := gocmd.SupportedToolchain(tool); name != "" {
 		return ", or set GOTOOLCHAIN=" + name
 	}
 	return ""

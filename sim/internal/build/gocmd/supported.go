@@ -15,9 +15,9 @@ var supportedToolchains = []string{"go1.27.3", "go1.26.8", "go1.25.10"}
 
 // SupportedToolchain returns the newest supported toolchain that the checkout allows, apart from the one in use. It returns ""
 // if there is none.
-func (t *GoTool) SupportedToolchain() string {
+func SupportedToolchain(t *GoTool) string {
 	inUse, _, _ := strings.Cut(t.Version(), " ")
-	return newestAllowed(t.requiredGo(), inUse)
+	return newestAllowed(requiredGo(t), inUse)
 }
 
 func newestAllowed(required, inUse string) string {
@@ -30,7 +30,7 @@ func newestAllowed(required, inUse string) string {
 }
 
 // requiredGo returns the go line of the workspace or else of the module as a version such as go1.26.7, or "".
-func (t *GoTool) requiredGo() string {
+func requiredGo(t *GoTool) string {
 	path := cmp.Or(t.ModFile, t.goEnv["GOMOD"])
 	if workspace := t.goEnv["GOWORK"]; workspace != "" && workspace != "off" {
 		path = workspace
@@ -44,7 +44,7 @@ func (t *GoTool) requiredGo() string {
 }
 
 // MayChooseToolchain reports whether the user's GOTOOLCHAIN lets the go command download another toolchain, and names none.
-func (t *GoTool) MayChooseToolchain() bool {
+func MayChooseToolchain(t *GoTool) bool {
 	asUser := GoTool{Options: t.Options}
 	setting := strings.TrimSpace(string(asUser.runOffline("env", "GOTOOLCHAIN").stdout))
 	return slices.Contains([]string{"auto", "local+auto"}, setting)
@@ -52,7 +52,7 @@ func (t *GoTool) MayChooseToolchain() bool {
 
 // UseToolchain makes all further commands use a toolchain, which the go command downloads if necessary. After an error, the
 // earlier toolchain stays in use.
-func (t *GoTool) UseToolchain(name string) error {
+func UseToolchain(t *GoTool, name string) error {
 	other := *t
 	other.toolchain = name
 	other.goroot = ""

@@ -20,7 +20,7 @@ func TestTheSupportedToolchainSatisfiesTheGoLine(t *testing.T) {
 		path := filepath.Join(t.TempDir(), "file")
 		os.WriteFile(path, []byte("go "+c.goLine+"\n"), 0o600)
 		tool := GoTool{goEnv: map[string]string{c.variable: path, "GOVERSION": c.inUse}}
-		if got := tool.SupportedToolchain(); got != c.want {
+		if got := SupportedToolchain(&tool); got != c.want {
 			t.Errorf("%+v: found %q", c, got)
 		}
 	}
