@@ -82,6 +82,9 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	if lost := found.Abandoned; lost.Count > 0 {
 		l.note(NoteNotRun, verdict.Passed, "%s that the search has abandoned; the first %s", render.Plural(lost.Count, "run"), lost.First)
 	}
+	if found.Unfocused > 0 {
+		l.note(NoteNotRun, verdict.Passed, "%s beside the focused specs of %s (-run . adds them)", render.Plural(found.Unfocused, "Go test"), r.Path)
+	}
 	for _, f := range found.Broken {
 		remark := " without any fault, and was not searched"
 		if f.Reason != "" {

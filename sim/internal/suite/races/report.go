@@ -82,6 +82,8 @@ type SuiteReport struct {
 	// Unvaried names the passing tests in which the search has nothing to vary: no request, no second goroutine and no
 	// random choice.
 	Unvaried []string
+	// Unfocused counts the top-level Go tests that the search has left out, because the user has focused on a few specs.
+	Unfocused int
 	// OnlyParents reports that no test without subtests has run, as when -run has a typing error after its slash.
 	OnlyParents bool
 	// Advice describes hot loops, retries without back-off, recovered panics and missing capabilities.

@@ -71,6 +71,8 @@ type suiteSearch struct {
 	roundsPerTurn int
 	rivals        parallelCompany
 	repeater      *repeater
+	// given is the suite with the user's own arguments. SuiteReport.Suite may have narrower ones until the search ends.
+	given *suite.BuiltSuite
 	// allSuites holds the searches that share the time, including this one. hasEnded reports that this one makes no more rounds.
 	allSuites []*suiteSearch
 	hasEnded  bool
@@ -88,6 +90,7 @@ func newSearch(s *suite.BuiltSuite, o Options) *suiteSearch {
 		SuiteReport:   races.SuiteReport{Suite: s, Trials: map[races.KindName]races.TrialCount{}, Yields: map[races.KindName]races.KindYield{}},
 		knowledge:     analysis.NewKnowledge(o.Goal),
 		variedBy:      map[races.KindName]map[string]bool{},
+		given:         s,
 		options:       o,
 		runner:        analysis.NewRunner(s, o.Run),
 		roundsPerTurn: math.MaxInt,
@@ -136,6 +139,7 @@ func (s *suiteSearch) hasBudget() bool {
 // prepare makes the reference run, and reports whether any test can be searched.
 func (s *suiteSearch) prepare(t *loop.T) bool {
 	r := s.withoutFatalTests(t, s.reference(t))
+	r = s.withinFocus(t, r)
 	if r == nil {
 		s.NoVerdict = "the search ended before the run without faults did: select fewer tests, or allow more time"
 		return false
@@ -353,5 +357,6 @@ func (s *suiteSearch) conclude() *races.SuiteReport {
 	if s.options.Goal == nil { // another failure at the same line must not displace the reported one
 		listOnce(&s.SuiteReport)
 	}
+	s.Suite = s.given
 	return &s.SuiteReport
 }
