@@ -11,6 +11,19 @@ import (
 	"time"
 )
 
+// A BuiltSuite is a built test binary, with all that its runs have in common.
+type BuiltSuite struct {
+	Options
+	// Binary, Args, Dir, Env and Module are as in Invocation. The binary has a temporary folder of its own.
+	Binary string
+	Args   Args
+	Dir    string
+	Env    []string
+	Module Module
+	// BuildFlags are the user's flags of go test that decide what is built, such as -tags.
+	BuildFlags []string
+}
+
 // The detector reports each data race once in a process, so the test that fails for it depends on which other tests run.
 // A data race therefore belongs to a run. It fails a test only where it is being looked for.
 
@@ -35,8 +48,6 @@ func (s *BuiltSuite) timeout() time.Duration {
 	return max(given, usualTimeout) + timeForFaults
 }
 
-// This file judges and describes the failures of Go tests that run in parallel.
-
 // ParallelLimit returns the value of -test.parallel in the suite's runs.
 func (s *BuiltSuite) ParallelLimit() int {
 	text := s.Args.Value("test.parallel")
@@ -48,19 +59,6 @@ func (s *BuiltSuite) ParallelLimit() int {
 		return -1 // the binary rejects this, as it would the user's value
 	}
 	return int(limit)
-}
-
-// A BuiltSuite is a built test binary, with all that its runs have in common.
-type BuiltSuite struct {
-	Options
-	// Binary, Args, Dir, Env and Module are as in suite.Invocation. The binary has a temporary folder of its own.
-	Binary string
-	Args   Args
-	Dir    string
-	Env    []string
-	Module Module
-	// BuildFlags are the user's flags of go test that decide what is built, such as -tags.
-	BuildFlags []string
 }
 
 // Package returns the suite's folder relative to its module, as the go command takes it: "./internal/controller".

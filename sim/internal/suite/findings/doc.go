@@ -1,4 +1,4 @@
-// Package findings turns the results of package races into reports, and replays the findings that a package has saved.
+// Package findings turns the results of the search into reports, and replays the findings that a package has saved.
 //
 // A SuiteCollector gathers the findings and notes of one suite in a finding.Report. A SearchOutcome derives the verdict and the
 // rows of the report files from those reports alone, so the merged reports of shards give the same as one whole search.

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
 )
 
-// An FailureAnalysis holds one failure while it is shrunk, classified and explained, and makes the runs that those stages ask for.
+// A FailureAnalysis holds one failure while it is shrunk, classified and explained, and makes the runs that those stages ask for.
 type FailureAnalysis struct {
 	task      *loop.T
 	runner    *SuiteRunner
@@ -22,7 +22,7 @@ type FailureAnalysis struct {
 	smallestFailure
 	// known holds the runs so far.
 	known map[runKey]*suite.SuiteResult
-	// allowsShortcuts is set during the first attempt of reduceQuickly, and tookShortcut if a run of that attempt has taken one.
+	// allowsShortcuts is set during the first attempt of ReduceQuickly, and tookShortcut if a run of that attempt has taken one.
 	allowsShortcuts, tookShortcut bool
 	// NeededShortcuts holds the shortcuts of a failing run whose schedule has passed without them.
 	NeededShortcuts []wire.Shortcut
@@ -33,7 +33,7 @@ type FailureAnalysis struct {
 // A smallestFailure is the smallest schedule that is known to fail.
 type smallestFailure struct {
 	Schedule races.Schedule
-	// Result is the run of the schedule, and failing the suspect's test in that run.
+	// Result is the run of the schedule, and Failing the suspect's test in that run.
 	Result  *suite.SuiteResult
 	Failing *suite.TestRun
 }
@@ -128,7 +128,7 @@ func (a *FailureAnalysis) TestIn(r *suite.SuiteResult) *suite.TestRun {
 	return &suite.TestRun{}
 }
 
-// StoryIn is like testIn, but has the operations of the earlier tests too. Their points are then ambiguous.
+// StoryIn is like TestIn, but has the operations of the earlier tests too. Their points are then ambiguous.
 func (a *FailureAnalysis) StoryIn(r *suite.SuiteResult) *suite.TestRun {
 	story := *a.TestIn(r)
 	story.Operations = nil

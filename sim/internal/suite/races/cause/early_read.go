@@ -17,7 +17,7 @@ import (
 // explainEarlyRead reports whether an undecided failure goes away if the test makes one of its last reads later. If so, the
 // failure is a race of the test, and that read is the cause.
 //
-// analysis.paused lets the test wait after its last write. That wait changes nothing if the test sets the controller to work
+// FailureAnalysis.Paused lets the test wait after its last write. That wait changes nothing if the test sets the controller to work
 // only afterwards, for example through a channel, because the controller then begins later too.
 func explainEarlyRead(a *analysis.FailureAnalysis, r *races.Race) bool {
 	if r.Class != races.Undecided || a.Schedule.HasErrors() || recorded.FailsInPoll(a.Failing) {

@@ -16,9 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// This file spares the analysis of a failure whose round already shows the culprit of a known race. Twenty subtests may read
-// their own writes from one cache, and all of them fail in the round in which that cache is late.
-
 // EvidentCulprits returns the culprits that a failure of a round shows without a control run, or nil. Only watches
 // are late, and the test fails at a stale read or right after the conflict that the read causes.
 func EvidentCulprits(t *suite.TestRun) []string {

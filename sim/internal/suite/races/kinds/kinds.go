@@ -22,7 +22,7 @@ type FaultKind interface {
 
 	// NewPlanner returns the planner of the kind's trials in one suite.
 	NewPlanner(*planning.SearchedSuite) planning.Planner
-	// planning.RandomFaults returns the faults for a test that only runs beside the searched one, or nil. The test has passed in the run.
+	// RandomFaults returns the faults for a test that only runs beside the searched one, or nil. The test has passed in the run.
 	RandomFaults(*suite.TestRun, *suite.SuiteResult) planning.RandomFaults
 
 	// Simplify adopts milder faults that give the same failure. The shrinker has already removed the needless ones.

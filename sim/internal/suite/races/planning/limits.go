@@ -11,7 +11,7 @@ import (
 
 // FaultLimits keep the faults of a test small beside its own time limits. A test that merely runs out of time shows no race.
 type FaultLimits struct {
-	// Short reorders adjacent operations, and long outlasts one interval of the test's polling.
+	// Short reorders adjacent operations, and Long outlasts one interval of the test's polling.
 	Short, Long time.Duration
 	// Allowance is for how long anything may be late between two writes of the test.
 	Allowance time.Duration
@@ -20,7 +20,7 @@ type FaultLimits struct {
 const (
 	// ShortDelay suffices to reorder two adjacent operations.
 	ShortDelay = 20 * time.Millisecond
-	// UsualDelay and MaxDelay bound limits.long, where the test's time limit allows as much.
+	// UsualDelay and MaxDelay bound FaultLimits.Long, where the test's time limit allows as much.
 	UsualDelay, MaxDelay = 300 * time.Millisecond, 3 * time.Second
 	// assumedLimit stands for the time limit of a test that does not wait with Gomega.
 	assumedLimit = 3 * time.Second

@@ -56,8 +56,8 @@ const ChanceInterval = 8
 
 // A SearchedSuite is what the planners of one suite share.
 type SearchedSuite struct {
-	Seed     uint64
-	Subjects []*SearchedTest
+	Seed  uint64
+	Tests []*SearchedTest
 	// Module holds the source of the tests.
 	Module suite.Module
 	// Units is nil unless the suite has no requests. Most tests of such a suite have nothing to vary, and no cluster connects them.
@@ -76,19 +76,19 @@ type SearchedTest struct {
 	ParallelTest string
 }
 
-// AnySubject reports whether any test matches.
-func (all *SearchedSuite) AnySubject(matches func(*SearchedTest) bool) bool {
-	return slices.ContainsFunc(all.Subjects, matches)
+// AnyTest reports whether any test matches.
+func (all *SearchedSuite) AnyTest(matches func(*SearchedTest) bool) bool {
+	return slices.ContainsFunc(all.Tests, matches)
 }
 
-// SubjectsThat returns the tests that match.
-func (all *SearchedSuite) SubjectsThat(matches func(*SearchedTest) bool) []*SearchedTest {
-	return slices.DeleteFunc(slices.Clone(all.Subjects), func(s *SearchedTest) bool { return !matches(s) })
+// TestsThat returns the tests that match.
+func (all *SearchedSuite) TestsThat(matches func(*SearchedTest) bool) []*SearchedTest {
+	return slices.DeleteFunc(slices.Clone(all.Tests), func(s *SearchedTest) bool { return !matches(s) })
 }
 
-// IsSubject reports whether the test with a name gets faults.
-func (all *SearchedSuite) IsSubject(name string) bool {
-	return all.AnySubject(func(one *SearchedTest) bool { return one.Name == name })
+// IsSearched reports whether the test with a name gets faults.
+func (all *SearchedSuite) IsSearched(name string) bool {
+	return all.AnyTest(func(one *SearchedTest) bool { return one.Name == name })
 }
 
 // DivideUp divides, and rounds up.

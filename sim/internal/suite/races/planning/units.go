@@ -64,7 +64,7 @@ func SyncPointsOf(t *suite.TestRun) int {
 	return t.Sync.Points
 }
 
-// UnitsFor returns the units of some subjects, each once. byName may be nil.
+// UnitsFor returns the units of some tests, each once. byName may be nil.
 func UnitsFor(subjects []*SearchedTest, byName map[string]*TestUnit) (units []*TestUnit) {
 	isListed := map[*TestUnit]bool{}
 	for _, s := range subjects {
@@ -84,10 +84,10 @@ func TestsIn(units []*TestUnit) (tests []string) {
 	return tests
 }
 
-// Narrow makes a round run only the units of the wanted subjects, and of those only the ones that are due. It returns the
-// wanted subjects that run. At least one subject must be wanted.
+// Narrow makes a round run only the units of the wanted tests, and of those only the ones that are due. It returns the
+// wanted tests that run. At least one test must be wanted.
 func (all *SearchedSuite) Narrow(r *SearchRound, isWanted func(*SearchedTest) bool) []*SearchedTest {
-	wanted := all.SubjectsThat(isWanted)
+	wanted := all.TestsThat(isWanted)
 	if all.Units == nil {
 		return wanted
 	}
@@ -107,7 +107,7 @@ func (all *SearchedSuite) Narrow(r *SearchRound, isWanted func(*SearchedTest) bo
 	return slices.DeleteFunc(wanted, func(s *SearchedTest) bool { return !isDue[all.Units[s.Name]] })
 }
 
-// FailsSubject reports whether a searched test has failed in a run.
-func (all *SearchedSuite) FailsSubject(run *suite.SuiteResult) bool {
-	return slices.ContainsFunc(run.Tests, func(test *suite.TestRun) bool { return test.Failure != nil && all.IsSubject(test.Name) })
+// FailsSearchedTest reports whether a searched test has failed in a run.
+func (all *SearchedSuite) FailsSearchedTest(run *suite.SuiteResult) bool {
+	return slices.ContainsFunc(run.Tests, func(test *suite.TestRun) bool { return test.Failure != nil && all.IsSearched(test.Name) })
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
 
-// RacingWriteOf returns the controller's write with which an operation of the test races, or nil. racing may be nil.
+// RacingWriteOf returns the controller's write with which an operation of the test races, or nil. That operation may be nil.
 func RacingWriteOf(racing *suite.Operation, failing, passing *suite.TestRun) *suite.Operation {
 	if racing == nil {
 		return nil

@@ -39,7 +39,7 @@ const rivalInterval, maxRivals = 3, 16
 func (s *suiteSearch) surveyRivals(t *loop.T, reference *suite.SuiteResult) parallelCompany {
 	name := s.options.Goal.TestName()
 	outer := recorded.TreeOf(reference).OutermostParallel(name)
-	if outer == nil || len(reference.Order) > 0 || !s.rounds.IsSubject(name) {
+	if outer == nil || len(reference.Order) > 0 || !s.rounds.IsSearched(name) {
 		return nil
 	}
 	plan := &suite.FaultPlan{SearchSettings: wire.SearchSettings{SurveysStalls: true}, KeepsPassed: true}

@@ -38,7 +38,7 @@ func TestARoundEndsOneDayAndSparesTheSubtestsOfAParent(t *testing.T) {
 
 func searchAfter(reference ...*suite.TestRun) *suiteSearch {
 	s := newSearch(&suite.BuiltSuite{}, Options{})
-	s.chooseSubjects(&suite.SuiteResult{Tests: reference})
+	s.chooseTests(&suite.SuiteResult{Tests: reference})
 	return s
 }
 

@@ -196,5 +196,5 @@ func (p *predecessorSearch) try(t *loop.T, rules map[string]suite.Rule) *suite.S
 }
 
 func (p *predecessorSearch) isSubject(test wire.Test) bool {
-	return p.search.rounds.IsSubject(test.Name)
+	return p.search.rounds.IsSearched(test.Name)
 }

@@ -21,10 +21,10 @@ type repeater struct {
 	size int
 	// isChecked reports that a run without faults has shown that the tests can be repeated.
 	isChecked bool
-	// tests names the subjects and the Go tests around them.
+	// tests names the searched tests and the Go tests around them.
 	tests        []string
 	repeatsSpecs bool
-	// operations counts those of each subject in the reference run.
+	// operations counts those of each searched test in the reference run.
 	operations map[string]int
 	// followedUp holds the advice of repetitions for which rounds have run again.
 	followedUp []races.ControllerAdvice
@@ -44,7 +44,7 @@ func newRepeater(of *suiteSearch, reference *suite.SuiteResult) *repeater {
 	if of.Suite.DetectsDataRaces() { // the detector reports a race only once in a process
 		return p
 	}
-	subjects := of.rounds.Subjects
+	subjects := of.rounds.Tests
 	starts := map[string]int{}
 	for _, t := range reference.Tests {
 		starts[t.Name]++

@@ -6,6 +6,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
+// This file spares the analysis of a failure whose round already shows the culprit of a known race. Twenty subtests may read
+// their own writes from one cache, and all of them fail in the round in which that cache is late.
+
 func shareCulprit(a, b []string) bool {
 	return slices.ContainsFunc(a, func(culprit string) bool { return slices.Contains(b, culprit) })
 }

@@ -69,7 +69,7 @@ func aimsAtTimes(r planning.SearchRound) bool { return r.Plan.Faults != nil }
 // reseedsTrials reports whether the trials of a round get a seed of their own. A race may also need a certain order of
 // generated names or UIDs, and with one seed all trials would miss it together. The seed must not shuffle any specs.
 func (all *rounds) reseedsTrials(number int) bool {
-	shufflesSpecs := all.HasSpecs && len(all.Subjects) > 1
+	shufflesSpecs := all.HasSpecs && len(all.Tests) > 1
 	return number > requestRounds && !shufflesSpecs && all.requests.HasRandomFaults()
 }
 
@@ -104,7 +104,7 @@ func (all *rounds) rest(of planning.SearchRound, order [][]string) planning.Sear
 		maps.DeleteFunc(of.Plan.Stalls, func(name string, _ wire.StallPlan) bool { return of.Covers[name] == 0 })
 	}
 	isListed := map[*planning.TestUnit]bool{}
-	for _, s := range all.Subjects {
+	for _, s := range all.Tests {
 		if slices.ContainsFunc(append(recorded.GroupOf(s.Name, order), s.Name), func(name string) bool { return of.Covers[name] > 0 }) {
 			of.Plan.Tests = append(append(of.Plan.Tests, s.Parents...), s.Name)
 		}
@@ -130,7 +130,7 @@ func (s *suiteSearch) caseOfRound(t *loop.T, r planning.SearchRound) loop.Case {
 
 // checkUnits makes every round run all tests if one that can stall fails without the others, because it builds on them.
 func checkUnits(t *loop.T, s *suiteSearch) {
-	units := planning.UnitsFor(s.rounds.SubjectsThat(func(one *planning.SearchedTest) bool { return s.variedBy[races.OfStalls][one.Name] }), s.rounds.Units)
+	units := planning.UnitsFor(s.rounds.TestsThat(func(one *planning.SearchedTest) bool { return s.variedBy[races.OfStalls][one.Name] }), s.rounds.Units)
 	units = slices.DeleteFunc(units, func(u *planning.TestUnit) bool { return u.Points > planning.PointsPerRound })
 	distinct := map[*planning.TestUnit]bool{}
 	for _, u := range s.rounds.Units {
@@ -142,7 +142,7 @@ func checkUnits(t *loop.T, s *suiteSearch) {
 	plan := &suite.FaultPlan{}
 	plan.Tests = planning.TestsIn(units)
 	r := s.runner.One(t, s.Suite.Case(s.Suite.Seed, plan))
-	if r != nil && s.rounds.FailsSubject(r) {
+	if r != nil && s.rounds.FailsSearchedTest(r) {
 		s.rounds.Units = nil
 	}
 }

@@ -166,7 +166,7 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 			s.noteBroken(t, r, test)
 		}
 	}
-	s.chooseSubjects(r)
+	s.chooseTests(r)
 	s.fileDataRaces(t, s.referenceRound(), r)
 	failsOutsideTests := r.ExitCode != 0 && len(s.Broken) == 0
 	if r.Ending != suite.Finished || failsOutsideTests {
@@ -186,11 +186,11 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 		s.rivals = s.surveyRivals(t, r)
 		spawnSlowSearch(t, s, r)
 		s.rounds.company = earlierSpecsFor(g, r.Order, s.Suite.Seed)
-		return s.rounds.IsSubject(g.TestName())
+		return s.rounds.IsSearched(g.TestName())
 	}
 	checkUnits(t, s)
 	spawnProbes(t, s, r)
-	return len(s.rounds.Subjects) > 0
+	return len(s.rounds.Tests) > 0
 }
 
 func (s *suiteSearch) referenceRound() planning.SearchRound {
@@ -207,8 +207,8 @@ func (s *suiteSearch) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.Te
 	s.Broken = append(s.Broken, races.FailedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test))))
 }
 
-// chooseSubjects surveys the tests that have passed in the reference run.
-func (s *suiteSearch) chooseSubjects(r *suite.SuiteResult) {
+// chooseTests surveys the tests that have passed in the reference run.
+func (s *suiteSearch) chooseTests(r *suite.SuiteResult) {
 	hasGoal := s.options.Goal != nil
 	tests := recorded.TreeOf(r)
 	hasSubtests := map[string]bool{}
@@ -234,10 +234,10 @@ func (s *suiteSearch) chooseSubjects(r *suite.SuiteResult) {
 			continue
 		}
 		s.knowledge.IsSearched[test.Name] = true
-		s.rounds.Subjects = append(s.rounds.Subjects, &planning.SearchedTest{Name: test.Name, Parents: test.Parents, ParallelTest: tests.InnermostParallel(test.Name)})
+		s.rounds.Tests = append(s.rounds.Tests, &planning.SearchedTest{Name: test.Name, Parents: test.Parents, ParallelTest: tests.InnermostParallel(test.Name)})
 	}
 	isLeaf := func(test *planning.SearchedTest) bool { return !hasSubtests[test.Name] }
-	s.rounds.hasOneTest = hasGoal || len(s.rounds.SubjectsThat(isLeaf)) == 1
+	s.rounds.hasOneTest = hasGoal || len(s.rounds.TestsThat(isLeaf)) == 1
 	s.OnlyParents = r.Counts.SelectedTests+r.Counts.SelectedSpecs == 0
 	s.rounds.HasSpecs = len(r.Order) > 0
 	switch {
@@ -304,7 +304,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 	var lastFailure wire.StackLine
 	for _, test := range r.Tests {
 		failsUnvaried := test.Failure != nil && s.isUnvaried[test.Name] // as after a stall in its parent
-		if !s.rounds.IsSubject(test.Name) && !failsUnvaried {
+		if !s.rounds.IsSearched(test.Name) && !failsUnvaried {
 			isSetUp := test.Kind == wire.SuiteNode || test.HasSpecs
 			if isSetUp && test.Failure != nil && !slices.ContainsFunc(s.Broken, func(f races.Failed) bool { return f.Test == test.Test }) {
 				s.Excused = races.WithFailed(s.Excused, races.FailedOf(test, "the set-up and the clean-up of a suite are not searched"))

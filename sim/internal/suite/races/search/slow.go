@@ -33,7 +33,7 @@ const (
 
 // spawnSlowSearch starts that search beside the rounds, if the goal can be a timeout.
 func spawnSlowSearch(t *loop.T, s *suiteSearch, reference *suite.SuiteResult) {
-	if s.options.Goal.ShowsTimeout == nil || !s.rounds.IsSubject(s.options.Goal.TestName()) {
+	if s.options.Goal.ShowsTimeout == nil || !s.rounds.IsSearched(s.options.Goal.TestName()) {
 		return
 	}
 	slow := &slowSearch{search: s, trials: slowTrialsOf(reference, s.options.Goal)}

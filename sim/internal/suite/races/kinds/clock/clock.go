@@ -10,25 +10,25 @@ import (
 // ClockKind is the kind of fault that ends a second or a day at an awkward moment, or makes two readings of the clock equal.
 type ClockKind struct{}
 
-// Name implements kinds.kinds.FaultKind.
+// Name implements kinds.FaultKind.
 func (ClockKind) Name() races.KindName { return races.OfClock }
 
-// Decides implements kinds.kinds.FaultKind.
+// Decides implements kinds.FaultKind.
 func (ClockKind) Decides(s races.Schedule) bool { return s.HasClockFaults() }
 
-// NewPlanner implements kinds.kinds.FaultKind.
+// NewPlanner implements kinds.FaultKind.
 func (ClockKind) NewPlanner(of *planning.SearchedSuite) planning.Planner { return newClockPlanner(of) }
 
-// planning.RandomFaults implements kinds.kinds.FaultKind. All tests share the clock, so a test beside the searched one gets no such fault.
+// RandomFaults implements kinds.FaultKind. All tests share the clock, so a test beside the searched one gets no such fault.
 func (ClockKind) RandomFaults(*suite.TestRun, *suite.SuiteResult) planning.RandomFaults { return nil }
 
-// Simplify implements kinds.kinds.FaultKind.
+// Simplify implements kinds.FaultKind.
 func (ClockKind) Simplify(a *analysis.FailureAnalysis) { shortenPeriod(a) }
 
-// Judge implements kinds.kinds.FaultKind.
+// Judge implements kinds.FaultKind.
 func (ClockKind) Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict { return judgeClock(a) }
 
-// Describe implements kinds.kinds.FaultKind.
+// Describe implements kinds.FaultKind.
 func (ClockKind) Describe(test *suite.TestRun, _ bool) (clauses []string) {
 	for _, f := range test.Clock {
 		clauses = append(clauses, DescribeFault(f))
@@ -36,15 +36,15 @@ func (ClockKind) Describe(test *suite.TestRun, _ bool) (clauses []string) {
 	return clauses
 }
 
-// Explain implements kinds.kinds.FaultKind.
+// Explain implements kinds.FaultKind.
 func (ClockKind) Explain(a *analysis.FailureAnalysis, r *races.Race, _ analysis.ControlVerdict) {
 	explainClock(a, r)
 }
 
-// NamesCause implements kinds.kinds.FaultKind. The cause is the reading of the clock.
+// NamesCause implements kinds.FaultKind. The cause is the reading of the clock.
 func (ClockKind) NamesCause() bool { return true }
 
-// Similar implements kinds.kinds.FaultKind.
+// Similar implements kinds.FaultKind.
 func (ClockKind) Similar(saved *analysis.FailureAnalysis, _ bool) ([]races.Schedule, bool) {
 	surveyed := saved.Surveyed(saved.Schedule.WithoutFaults())
 	if !races.IsConclusive(surveyed, saved.Schedule) || surveyed.Tests == nil {

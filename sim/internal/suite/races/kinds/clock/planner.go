@@ -32,11 +32,11 @@ func (p *clockPlanner) Add(test *suite.TestRun, _ *suite.SuiteResult) (int, bool
 func (p *clockPlanner) hasTrialsFor(s *planning.SearchedTest) bool { return len(p.untried[s.Name]) > 0 }
 
 // HasTrials implements planning.Planner.
-func (p *clockPlanner) HasTrials() bool { return p.searched.AnySubject(p.hasTrialsFor) }
+func (p *clockPlanner) HasTrials() bool { return p.searched.AnyTest(p.hasTrialsFor) }
 
 // HasBroadTrials implements planning.Planner. Those are about the test's own readings, and the timestamps of its objects.
 func (p *clockPlanner) HasBroadTrials() bool {
-	return p.searched.AnySubject(func(s *planning.SearchedTest) bool {
+	return p.searched.AnyTest(func(s *planning.SearchedTest) bool {
 		return p.hasTrialsFor(s) && p.untried[s.Name][0].rank <= rankStamps
 	})
 }
@@ -48,7 +48,7 @@ func (p *clockPlanner) HasRandomFaults() bool { return false }
 func (p *clockPlanner) RoundsLeft() int {
 	var longest, days int
 	withParents := map[string]int{}
-	for _, s := range p.searched.Subjects {
+	for _, s := range p.searched.Tests {
 		ownDays := countDays(p.untried[s.Name])
 		days += ownDays
 		withParents[s.Name] = len(p.untried[s.Name]) - ownDays

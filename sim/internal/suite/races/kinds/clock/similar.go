@@ -11,7 +11,7 @@ import (
 // maxSimilarClockFaults is how many clock trials replace the faults of one test in a replay.
 const maxSimilarClockFaults = 12
 
-// similarClockFaults is request.similarSchedules for a schedule with faults of the clock. An edit moves the readings, so the faults
+// similarClockFaults returns the schedules that resemble one with faults of the clock. An edit moves the readings, so the faults
 // are aimed anew, as in a search. r has surveyed the schedule's tests without faults.
 func similarClockFaults(saved races.Schedule, r *suite.SuiteResult) (all []races.Schedule) {
 	for i, e := range saved.Entries {

@@ -12,7 +12,7 @@ import (
 // A RequestPlanner implements planning.Planner for the faults of requests.
 type RequestPlanner struct {
 	searched *planning.SearchedSuite
-	// tests holds the survey of each subject, by name.
+	// tests holds the survey of each searched test, by name.
 	tests map[string]*plannedTest
 	// uses counts the trials of each place that have been dealt, in all tests.
 	uses      map[string]int
@@ -42,22 +42,22 @@ func (p *RequestPlanner) hasTrialsFor(s *planning.SearchedTest) bool {
 }
 
 // HasTrials implements planning.Planner.
-func (p *RequestPlanner) HasTrials() bool { return p.searched.AnySubject(p.hasTrialsFor) }
+func (p *RequestPlanner) HasTrials() bool { return p.searched.AnyTest(p.hasTrialsFor) }
 
 // HasBroadTrials implements planning.Planner.
 func (p *RequestPlanner) HasBroadTrials() bool {
 	isBroad := func(t trial) bool { return t.rank == rankBroad }
-	return p.searched.AnySubject(func(s *planning.SearchedTest) bool { return slices.ContainsFunc(p.tests[s.Name].untried, isBroad) })
+	return p.searched.AnyTest(func(s *planning.SearchedTest) bool { return slices.ContainsFunc(p.tests[s.Name].untried, isBroad) })
 }
 
 // HasRandomFaults implements planning.Planner. Without any request, Fill can still vary the seed.
 func (p *RequestPlanner) HasRandomFaults() bool {
-	return p.searched.AnySubject(func(s *planning.SearchedTest) bool { return len(p.tests[s.Name].operations) > 0 })
+	return p.searched.AnyTest(func(s *planning.SearchedTest) bool { return len(p.tests[s.Name].operations) > 0 })
 }
 
 // RoundsLeft implements planning.Planner. The test with the most trials decides.
 func (p *RequestPlanner) RoundsLeft() (left int) {
-	for _, s := range p.searched.Subjects {
+	for _, s := range p.searched.Tests {
 		left = max(left, len(p.tests[s.Name].untried))
 	}
 	return left
@@ -73,7 +73,7 @@ func (p *RequestPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 	if !isChance && p.usesShortlist() {
 		r.Plan.Tests = p.shortlist.current.tests
 	}
-	for i, s := range all.Subjects {
+	for i, s := range all.Tests {
 		switch test := p.tests[s.Name]; {
 		case isChance:
 		case len(test.untried) > 0 && r.Company == nil:
@@ -84,7 +84,7 @@ func (p *RequestPlanner) Fill(r planning.SearchRound) planning.SearchRound {
 		}
 	}
 	p.advanceShortlist()
-	shufflesSpecs := isChance && all.HasSpecs && len(all.Subjects) > 1
+	shufflesSpecs := isChance && all.HasSpecs && len(all.Tests) > 1
 	r.NeedsOwnProcess = r.Company != nil || shufflesSpecs
 	if r.Company != nil {
 		r.Plan.Tests = r.Company

@@ -14,18 +14,18 @@ import (
 // stands for the failures that need no fault, but only another seed or order.
 type RequestKind struct{}
 
-// Name implements kinds.kinds.FaultKind.
+// Name implements kinds.FaultKind.
 func (RequestKind) Name() races.KindName { return races.OfRequests }
 
-// Decides implements kinds.kinds.FaultKind. The control runs for requests can judge any schedule.
+// Decides implements kinds.FaultKind. The control runs for requests can judge any schedule.
 func (RequestKind) Decides(races.Schedule) bool { return true }
 
-// NewPlanner implements kinds.kinds.FaultKind.
+// NewPlanner implements kinds.FaultKind.
 func (RequestKind) NewPlanner(of *planning.SearchedSuite) planning.Planner {
 	return newRequestPlanner(of)
 }
 
-// planning.RandomFaults implements kinds.kinds.FaultKind.
+// RandomFaults implements kinds.FaultKind.
 func (RequestKind) RandomFaults(test *suite.TestRun, _ *suite.SuiteResult) planning.RandomFaults {
 	s := surveyOf(test, false)
 	if len(s.operations) == 0 {
@@ -35,15 +35,15 @@ func (RequestKind) RandomFaults(test *suite.TestRun, _ *suite.SuiteResult) plann
 	return func(plan *suite.FaultPlan, random *rand.Rand) { plan.Rules[name] = s.randomRule(random) }
 }
 
-// Simplify implements kinds.kinds.FaultKind. A request has no milder fault than a shorter delay, which the shrinker finds itself.
+// Simplify implements kinds.FaultKind. A request has no milder fault than a shorter delay, which the shrinker finds itself.
 func (RequestKind) Simplify(*analysis.FailureAnalysis) {}
 
-// Judge implements kinds.kinds.FaultKind.
+// Judge implements kinds.FaultKind.
 func (RequestKind) Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	return judgeRequests(a)
 }
 
-// Describe implements kinds.kinds.FaultKind.
+// Describe implements kinds.FaultKind.
 func (RequestKind) Describe(test *suite.TestRun, _ bool) (clauses []string) {
 	for _, o := range recorded.Filter(test.Operations, recorded.HasFault) {
 		clauses = append(clauses, describeFault(o))
@@ -51,15 +51,15 @@ func (RequestKind) Describe(test *suite.TestRun, _ bool) (clauses []string) {
 	return clauses
 }
 
-// Explain implements kinds.kinds.FaultKind.
+// Explain implements kinds.FaultKind.
 func (RequestKind) Explain(a *analysis.FailureAnalysis, r *races.Race, v analysis.ControlVerdict) {
 	explainRequests(a, r, v)
 }
 
-// NamesCause implements kinds.kinds.FaultKind.
+// NamesCause implements kinds.FaultKind.
 func (RequestKind) NamesCause() bool { return false }
 
-// Similar implements kinds.kinds.FaultKind.
+// Similar implements kinds.FaultKind.
 func (RequestKind) Similar(saved *analysis.FailureAnalysis, isUnapplied bool) ([]races.Schedule, bool) {
 	return similarSchedules(saved.Schedule, saved.Result, isUnapplied), true
 }

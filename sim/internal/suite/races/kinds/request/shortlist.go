@@ -47,7 +47,7 @@ func (p *RequestPlanner) AllowShortlists(reference *suite.SuiteResult) {
 
 // unfinished returns the units that have trials left, and the cost of their run.
 func (p *RequestPlanner) unfinished() (units []*planning.TestUnit, cost int) {
-	units = planning.UnitsFor(p.searched.SubjectsThat(p.hasTrialsFor), p.shortlist.units)
+	units = planning.UnitsFor(p.searched.TestsThat(p.hasTrialsFor), p.shortlist.units)
 	operations := 0
 	for _, u := range units {
 		operations += u.Points
@@ -96,8 +96,8 @@ func (p *RequestPlanner) CheckShortlist(t *loop.T, runner *analysis.SuiteRunner)
 		list.checkedCost = cost
 		return
 	}
-	passes := r.Ending == suite.Finished && !p.searched.FailsSubject(r)
-	for _, one := range p.searched.SubjectsThat(p.hasTrialsFor) {
+	passes := r.Ending == suite.Finished && !p.searched.FailsSearchedTest(r)
+	for _, one := range p.searched.TestsThat(p.hasTrialsFor) {
 		test := cmp.Or(r.Test(one.Name), new(suite.TestRun))
 		if test.Failure != nil {
 			p.tests[one.Name].markLostTrials(nil)
@@ -127,7 +127,7 @@ func (s *plannedTest) markLostTrials(kept []trial) {
 
 // isListBlocked reports whether any trial needs a test that the next list leaves out.
 func (p *RequestPlanner) isListBlocked() bool {
-	return p.searched.AnySubject(func(s *planning.SearchedTest) bool {
+	return p.searched.AnyTest(func(s *planning.SearchedTest) bool {
 		return slices.ContainsFunc(p.tests[s.Name].untried, func(t trial) bool { return t.blocksList })
 	})
 }

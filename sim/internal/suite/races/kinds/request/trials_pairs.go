@@ -14,7 +14,7 @@ type objectConflict struct {
 	// place names the lines of both writes, and gap is the time between the two requests.
 	place string
 	gap   time.Duration
-	// stall.isOfTest reports that the second write is the test's.
+	// isOfTest reports that the second write is the test's.
 	isOfTest bool
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
 
-// fewParallel keeps the subjects in a few of the parallel tests, and all sequential ones. If every parallel test stalls,
+// fewParallel keeps the searched tests in a few of the parallel tests, and all sequential ones. If every parallel test stalls,
 // they all move by about the same time and keep their order.
 func fewParallel(subjects []*planning.SearchedTest, random *rand.Rand) []*planning.SearchedTest {
 	var names []string
@@ -60,7 +60,7 @@ func (p *stallPlanner) hasTrialsFor(s *planning.SearchedTest) bool {
 }
 
 // HasTrials implements planning.Planner.
-func (p *stallPlanner) HasTrials() bool { return p.searched.AnySubject(p.hasTrialsFor) }
+func (p *stallPlanner) HasTrials() bool { return p.searched.AnyTest(p.hasTrialsFor) }
 
 // broadRounds is how many rounds hold the most promising stalls. Each has up to maxPacked of them.
 const broadRounds = 2
@@ -73,7 +73,7 @@ func (p *stallPlanner) HasRandomFaults() bool { return len(p.surveys) > 0 }
 
 // RoundsLeft implements planning.Planner. It counts the rounds with random stalls too, and those that spare a parallel test.
 func (p *stallPlanner) RoundsLeft() (left int) {
-	for _, s := range p.searched.SubjectsThat(p.hasTrialsFor) {
+	for _, s := range p.searched.TestsThat(p.hasTrialsFor) {
 		needed := planning.DivideUp(p.surveys[s.Name].roundsLeft()*noiseInterval, noiseInterval-1)
 		if s.ParallelTest != "" {
 			needed *= 2
@@ -205,7 +205,7 @@ func (p *stallPlanner) score(t stallTrial) int {
 	return score
 }
 
-// search.roundsLeft returns about how many rounds with trials the untried ones need.
+// roundsLeft returns about how many rounds with trials the untried ones need.
 func (s *stallSurvey) roundsLeft() (rounds int) {
 	for left := s.untried; len(left) > 0; rounds++ {
 		_, left = s.nextPack(left)

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
-// similarStalls is request.similarSchedules for a schedule with stalls, whose run r has surveyed them.
+// similarStalls moves each stall of a saved schedule to nearby points. r is a run of that schedule which has surveyed them.
 func similarStalls(saved races.Schedule, r *suite.SuiteResult, isUnapplied bool) (all []races.Schedule) {
 	moves := nearby.MovesIfApplied
 	if isUnapplied {

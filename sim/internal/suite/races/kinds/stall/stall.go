@@ -13,16 +13,16 @@ import (
 // StallKind is the kind of fault that holds a goroutine at a point where it synchronizes with others.
 type StallKind struct{}
 
-// Name implements kinds.kinds.FaultKind.
+// Name implements kinds.FaultKind.
 func (StallKind) Name() races.KindName { return races.OfStalls }
 
-// Decides implements kinds.kinds.FaultKind.
+// Decides implements kinds.FaultKind.
 func (StallKind) Decides(s races.Schedule) bool { return s.HasOnlyStalls() }
 
-// NewPlanner implements kinds.kinds.FaultKind.
+// NewPlanner implements kinds.FaultKind.
 func (StallKind) NewPlanner(of *planning.SearchedSuite) planning.Planner { return newStallPlanner(of) }
 
-// planning.RandomFaults implements kinds.kinds.FaultKind. A round that has trials of requests has no map for stalls, and gets none.
+// RandomFaults implements kinds.FaultKind. A round that has trials of requests has no map for stalls, and gets none.
 func (StallKind) RandomFaults(test *suite.TestRun, r *suite.SuiteResult) planning.RandomFaults {
 	s := stallSurveyOf(test, r)
 	if s == nil {
@@ -36,13 +36,13 @@ func (StallKind) RandomFaults(test *suite.TestRun, r *suite.SuiteResult) plannin
 	}
 }
 
-// Simplify implements kinds.kinds.FaultKind. A stall has no milder form than a shorter one, which the shrinker finds itself.
+// Simplify implements kinds.FaultKind. A stall has no milder form than a shorter one, which the shrinker finds itself.
 func (StallKind) Simplify(*analysis.FailureAnalysis) {}
 
-// Judge implements kinds.kinds.FaultKind.
+// Judge implements kinds.FaultKind.
 func (StallKind) Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict { return judgeStalls(a) }
 
-// Describe implements kinds.kinds.FaultKind.
+// Describe implements kinds.FaultKind.
 func (StallKind) Describe(test *suite.TestRun, isRival bool) (clauses []string) {
 	for _, applied := range test.Stalls {
 		clauses = append(clauses, describeStallIn(test, applied, isRival))
@@ -50,7 +50,7 @@ func (StallKind) Describe(test *suite.TestRun, isRival bool) (clauses []string) 
 	return clauses
 }
 
-// Explain implements kinds.kinds.FaultKind. If the control runs have singled out a request of the test, the race is told as one of requests.
+// Explain implements kinds.FaultKind. If the control runs have singled out a request of the test, the race is told as one of requests.
 func (StallKind) Explain(a *analysis.FailureAnalysis, r *races.Race, v analysis.ControlVerdict) {
 	if len(a.Stalls()) == 0 || v.TestOperation != nil {
 		request.RequestKind{}.Explain(a, r, v)
@@ -59,10 +59,10 @@ func (StallKind) Explain(a *analysis.FailureAnalysis, r *races.Race, v analysis.
 	explainStalls(a, r)
 }
 
-// NamesCause implements kinds.kinds.FaultKind.
+// NamesCause implements kinds.FaultKind.
 func (StallKind) NamesCause() bool { return false }
 
-// Similar implements kinds.kinds.FaultKind.
+// Similar implements kinds.FaultKind.
 func (StallKind) Similar(saved *analysis.FailureAnalysis, isUnapplied bool) ([]races.Schedule, bool) {
 	surveyed := saved.Surveyed(saved.Schedule)
 	if !races.IsConclusive(surveyed, saved.Schedule) || surveyed.Tests == nil {

@@ -41,7 +41,7 @@ func firstPack(places ...wire.SurveyedPlace) (names []string) {
 
 // plannerOf returns the planner of a suite whose only test is TestA.
 func plannerOf(test *suite.TestRun) *stallPlanner {
-	p := newStallPlanner(&planning.SearchedSuite{Subjects: []*planning.SearchedTest{{Name: test.Name}}})
+	p := newStallPlanner(&planning.SearchedSuite{Tests: []*planning.SearchedTest{{Name: test.Name}}})
 	p.Add(test, &suite.SuiteResult{Tests: []*suite.TestRun{test}})
 	return p
 }
