@@ -137,13 +137,13 @@ func writeField(b *strings.Builder, f syntax.Field, indent string) {
 
 func TestPurposeKeepsWholeSentences(t *testing.T) {
 	long := strings.Repeat("word ", 40) + "end."
-	for text, want := range map[string]string{
-		"Does nothing. It names an instant. ": "Does nothing. It names an instant.",
-		"Deletes an object. " + long:          "Deletes an object.",
-		long:                                  long,
+	for _, c := range []struct{ text, want string }{
+		{"Does nothing. It names an instant. ", "Does nothing. It names an instant."},
+		{"Deletes an object. " + long, "Deletes an object."},
+		{long, long},
 	} {
-		if got := purpose(text); got != want {
-			t.Errorf("expected %q as the purpose of %q, found %q", want, text, got)
+		if got := purpose(c.text); got != c.want {
+			t.Errorf("expected %q as the purpose of %q, found %q", c.want, c.text, got)
 		}
 	}
 }

@@ -31,6 +31,11 @@ printed, it repeats that run, and prints the steps of the first failed test or o
 
 With --report html=FILE, show writes a finding or a scenario as a page for a browser instead.`
 
+const showExamples = `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
+  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s
+  vmreplay show 3f9a12c4 --object 'Deployment default/shop' --at 57
+  vmreplay show 3f9a12c4 --report html=finding.html`
+
 func (a *app) showCommand() *cobra.Command {
 	var s scenario.Selection
 	var brief, points, code, steps bool
@@ -40,14 +45,11 @@ func (a *app) showCommand() *cobra.Command {
 		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
 	}
 	c := &cobra.Command{
-		Use:   "show PATH | ID | TRACE",
-		Short: "print the timeline of one run",
-		Long:  showHelp,
-		Example: `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
-  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s
-  vmreplay show 3f9a12c4 --object 'Deployment default/shop' --at 57
-  vmreplay show 3f9a12c4 --report html=finding.html`,
-		Args: exactlyOne(aFinding),
+		Use:     "show PATH | ID | TRACE",
+		Short:   "print the timeline of one run",
+		Long:    showHelp,
+		Example: showExamples,
+		Args:    exactlyOne(aFinding),
 		RunE: func(_ *cobra.Command, paths []string) error {
 			if len(a.reportSpecs) > 0 {
 				return a.replay(r, &s, paths, a.table)

@@ -18,14 +18,13 @@
 //
 // # The estimate of a search of suites
 //
-// The line "covered" gives the share of the planned trials that has run, and estimates what the rest needs. Without a
-// new finding, "next" names the limit that should cover all trials. A search always begins with its first round, so
+// The line "not tried" gives the share of the planned trials that has not run. Without a new finding, "next" names the
+// limit that should cover all trials, unless that would take too long. A search always begins with its first round, so
 // that limit includes the rounds that have run.
 //
 //   - After --for or Ctrl-C, the estimate has rounds and time. The pace includes the run without faults and the
 //     analyses.
-//   - After --budget, it has rounds and a value for --budget. The value for --for goes to standard error, so that two
-//     searches have the same output.
+//   - After --budget, it has only rounds and a value for --budget, so that two searches have the same output.
 //   - Several suites take turns, so the estimate is that of the suite that needs the most.
 //   - With shards, only the merged report has a share and an estimate.
 package render

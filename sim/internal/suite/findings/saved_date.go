@@ -19,7 +19,8 @@ func (l *SuiteCollector) noteSavedDate(ctx context.Context, f *racefile.RaceFile
 	schedule := r.Race.Schedule
 	failsWithoutCause := r.Outcome == nearby.Fails && len(schedule.Faults()) == 0 && schedule.Probe == nil
 	mayBeDate := failsWithoutCause || r.Outcome == nearby.FailsAnyway || r.Outcome == nearby.Inconclusive
-	if !mayBeDate || l.Built.Start.Equal(f.Start) || ctx.Err() != nil {
+	isInterrupted := ctx.Err() != nil
+	if !mayBeDate || l.Built.Start.Equal(f.Start) || isInterrupted {
 		return nil
 	}
 	schedule = schedule.WithoutFaults()

@@ -54,17 +54,8 @@ func (l *SuiteCollector) NoteGap(reason string) {
 	l.note(NoteNoVerdict, verdict.Unfinished, "%s", reason)
 }
 
-// AddSearch enters the result of the suite's search. commandFor returns the command that repeats a search.
-func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, interrupted bool, commandFor func(budget int) string) {
-	r := l.report
-	l.planned.Set(l.searchItem(), verdict.Passed, "") // the notes say what is wrong with its result
-	l.addKubernetes(found.Kubernetes...)
-	r.Budget = cmp.Or(limits.Budget, found.Rounds, 1)
-	r.Shards = []int{max(limits.Shard, 1)}
-	r.Of = max(limits.Shards, 1)
-	lacksRounds := HasTrials(found) && found.Rounds < limits.rounds()
-	r.Interrupted = interrupted || lacksRounds
-	countSearch(r, found, commandFor(r.Budget))
+// noteGaps says which runs of a search had no verdict, and which tests it has left out.
+func (l *SuiteCollector) noteGaps(found *races.SuiteReport) {
 	switch {
 	case found.NoVerdict != "":
 		l.note(NoteNoVerdict, verdict.Unfinished, "%s", found.NoVerdict)
@@ -83,8 +74,22 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 		l.note(NoteNotRun, verdict.Passed, "%s that the search has abandoned; the first %s", render.Plural(lost.Count, "run"), lost.First)
 	}
 	if found.Unfocused > 0 {
-		l.note(NoteNotRun, verdict.Passed, "%s beside the focused specs of %s (-run . adds them)", render.Plural(found.Unfocused, "Go test"), r.Path)
+		l.note(NoteNotRun, verdict.Passed, "%s beside the focused specs of %s (-run . adds them)", render.Plural(found.Unfocused, "Go test"), l.report.Path)
 	}
+}
+
+// AddSearch enters the result of the suite's search. commandFor returns the command that repeats a search.
+func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, interrupted bool, commandFor func(budget int) string) {
+	r := l.report
+	l.planned.Set(l.searchItem(), verdict.Passed, "") // the notes say what is wrong with its result
+	l.addKubernetes(found.Kubernetes...)
+	r.Budget = cmp.Or(limits.Budget, found.Rounds, 1)
+	r.Shards = []int{max(limits.Shard, 1)}
+	r.Of = max(limits.Shards, 1)
+	lacksRounds := HasTrials(found) && found.Rounds < limits.rounds()
+	r.Interrupted = interrupted || lacksRounds
+	countSearch(r, found, commandFor(r.Budget))
+	l.noteGaps(found)
 	for _, f := range found.Broken {
 		remark := " without any fault, and was not searched"
 		if f.Reason != "" {

@@ -20,8 +20,10 @@ type FaultLimits struct {
 const (
 	// ShortDelay suffices to reorder two adjacent operations.
 	ShortDelay = 20 * time.Millisecond
-	// UsualDelay and MaxDelay bound FaultLimits.Long, where the test's time limit allows as much.
-	UsualDelay, MaxDelay = 300 * time.Millisecond, 3 * time.Second
+	// UsualDelay is the least for FaultLimits.Long, where the test's time limit allows as much.
+	UsualDelay = 300 * time.Millisecond
+	// MaxDelay is the most for FaultLimits.Long.
+	MaxDelay = 3 * time.Second
 	// assumedLimit stands for the time limit of a test that does not wait with Gomega.
 	assumedLimit = 3 * time.Second
 )

@@ -3,7 +3,6 @@ package version
 import (
 	"bytes"
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"os"
 	"path/filepath"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
 // A sourceIndex says which code of a module names the field ResourceVersion of the API, or its getter. A file that cannot be
@@ -89,7 +89,7 @@ func functionsIn(path string) (all []function) {
 		return nil
 	}
 	positions := token.NewFileSet()
-	file, err := parser.ParseFile(positions, path, code, parser.SkipObjectResolution)
+	file, err := goparse.File(positions, path, code)
 	if err != nil {
 		return nil
 	}
