@@ -99,6 +99,9 @@ func doubtRest(a *analysis.FailureAnalysis, s races.Schedule) (_ analysis.Contro
 	if queue, isStopped := recorded.StoppedEarly(stuck); isStopped {
 		return undecided(recorded.ControllerNamed(queue) + " stops before it has reconciled all its keys, so no control run shows that the state stays wrong"), true
 	}
+	if key, isPolling := recorded.PollingKey(stuck); isPolling {
+		return undecided("the state is wrong while "+key.Describe(stuck.End), "that controller keeps polling, so it may be waiting for something that envtest lacks"), true
+	}
 	keys := recorded.PendingKeys(stuck)
 	if len(keys) == 0 {
 		return analysis.ControlVerdict{}, false

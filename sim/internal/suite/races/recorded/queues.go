@@ -60,6 +60,25 @@ func PendingKeys(t *suite.TestRun) (keys []UnfinishedKey) {
 	return append(keys, routine...)
 }
 
+// PollingKey returns a key of the test that its controller has requeued again and again since the fault, without any error.
+// Such a controller is not at rest: it may be waiting for an actor that envtest lacks, such as the program in a pod.
+func PollingKey(t *suite.TestRun) (_ UnfinishedKey, ok bool) {
+	for _, q := range t.Failure.Queues {
+		for _, k := range q.Pending {
+			isRequeued := !q.IsStopped && k.State == wire.KeyWaiting && !k.IsRetry
+			isOfTest := slices.ContainsFunc(t.Operations, func(o *suite.Operation) bool { return o.Worker == q.Name+" "+k.Key })
+			if isRequeued && isOfTest && hasRepeatedSinceFault(t, k) {
+				return UnfinishedKey{PendingKey: k, queue: q.Name}, true
+			}
+		}
+	}
+	return UnfinishedKey{}, false
+}
+
+func hasRepeatedSinceFault(t *suite.TestRun, k wire.PendingKey) bool {
+	return len(k.Reconciled) >= wire.RecentReconciles && k.Reconciled[0] >= QuietSince(t)
+}
+
 // IsRoutine reports whether the key waits for a delay that its controller has chosen, as one that polls does, or for the
 // next of several retries. A first retry may need further attempts, so one reconcile says little about it.
 func (k UnfinishedKey) IsRoutine() bool {
@@ -71,7 +90,7 @@ func (k UnfinishedKey) IsRoutine() bool {
 // repeatsItself reports whether the last few reconciles of a key have all followed the fault, and have changed nothing but
 // times. A controller that polls or retries for ever always has a pending key, and the next pass would do the same again.
 func repeatsItself(t *suite.TestRun, k UnfinishedKey) bool {
-	if len(k.Reconciled) < wire.RecentReconciles || k.Reconciled[0] < QuietSince(t) {
+	if !hasRepeatedSinceFault(t, k.PendingKey) {
 		return false
 	}
 	return !slices.ContainsFunc(t.Operations, func(o *suite.Operation) bool {

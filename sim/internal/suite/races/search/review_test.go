@@ -30,6 +30,7 @@ func withQueue(scope wire.ResyncScope, stateAt func(end time.Duration) wire.Queu
 		}
 		p.expect(write, 5*time.Second)
 		if p.Failure != nil {
+			write.Worker = "orders web"
 			q := stateAt(p.End)
 			q.Name = "orders"
 			q.LastUsed = reply
@@ -59,6 +60,14 @@ func TestOnlyAControllerAtRestIsBlamed(t *testing.T) {
 		last := []time.Duration{end - 3*time.Second, end - 2*time.Second, end - time.Second}
 		return pending(wire.PendingKey{State: wire.KeyWaiting, Due: end + time.Second, IsRetry: true, Reconciled: last})
 	}
+	pollsFor := func(key string) func(time.Duration) wire.QueueState {
+		return func(end time.Duration) wire.QueueState {
+			q := retriesForEver(end)
+			q.Pending[0].Key = key
+			q.Pending[0].IsRetry = false
+			return q
+		}
+	}
 	const usual = wire.ResyncControllerRuntime
 	released := newModel(t, modelSpec{"spec", swallowingController}).onlyRace()
 	for name, c := range map[string]struct {
@@ -71,6 +80,8 @@ func TestOnlyAControllerAtRestIsBlamed(t *testing.T) {
 		"a requeue of other work":       {withQueue(usual, inAnHour), races.ControllerBug, "still wrong"},
 		"a long back-off of other work": {withQueue(usual, always(backsOff)), races.ControllerBug, "still wrong"},
 		"a key that repeats itself":     {withQueue(usual, retriesForEver), races.ControllerBug, "still wrong"},
+		"a poll for another test":       {withQueue(usual, pollsFor("other")), races.ControllerBug, "still wrong"},
+		"a poll for the test's object":  {withQueue(usual, pollsFor("web")), races.Undecided, "keeps polling"},
 		"a requeue that would repair":   {withQueue(wire.ResyncWaitingKeys, inAnHour), races.Undecided, "is due to requeue web"},
 		"a reconcile that still runs":   {withQueue(usual, always(pending(wire.PendingKey{State: wire.KeyRunning}))), races.Undecided, "still reconciling web"},
 		"a retry that is not yet due":   {withQueue(usual, always(pending(wire.PendingKey{State: wire.KeyWaiting, Due: time.Hour, IsRetry: true}))), races.Undecided, "is due to retry web"},
