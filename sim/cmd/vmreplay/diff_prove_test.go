@@ -95,7 +95,7 @@ func TestPrintedWorkflowFailsWhenAGuardedBugReturns(t *testing.T) {
 			t.Chdir(r.dir)
 			t.Setenv("GITHUB_STEP_SUMMARY", os.DevNull)
 			printed := expect(t, strings.Fields("init --budget 1 "+flags), exitOK)
-			steps := regexp.MustCompile(`(?m)^ {12}vmreplay .*`).FindAllString(printed, -1)
+			steps := regexp.MustCompile(`(?m)^  vmreplay (run|test|diff) .*`).FindAllString(printed, -1)
 			if len(steps) != 3 {
 				t.Fatalf("want run, test and diff in\n%s", printed)
 			}

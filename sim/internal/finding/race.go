@@ -63,7 +63,7 @@ func (f *Finding) completeRace(view *render.Description) {
 	view.Faults = 0
 	view.IsAdvice = IsAdvice(f)
 	if f.Race.Rule != "" {
-		view.IsQuestion = true
+		render.WordAsQuestion(view)
 		view.Class = render.ProbeClass
 		view.Check = render.ProbeClass
 	}

@@ -49,8 +49,8 @@ type Description struct {
 	Doubt, Remedy string
 	// IsAdvice reports that the finding fails nothing until the user saves it. A known finding is never advice.
 	IsAdvice bool
-	// IsQuestion reports that no test objects to the behaviour in Title, so only the user can say whether it is a mistake.
-	IsQuestion bool
+	// isQuestion reports that no test objects to the behaviour in Title, so only the user can say whether it is a mistake.
+	isQuestion bool
 	// Inconclusive reports that this is not a bug, but a run that hung or was nondeterministic.
 	Inconclusive bool
 
@@ -65,6 +65,10 @@ type Description struct {
 	// Locations are the relevant source lines, the likeliest first.
 	Locations []Location
 }
+
+// WordAsQuestion makes the title of a finding a question in texts for people. It is no method, because public signatures reach
+// the type, and would make a method a released name.
+func WordAsQuestion(f *Description) { f.isQuestion = true }
 
 // A Location is a line in a file, whose path is absolute or relative to the working directory.
 type Location struct {
@@ -106,7 +110,7 @@ func TitleOf(f *Description) string { return f.worded(f.Title) }
 func TitleWithTrigger(f *Description) string { return f.worded(f.Title + ", " + f.When()) }
 
 func (f *Description) worded(statement string) string {
-	if f.IsQuestion {
+	if f.isQuestion {
 		return AsQuestion(statement)
 	}
 	return statement
