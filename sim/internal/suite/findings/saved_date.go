@@ -21,7 +21,7 @@ func (l *SuiteCollector) noteSavedDate(ctx context.Context, f *racefile.RaceFile
 	mayBeDate := failsWithoutCause || r.Outcome == nearby.FailsAnyway || r.Outcome == nearby.Inconclusive
 	isInterrupted := ctx.Err() != nil
 	if !mayBeDate || l.Built.Start.Equal(f.Start) || isInterrupted {
-		return nil
+		return nil //nolint:nilerr // after an interrupt, the replay keeps its result and only lacks this note
 	}
 	schedule = schedule.WithoutFaults()
 	schedule.Probe = nil
