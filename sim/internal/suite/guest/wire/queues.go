@@ -5,7 +5,7 @@ import "time"
 // A QueueState says whether the controller behind a work queue is at rest. Its times count from the start of the run.
 type QueueState struct {
 	Name string
-	// OfControllerRuntime is false for a queue whose workers the program has written itself, as KubeVirt has.
+	// OfControllerRuntime is false for a queue whose workers the program has written itself, with only client-go.
 	OfControllerRuntime bool `json:",omitempty"`
 	// LastUsed is the time of the last operation of the queue.
 	LastUsed time.Duration

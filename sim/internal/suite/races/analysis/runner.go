@@ -35,7 +35,7 @@ type runnerState struct {
 type abandonedRun struct {
 	// result identifies the run, whose result a task may ask for twice.
 	result *suite.SuiteResult
-	// isAccountedFor reports that the report tells of this run elsewhere.
+	// isAccountedFor reports that the report mentions this run elsewhere.
 	isAccountedFor bool
 }
 

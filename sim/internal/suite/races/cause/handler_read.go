@@ -11,7 +11,7 @@ import (
 )
 
 // explainHandlerRead reports whether a watch's map function or predicate has read from a cache that lacked a late event, and
-// nothing has made up for that. The line of that read then becomes the cause.
+// no later event has enqueued the key. The line of that read then becomes the cause.
 func explainHandlerRead(a *analysis.FailureAnalysis, r *races.Race) bool {
 	if r.Class == races.TestRace || a.Schedule.HasErrors() {
 		return false
