@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/kubevirtcheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn"
@@ -29,7 +30,7 @@ func All() []sim.Pack {
 func init() { operator.RegisterProfile(profiles) }
 
 var profiles = sync.OnceValue(func() []*operator.Profile {
-	return append(deckhousecheckout.Profiles(), ovncheckout.Profile())
+	return append(deckhousecheckout.Profiles(), ovncheckout.Profile(), kubevirtcheckout.Profile())
 })
 
 // Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.

@@ -68,6 +68,11 @@ type Profile struct {
 	// Tables, if set, returns a manifest with a CRD for each table of the product's databases, as the checkout in dir
 	// declares them. Their group ends in ".vmreplay", which makes the kinds internal.
 	Tables func(dir string) (string, error)
+	// Kinds is set for a product that a program installs, so that the repository has no manifests to discover. It returns
+	// a manifest with the CRDs of the checkout in dir, or the reason why the pack cannot start that version. The program
+	// then runs in Namespace, and Cluster is its whole installation.
+	Kinds     func(dir string) (string, error)
+	Namespace string
 	// StandIns name the fakes that generated scenarios need, in addition to those of a working cluster.
 	StandIns []string
 	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because

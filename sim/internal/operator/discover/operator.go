@@ -92,19 +92,15 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	if err := selectProgram(o.Programs, dir, options.Main, len(repo.charts) > 0); err != nil {
 		return nil, err
 	}
-	installed, err := o.findInstallation(options)
+	install := installFromRepository
+	if o.Profile != nil && o.Profile.Kinds != nil {
+		install = installFromProfile
+	}
+	own, installed, err := install(o, options)
 	if err != nil {
 		return nil, err
 	}
-	completePods(o, options.Args)
-	crds, missingCRDs := repo.findCRDs(installed)
-	own, crds := repo.separateForeignCRDs(crds, installed)
-	accepted, rejected, incomplete := dropRejected(o.Installed, crds)
-	o.CRDs, o.Installed = crds, accepted
 	addProfileCluster(o)
-	o.Missing = slices.Concat(o.Missing, missingCRDs, rejected)
-	o.incomplete = append(o.incomplete, incomplete...)
-	o.settings, o.classes = repo.settings(options.Settings), repo.storageClasses()
 	if err := o.findSamples(ctx, own, installed, options); err != nil {
 		return nil, err
 	}
@@ -114,6 +110,23 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	}
 	o.Missing = withoutDuplicates(o.Missing)
 	return o, nil
+}
+
+// installFromRepository sets the pod, the CRDs and the installed objects. It returns the CRDs of the operator's own
+// kinds, and all objects of the installation.
+func installFromRepository(o *Operator, options Options) (own, installed []RepositoryObject, err error) {
+	if installed, err = o.findInstallation(options); err != nil {
+		return nil, nil, err
+	}
+	completePods(o, options.Args)
+	crds, missingCRDs := o.repo.findCRDs(installed)
+	own, crds = o.repo.separateForeignCRDs(crds, installed)
+	accepted, rejected, incomplete := dropRejected(o.Installed, crds)
+	o.CRDs, o.Installed = crds, accepted
+	o.Missing = slices.Concat(o.Missing, missingCRDs, rejected)
+	o.incomplete = append(o.incomplete, incomplete...)
+	o.settings, o.classes = o.repo.settings(options.Settings), o.repo.storageClasses()
+	return own, installed, nil
 }
 
 // completePods adds what the manifests leave to the images. args are the user's arguments for the operator.

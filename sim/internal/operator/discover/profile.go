@@ -6,7 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // adoptProfile selects the program of the profile that fits dir. It returns nil if the user has selected another program.
@@ -17,6 +19,36 @@ func (opts *Options) adoptProfile(dir string) *operator.Profile {
 	}
 	opts.Main = p.Program
 	return p
+}
+
+// installFromProfile is installFromRepository for a profile that has Kinds.
+func installFromProfile(o *Operator, options Options) (own, installed []RepositoryObject, _ error) {
+	p := o.Profile
+	if options.Installation+options.Deployment != "" || len(options.Values) > 0 {
+		return nil, nil, fmt.Errorf("expected no choice of an installation, because %s installs %s, found one: remove --installation, --deployment and the values of a chart", profileSource(p), p.Program)
+	}
+	own, err := profileKinds(p, o.Dir)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s cannot start this version: %w", profileSource(p), err)
+	}
+	o.Source, o.CRDs, o.Pod.Namespace = profileSource(p), slices.Clone(own), p.Namespace
+	completePods(o, options.Args)
+	return own, own, nil
+}
+
+func profileKinds(p *operator.Profile, dir string) ([]RepositoryObject, error) {
+	manifest, err := p.Kinds(dir)
+	if err != nil {
+		return nil, err
+	}
+	crds := ParseObjects(profileSource(p), []byte(manifest))
+	for _, d := range crds {
+		frozen.Freeze(d.Object) // crd.Define hashes the CRD for every object that is validated
+		if _, err := crd.Define(d.Object); err != nil {
+			return nil, fmt.Errorf("expected CRDs that the API server accepts, found %s: %w", d.GetName(), err)
+		}
+	}
+	return crds, nil
 }
 
 // applyProfile completes the operator's command line and environment, and settles what a start script has left unknown.

@@ -1,0 +1,24 @@
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: live-migration}
+description: A VM starts, and then migrates to the other node.
+given:
+  fakes: [scheduler, kubelet, virt-handler]
+controllers: [{name: operator, type: tree}]
+timeline:
+  - name: created
+    at: 0s
+    apply:
+      apiVersion: kubevirt.io/v1
+      kind: VirtualMachine
+      metadata: {namespace: default, name: vm}
+      spec: {runStrategy: Always, template: {spec: {domain: {devices: {}, resources: {requests: {memory: 1Gi}}}}}}
+  - name: migrated
+    when: vmi("default/vm").status.phase == "Running"
+    after: 5s
+    apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {namespace: default, name: move}, spec: {vmiName: vm}}
+until: 3m
+expect:
+  - {name: succeeds, eventually: 'vmim("default/move").status.phase == "Succeeded"', of: migrated, within: 1m}
+  - {name: one-target, never: 'pods().size() > 2'}
+  - {name: keeps-running, eventually: 'vmi("default/vm").status.phase == "Running"', of: created, within: 1m, lasting: true}

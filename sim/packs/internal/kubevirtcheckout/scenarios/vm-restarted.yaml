@@ -1,0 +1,22 @@
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: vm-restarted}
+description: A VM starts, is stopped, and starts again.
+given:
+  fakes: [scheduler, kubelet, virt-handler]
+controllers: [{name: operator, type: tree}]
+timeline:
+  - name: created
+    at: 0s
+    apply:
+      apiVersion: kubevirt.io/v1
+      kind: VirtualMachine
+      metadata: {namespace: default, name: vm}
+      spec: {runStrategy: Always, template: {spec: {domain: {devices: {}, resources: {requests: {memory: 1Gi}}}}}}
+  - {name: stopped, when: 'vmi("default/vm").status.phase == "Running"', after: 5s, patch: {kind: VirtualMachine.kubevirt.io, name: default/vm, merge: {spec: {runStrategy: Halted}}}}
+  - {name: started, when: 'vm("default/vm").status.printableStatus == "Stopped" && vm("default/vm").spec.runStrategy == "Halted"', after: 5s, patch: {kind: VirtualMachine.kubevirt.io, name: default/vm, merge: {spec: {runStrategy: Always}}}}
+until: 3m
+expect:
+  - {name: stops, eventually: 'vmis().size() == 0', of: stopped, within: 1m}
+  - {name: runs-again, eventually: 'vm("default/vm").status.printableStatus == "Running"', of: started, within: 1m, lasting: true}
+  - {name: one-launcher, never: 'pods().filter(p, p.status.phase == "Running").size() > 1'}
