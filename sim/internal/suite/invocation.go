@@ -43,6 +43,8 @@ type Invocation struct {
 	Env            []string
 	Stdout, Stderr io.Writer
 	Timing         Slowness
+	// HasWorkingCluster replaces Fakes with all components of a working cluster.
+	HasWorkingCluster bool
 	// InputLog is as in wire.BinarySettings.
 	InputLog string
 	// SampleFile is as in wire.BinarySettings. Only a first run writes it.

@@ -16,6 +16,9 @@ import (
 
 // Run runs a case. It uses t only to create synctest bubbles. An error means that the binary has not started.
 func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteResult, error) {
+	if c.HasWorkingCluster {
+		c.Fakes = environment.WorkingCluster()
+	}
 	entries, err := newJournal()
 	if err != nil {
 		return nil, err

@@ -21,8 +21,8 @@ func ParseFakes(list []string) (suite.Fakes, error) {
 		name, removes := strings.CutPrefix(entry, "-")
 		switch i := slices.IndexFunc(all, func(d standin.Definition) bool { return d.Name == name }); {
 		case entry == wholeCluster:
-			working, _ := cluster.Working()
-			f.Names, f.HasObjects = append(f.Names, working...), true
+			f.Names = append(f.Names, WorkingCluster().Names...)
+			f.HasObjects = true
 		case i < 0:
 			return suite.Fakes{}, fmt.Errorf("expected %s or one of %s, found %q", wholeCluster, strings.Join(cluster.Names(all), ", "), entry)
 		case removes && !slices.Contains(f.Names, name):
@@ -34,6 +34,12 @@ func ParseFakes(list []string) (suite.Fakes, error) {
 		}
 	}
 	return f, nil
+}
+
+// WorkingCluster returns the fakes that "cluster" stands for.
+func WorkingCluster() suite.Fakes {
+	names, _ := cluster.Working()
+	return suite.Fakes{Names: names, HasObjects: true}
 }
 
 // Definitions returns the components that some fakes name.

@@ -23,6 +23,8 @@ type ControlVerdict struct {
 	Excuse string
 	// IsOfState reports that the verdict is about a state that a further reconcile might repair, unlike a deadlock.
 	IsOfState bool
+	// LosesWakeUp reports that the test passes if every key is enqueued again.
+	LosesWakeUp bool
 	// ForID, if set, is the verdict that this one corrects. The ID digests that one, because baselines have that ID.
 	ForID *ControlVerdict
 }

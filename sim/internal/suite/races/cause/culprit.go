@@ -31,9 +31,10 @@ func FindCulprit(a *analysis.FailureAnalysis, r *races.Race) {
 	for _, explain := range explanations {
 		isExplained := explain(a, r)
 		if isExplained {
-			return
+			break
 		}
 	}
+	skipWrappers(a.Operations(), r)
 }
 
 // explanations are tried in this order. Each reports whether it has found the culprit.

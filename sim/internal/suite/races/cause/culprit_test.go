@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -127,5 +128,27 @@ func TestACycleIsTheSameWhereverItIsEntered(t *testing.T) {
 	other := BlameForDeadlock(racestest.DeadlockWith(wire.LockCycle, victim, racestest.WaitIn("b.go", 2, 1), racestest.WaitIn("a.go", 1, 2)))
 	if !slices.Equal(one.Lines, other.Lines) {
 		t.Errorf("got %v and %v", one.Lines, other.Lines)
+	}
+}
+
+func TestACauseSkipsAClientThatWrapsAnother(t *testing.T) {
+	caller := wire.StackLine{File: "controller.go", Line: 9, Function: "(*reconciler).Reconcile"}
+	for _, c := range []struct {
+		function, otherKind string
+		isSkipped           bool
+	}{
+		{"(*countingClient).Update", "Secret", true},
+		{"(*deployer).Update", "Pod", false},
+		{"(*reconciler).update", "Secret", false},
+		{"(*reconciler).Save", "Secret", false},
+	} {
+		inner := wire.StackLine{File: "client.go", Line: 3, Function: c.function}
+		update := func(kind string) *suite.Operation {
+			return &suite.Operation{Point: engine.Point{Verb: "update"}, Object: engine.Ref{Kind: kind}, Origin: &wire.Origin{Stack: []wire.StackLine{inner, caller}}}
+		}
+		run := []*suite.Operation{update("Pod"), update(c.otherKind)}
+		r := &races.Race{Cause: inner, Sides: []races.RaceSide{{Stack: run[0].Stack}}}
+		skipWrappers(run, r)
+		racestest.ExpectEqual(t, c.function+" is skipped", r.Cause == caller, c.isSkipped)
 	}
 }

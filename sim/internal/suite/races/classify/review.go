@@ -19,7 +19,7 @@ func Review(a *analysis.FailureAnalysis, v analysis.ControlVerdict) analysis.Con
 	if !needsReview(a, v) {
 		return v
 	}
-	corrected, isDoubtful := doubtBlame(a)
+	corrected, isDoubtful := doubtBlame(a, v)
 	isCorrection := v.Class == races.ControllerBug || corrected.Class == races.TestRace
 	if !isDoubtful || !isCorrection {
 		return v
@@ -52,7 +52,7 @@ func undecided(evidence ...string) analysis.ControlVerdict {
 }
 
 // doubtBlame returns another verdict, if a run speaks against a bug of the controller.
-func doubtBlame(a *analysis.FailureAnalysis) (_ analysis.ControlVerdict, ok bool) {
+func doubtBlame(a *analysis.FailureAnalysis, blame analysis.ControlVerdict) (_ analysis.ControlVerdict, ok bool) {
 	if found, ok := recorded.InterferenceIn(a.Result, a.Failing); ok {
 		return undecided(found.Text), true
 	}
@@ -74,7 +74,14 @@ func doubtBlame(a *analysis.FailureAnalysis) (_ analysis.ControlVerdict, ok bool
 	if v, ok := doubtRest(a, patient); ok {
 		return v, true
 	}
-	return doubtExpectation(a, patient, a.Paused(a.Plain(a.Schedule), wait))
+	plain := a.Paused(a.Plain(a.Schedule), wait)
+	if v, ok := doubtExpectation(a, patient, plain, blame.LosesWakeUp); ok {
+		return v, true
+	}
+	if blame.Class != races.ControllerBug || blame.LosesWakeUp {
+		return analysis.ControlVerdict{}, false
+	}
+	return doubtLastingState(a, patient, plain)
 }
 
 // longestWait returns the longest of a few pauses that the test's own deadline allows, or 0.
@@ -155,14 +162,15 @@ func recoversLate(pending, cure string) analysis.ControlVerdict {
 	return v
 }
 
-// doubtExpectation asks whether the test accepts the state in which the controllers come to rest without any fault. The two
-// schedules have the same pause, and the test fails in patient.
-func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule) (_ analysis.ControlVerdict, ok bool) {
+// doubtExpectation asks whether the test accepts the state to which the controllers converge without any fault. The two
+// schedules have the same pause, and the test fails in patient. If the test rejects that state too, only a lost wake-up that
+// ends in yet another state keeps its blame.
+func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule, losesWakeUp bool) (_ analysis.ControlVerdict, ok bool) {
 	stuck := a.StoryIn(a.Run(patient))
 	settled := a.StoryIn(a.Run(plain))
 	if a.FailsAgain(settled) && recorded.WaitsInFull(a.TestIn(a.Run(plain)), a.Failing) {
 		if !recorded.EndAlike(stuck, settled) {
-			return analysis.ControlVerdict{}, false
+			return undecided(analysis.ExpectsTransient, "the cluster ends in another state with the fault, but the test accepts neither"), !losesWakeUp
 		}
 		passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
 		const isAlike = "the cluster ends in the same state with and without the fault"
@@ -173,8 +181,9 @@ func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule
 	}
 	if at := middleOfPause(settled); at > 0 {
 		r := a.RunChanged(plain, analysis.Resyncing(at, wire.ResyncControllerRuntime))
-		if a.FailsAgain(a.TestIn(r)) && recorded.EndAlike(stuck, a.StoryIn(r)) {
-			return undecided("without any fault, one more reconcile leads to the same state and fails the test too, so the test may expect a state that does not last"), true
+		keepsBlame := losesWakeUp && !recorded.EndAlike(stuck, a.StoryIn(r))
+		if a.FailsAgain(a.TestIn(r)) && !keepsBlame {
+			return undecided("without any fault, one more reconcile fails the test too, so the test may expect a state that does not last"), true
 		}
 	}
 	return analysis.ControlVerdict{}, false

@@ -3,6 +3,7 @@ package recorded
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -63,12 +64,32 @@ func PendingKeys(t *suite.TestRun) (keys []UnfinishedKey) {
 // PollingKey returns a key of the test that its controller has requeued again and again since the fault, without any error.
 // Such a controller is not at rest: it may be waiting for an actor that envtest lacks, such as the program in a pod.
 func PollingKey(t *suite.TestRun) (_ UnfinishedKey, ok bool) {
+	return repeatingKey(t, func(k UnfinishedKey) bool { return !k.IsRetry })
+}
+
+// RetryingKey returns a key of the test whose reconciles keep returning errors, although the API server rejects none of their
+// writes. Many controllers wait in that way, with an error such as "the pod is not ready".
+func RetryingKey(t *suite.TestRun) (_ UnfinishedKey, ok bool) {
+	return repeatingKey(t, func(k UnfinishedKey) bool {
+		isRejected := func(o *suite.Operation) bool {
+			return k.hasMade(o) && o.At >= k.Reconciled[0] && o.IsWrite() && o.Status >= http.StatusBadRequest
+		}
+		return k.IsRetry && !slices.ContainsFunc(t.Operations, isRejected)
+	})
+}
+
+// hasMade reports whether a reconcile of the key has made an operation.
+func (k UnfinishedKey) hasMade(o *suite.Operation) bool { return o.Worker == k.queue+" "+k.Key }
+
+// repeatingKey returns a waiting key of the test whose last few reconciles have all followed the fault.
+func repeatingKey(t *suite.TestRun, matches func(UnfinishedKey) bool) (_ UnfinishedKey, ok bool) {
 	for _, q := range t.Failure.Queues {
 		for _, k := range q.Pending {
-			isRequeued := !q.IsStopped && k.State == wire.KeyWaiting && !k.IsRetry
-			isOfTest := slices.ContainsFunc(t.Operations, func(o *suite.Operation) bool { return o.Worker == q.Name+" "+k.Key })
-			if isRequeued && isOfTest && hasRepeatedSinceFault(t, k) {
-				return UnfinishedKey{PendingKey: k, queue: q.Name}, true
+			key := UnfinishedKey{PendingKey: k, queue: q.Name}
+			isWaiting := !q.IsStopped && k.State == wire.KeyWaiting
+			isOfTest := slices.ContainsFunc(t.Operations, key.hasMade)
+			if isWaiting && isOfTest && hasRepeatedSinceFault(t, k) && matches(key) {
+				return key, true
 			}
 		}
 	}
@@ -94,7 +115,7 @@ func repeatsItself(t *suite.TestRun, k UnfinishedKey) bool {
 		return false
 	}
 	return !slices.ContainsFunc(t.Operations, func(o *suite.Operation) bool {
-		isOfThoseReconciles := o.Worker == k.queue+" "+k.Key && o.At >= k.Reconciled[0]
+		isOfThoseReconciles := k.hasMade(o) && o.At >= k.Reconciled[0]
 		return isOfThoseReconciles && ChangesState(o) && changesMoreThanTimes(o)
 	})
 }

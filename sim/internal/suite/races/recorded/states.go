@@ -38,26 +38,57 @@ func StateDifference(failing, passing *suite.TestRun) string {
 	if read := Last(failing.Operations, IsTestRead); read != nil {
 		readKind = read.Object.Kind
 	}
-	return differenceOf(objectsAfter(failing.Operations), objectsAfter(counterpart(failing, passing)), readKind)
+	own := objectsAfter(failing.Operations)
+	usual := objectsAfter(counterpart(failing, passing))
+	// Another order is the last resort, because it rarely matters. It still counts, because the IDs of findings depend on that.
+	return cmp.Or(differenceOf(withSortedItems(own), withSortedItems(usual), readKind), differenceOf(own, usual, readKind))
 }
 
-// EndAlike reports whether two runs that fail at the same assertion leave the same objects.
+// SeesDifference reports whether a failing test has looked at a kind whose objects differ from those of a passing run, in more
+// than the order of named items. Only the test's last write and its requests since then count.
+func SeesDifference(failing, passing *suite.TestRun) bool {
+	own := withSortedItems(objectsAfter(failing.Operations))
+	usual := withSortedItems(objectsAfter(counterpart(failing, passing)))
+	for _, o := range slices.Backward(OperationsUntilFailure(failing)) {
+		if differenceOfKind(o.Object.Kind, own, usual) != "" {
+			return true
+		}
+		if ChangesState(o) {
+			break
+		}
+	}
+	return false
+}
+
+// CreatesWorkload reports whether some operations create a pod, or an object of Kubernetes for which a cluster would.
+func CreatesWorkload(all []*suite.Operation) bool {
+	workloads := []string{"Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Job"}
+	return slices.ContainsFunc(all, func(o *suite.Operation) bool {
+		return ChangesState(o) && o.Changes[0].Type == engine.Added && slices.Contains(workloads, o.Object.Kind)
+	})
+}
+
+// EndAlike reports whether two runs that fail at the same assertion leave the same objects, in any order of named items.
 func EndAlike(a, b *suite.TestRun) bool {
-	return differenceOf(objectsAfter(a.Operations), objectsAfter(b.Operations), "") == ""
+	return differenceOf(withSortedItems(objectsAfter(a.Operations)), withSortedItems(objectsAfter(b.Operations)), "") == ""
 }
 
 // differenceOf compares two results of objectsAfter, beginning with one kind.
 func differenceOf(own, usual map[string][]engine.Revision, firstKind string) string {
 	kinds := slices.Concat([]string{firstKind}, slices.Sorted(maps.Keys(own)), slices.Sorted(maps.Keys(usual)))
 	for _, kind := range kinds {
-		if len(own[kind]) != len(usual[kind]) {
-			return fmt.Sprintf("the number of %s objects is %d instead of %d", kind, len(own[kind]), len(usual[kind])) + heldDeletion(own[kind], usual[kind])
-		}
-		if text := fieldDifference(own[kind], usual[kind]); text != "" {
+		if text := differenceOfKind(kind, own, usual); text != "" {
 			return text
 		}
 	}
 	return ""
+}
+
+func differenceOfKind(kind string, own, usual map[string][]engine.Revision) string {
+	if len(own[kind]) != len(usual[kind]) {
+		return fmt.Sprintf("the number of %s objects is %d instead of %d", kind, len(own[kind]), len(usual[kind])) + heldDeletion(own[kind], usual[kind])
+	}
+	return fieldDifference(own[kind], usual[kind])
 }
 
 // heldDeletion returns a clause about a surplus object that finalizers keep, or "".

@@ -246,7 +246,7 @@ func (s *suiteSearch) settleUnprovoked(t *loop.T, found *suspect) {
 	if !repeats {
 		return
 	}
-	v := classify.Judge(a)
+	v := classify.Review(a, classify.Judge(a))
 	if v.Excuse == "" && !a.IsCutShort {
 		s.add(a, cause.RaceOf(a, v))
 	}

@@ -10,12 +10,14 @@ import (
 
 // withinFocus narrows a search for a few specs to the Go test that runs them, and returns the new reference run. Ginkgo's focus
 // does not filter Go tests, so hundreds of unit tests in the same package would otherwise take the time that is meant for one
-// spec. r is returned as it is if the search is not of that sort, or if r is nil because the search has ended.
+// spec. A budget counts schedules and not time, so a search with one keeps those tests.
+//
+// r is returned as it is if the search is not of that sort, or if r is nil because the search has ended.
 func (s *suiteSearch) withinFocus(t *loop.T, r *suite.SuiteResult) *suite.SuiteResult {
 	args := s.Suite.Args
 	hasFocus := args.Value("ginkgo.focus") != "" || args.Value("ginkgo.focus-file") != ""
 	isOnlyFocus := hasFocus && args.Value("test.run") == "" && s.options.Goal == nil
-	if r == nil || !isOnlyFocus || !r.Passed() || len(r.DataRaces) > 0 {
+	if r == nil || !isOnlyFocus || s.options.Budget > 0 || !r.Passed() || len(r.DataRaces) > 0 {
 		return r
 	}
 	var runners []string

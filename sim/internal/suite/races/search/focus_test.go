@@ -2,11 +2,13 @@ package search
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
 )
 
@@ -27,20 +29,43 @@ func withUnitTest(m *model, isNeeded bool) suite.CaseRunner {
 	}
 }
 
+// searchBriefly ends a search after a few runs, as a time limit would.
+func searchBriefly(m *model, o Options) *races.SuiteReport {
+	m.t.Helper()
+	ctx, interrupt := context.WithCancel(m.t.Context())
+	defer interrupt()
+	run := o.Run
+	left := 10
+	o.Run = func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		left--
+		if left == 0 {
+			interrupt()
+		}
+		return run(ctx, c)
+	}
+	reports, err := Run(ctx, []*suite.BuiltSuite{m.BuiltSuite}, o)
+	if err != nil && !errors.Is(err, context.Canceled) {
+		m.t.Fatal(err)
+	}
+	return reports[0]
+}
+
 func TestAFocusOnOneSpecLeavesOutTheGoTestsBesideIt(t *testing.T) {
 	for _, c := range []struct {
 		args     string
+		budget   int
 		isNeeded bool
 		want     []string
 	}{
-		{"-ginkgo.focus=spec", false, []string{"spec"}},
-		{"-ginkgo.focus=spec", true, []string{"spec", "TestUnit"}},
-		{"-ginkgo.focus=spec -test.run=.", false, []string{"spec", "TestUnit"}},
-		{"-ginkgo.label-filter=quick", false, []string{"spec", "TestUnit"}},
+		{"-ginkgo.focus=spec", 0, false, []string{"spec"}},
+		{"-ginkgo.focus=spec", 0, true, []string{"spec", "TestUnit"}},
+		{"-ginkgo.focus=spec -test.run=.", 0, false, []string{"spec", "TestUnit"}},
+		{"-ginkgo.label-filter=quick", 0, false, []string{"spec", "TestUnit"}},
+		{"-ginkgo.focus=spec", 2, false, []string{"spec", "TestUnit"}},
 	} {
 		m := newModel(t, modelSpec{"spec", soundSpec})
 		m.Args = strings.Fields(c.args)
-		r := m.search(Options{Budget: 2, Run: withUnitTest(m, c.isNeeded)})
+		r := searchBriefly(m, Options{Budget: c.budget, Jobs: 1, Run: withUnitTest(m, c.isNeeded)})
 		racestest.ExpectEqual(t, "searched with "+c.args, r.Searched, c.want)
 		racestest.ExpectEqual(t, "left out with "+c.args, r.Unfocused, 2-len(c.want))
 	}

@@ -94,7 +94,7 @@ func (m *model) run(_ context.Context, c suite.Invocation) (*suite.SuiteResult, 
 		slices.SortFunc(specs, func(a, b modelSpec) int { return slices.Index(only, a.name) - slices.Index(only, b.name) })
 	}
 	for _, s := range specs {
-		p := &play{model: m, plan: c.Plan, earlier: r, counts: map[engine.Point]int{},
+		p := &play{model: m, plan: c.Plan, hasPods: c.HasWorkingCluster, earlier: r, counts: map[engine.Point]int{},
 			TestRun: &suite.TestRun{Test: wire.Test{Kind: wire.Spec, Name: s.name}, State: wire.Passed, Start: r.Elapsed, End: r.Elapsed}}
 		s.body(p)
 		p.finish()
@@ -119,6 +119,7 @@ type play struct {
 	plan    *suite.FaultPlan
 	earlier *suite.SuiteResult
 	counts  map[engine.Point]int
+	hasPods bool
 }
 
 // stack returns the frames of a function with one line. The spec calls the functions of the test.

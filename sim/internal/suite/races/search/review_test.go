@@ -162,3 +162,52 @@ func TestAPanicAfterAFaultGetsItsCauseAndStaysAdvice(t *testing.T) {
 	racestest.ExpectEqual(t, "the tests", race.Schedule.Plan().Tests, []string{"spec"})
 	racestest.ExpectEqual(t, "the last side", race.Sides[1].String(), "a controller recovers from the panic `nil map` at model.go:2")
 }
+
+// givingUp is a controller that creates an object of some kind, and gives up the Service for good after one failed write.
+// podsHelp says that a running pod would make it try again. q is its queue at the failure, given the time of that failure.
+func givingUp(kind string, podsHelp bool, q func(end time.Duration) wire.QueueState) func(*play) {
+	return func(p *play) {
+		_, reply := p.ensure(kind, p.order())
+		write, reply := p.request(wire.ActorController, "create", "Service", "tryService", reply)
+		if write.Status != http.StatusOK && p.hasPods && podsHelp {
+			write, _ = p.ensure("Service", reply+time.Second)
+		}
+		p.expect(write, 5*time.Second)
+		if p.Failure != nil {
+			write.Worker = "orders web"
+			state := q(p.End)
+			state.Name = "orders"
+			state.OfControllerRuntime = true
+			p.Failure.Queues = []wire.QueueState{state}
+			p.Failure.ResyncedKeys = 1
+		}
+	}
+}
+
+func TestAStateThatNoReconcileRepairsNeedsMoreEvidence(t *testing.T) {
+	idle := always(wire.QueueState{})
+	retries := func(end time.Duration) wire.QueueState {
+		last := []time.Duration{end - 3*time.Second, end - 2*time.Second, end - time.Second}
+		return pending(wire.PendingKey{State: wire.KeyWaiting, Due: end + time.Second, IsRetry: true, Reconciled: last})
+	}
+	released := newModel(t, modelSpec{"spec", givingUp("Secret", false, idle)}).onlyRace()
+	for name, c := range map[string]struct {
+		spec     func(*play)
+		class    races.RaceClass
+		evidence string
+	}{
+		"no workload":           {givingUp("Secret", true, idle), races.ControllerBug, "does not repair it"},
+		"pods that do not help": {givingUp("Deployment", false, idle), races.ControllerBug, "does not repair it"},
+		"pods that help":        {givingUp("Deployment", true, idle), races.Undecided, "passes in a cluster that starts pods"},
+		"a wait through errors": {givingUp("Secret", false, retries), races.Undecided, "may be waiting for something"},
+	} {
+		m := newModel(t, modelSpec{"spec", c.spec})
+		race := m.onlyRace()
+		racestest.ExpectEqual(t, name+": the class", race.Class, c.class)
+		racestest.ExpectEqual(t, name+": the ID", race.ID, released.ID)
+		if evidence := strings.Join(race.Evidence, "; "); !strings.Contains(evidence, c.evidence) {
+			t.Errorf("%s: want the evidence %q, got %q", name, c.evidence, evidence)
+		}
+		racestest.ExpectEqual(t, name+": the replay", m.replay(race, m.run).Outcome, nearby.Fails)
+	}
+}

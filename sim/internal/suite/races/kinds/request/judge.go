@@ -113,7 +113,7 @@ func controlLasting(a *analysis.FailureAnalysis, patient races.Schedule, passing
 	}
 	resynced := a.Resynced(patient, (quiet+stuck.End)/2, wire.ResyncControllerRuntime)
 	if a.GetsFurther(resynced) {
-		return analysis.ControlVerdict{Class: races.ControllerBug, Evidence: append(stays, losesWakeUp)}
+		return analysis.ControlVerdict{Class: races.ControllerBug, LosesWakeUp: true, Evidence: append(stays, losesWakeUp)}
 	}
 	if hasOtherQueues(stuck) {
 		resynced = a.Resynced(patient, (quiet+stuck.End)/2, wire.ResyncAllQueues)
@@ -125,7 +125,7 @@ func controlLasting(a *analysis.FailureAnalysis, patient races.Schedule, passing
 	if v.Class == races.TestRace {
 		return v
 	}
-	bug := analysis.ControlVerdict{Class: races.ControllerBug, Evidence: []string{stays[0], losesWakeUp}}
+	bug := analysis.ControlVerdict{Class: races.ControllerBug, LosesWakeUp: true, Evidence: []string{stays[0], losesWakeUp}}
 	if !a.Schedule.HasErrors() { // released IDs do not depend on other queues; with an error, v would have been no finding
 		bug.ForID = &v
 	}

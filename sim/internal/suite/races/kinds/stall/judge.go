@@ -171,7 +171,7 @@ func judgeLastingStall(a *analysis.FailureAnalysis, stalls []wire.AppliedStall, 
 		if len(a.Failing.Operations) > 0 {
 			resynced := a.Resynced(a.Schedule, (over+a.Failing.End)/2, wire.ResyncControllerRuntime)
 			if a.GetsFurther(resynced) && !stallsOnlyTest(stalls) {
-				return analysis.ControlVerdict{Class: races.ControllerBug, IsOfState: true, Evidence: append(evidence, "the test passes if every key is enqueued again, so nothing makes the controller look again")}
+				return analysis.ControlVerdict{Class: races.ControllerBug, IsOfState: true, LosesWakeUp: true, Evidence: append(evidence, "the test passes if every key is enqueued again, so nothing makes the controller look again")}
 			}
 		}
 	}
