@@ -14,9 +14,10 @@ const blameSuite = "./testdata/blame"
 func TestBlameFollowsTheEvidence(t *testing.T) {
 	r := vmreplayTest(t, suiteFixture, blameSuite, "-skip=Panic|Crash", "--budget=12").searched(exitFailed)
 	found := expectPlanted(t, r,
-		"deadline: test", "handler: controller", "mock: undecided", "no deadline: test", "poll: undecided", "queue: controller")
+		"deadline: test", "handler: controller", "mock: undecided", "no deadline: test", "pod: undecided", "poll: undecided", "queue: controller")
 	for name, want := range map[string]string{
 		"mock":  `unexpected call of Charge("order")`,
+		"pod":   "the test passes in a cluster that starts pods",
 		"poll":  "is due to requeue",
 		"queue": "the test passes if every key is enqueued again",
 	} {
