@@ -3,7 +3,7 @@
 // that replays without the search.
 //
 // A Search starts with the run without faults. Next come batches of faults of
-// one type, such as delaying every event of one watch or failing every first write, which show
+// one type, such as a relist at every deletion, delaying every event of one watch or failing every first write, which show
 // quickly whether any of them matters. It then goes from small schedules to large ones: each single
 // fault, writes that keep failing, outages of external systems, pairs of faults, PCT schedules and random schedules. The
 // coverage of the single faults selects the first pairs: see Lead.

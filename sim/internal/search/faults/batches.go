@@ -13,10 +13,12 @@ import (
 )
 
 // batches returns schedules with many faults of one type, so that one run shows what each of them
-// would cause alone. It alternates between lagging watches and failing writes, and ends with
-// conflicts and outages of external systems. The few schedules that lose a Lease or restart on stale state come first.
+// would cause alone. It alternates between lagging watches and failing writes, and ends with conflicts, outages of
+// external systems and the relists of single watches. The few schedules that lose a Lease, restart on stale state or
+// relist at every deletion come first.
 func (g generator) batches(in windows) (all []fault.Schedule) {
-	all = slices.Concat(g.lostLeases(in), g.rewinds(in))
+	relistAll, relistEach := g.relists(in)
+	all = slices.Concat(g.lostLeases(in), g.rewinds(in), relistAll)
 	late, failed := g.lateCaches(in), g.failedWrites(in)
 	for i := range max(len(late), len(failed)) {
 		if i < len(late) {
@@ -27,7 +29,7 @@ func (g generator) batches(in windows) (all []fault.Schedule) {
 		}
 	}
 	outages, _ := g.systemOutages(in)
-	return slices.Concat(all, g.lastWrites(in, fault.ConcurrentWrite(true), "update"), outages)
+	return slices.Concat(all, g.lastWrites(in, fault.ConcurrentWrite(true), "update"), outages, relistEach)
 }
 
 // candidateSteps yields the steps of the processes under test in the windows, from the given index
