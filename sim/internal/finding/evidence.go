@@ -172,13 +172,30 @@ func (f *Finding) describeSearched(e *Evidence) {
 	near := s.Nearest
 	differs, _ := near.Compare(r)
 	f.difference = differs.WriteDifference
-	f.Code, f.Why = s.Code, near.Explain(r, s.Schedule, s.Cause, s.Code, e.Omitted == 0)
+	f.Code = near.Culprit().Suspects(s.Code)
+	f.Why = near.Explain(r, s.Schedule, s.Cause, f.Code, e.Omitted == 0)
 	failure := narrate.FailingRun{Run: r, Check: near.FirstFailed(r), Faults: s.Schedule, Cause: near.Cause(r), Mark: f.Marked}
 	if e.Diagnosis != nil {
 		failure.Detailed = e.Diagnosis.Run
 	}
 	failure.Write, failure.Omitted = differs.Request, differs.Omitted
 	f.Account, f.replacedTitle = failure.Account(), failure.ReplacedTitle()
+	f.nameCulprit(near.Culprit())
+}
+
+// nameCulprit says which of several programs the finding is about, and moves its mark into that program's checkout.
+func (f *Finding) nameCulprit(c cause.Culprit) {
+	if c.Process == "" {
+		return
+	}
+	where := "a built-in model"
+	if c.Module == "." {
+		where = "built from the current folder"
+	} else if c.Module != "" {
+		where = "built from " + c.Module
+	}
+	f.Marked = c.Mark(f.Marked)
+	f.Notes = append([]string{"the cause is in " + c.Process + ", which is " + where}, f.Notes...)
 }
 
 // addClaim adds what the histories know about a failure beyond its own run.

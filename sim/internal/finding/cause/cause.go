@@ -62,6 +62,11 @@ func (a *Analyzer) Cause(r *run.Result) Cause {
 	if a.outlivesLease(r) {
 		return Cause{Check: failed.Name, Why: outlivedLease}
 	}
+	return a.Blamed(r).causeOf(r, failed)
+}
+
+// causeOf is Cause for a check that fails only with faults.
+func (a *Analyzer) causeOf(r *run.Result, failed *check.Result) Cause {
 	d, differs := a.Compare(r)
 	var c Cause
 	switch broke := stepOf(r.Trace.Steps, failed.After); {

@@ -17,6 +17,12 @@
 // follows it into the code. Analyzer.Locate lists further Suspects to look at, which needs no traced branches, and so also
 // serves the built-in controllers.
 //
+// # Several programs
+//
+// If a run has several real programs, Analyzer.Blamed first chooses the one at fault, and all three levels then treat the
+// others like fakes. That is the program that panics, loops or is denied; else the one whose write is the first to make the
+// runs end differently; else the one that violates the check, suffers the fault, or last writes the checked object.
+//
 // # Marks
 //
 // The passing run creates a fresh object with the same final spec, omits a fault, or restarts the operator. The mark is:

@@ -68,7 +68,7 @@ func badness(s check.State) int {
 func (a *Analyzer) keys(t *engine.Trace, until time.Duration) []*check.Key {
 	ofMain := map[string]bool{}
 	for i := range t.Notes {
-		if n := &t.Notes[i]; n.Op == lockstep.QueueGet && n.Text != "" {
+		if n := &t.Notes[i]; n.Op == lockstep.QueueGet && n.Text != "" && a.underTest[n.Process] {
 			ofMain[n.Process] = true
 		}
 	}

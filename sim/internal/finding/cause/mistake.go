@@ -70,6 +70,8 @@ type TracedFailure struct {
 	Typical *engine.Trace
 	// Source may be nil. Without it, a diagnosis knows only the code that some run has reached.
 	Source FileReader
+	// Blamed, if set, is the result of Analyzer.Blamed. The diagnosis then considers only the code of its program.
+	Blamed *Analyzer
 }
 
 // An inquiry is the state of one diagnosis.
@@ -88,6 +90,9 @@ type inquiry struct {
 // Diagnose finds the mistake behind a failure, and the line that makes it.
 func Diagnose(f TracedFailure) Diagnosis {
 	q := &inquiry{TracedFailure: f, analyzer: New(cmp.Or(f.Passing, f.Run), nil), violation: violationOf(f.Run.Violations, f.Check.Name)}
+	if f.Blamed != nil {
+		q.analyzer.underTest = f.Blamed.underTest
+	}
 	var passing *engine.Trace
 	if f.Passing != nil {
 		passing = f.Passing.Trace

@@ -111,6 +111,9 @@ func (p *program) addPath(t *engine.Trace, known map[engine.Waypoint]bool) {
 		wrote[i+1] = p.isWrite(s) || wrote[i] && (s.Point.Verb != engine.VerbStart || !p.processes[s.Point.Process])
 	}
 	for _, r := range t.Ran {
+		if !p.hasRun(r) {
+			continue
+		}
 		for i, w := range r.Path {
 			if w.Kind != engine.EntersFunction && w.Kind != engine.EntersBlock {
 				continue
@@ -129,6 +132,9 @@ func (p *program) addPath(t *engine.Trace, known map[engine.Waypoint]bool) {
 		}
 	}
 }
+
+// hasRun reports whether a record of executed code may be that of the program.
+func (p *program) hasRun(r engine.Ran) bool { return r.Process == "" || p.processes[r.Process] }
 
 func (p *program) addCallee(f, callee frame) {
 	if p.callees[f] == nil {
@@ -266,7 +272,7 @@ func (p *program) setup(reconciler frame) frame {
 // visits returns the waypoints that the processes passed in a run up to a time, in order.
 func (p *program) visits(t *engine.Trace, until time.Duration) (all []visit) {
 	for _, r := range t.Ran {
-		if r.At <= until && (r.Process == "" || p.processes[r.Process]) {
+		if r.At <= until && p.hasRun(r) {
 			for _, w := range r.Path {
 				all = append(all, visit{w, r.At, r.After})
 			}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -87,6 +88,7 @@ func (s *Session) planStarts(paths []string) (starts []Seed, _ *scenario.Plan, _
 func (s *Session) subjectTree(subject *tree.Subject, scenario *run.Story) *faults.Tree {
 	sets, trees := map[string]tree.Set{}, s.Selection.Trees
 	t := &faults.Tree{Flags: s.Selection.Trees.Flags(), Module: run.SeenFrom(".", subject.Module())}
+	faults.SetPrograms(t, programsOf(scenario, subject.SourceOf))
 	for _, set := range subject.Sets {
 		sets[set.Name] = set
 		t.Sets = append(t.Sets, set.Name)
@@ -106,11 +108,29 @@ func (s *Session) castTree(cast tree.Cast, c scenario.PlannedRun) *faults.Tree {
 		_, ok := (&scenario.PlannedRun{Scenario: c.Scenario, Variant: variant}).RunsOn(cast)
 		return ok
 	})
-	return &faults.Tree{
+	t := &faults.Tree{
 		Models: models, Flags: s.Selection.Trees.Flags(), Module: run.SeenFrom(".", c.Actors(cast)[0].Module()), Sets: c.Scenario.Variants(),
 		Runner: func(variant string) (run.Runner, error) {
 			e, err := cast.Ensemble(c.Scenario.Controllers, variant)
 			return s.Selection.Trees.Stoppable(e.Run), err
 		},
 	}
+	faults.SetPrograms(t, programsOf(c.Scenario, func(process story.Controller) (module, pkg string) {
+		if actor, _ := cast.Of(process, c.Variant); actor != nil {
+			return actor.SourceOf(story.Controller{}) // the actor's own source
+		}
+		return "", ""
+	}))
+	return t
+}
+
+// programsOf returns the programs of a scenario's controllers. sourceOf returns no module for a built-in controller.
+func programsOf(scenario *run.Story, sourceOf func(story.Controller) (module, pkg string)) cause.RealPrograms {
+	all := cause.RealPrograms{}
+	for _, process := range scenario.Controllers {
+		if module, pkg := sourceOf(process); module != "" {
+			all[process.Name] = cause.RealProgram{Module: run.SeenFrom(".", module), Package: pkg}
+		}
+	}
+	return all
 }

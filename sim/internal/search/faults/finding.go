@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"iter"
 	"maps"
 	"slices"
@@ -155,8 +156,8 @@ func (s *Search) examine(e *finding.Evidence, p *Player) (repeats bool) {
 	if !s.stopped() {
 		near = p.neighbour(e.Run, searched.Schedule)
 	}
-	e.Check, searched.Nearest = p.analyzer.FirstFailed(e.Run), near.analyzer
-	searched.Code, e.Diagnosis = near.diagnose(e.Run, searched.Schedule, searched.Cause)
+	e.Check, searched.Nearest = p.analyzer.FirstFailed(e.Run), near.analyzer.Blamed(e.Run)
+	searched.Code, e.Diagnosis = near.diagnose(searched.Nearest, e.Run, searched.Schedule, searched.Cause)
 	mistake := ""
 	if e.Diagnosis != nil && e.Diagnosis.Mistake != (cause.Mistake{}) {
 		mistake = e.Diagnosis.Mistake.ID()
@@ -188,14 +189,16 @@ func (s *Search) placeUnshrunk(f *finding.Finding) (repeats bool) {
 
 // diagnose repeats the failing run of a schedule with call stacks, and returns what they show. The diagnosis is nil if
 // that run does not fail. If runs are abandoned, the diagnosis has the rank of the failure, but no place in the code.
-func (p *Player) diagnose(failing *run.Result, s fault.Schedule, c cause.Cause) (cause.Suspects, *cause.Diagnosis) {
+// blamed is the player's analyzer for the program at fault.
+func (p *Player) diagnose(blamed *cause.Analyzer, failing *run.Result, s fault.Schedule, c cause.Cause) (cause.Suspects, *cause.Diagnosis) {
 	detailed := p.replay(s, true)
 	if detailed.Status == run.Aborted {
 		rank := cause.Diagnose(cause.TracedFailure{Run: failing, Check: p.analyzer.FirstFailed(failing), Faults: s}).Rank
 		return cause.Suspects{}, &cause.Diagnosis{Run: failing, Rank: rank}
 	}
-	code := p.analyzer.Locate(failing, detailed.Trace, func() *engine.Trace { return p.detailedReference().Trace }, s, c)
-	failure := cause.TracedFailure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: s, Source: cause.SourceIn(p.module())}
+	code := blamed.Locate(failing, detailed.Trace, func() *engine.Trace { return p.detailedReference().Trace }, s, c)
+	source := cause.SourceIn(cmp.Or(blamed.Culprit().Module, p.module()))
+	failure := cause.TracedFailure{Run: detailed, Check: p.analyzer.FirstFailed(detailed), Faults: s, Source: source, Blamed: blamed}
 	if detailed.Status != run.Judged || failure.Check == nil {
 		return code, nil
 	}

@@ -51,7 +51,13 @@ type Tree struct {
 	// Test, if set, returns the go test command that runs a scenario. A Go test expects every check
 	// to pass, so saved findings then have no verdicts.
 	Test func(path string) string
+
+	programs cause.RealPrograms // see SetPrograms
 }
+
+// SetPrograms says from which source each process of a tree is built. If there are several programs, a finding blames one of
+// them, and its source positions are relative to the working directory, so that each path names its checkout.
+func SetPrograms(t *Tree, programs cause.RealPrograms) { t.programs = programs }
 
 // A Simulator runs a case on a scenario, with the built-in controllers or the programs that it is given.
 type Simulator = func(scenario *run.Story, variant string, builtIn []run.RunnableController, programs run.Runner, c loop.Case) *run.Result
@@ -137,7 +143,7 @@ func (p *Player) setReference(r *run.Result, faults fault.Schedule) {
 		w.ground[g] = true
 	}
 	w.hashes, _ = orderHashes(r.Trace)
-	p.reference, p.analyzer = w, cause.New(r, faults)
+	p.reference, p.analyzer = w, cause.New(r, faults).Among(p.programs())
 	p.reference.outcome = p.outcome(r)
 }
 
@@ -199,12 +205,24 @@ func (s *Setting) flags() string {
 	return s.Tree.Flags
 }
 
-// module returns Tree.Module, or "" if the controllers are not built from a source tree.
+// module returns the directory that the source positions of findings are relative to, or "" if the controllers are not
+// built from a source tree.
 func (s *Setting) module() string {
-	if s.Tree == nil {
+	switch {
+	case s.Tree == nil:
 		return ""
+	case s.Tree.programs.AreSeveral():
+		return "."
 	}
 	return s.Tree.Module
+}
+
+// programs returns what SetPrograms has set, or nil.
+func (s *Setting) programs() cause.RealPrograms {
+	if s.Tree == nil {
+		return nil
+	}
+	return s.Tree.programs
 }
 
 // test returns the go test command that runs a scenario, or "" if there is none.

@@ -1,0 +1,3 @@
+module builder.example
+
+go 1.25

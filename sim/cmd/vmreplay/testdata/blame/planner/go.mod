@@ -1,0 +1,3 @@
+module planner.example
+
+go 1.25

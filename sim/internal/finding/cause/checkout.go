@@ -1,0 +1,104 @@
+package cause
+
+import (
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
+)
+
+// A RealProgram is the source of a process. The zero value stands for a built-in model.
+type RealProgram struct {
+	// Module is the folder of the program's module, as seen from the working directory.
+	Module  string
+	Package string
+}
+
+// RealPrograms holds the program of each process that is built from source.
+type RealPrograms map[string]RealProgram
+
+// AreSeveral reports whether the processes run more than one program. Replicas of one program do not.
+func (all RealPrograms) AreSeveral() bool {
+	return len(slices.Compact(slices.Collect(maps.Values(all)))) > 1
+}
+
+// Among makes the analyzer tell several programs apart: see Blamed. It changes nothing for a single program.
+func (a *Analyzer) Among(programs RealPrograms) *Analyzer {
+	if programs.AreSeveral() {
+		a.programs = programs
+	}
+	return a
+}
+
+// Blamed returns an analyzer that considers only the program at fault in a failing run, and treats the others as the rest
+// of the cluster. With a single program, that is a itself.
+func (a *Analyzer) Blamed(r *run.Result) *Analyzer {
+	if a.programs == nil {
+		return a
+	}
+	failed := a.FirstFailed(r)
+	if failed == nil {
+		return a
+	}
+	process := blame{a, r, failed}.process()
+	only := a.Clone()
+	only.programs, only.underTest = nil, maps.Clone(a.underTest)
+	only.culprit = Culprit{Process: process, Module: a.programs[process].Module}
+	maps.DeleteFunc(only.underTest, func(other string, _ bool) bool { return a.programs[other] != a.programs[process] })
+	return only
+}
+
+// Culprit returns the program that Blamed has chosen, or the zero value if there was no choice.
+func (a *Analyzer) Culprit() Culprit { return a.culprit }
+
+// A Culprit is the one of several programs that is at fault.
+type Culprit struct {
+	Process string
+	// Module is as in RealProgram.
+	Module string
+}
+
+// Mark returns m with its file as seen from the working directory.
+func (c Culprit) Mark(m Mark) Mark {
+	if c.Module != "" && m.File != "" {
+		m.File, _ = c.find(m.File)
+	}
+	return m
+}
+
+// Suspects returns the places with their files as seen from the working directory. It leaves out the positions that the
+// checkout lacks under that name, such as those of a vendored client.
+func (c Culprit) Suspects(all Suspects) Suspects {
+	if c.Module == "" {
+		return all
+	}
+	found := Suspects{}
+	for _, action := range all {
+		var positions []string
+		for _, frame := range callstack.ParseAll(action.At) {
+			if file, exists := c.find(frame.File); exists {
+				frame.File = file
+				positions = append(positions, frame.String())
+			}
+		}
+		found.add(action.What, positions, len(positions))
+	}
+	return found
+}
+
+// find returns the path of a file of the module, or of a module above it in the same repository.
+func (c Culprit) find(file string) (_ string, exists bool) {
+	for dir := c.Module; ; dir = path.Join(dir, "..") {
+		if _, err := os.Stat(path.Join(dir, file)); err == nil {
+			return path.Join(dir, file), true
+		}
+		_, notRepository := os.Stat(path.Join(dir, ".git"))
+		if abs, err := filepath.Abs(dir); err != nil || notRepository == nil || abs == filepath.Dir(abs) {
+			return path.Join(c.Module, file), false
+		}
+	}
+}
