@@ -32,6 +32,8 @@ type File struct {
 	Scenarios []string
 	Findings  string // the folder of saved findings; it need not exist
 	Settings  map[string]string
+	// Real holds the folder of each checkout that runs as a real neighbour, by the neighbour's name.
+	Real map[string]string
 	// RealEnvtest lists the folders of the packages that vmreplay test does not simulate. Each may end in "/...".
 	RealEnvtest []string
 	// Simulate lists, in the same way, the packages that vmreplay test simulates although they do not use envtest.

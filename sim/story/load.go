@@ -30,7 +30,11 @@ func Load(fsys fs.FS, file string, fixtures fs.FS, cat Catalog) (*Scenario, erro
 		d := &document{Reader: r, load: l, name: strings.TrimSuffix(path.Base(file), path.Ext(file))}
 		s.Given.Settings = maps.Clone(cat.Usual)
 		d.FrontEnds = s.Given.FrontEnds()
-		if d.expand(s) {
+		isReadable := d.expand(s)
+		if isReadable {
+			isReadable = d.edit(fsys, s)
+		}
+		if isReadable {
 			r.Read(r.Root, d.scenario(s))
 		}
 	}

@@ -69,7 +69,8 @@ type Scenario struct {
 
 	// Deprecations lists the names of an earlier release that the scenario or its path uses.
 	Deprecations []Deprecation `json:",omitempty"`
-	// Expanded is the text of the file with all that given.operator stands for, or nil without that field.
+	// Expanded is the text of the file with all that given.operator stands for, and with its real neighbours. It is nil
+	// if the file has neither.
 	Expanded []byte `json:"-"`
 
 	Pos Pos

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
@@ -29,8 +30,9 @@ type Actor struct {
 }
 
 // Add adds a source tree whose program replaces part, the name of a controller model or a fake
-// component. variants are the model's variants; a fake has none. as holds SET=VARIANT pairs. Close
-// closes the added Subject. Add builds nothing.
+// component. variants are the model's variants; a fake has none. as holds SET=VARIANT pairs. If part
+// is story.TypeTree, the program runs the controllers that name the tree. Close closes the added
+// Subject. Add builds nothing.
 func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err error) {
 	a, others := &Actor{Subject: s, Name: name, plays: part, hasVariants: len(variants) > 0}, *c
 	*c = append(*c, a)
@@ -39,7 +41,7 @@ func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err er
 	}
 	for _, o := range others {
 		for _, variant := range slices.Sorted(maps.Keys(a.sets)) {
-			if o.plays == part && o.sets[variant] != "" {
+			if o.plays == part && part != story.TypeTree && o.sets[variant] != "" {
 				return fmt.Errorf("the trees %s and %s both replace %s, variant %s: pass only one of them to --real", o.Name, name, part, variant)
 			}
 		}
@@ -90,6 +92,12 @@ func (c Cast) Variants(part string) (all []string) {
 // set. It returns nil if the built-in model runs.
 func (c Cast) Of(process story.Controller, variant string) (*Actor, string) {
 	for _, a := range c {
+		if a.plays == story.TypeTree {
+			if process.Tree == a.Name {
+				return a, a.sets[story.Alone]
+			}
+			continue
+		}
 		if set := a.sets[cmp.Or(process.Variant, variant)]; a.plays == process.Type && set != "" {
 			return a, set
 		}
@@ -137,8 +145,12 @@ func (c Cast) Tell(controllers []story.Controller, variant string) string {
 	var all []string
 	for _, process := range controllers {
 		switch a, set := c.Of(process, variant); {
+		case a == nil && process.Type == story.TypeTree:
+			all = append(all, process.Name+" is the tree "+cmp.Or(process.Tree, "under test"))
 		case a == nil:
 			all = append(all, process.Name+" is a model")
+		case a.plays == story.TypeTree:
+			all = append(all, process.Name+" is the checkout "+userfile.Relative(a.tree.Dir))
 		case len(a.Patches) == 0:
 			all = append(all, process.Name+" is the tree "+a.Name)
 		default:
@@ -164,7 +176,7 @@ func (c Cast) Serves(controllers []story.Controller, variant string) error {
 // program returns the name of the source tree's program for a process. If there is only one
 // program, it is used whatever its name.
 func (a *Actor) program(process story.Controller) (string, error) {
-	if process.Lease != "" && !a.Elects() {
+	if process.Lease != "" && !process.ElectsItself() && !a.Elects() {
 		return "", fmt.Errorf("%s: %s elects a leader, but the binding of the tree %s does not: call election.Of(program) or env.Lease() in the binding", process.Pos, process.Name, a.Name)
 	}
 	if programs, _ := a.programs(); len(programs) == 1 {
@@ -191,6 +203,7 @@ func (c Cast) Ensemble(controllers []story.Controller, variant string) (*lockste
 		}
 		e.Roles[process.Name] = a.role(process, set)
 	}
+	numberReplicas(e, controllers)
 	return e, nil
 }
 

@@ -109,9 +109,33 @@ func (s *Subject) buildAs(name, patches string) error {
 	return nil
 }
 
+// RunBeside lets the programs of a cast run the controllers that have a fixed variant. The caller builds and closes the cast.
+//
+// Deprecated: Only vmreplay itself is meant to use this name.
+func (s *Subject) RunBeside(cast Cast) error {
+	s.cast = cast
+	for _, a := range cast {
+		if err := cmp.Or(s.checkSynchronizable(a.Name), a.checkSynchronizable(a.Name), s.checkNoPatchOverlap(a.Subject, a.Name)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// actorOf returns the member of the cast that runs a controller, with its patch set, or nil.
+func (s *Subject) actorOf(c story.Controller) (*Actor, string) {
+	if c.Variant == "" {
+		return nil, ""
+	}
+	return s.cast.Of(c, "")
+}
+
 // treeOf returns the source tree and patch set that provide a controller, in a run of the given
 // set.
 func (s *Subject) treeOf(c story.Controller, set string) (*Subject, string) {
+	if a, own := s.actorOf(c); a != nil {
+		return a.Subject, own
+	}
 	if o := s.companion(c.Tree, c.Variant); o != nil && c.Type == story.TypeTree {
 		return o.Subject, o.set
 	}
@@ -122,20 +146,29 @@ func (s *Subject) treeOf(c story.Controller, set string) (*Subject, string) {
 // controllers run in this process.
 func (s *Subject) ensemble(set string, controllers []story.Controller) *lockstep.Ensemble {
 	e := &lockstep.Ensemble{Remotes: []*lockstep.Remote{s.remotes[set]}, Roles: map[string]lockstep.Role{}}
-	replicas := map[string]int{} // by Lease
 	for _, c := range controllers {
-		if isBuiltIn(c) {
+		if a, _ := s.actorOf(c); a != nil {
+			c.Program, _ = a.program(c) // building the cast has reported the error
+		} else if isBuiltIn(c) {
 			continue
 		}
 		from, patchSet := s.treeOf(c, set)
-		role := from.role(c, patchSet)
-		if c.ElectsItself() {
+		e.Roles[c.Name] = from.role(c, patchSet)
+	}
+	numberReplicas(e, controllers)
+	return e
+}
+
+// numberReplicas numbers the processes of an ensemble that compete for the same Lease in their own code.
+func numberReplicas(e *lockstep.Ensemble, controllers []story.Controller) {
+	replicas := map[string]int{} // by Lease
+	for _, c := range controllers {
+		if role, isReal := e.Roles[c.Name]; isReal && c.ElectsItself() {
 			replicas[c.Lease]++
 			role.Replica = replicas[c.Lease]
+			e.Roles[c.Name] = role
 		}
-		e.Roles[c.Name] = role
 	}
-	return e
 }
 
 func (s *Subject) role(c story.Controller, set string) lockstep.Role {
@@ -168,7 +201,7 @@ func isBuiltIn(c story.Controller) bool { return c.Type != story.TypeTree && c.V
 func (s *Subject) Serves(sc *story.Scenario) error {
 	var errs []error
 	for _, c := range sc.Controllers {
-		if isBuiltIn(c) {
+		if a, _ := s.actorOf(c); a != nil || isBuiltIn(c) { // Cast.Serves checks the actors
 			continue
 		}
 		from, _ := s.treeOf(c, "")

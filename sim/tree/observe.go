@@ -116,7 +116,7 @@ func (s *Subject) takeObserver(w *wiredSet) *observer {
 		w.idle = w.idle[1:]
 		return o
 	}
-	o := &observer{Subject: &Subject{tree: s.tree, binding: s.binding, environment: s.environment, others: s.others}}
+	o := &observer{Subject: &Subject{tree: s.tree, binding: s.binding, environment: s.environment, others: s.others, cast: s.cast}}
 	o.remotes = map[string]*lockstep.Remote{
 		w.set.Name: adjusted(s.remotes[w.set.Name], func(cmd *exec.Cmd) { cmd.Env = append(cmd.Environ(), tripwire.Variable+"="+o.file) }),
 	}

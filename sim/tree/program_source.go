@@ -7,7 +7,7 @@ import "github.com/vmreplay/vmreplay/sim/story"
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func (s *Subject) SourceOf(c story.Controller) (module, pkg string) {
-	if isBuiltIn(c) {
+	if a, _ := s.actorOf(c); a == nil && isBuiltIn(c) {
 		return "", ""
 	}
 	from, _ := s.treeOf(c, "")

@@ -63,6 +63,7 @@ type Subject struct {
 	wired       map[string]*wiredSet          // by the name of each patch set that was built
 	changes     map[string]build.ChangedFiles // the results of changesOf, by Set.id
 	others      []*companion
+	cast        Cast // see RunBeside
 	sourcesOnce sync.Once
 	sources     []string // directories to search for CRDs; see searchDirs
 }

@@ -55,6 +55,7 @@ func Skim(text []byte) []kind.Resource {
 type loader struct {
 	found        []kind.Resource
 	places       map[string]loadedCRD // the CRDs loaded so far with their source positions, by CRD name
+	copies       int                  // the number of CRDs that had been loaded before
 	patches      []patch
 	problems     []error
 	strictErrors []error // strict decoding errors; they fail the load, but the kind can still be built
@@ -73,7 +74,7 @@ type patch struct {
 }
 
 // seen counts the CRDs encountered so far, valid or not.
-func (l *loader) seen() int { return len(l.found) + len(l.patches) + len(l.problems) }
+func (l *loader) seen() int { return len(l.found) + l.copies + len(l.patches) + len(l.problems) }
 
 func (l *loader) result() ([]kind.Resource, error) {
 	for _, p := range l.patches {
@@ -130,6 +131,7 @@ func (l *loader) addAll(file string, all []loadedCRD) {
 func (l *loader) add(file string, d loadedCRD) {
 	name, here := d.kind.Plural+"."+d.kind.Group, strings.TrimPrefix(file+":"+d.place, ":")
 	if other, twice := l.places[name]; twice {
+		l.copies++
 		if !bytes.Equal(d.whole, other.whole) { // identical copies are fine: installation manifests repeat CRDs
 			l.problems = append(l.problems, fmt.Errorf("%s: the CustomResourceDefinition %s is defined twice, with different content at %s: remove one", here, name, other.place))
 		}

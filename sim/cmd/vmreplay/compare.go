@@ -36,7 +36,10 @@ Exit codes: 0 the same checks fail on both sides, 1 they differ, 2 bad input, 3 
 hung or was nondeterministic.`,
 		Example: `  vmreplay compare scenarios/together --trees fixtures/together/vmreplay.yaml
   vmreplay compare --trees fixtures/together/vmreplay.yaml --real kubevirt --quiet`,
-		RunE: func(_ *cobra.Command, paths []string) error {
+		RunE: func(c *cobra.Command, paths []string) error {
+			if !c.Flags().Changed("real") && len(s.Trees.RealFolders()) > 0 { // the project's neighbours replace the default
+				s.Trees.Real = nil
+			}
 			pairs, record, err := r.Compare(&s, paths)
 			if err != nil {
 				return err

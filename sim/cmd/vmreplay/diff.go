@@ -99,7 +99,7 @@ func (a *app) diffCommand() *cobra.Command {
 	f.IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
 	f.Lookup("for").Usage = "stop after this time for each revision, not counting the builds"
-	for _, name := range []string{"resume", "update-baseline", "real"} {
+	for _, name := range []string{"resume", "update-baseline"} {
 		f.Lookup(name).Hidden = true
 	}
 	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
@@ -107,10 +107,13 @@ func (a *app) diffCommand() *cobra.Command {
 }
 
 func (a *app) diff(c *cobra.Command, o *diffOptions) error {
-	for _, name := range []string{"resume", "update-baseline", "real"} {
+	for _, name := range []string{"resume", "update-baseline"} {
 		if c.Flags().Changed(name) {
 			return fmt.Errorf("--%s does not apply to diff: see vmreplay diff --help", name)
 		}
+	}
+	if err := o.Search.Selection.Trees.CheckReal(); err != nil {
+		return err
 	}
 	if c.Flags().Changed("prove") {
 		return a.prove(c, o)
@@ -222,10 +225,11 @@ func (o *diffOptions) boundTree() (*project.Tree, error) {
 		return nil, err
 	}
 	chosen := trees.Dir+trees.File+trees.Package != "" || len(o.scenarios) > 0 && len(p.Trees) > 0
+	chosen = chosen || len(trees.RealNames()) > 0 || diff.NamesForeignTree(p, o.prove)
 	if !chosen && (o.Dir != "" || len(p.Trees) == 0 || slices.ContainsFunc(p.Trees, func(t project.Tree) bool { return t.Main != nil })) {
 		return nil, nil
 	}
-	return trees.Config()
+	return trees.ConfigOfCheckout(cmp.Or(o.Dir, "."))
 }
 
 // change returns the repository of the operator or the tree, with the revision to compare it with.

@@ -17,6 +17,7 @@ import (
 const (
 	seedUsage        = "the seed of all randomness in a run"
 	oneVariantUsage  = "the controller's variant, if it has several, or a source tree's patch set (default: all patches)"
+	realUsage        = "NAME=DIR: run this checkout of kubevirt, kube-ovn or deckhouse instead of its fake or model; or a tree of vmreplay.yaml that has plays, all such trees, or none; may be repeated"
 	parallelRunUsage = "the number of parallel runs; it does not change the results"
 )
 
@@ -55,12 +56,13 @@ func (a *app) allTreesFlags(c *cobra.Command, s *scenario.Selection, realDefault
 	treesFileFlag(f, t)
 	f.BoolVar(&t.Isolate, "isolate", false, "start a fresh controller process for every run")
 	f.BoolVar(&t.PlainGo, "plain-go", false, "build without the patched Go runtime; runs may then be nondeterministic")
-	f.StringSliceVar(&t.Real, "real", realDefault, "run these trees of vmreplay.yaml, or all, instead of the models and fakes that they replace (see: vmreplay compare --help)")
+	f.StringSliceVar(&t.Real, "real", realDefault, realUsage)
 	c.PreRun = func(c *cobra.Command, _ []string) {
 		if c.Hidden { // a worker process leaves all messages to its parent
 			return
 		}
 		t.Warnings, t.Progress, t.Isolation.Log = a.err, a.buildProgress(), &a.uses
+		t.AdoptReal()
 		s.DefaultVariant = !c.Flags().Changed("variant")
 	}
 }

@@ -44,6 +44,7 @@ different types.`,
 	}
 	a.sourceFlags(c.Flags(), source)
 	treesFileFlag(c.Flags(), &source.Trees)
+	c.Flags().StringSliceVar(&source.Trees.Real, "real", nil, "NAME=DIR: load the scenarios for this checkout of a real neighbour; may be repeated")
 	a.verbosityFlags(c.Flags(), "print only errors", "also name each scenario that is valid")
 	a.takesScenarios(c, &s, loadWithFindings, saved.Scenarios)
 	return c

@@ -18,7 +18,7 @@ func sourceOf(s *scenario.Selection, start *explore.Seed, report *bugreport.BugR
 	switch {
 	case start.Tree == nil:
 		return directed.CodeUnderTest{}, nil
-	case len(s.Trees.Real) > 0:
+	case s.Trees.HasReal():
 		return realSourceOf(s, report)
 	}
 	config, err := s.Trees.Config()

@@ -78,7 +78,12 @@ type Profile struct {
 	// Scenarios returns the scenarios with the user's actions that no schema suggests. It is a function because
 	// converting them takes 0.2 s, which a command in any other repository should not pay.
 	Scenarios func() []ProfileScenario
+	// Neighbour says how the program takes part in the scenarios of other programs.
+	Neighbour NeighbourRole
 }
+
+// Source takes the place of a file name in messages about what the profile supplies.
+func (p *Profile) Source() string { return "the pack for " + p.Product }
 
 // A ProfileScenario is a scenario file that runs the tree of the checkout, and finds the checkout's CRDs in ../crds.
 type ProfileScenario struct {

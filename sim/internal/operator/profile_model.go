@@ -73,7 +73,7 @@ func (m *Model) scenario(name string) (ProfileScenario, error) {
 	yamledit.Expand(root)
 	controller := items(root, "controllers")[0]
 	rename(root, yamledit.Text(controller, "name"))
-	m.delay(root)
+	Delay(root, m.StartUp)
 	for _, text := range m.additionsTo(name) {
 		more, err := yamledit.Parse(text)
 		if err != nil {
@@ -85,6 +85,13 @@ func (m *Model) scenario(name string) (ProfileScenario, error) {
 		return sc, err
 	}
 	yamledit.Set(controller, "type", story.TypeTree, "")
+	DropVariants(root)
+	sc.Text, err = doc.Bytes()
+	return sc, err
+}
+
+// DropVariants removes from a scenario what applies only to the variants of a model.
+func DropVariants(root *yaml.Node) {
 	yamledit.Delete(root, "verdicts")
 	remove(root, "expect", "variants")
 	for _, fault := range items(root, "schedule") {
@@ -93,8 +100,6 @@ func (m *Model) scenario(name string) (ProfileScenario, error) {
 			yamledit.Set(fault, "optional", true, "")
 		}
 	}
-	sc.Text, err = doc.Bytes()
-	return sc, err
 }
 
 func (m *Model) additionsTo(name string) [][]byte {
@@ -133,12 +138,12 @@ func rename(n *yaml.Node, model string) {
 	}
 }
 
-// delay adds StartUp to every time that counts from the start of the run.
-func (m *Model) delay(root *yaml.Node) {
+// Delay adds startUp to every time of a scenario that counts from the start of the run.
+func Delay(root *yaml.Node, startUp time.Duration) {
 	shift := func(in *yaml.Node, fields ...string) {
 		for _, field := range fields {
 			if at, err := time.ParseDuration(yamledit.Text(in, field)); err == nil { // otherwise it is missing, or names an event
-				yamledit.Set(in, field, syntax.ShortDuration(at+m.StartUp), "")
+				yamledit.Set(in, field, syntax.ShortDuration(at+startUp), "")
 			}
 		}
 	}

@@ -13,8 +13,8 @@ import (
 )
 
 // open validates the source tree under test, with its binding and patches, and every other tree
-// that the scenarios run beside it.
-func (t *Trees) open(setKinds []string, scenarios []*run.Story) (*tree.Subject, error) {
+// that the scenarios run beside it and that the cast lacks.
+func (t *Trees) open(setKinds []string, scenarios []*run.Story, cast tree.Cast) (*tree.Subject, error) {
 	if err := cmp.Or(t.checkDir(), t.adoptNamedTree(scenarios)); err != nil {
 		return nil, err
 	}
@@ -27,7 +27,10 @@ func (t *Trees) open(setKinds []string, scenarios []*run.Story) (*tree.Subject, 
 	if err != nil {
 		return nil, err
 	}
-	if err := t.joinCompanions(subject, scenarios); err != nil {
+	if err = subject.RunBeside(cast); err == nil {
+		err = t.joinCompanions(subject, scenarios, cast)
+	}
+	if err != nil {
 		t.discard(subject)
 		return nil, err
 	}
@@ -48,10 +51,11 @@ func handlersOf(scenarios []*run.Story) (all []tree.Handler) {
 }
 
 // joinCompanions opens the trees that the scenarios run with a fixed patch set.
-func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*run.Story) error {
+func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*run.Story, cast tree.Cast) error {
 	for _, s := range scenarios {
 		for _, c := range s.Controllers {
-			if c.Type != run.TypeTree || c.Variant == "" || subject.Joined(c.Tree, c.Variant) {
+			actor, _ := cast.Of(c, "")
+			if c.Type != run.TypeTree || c.Variant == "" || actor != nil || subject.Joined(c.Tree, c.Variant) {
 				continue
 			}
 			if err := t.join(subject, c.Tree, c.Variant, handlersOf(scenarios)); err != nil {
@@ -86,6 +90,7 @@ func (t *Trees) openOther(name string, handlers []tree.Handler) (*tree.Subject, 
 			return nil, err
 		}
 		other = &Trees{Dir: name, File: t.File, Relocation: t.Relocation, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress, Debug: t.Debug, Context: t.Context, Isolation: t.Isolation}
+		other.Real, other.Revision = t.real(), t.Revision
 	}
 	c, err := other.Config()
 	if err != nil {

@@ -45,6 +45,9 @@ func Project(dir string) (*project.File, error) {
 // project and the flags. If neither names a CRD, it takes those of the source tree.
 func (s *CodeSource) Simulator() (*run.Simulator, error) {
 	m, err := s.withCRDs()
+	if err == nil {
+		m, err = s.Trees.withNeighbours(m)
+	}
 	if err != nil || s.Setups == "" {
 		return m, err
 	}
@@ -86,20 +89,28 @@ func (s *CodeSource) crdTree(p *project.File) *tree.Tree {
 			return &p.Trees[i].Tree
 		}
 	}
-	if t.Dir == "" {
+	if t.Dir == "" || t.isNeighbour(t.Dir) { // a neighbour brings its kinds itself
 		return nil
 	}
 	return &tree.Tree{Dir: t.Dir, Package: t.Package}
 }
 
 // Load reads and compiles the scenarios in paths.
-func (s *CodeSource) Load(paths []string) ([]*run.Story, error) {
+func (s *CodeSource) Load(paths []string) ([]*run.Story, error) { return s.loadWith(nil, paths) }
+
+// loadWith is Load with trees that replace fakes and models.
+func (s *CodeSource) loadWith(trees []project.Tree, paths []string) ([]*run.Story, error) {
 	if slices.Contains(paths, "") {
 		return nil, errors.New("expected the path of a scenario, found an empty argument: check the variable that should hold it")
 	}
 	m, err := s.Simulator()
 	if err != nil {
 		return nil, err
+	}
+	for _, t := range trees {
+		if m, err = m.WithReal(t.Plays, t.Objects...); err != nil {
+			return nil, err
+		}
 	}
 	return s.Deprecations.Load(m, paths...)
 }

@@ -1,50 +1,78 @@
 package scenario
 
-import "fmt"
+import (
+	"fmt"
 
-// PlanGate returns the cases of the scenarios under the given kinds of patch set. With --real the
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+)
+
+// PlanGate returns the cases of the scenarios under the given kinds of patch set. If a tree of --real has the patches, the
 // cases have the variants of models, and sets holds the patch set of each case.
-func (s CodeSource) PlanGate(paths, setKinds []string) (p *Plan, sets []string, err error) {
-	p = &Plan{}
-	if len(s.Trees.Real) > 0 {
-		sets, err = s.planRealGate(p, paths, setKinds)
+func (s CodeSource) PlanGate(paths, setKinds []string) (_ *Plan, sets []string, _ error) {
+	p, all := &Plan{}, &Selection{Variant: All, CodeSource: s}
+	scenarios, err := all.openCast(p, paths)
+	if err != nil {
+		return closeWith(p, err)
+	}
+	own, _ := all.Trees.splitByTree(p.Cast, scenarios)
+	variesActor := len(own) == 0 || hasPatchedModel(p)
+	if variesActor && len(s.Trees.RealNames()) > 0 {
+		sets, err = all.planRealGate(p, scenarios, setKinds)
 	} else {
-		err = s.planTreeGate(p, paths, setKinds)
+		err = all.Trees.planTreeGate(p, scenarios, setKinds)
+	}
+	if err == nil {
+		err = p.buildCast(&all.Trees)
 	}
 	if err != nil {
-		p.Close()
-		return nil, nil, err
+		return closeWith(p, err)
 	}
 	return p, sets, nil
 }
 
-func (s CodeSource) planTreeGate(p *Plan, paths, setKinds []string) error {
-	scenarios, err := s.Load(paths)
-	if err != nil {
+func closeWith(p *Plan, err error) (*Plan, []string, error) {
+	p.Close()
+	return nil, nil, err
+}
+
+// hasPatchedModel reports whether a tree of --real has patches, and replaces a model.
+func hasPatchedModel(p *Plan) bool {
+	for _, a := range p.Cast {
+		if _, err := p.Cast.Patched(a.Name); err == nil {
+			return true
+		}
+	}
+	return false
+}
+
+func (t *Trees) planTreeGate(p *Plan, scenarios []*run.Story, setKinds []string) (err error) {
+	if p.Subject, err = t.open(setKinds, scenarios, p.Cast); err != nil {
 		return err
 	}
-	if p.Subject, err = s.Trees.open(setKinds, scenarios); err != nil {
+	if err := buildBeside(p.Cast, scenarios); err != nil {
 		return err
 	}
-	p.Cases, err = s.Trees.build(p.Subject, p.Subject.Sets, scenarios)
+	p.Cases, err = t.build(p.Subject, p.Subject.Sets, scenarios)
 	p.noteLeftOut(scenarios)
 	return err
 }
 
 // planRealGate varies the patches of one of the source trees of --real.
-func (s CodeSource) planRealGate(p *Plan, paths, setKinds []string) (sets []string, _ error) {
+func (s *Selection) planRealGate(p *Plan, scenarios []*run.Story, setKinds []string) (sets []string, _ error) {
 	name := s.Trees.Dir
 	s.Trees.Dir = ""
-	all, err := (&Selection{Variant: All, CodeSource: s}).selectReal(paths)
-	if err != nil {
+	if err := s.Trees.checkNoTreeFlags(); err != nil {
 		return nil, err
 	}
-	p.Cast = all.Cast
+	all := &Plan{Cast: p.Cast}
+	if err := s.addCastCases(all, scenarios, true); err != nil {
+		return nil, err
+	}
 	varied, err := p.Cast.Patched(name)
 	if err != nil {
 		return nil, err
 	}
-	p.Subject = varied.Subject
+	p.Subject, p.shared = varied.Subject, true
 	for _, c := range all.Cases {
 		set, err := varied.SetOf(c.Scenario.Type(), c.Variant, setKinds)
 		if err != nil {
@@ -60,5 +88,5 @@ func (s CodeSource) planRealGate(p *Plan, paths, setKinds []string) (sets []stri
 	if len(p.Cases) == 0 {
 		return nil, fmt.Errorf("expected a scenario with the variants that the tree %s replaces, found none", varied.Name)
 	}
-	return sets, p.buildCast(&s.Trees)
+	return sets, nil
 }

@@ -65,6 +65,7 @@ func (r *FindingRecord) moveHere(s *Selection) {
 			*path = move.Path(*path)
 		}
 	}
+	r.Trees.Real = mapRealFolders(r.Trees.Real, move.Path)
 	r.Dir = userfile.Absolute(".")
 	r.Checkout = nil
 	s.Trees.Relocation = move

@@ -149,7 +149,7 @@ func (r *FindingRecord) apply(s *Selection) {
 	t.ModFile = cmp.Or(t.ModFile, was.ModFile)
 	t.BuildFlags = or(t.BuildFlags, was.BuildFlags)
 	t.As = or(t.As, was.As)
-	t.Real = or(t.Real, was.Real)
+	r.ApplyReal(t)
 	t.Isolate, t.PlainGo = t.Isolate || was.Isolate, t.PlainGo || was.PlainGo
 	if p, err := Project("."); userfile.Exists(r.Project) && (err != nil || userfile.Absolute(p.Path) != r.Project) { // the user stands outside the project
 		if t.File == "" {
@@ -158,6 +158,16 @@ func (r *FindingRecord) apply(s *Selection) {
 			s.ProjectDir = filepath.Dir(r.Project)
 		}
 	}
+}
+
+// ApplyReal gives t the real programs of the search, in place of those of the project file. The user's flags may name other trees,
+// and another folder for a neighbour.
+func (r *FindingRecord) ApplyReal(t *Trees) {
+	saved := slices.Clone(r.Trees.Real)
+	if len(t.RealNames()) > 0 {
+		saved = slices.DeleteFunc(saved, func(value string) bool { return !strings.Contains(value, "=") })
+	}
+	t.Real, t.realOfProject, t.adopted = mergeReal(t.Real, saved), nil, true
 }
 
 func or(chosen, saved []string) []string {

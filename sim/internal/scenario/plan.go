@@ -25,6 +25,8 @@ type PlannedRun struct {
 	Declared   func(schema.GroupResource) map[string]any
 	// Cast names the real programs that replace models, with --real.
 	Cast string
+	// OnlyCast reports that all real programs of the case are those of --real, so that Plan.Subject does not run it.
+	OnlyCast bool
 }
 
 // Options returns the options for one run of the case.
@@ -40,7 +42,7 @@ type Plan struct {
 	// LeftOut are the selected scenarios without a case, for example because their controller lacks the variant.
 	LeftOut []*run.Story
 
-	shared bool // Subject belongs to a SharedTree
+	shared bool // Subject belongs to a SharedTree, or to Cast
 }
 
 // noteLeftOut sets LeftOut.
@@ -60,7 +62,7 @@ func (p *Plan) noteLeftOut(selected []*run.Story) {
 // SourceKey returns a string that changes whenever one of the plan's source trees does.
 func (p *Plan) SourceKey() (key string) {
 	if p.Subject != nil {
-		return p.Subject.Source()
+		key = p.Subject.Source()
 	}
 	for _, a := range p.Cast {
 		key += a.Source()
@@ -87,7 +89,7 @@ func (p *Plan) ByScenario() iter.Seq[[]PlannedRun] {
 // Close stops the child processes of the plan's source trees.
 func (p *Plan) Close() {
 	p.Cast.Close()
-	if p.Subject != nil && p.Cast == nil && !p.shared { // otherwise the subject has another owner
+	if p.Subject != nil && !p.shared {
 		p.Subject.Close()
 	}
 }

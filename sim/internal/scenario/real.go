@@ -7,15 +7,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// realTrees returns the trees that --real names.
+// realTrees returns the trees of the project that --real names.
 func (t *Trees) realTrees() ([]project.Tree, error) {
-	if t.Dir+t.Package+t.Binding+t.Patches+t.ModFile != "" || len(t.As)+len(t.BuildFlags) > 0 {
-		return nil, errors.New("--real takes its trees from " + project.Name + " or --trees: leave out --tree and the flags that describe one")
+	wanted := t.RealNames()
+	if len(wanted) == 0 {
+		return nil, nil
 	}
 	p, err := t.project()
 	if err != nil {
@@ -25,24 +28,26 @@ func (t *Trees) realTrees() ([]project.Tree, error) {
 	names := []string{All}
 	for _, c := range p.Trees {
 		if c.Plays == "" {
-			if slices.Contains(t.Real, All) {
+			if slices.Contains(wanted, All) {
 				t.warn("%s: the tree %s does not run: it has no \"plays\" key that names the model or fake it replaces", c.Pos, c.Name)
 			}
 			continue
 		}
 		names = append(names, c.Name)
-		if slices.Contains(t.Real, All) || slices.Contains(t.Real, c.Name) {
-			c.Isolate = c.Isolate || t.Isolate
-			c.PlainGo = c.PlainGo || t.PlainGo
-			c.Progress = t.Progress
-			c.Debug, c.Isolation = t.Debug, t.Isolation
-			chosen = append(chosen, c)
+		if slices.Contains(wanted, All) || slices.Contains(wanted, c.Name) {
+			c.Tree.Dir = t.revised(c.Tree.Dir)
+			chosen = append(chosen, t.asActor(c))
+		}
+	}
+	for _, name := range wanted {
+		if role := operator.NeighbourProfile(name); role != nil && !slices.Contains(names, name) {
+			return nil, fmt.Errorf("--real %s: expected the folder of a checkout of %s, found none: write --real %[1]s=DIR", name, role.Product)
 		}
 	}
 	if len(names) == 1 {
 		return nil, errors.New("expected a tree with a \"plays\" key in " + project.Name + " or --trees FILE, found none: see vmreplay compare --help")
 	}
-	for _, name := range t.Real {
+	for _, name := range wanted {
 		if !slices.Contains(names, name) {
 			return nil, UnknownValue("--real", "tree", name, names)
 		}
@@ -50,133 +55,100 @@ func (t *Trees) realTrees() ([]project.Tree, error) {
 	return chosen, nil
 }
 
-// PlanReal selects the cases in which a tree of --real replaces a model or a fake, and builds
-// those trees.
-func (s *Selection) PlanReal(paths []string) (*Plan, error) {
-	p, err := s.selectReal(paths)
-	if err != nil {
-		return nil, err
+// asActor returns a tree of --real with the flags that apply to every tree.
+func (t *Trees) asActor(c project.Tree) project.Tree {
+	c.Isolate = c.Isolate || t.Isolate
+	c.PlainGo = c.PlainGo || t.PlainGo
+	c.Progress = t.Progress
+	c.Debug, c.Isolation = t.Debug, t.Isolation
+	if t.Context != nil {
+		c.Tree.Context = stop.WithoutDeadline(t.Context)
 	}
-	if err := p.buildCast(&s.Trees); err != nil {
-		p.Close()
-		return nil, err
-	}
-	return p, nil
+	return c
 }
 
-// buildCast builds the real programs of every case.
-func (p *Plan) buildCast(t *Trees) error {
-	for i := range p.Cases {
-		c := &p.Cases[i]
-		e, err := p.Cast.Ensemble(c.Scenario.Controllers, c.Variant)
-		if err != nil {
-			return err
-		}
-		c.Cast = p.Cast.Tell(c.Scenario.Controllers, c.Variant)
-		isolated := *e
-		isolated.Alone = true
-		c.Runner = t.Stoppable(e.Run)
-		c.Isolated = t.Stoppable(isolated.Run)
-		c.Definition = c.Actors(p.Cast)[0].Definition
-	}
-	return nil
-}
+const (
+	namesOwnTrees = "skipped, because the scenario names its own trees"
+	usesNoTree    = "skipped, because they use none of the trees"
+)
 
-// selectReal is PlanReal without the build.
-func (s *Selection) selectReal(paths []string) (_ *Plan, err error) {
-	p := &Plan{}
-	defer func() {
-		if err != nil {
-			p.Close()
-		}
-	}()
-	m, err := s.openCast(&p.Cast)
-	if err != nil {
-		return nil, err
+// addCastCases adds the cases of scenarios that need no tree under test. It warns about skipped cases, and about controllers
+// that remain models. Unless onlyReal is set, a scenario that uses no real program runs as it is.
+func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool) error {
+	if err := s.validateBeside(p, scenarios); err != nil {
+		return err
 	}
-	loaded, err := s.Deprecations.Load(m, paths...)
-	if err != nil {
-		return nil, err
-	}
-	if err := s.validateFor(loaded); err != nil {
-		return nil, err
-	}
-	scenarios, err := s.Filter(loaded)
-	if err != nil {
-		return nil, err
-	}
-	if p.Cases, err = s.castCases(p.Cast, scenarios); err != nil {
-		return nil, err
-	}
-	for i := range p.Cases {
-		p.Cases[i].Flags = ShellArgs(s.crdArgs()) + s.Trees.Flags()
-	}
-	return p, nil
-}
-
-// openCast opens the trees of --real and returns a simulator without the fakes that they replace.
-func (s *Selection) openCast(cast *tree.Cast) (*run.Simulator, error) {
-	trees, err := s.Trees.realTrees()
-	if err != nil {
-		return nil, err
-	}
-	m, err := s.Simulator()
-	if err != nil {
-		return nil, err
-	}
-	for _, t := range trees {
-		if m, err = m.WithReal(t.Plays, t.Objects...); err != nil {
-			return nil, err
-		}
-		subject, err := tree.Open(t.Config)
-		if err == nil {
-			err = cast.Add(subject, t.Name, t.Plays, m.Catalog().Controllers[t.Plays], t.As)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s: the tree %s: %w", t.Pos, t.Name, err)
-		}
-		if subject.Warning != "" {
-			s.Trees.warn("%s", subject.Warning)
-		}
-	}
-	return m, nil
-}
-
-const namesOwnTrees = "skipped, because the scenario names its own trees"
-
-// castCases returns the cases that the source trees of --real can run. It warns about skipped
-// cases, and about controllers that remain models.
-func (s *Selection) castCases(cast tree.Cast, scenarios []*run.Story) (cases []PlannedRun, _ error) {
 	warnings := map[string]int{} // number of runs, by warning
 	for _, sc := range scenarios {
-		if sc.Type() == run.TypeTree {
+		if sc.Type() == run.TypeTree && !s.Trees.isNeighbour(sc.Tree()) {
 			warnings[namesOwnTrees]++
+			continue
 		}
-		for _, c := range s.modelCases(sc) {
-			warning, ok := c.RunsOn(cast)
-			warnings[warning]++
-			if !ok {
+		for _, c := range s.castCases(sc) {
+			warning, ok := c.RunsOn(p.Cast)
+			if !onlyReal && warning == usesNoTree {
+				p.Cases = append(p.Cases, c)
 				continue
 			}
-			if err := cast.Serves(sc.Controllers, c.Variant); err != nil {
-				return nil, err
+			if warnings[warning]++; !ok {
+				continue
 			}
-			cases = append(cases, c)
+			if err := p.Cast.Serves(sc.Controllers, c.Variant); err != nil {
+				return err
+			}
+			c.OnlyCast, c.Flags = true, ShellArgs(s.crdArgs())+s.Trees.Flags()
+			p.Cases = append(p.Cases, c)
 		}
 	}
 	delete(warnings, "")
 	for _, warning := range slices.Sorted(maps.Keys(warnings)) {
 		s.Trees.warn("%d of the runs: %s", warnings[warning], warning)
 	}
-	if len(cases) == 0 {
-		return nil, errors.New("expected a run that uses one of the trees, found none: all were skipped")
+	if len(p.Cases) == 0 && len(warnings) == 0 && len(s.Trees.RealNames()) == 0 {
+		return fmt.Errorf("--variant: expected a variant that the scenarios have, found %s: a real neighbour that replaces a model has only %s", s.Variant, tree.None)
 	}
-	for _, a := range cast {
-		if !slices.ContainsFunc(cases, func(c PlannedRun) bool { return slices.Contains(c.Actors(cast), a) }) {
+	if len(p.Cases) == 0 {
+		return errors.New("expected a run that uses one of the trees, found none: all were skipped")
+	}
+	for _, a := range p.Cast {
+		if !slices.ContainsFunc(p.Cases, func(c PlannedRun) bool { return slices.Contains(c.Actors(p.Cast), a) }) {
 			s.Trees.warn("the tree %s is not used by these scenarios", a.Name)
 		}
 	}
-	return cases, nil
+	return nil
+}
+
+// validateBeside checks the variant and the trees for the scenarios that need no tree under test. If the plan has such a tree,
+// the variant may be one of its patch sets.
+func (s *Selection) validateBeside(p *Plan, scenarios []*run.Story) error {
+	if len(s.Trees.RealNames()) == 0 {
+		if err := s.Trees.CheckNames(scenarios); err != nil {
+			return err
+		}
+	}
+	if p.Subject != nil {
+		return nil
+	}
+	return s.validateFor(scenarios)
+}
+
+// castCases is modelCases, also for a scenario whose varied controller is a real neighbour.
+func (s *Selection) castCases(sc *run.Story) []PlannedRun {
+	if sc.Type() != run.TypeTree {
+		return s.modelCases(sc)
+	}
+	if !slices.Contains([]string{"", All, tree.None}, s.Variant) {
+		return nil
+	}
+	return []PlannedRun{{Scenario: sc, Variant: tree.None}}
+}
+
+// Variants returns the variants of a case's scenario. A real neighbour has no patches, and so has one variant.
+func (c *PlannedRun) Variants() []string {
+	if c.Scenario.Type() == run.TypeTree {
+		return []string{tree.None}
+	}
+	return c.Scenario.Variants()
 }
 
 // RunsOn reports whether the source trees of --real can run the case. The warning, if any, is for
@@ -196,7 +168,7 @@ func (c *PlannedRun) RunsOn(cast tree.Cast) (warning string, ok bool) {
 		}
 	}
 	if !ok {
-		return "skipped, because they use none of the trees", false
+		return usesNoTree, false
 	}
 	return warning, true
 }

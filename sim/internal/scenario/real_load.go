@@ -5,30 +5,34 @@ import (
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
-// RealTrees returns the trees of --real, or nil without that flag. It leaves their warnings to Plan.
+// HasReal reports whether some real program replaces a fake or a model.
+func (t *Trees) HasReal() bool { return len(t.RealNames())+len(t.RealFolders()) > 0 }
+
+// RealTrees returns the trees of --real and those of the real neighbours.
 func RealTrees(s *Selection) ([]project.Tree, error) {
-	if len(s.Trees.Real) == 0 {
-		return nil, nil
+	trees, err := s.Trees.quiet().realTrees()
+	if err != nil {
+		return nil, err
 	}
-	quiet := s.Trees
+	checkouts, err := s.Trees.neighbours()
+	for _, c := range checkouts {
+		trees = append(trees, project.Tree{Name: c.Name(), Config: c.Config})
+	}
+	return trees, err
+}
+
+// quiet returns a copy of t that leaves the warnings to Plan.
+func (t *Trees) quiet() *Trees {
+	quiet := *t
 	quiet.Warnings = nil
-	return quiet.realTrees()
+	return &quiet
 }
 
 // LoadAsPlanned loads scenarios as Plan does, so the trees of --real replace their fakes. It opens no tree.
 func LoadAsPlanned(s *Selection, paths ...string) ([]*run.Story, error) {
-	trees, err := RealTrees(s)
+	trees, err := s.Trees.quiet().realTrees()
 	if err != nil {
 		return nil, err
 	}
-	m, err := s.Simulator()
-	if err != nil {
-		return nil, err
-	}
-	for _, t := range trees {
-		if m, err = m.WithReal(t.Plays, t.Objects...); err != nil {
-			return nil, err
-		}
-	}
-	return s.Deprecations.Load(m, paths...)
+	return s.loadWith(trees, paths)
 }

@@ -81,8 +81,8 @@ func (s *Selection) validateController() error {
 // Plan selects the cases in paths and builds the source trees that they need. With --tree, that
 // tree runs all scenarios.
 func (s *Selection) Plan(paths []string) (*Plan, error) {
-	if len(s.Trees.Real) > 0 {
-		return s.PlanReal(paths)
+	if s.Trees.HasReal() {
+		return s.planReal(paths, len(s.Trees.RealNames()) > 0)
 	}
 	loaded, err := s.Load(paths)
 	if err != nil {
@@ -93,15 +93,19 @@ func (s *Selection) Plan(paths []string) (*Plan, error) {
 		return nil, err
 	}
 	if s.Trees.Dir != "" {
-		return s.planTree(scenarios)
+		return s.planTree(scenarios, nil)
 	}
 	p := &Plan{}
 	if slices.ContainsFunc(scenarios, func(sc *run.Story) bool { return sc.Type() == run.TypeTree }) {
-		p, err = s.planTree(scenarios)
+		p, err = s.planTree(scenarios, nil)
 	} else if err = s.validateFor(scenarios); err == nil && s.Trees.File != "" {
 		s.Trees.warn("only models run, and no source tree of %s: add --real all to run the trees instead", s.Trees.File)
 	}
 	if err != nil {
+		return nil, err
+	}
+	if err := s.Trees.checkNamesBesideModels(scenarios); err != nil {
+		p.Close()
 		return nil, err
 	}
 	for _, sc := range scenarios {
@@ -114,8 +118,8 @@ func (s *Selection) Plan(paths []string) (*Plan, error) {
 	return p, nil
 }
 
-func (s *Selection) planTree(scenarios []*run.Story) (p *Plan, err error) {
-	subject, err := s.Trees.open(nil, scenarios)
+func (s *Selection) planTree(scenarios []*run.Story, cast tree.Cast) (p *Plan, err error) {
+	subject, err := s.Trees.open(nil, scenarios, cast)
 	if err != nil {
 		return nil, err
 	}

@@ -14,9 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/neighbour"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -29,8 +31,8 @@ type Trees struct {
 	// Dir is a folder, or the name of a tree in the project.
 	Dir                                string
 	Package, Binding, Patches, ModFile string
-	// Folder, if set, holds another revision of the selected tree, which runs in its place.
-	Folder string
+	// Revision, if set, returns the folder that runs in place of a tree's own, such as that of an earlier commit.
+	Revision func(dir string) string
 	// File is a project file whose trees replace those of vmreplay.yaml.
 	File                 string
 	BuildFlags, As, Real []string
@@ -50,6 +52,9 @@ type Trees struct {
 
 	// stated holds the user's own flags, if Imply has changed them.
 	stated *Trees
+	// realOfProject holds the neighbours of the project file in the form of --real, once AdoptReal has set adopted.
+	realOfProject []string
+	adopted       bool
 }
 
 // Imply selects a tree of a generated file, with the options of the project's entry own, which may be nil. A replay command
@@ -86,7 +91,7 @@ func (t *Trees) args() []string {
 	}
 	add("tree", t.Dir)
 	add("trees", t.File)
-	add("real", t.Real...)
+	add("real", t.real()...)
 	add("package", t.Package)
 	add("binding", t.Binding)
 	add("patches", t.Patches)
@@ -117,6 +122,8 @@ func (t *Trees) Config() (*project.Tree, error) {
 	c := project.Tree{Config: tree.Config{Tree: tree.Tree{Dir: t.Dir}}}
 	named := slices.IndexFunc(p.Trees, func(c project.Tree) bool { return c.Name == cmp.Or(t.Dir, OperatorTree) })
 	switch {
+	case t.isNeighbour(t.Dir):
+		return t.neighbourConfig()
 	case named >= 0:
 		c = p.Trees[named]
 	case t.Dir != "":
@@ -130,7 +137,47 @@ func (t *Trees) Config() (*project.Tree, error) {
 	if c.Main != nil && c.Name == answeredTree(p) {
 		c.Main = new(operator.AnswersOf(p.Answers).Apply(*c.Main, filepath.Join(c.Tree.Dir, c.Tree.Package)))
 	}
-	c.Tree.Dir = cmp.Or(t.Folder, c.Tree.Dir)
+	c.Tree.Dir = t.revised(c.Tree.Dir)
+	return t.overridden(c)
+}
+
+// ConfigOfCheckout is Config, but prefers among the project's trees one in the repository that contains dir.
+func (t *Trees) ConfigOfCheckout(dir string) (*project.Tree, error) {
+	p, err := t.project()
+	if err != nil {
+		return nil, err
+	}
+	here := rootOf(dir)
+	own := slices.DeleteFunc(slices.Clone(p.Trees), func(c project.Tree) bool { return rootOf(c.Tree.Dir) != here })
+	hasDefault := slices.ContainsFunc(own, func(c project.Tree) bool { return c.Name == OperatorTree })
+	if t.Dir != "" || len(own) == 0 || hasDefault {
+		return t.Config()
+	}
+	named := *t
+	named.Dir = own[0].Name
+	return named.Config()
+}
+
+// revised returns the folder that runs in place of dir.
+func (t *Trees) revised(dir string) string {
+	if t.Revision == nil {
+		return dir
+	}
+	return t.Revision(dir)
+}
+
+// neighbourConfig is Config for a selected tree that is a real neighbour.
+func (t *Trees) neighbourConfig() (*project.Tree, error) {
+	all, err := t.neighbours()
+	if err != nil {
+		return nil, err
+	}
+	i := slices.IndexFunc(all, func(c *neighbour.RealCheckout) bool { return c.Name() == t.Dir })
+	return t.overridden(project.Tree{Name: t.Dir, Config: all[i].Config})
+}
+
+// overridden returns a tree with the changes that the flags make.
+func (t *Trees) overridden(c project.Tree) (*project.Tree, error) {
 	c.Tree.Package = cmp.Or(t.Package, c.Tree.Package, ".")
 	c.Tree.ModFile = cmp.Or(t.ModFile, c.Tree.ModFile)
 	c.Patches = cmp.Or(t.Patches, c.Patches)
@@ -194,7 +241,7 @@ func (t *Trees) adoptNamedTree(scenarios []*run.Story) error {
 
 // checkDir fails if --tree is neither a folder nor the name of one of the project's trees.
 func (t *Trees) checkDir() error {
-	if _, err := os.Stat(t.Dir); t.Dir == "" || err == nil {
+	if _, err := os.Stat(t.Dir); t.Dir == "" || err == nil || t.isNeighbour(t.Dir) {
 		return nil
 	}
 	p, err := t.project()
@@ -213,7 +260,7 @@ func (t *Trees) CheckNames(scenarios []*run.Story) error {
 	var errs []error
 	for _, s := range scenarios {
 		for _, c := range s.Controllers {
-			if c.Tree == "" {
+			if c.Tree == "" || t.isNeighbour(c.Tree) {
 				continue
 			}
 			if err := hasTree(p, c.Tree); err != nil {
@@ -224,7 +271,26 @@ func (t *Trees) CheckNames(scenarios []*run.Story) error {
 	return errors.Join(errs...)
 }
 
+// checkNamesBesideModels is CheckNames for the scenarios that vary a model. Such a scenario names a tree if it was saved with a
+// real neighbour.
+func (t *Trees) checkNamesBesideModels(scenarios []*run.Story) error {
+	ofModels := slices.DeleteFunc(slices.Clone(scenarios), func(sc *run.Story) bool {
+		return sc.Type() == run.TypeTree || !slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool { return c.Tree != "" })
+	})
+	if len(ofModels) == 0 {
+		return nil
+	}
+	return t.CheckNames(ofModels)
+}
+
 func (t *Trees) checkName(name string) error {
+	if t.isNeighbour(name) {
+		return nil
+	}
+	return t.checkProjectTree(name)
+}
+
+func (t *Trees) checkProjectTree(name string) error {
 	p, err := t.project()
 	if err != nil {
 		return err
@@ -240,6 +306,9 @@ func hasTree(p *project.File, name string) error {
 	switch {
 	case slices.Contains(names, name):
 		return nil
+	case operator.NeighbourProfile(name) != nil:
+		return fmt.Errorf("unknown tree %q: expected a checkout of %s, found none: pass --real %s=DIR, or add it to %s under real",
+			name, operator.NeighbourProfile(name).Product, name, project.Name)
 	case len(names) == 0:
 		return fmt.Errorf("unknown tree %q: expected --trees FILE, or a %s that names it", name, project.Name)
 	}

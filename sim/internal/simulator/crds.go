@@ -57,8 +57,9 @@ func (s *simulator) WithSetups(dir string) *run.Simulator {
 
 // clone copies the simulator's inputs. The caller modifies the copy and then calls build.
 func (s *simulator) clone() *simulator {
+	kinds := cmp.Or(s.neighbours.before, s) // build adds those of the neighbours again
 	return &simulator{
-		packs: slices.Clone(s.packs), custom: slices.Clone(s.custom), crds: slices.Clone(s.crds),
+		packs: slices.Clone(kinds.packs), custom: slices.Clone(kinds.custom), crds: slices.Clone(s.crds), neighbours: s.neighbours,
 		without: s.without, defaults: s.defaults, around: s.around, real: s.real, setups: s.setups,
 	}
 }

@@ -82,13 +82,20 @@ func (s *compiled) replaceFake(name string) {
 		told.Controllers = append(slices.Clip(told.Controllers), c)
 		s.Scenario = &told
 	}
+	s.inheritSettings(name, c.Name)
+}
+
+// inheritSettings gives real processes the latency of the fake that they replace, and notes its other settings as ignored.
+func (s *compiled) inheritSettings(name string, processes ...string) {
 	for _, d := range s.sim.fakes {
 		for _, setting := range d.Settings {
 			switch _, set := s.Given.Settings[setting.Key]; {
 			case d.Name != name:
 			case setting.Pace:
 				think, _ := time.ParseDuration(cmp.Or(s.settings()[setting.Key], setting.Default)) // the setting and its default are already validated
-				s.paces = append(s.paces, pace{c.Name, think})
+				for _, process := range processes {
+					s.paces = append(s.paces, pace{process, think})
+				}
 			case set:
 				s.ignoredSettings = append(s.ignoredSettings, run.Advice{Kind: run.IgnoredSetting, Subject: setting.Key, Names: []string{name}})
 			}

@@ -58,6 +58,7 @@ func (m *simulator) Compile(s *story.Scenario) (*run.Story, error) {
 	story := &compiled{sim: m, spec: spec, whens: map[int]*expr.Program{}, fakes: m.fakes, activeFakes: s.Given.StandIns}
 	story.Story = run.NewStory(s, m.public, story)
 	story.addReal()
+	story.addRealNeighbours()
 	if err := story.addStages(); err != nil {
 		return nil, err
 	}

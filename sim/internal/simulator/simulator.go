@@ -22,20 +22,21 @@ import (
 
 // A simulator implements run.Simulator. It is immutable, so concurrent runs may share it.
 type simulator struct {
-	public    *run.Simulator // the Simulator that has the methods of this one
-	packs     []Pack         // the first pack is Kubernetes itself
-	crds      []string       // the files and directories that define the custom kinds
-	custom    []apiserver.Resource
-	without   *simulator        // the simulator without the default CRDs; nil if there are none
-	defaults  map[string]string // default settings
-	around    story.Around      // stubs and pod behaviour added to every loaded scenario
-	real      []realProgram
-	setups    string // the folder with the setups of given.operator
-	catalog   story.Catalog
-	resources []apiserver.Resource
-	fakes     []standin.Definition
-	systems   map[string]System
-	vacuity   *vacuity.Analysis
+	public     *run.Simulator // the Simulator that has the methods of this one
+	packs      []Pack         // the first pack is Kubernetes itself
+	crds       []string       // the files and directories that define the custom kinds
+	custom     []apiserver.Resource
+	without    *simulator        // the simulator without the default CRDs; nil if there are none
+	defaults   map[string]string // default settings
+	around     story.Around      // stubs and pod behaviour added to every loaded scenario
+	real       []realProgram
+	neighbours realNeighbours
+	setups     string // the folder with the setups of given.operator
+	catalog    story.Catalog
+	resources  []apiserver.Resource
+	fakes      []standin.Definition
+	systems    map[string]System
+	vacuity    *vacuity.Analysis
 }
 
 // kubernetesPack returns the pack with the built-in kinds and the standard cluster components.
@@ -83,6 +84,7 @@ func publicOf(s *simulator, err error) (*run.Simulator, error) {
 // build derives the simulator's resources, fakes, systems and catalog from its packs and custom
 // kinds.
 func (s *simulator) build() (*simulator, error) {
+	s.defineNeighbourKinds()
 	s.public, s.systems = run.NewSimulator(s), map[string]System{}
 	for _, p := range s.packs {
 		s.resources = append(s.resources, p.Kinds...)
@@ -147,7 +149,7 @@ func (s *simulator) Load(paths ...string) ([]*run.Story, error) {
 	with := s.cachedWith()
 	catalog := s.catalog
 	catalog.With = catalogFunc(with)
-	scenarios, err := story.LoadAll(sources, catalog)
+	scenarios, err := story.LoadAll(s.neighbours.rewritten(sources), catalog)
 	if err != nil {
 		return nil, err
 	}

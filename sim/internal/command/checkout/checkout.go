@@ -60,6 +60,25 @@ func open(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args 
 	if err != nil {
 		return nil, err
 	}
+	s.Trees.AdoptReal()
+	if err := s.Trees.CheckReal(); err != nil {
+		return nil, err
+	}
+	named := &Checkout{}
+	if args, err = named.writePackScenarios(s, args); err != nil {
+		named.Close()
+		return nil, err
+	}
+	c, err := openResolved(ctx, o, s, args, onlyLoads)
+	if err != nil {
+		named.Close()
+		return nil, err
+	}
+	c.held = append(c.held, named.held...)
+	return c, nil
+}
+
+func openResolved(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string, onlyLoads bool) (*Checkout, error) {
 	if s.WithPack {
 		if err := checkWithPack(s, args); err != nil {
 			return nil, err
@@ -139,7 +158,7 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 // find returns the checkout and its profile, or nil if the flags or a project file say what to run.
 func find(s *scenario.Selection) (dir string, _ *operator.Profile) {
 	t := &s.Trees
-	if t.File+t.Binding+t.Package != "" || len(t.Real) > 0 || s.Controller != "" && s.Controller != run.TypeTree {
+	if t.File+t.Binding+t.Package != "" || len(t.RealNames()) > 0 || s.Controller != "" && s.Controller != run.TypeTree {
 		return "", nil
 	}
 	if p, err := scenario.Project("."); err != nil || len(p.Trees) > 0 { // the command reports the error
@@ -159,7 +178,7 @@ func OfPack() (dir string, _ *operator.Profile) {
 // needsTree reports whether a path has a scenario that runs a source tree. A saved finding comes with its own.
 func needsTree(path string) bool {
 	for file, root := range scenario.Documents([]string{path}) {
-		if kind := controllerType(root); kind != nil && kind.Value == run.TypeTree && !ids.IsSaved(strings.TrimSuffix(filepath.Base(file), ".yaml")) {
+		if runsOperator(root) && !ids.IsSaved(strings.TrimSuffix(filepath.Base(file), ".yaml")) {
 			return true
 		}
 	}

@@ -22,7 +22,7 @@ func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *scenario.T
 	var copies []*run.Story
 	for i := range cases {
 		sc := cases[i].Scenario
-		if sc.Type() != run.TypeTree || !sc.Given.RBAC.Enforced() || slices.Contains(copies, sc) || !filepath.IsLocal(run.SeenFrom(filepath.Dir(file.Path), sc.Pos.File)) {
+		if sc.Type() != run.TypeTree || cases[i].OnlyCast || !sc.Given.RBAC.Enforced() || slices.Contains(copies, sc) || !filepath.IsLocal(run.SeenFrom(filepath.Dir(file.Path), sc.Pos.File)) {
 			continue
 		}
 		if origin, _ := generated.AuthorOf(sc.Pos.File); origin == generated.Generated || ids.IsSaved(sc.Metadata.Name) {

@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // A pair holds the same scenarios, planned for the base and for the working tree.
@@ -38,11 +39,21 @@ func (c *WorkingChange) openPair(ctx context.Context, args []string) (*pair, err
 	c.closers = append(c.closers, p.close)
 	if c.Tree != nil { // both revisions get the same binding
 		p.head.selection, p.base.selection = c.Search.Selection, c.Search.Selection
-		p.base.selection.Trees.Folder = p.files.Path(userfile.Absolute(c.Tree.Tree.Dir))
 	} else if err := p.selectOperator(c); err != nil {
 		return nil, err
 	}
 	return p, p.build(ctx, c, args)
+}
+
+// onBase returns the folder that the base has in place of one of the working tree. A tree in another repository is the same
+// for both revisions, and so is one that the base lacks, unless it is the tree under test.
+func (p *pair) onBase(c *WorkingChange, dir string) string {
+	earlier := p.files.Path(userfile.Absolute(dir))
+	isUnderTest := c.Tree != nil && userfile.Absolute(dir) == userfile.Absolute(c.Tree.Tree.Dir)
+	if entries, _ := os.ReadDir(earlier); len(entries) == 0 && !isUnderTest {
+		return dir
+	}
+	return earlier
 }
 
 func (p *pair) close() {
@@ -59,6 +70,7 @@ func (p *pair) selectOperator(c *WorkingChange) error {
 	if len(s.CRDs)+len(head.Subject.Project.CRDs) == 0 && len(head.Subject.Operator.CRDs) > 0 {
 		s.CRDs = []string{filepath.Join(head.Scratch.Dir, history.CRDFile)}
 	}
+	s.Trees.ShareReal(&c.Search.Selection.Trees)
 	p.head.selection, p.base.selection = s, s
 	p.base.selection.Trees = base.Scratch.Selection().Trees
 	// The scenarios keep their own processes, because they may have other handlers and arguments than the search.
@@ -72,6 +84,8 @@ func (p *pair) build(ctx context.Context, c *WorkingChange, args []string) error
 	if err != nil {
 		return err
 	}
+	p.base.selection.Trees.ShareReal(&p.head.selection.Trees)
+	p.base.selection.Trees.Revision = func(dir string) string { return p.onBase(c, dir) }
 	if err := p.writeSetups(ctx, c, paths); err != nil {
 		return err
 	}
@@ -110,7 +124,19 @@ func (p *pair) applies(sc *run.Story) bool {
 	}
 	subject := p.head.operator.Subject
 	origin, _ := generated.AuthorOf(sc.Pos.File) // the file has just been read
-	return subject.RunsOperator(sc) && (origin != generated.Generated || len(subject.Choice.Args) == 0)
+	return p.runsOnlyKnownTrees(sc) && (origin != generated.Generated || len(subject.Choice.Args) == 0)
+}
+
+// runsOnlyKnownTrees reports whether a scenario runs the discovered operator, and no other tree but its companions and the
+// real neighbours. The operator may be one of those neighbours.
+func (p *pair) runsOnlyKnownTrees(sc *run.Story) bool {
+	subject, folders := p.head.operator.Subject, p.head.selection.Trees.RealFolders()
+	own := *sc.Scenario
+	own.Controllers = slices.DeleteFunc(slices.Clone(sc.Controllers), func(c story.Controller) bool { return folders[c.Tree] != "" })
+	isNeighbourItself := slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool {
+		return folders[c.Tree] != "" && userfile.RealPath(userfile.Absolute(folders[c.Tree])) == subject.Operator.Dir
+	})
+	return isNeighbourItself || subject.RunsOperator(&run.Story{Scenario: &own})
 }
 
 func (p *pair) plan(s *side, paths []string) error {
@@ -162,6 +188,15 @@ func (p *pair) packFile(c *WorkingChange, name string) (string, error) {
 			}
 		}
 	}
+	written, err := checkout.OpenNeighbourScenario(&p.head.selection.Trees, name)
+	if err != nil {
+		return "", err
+	}
+	if written != nil {
+		p.closers = append(p.closers, written.Close)
+		p.packNames[written.Paths[0]] = name
+		return written.Paths[0], nil
+	}
 	if len(names) == 0 {
 		return name, nil // it may be the folder of the built-in scenarios
 	}
@@ -181,6 +216,8 @@ func (p *pair) showCommand(c *scenario.PlannedRun) string {
 	command := "vmreplay show " + report.Quote(p.path(c))
 	if p.head.operator == nil { // otherwise the flags name temporary files
 		command += " --variant " + c.Variant + c.Flags
+	} else {
+		command += p.head.selection.Trees.RealFlags()
 	}
 	if seed := p.head.session.Seed; seed != 1 {
 		command += fmt.Sprint(" --seed ", seed)

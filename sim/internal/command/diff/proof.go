@@ -66,7 +66,7 @@ func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error
 	if len(args) == 0 || slices.Contains(args, "") {
 		return nil, errors.New("--prove: expected a scenario or a finding, found an empty argument: check the variable that should hold it")
 	}
-	scenarios, suiteFindings, err := sortArguments(args)
+	scenarios, suiteFindings, err := sortArguments(args, &c.Search.Selection.Trees)
 	if err != nil {
 		return nil, err
 	}
@@ -96,8 +96,9 @@ func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error
 	return proof, nil
 }
 
-// sortArguments returns the files, folders and names of the scenarios among args, and the findings of suites.
-func sortArguments(args []string) (scenarios []string, suiteFindings []saved.Argument, _ error) {
+// sortArguments returns the files, folders and names of the scenarios among args, and the findings of suites. It gives
+// trees the real neighbours with which a finding was made.
+func sortArguments(args []string, trees *scenario.Trees) (scenarios []string, suiteFindings []saved.Argument, _ error) {
 	all, err := saved.AnyFinding.ResolveAll(args)
 	if err != nil {
 		return nil, nil, err
@@ -106,10 +107,14 @@ func sortArguments(args []string) (scenarios []string, suiteFindings []saved.Arg
 		switch arg.Kind {
 		case saved.SuiteFinding:
 			suiteFindings = append(suiteFindings, arg)
-		case saved.ScenarioFinding: // the settings of its search are not used, because they describe only one revision
-			paths, _, err := saved.ScenarioFiles(new(scenario.Selection), []string{arg.Text})
+		case saved.ScenarioFinding: // the other settings of its search are not used, because they describe only one revision
+			var search scenario.Selection
+			paths, _, err := saved.ScenarioFiles(&search, []string{arg.Text})
 			if err != nil {
 				return nil, nil, err
+			}
+			for name, dir := range search.Trees.RealFolders() {
+				trees.AddReal(name, dir)
 			}
 			scenarios = append(scenarios, paths...)
 		default:

@@ -87,7 +87,7 @@ func without(all, others []discover.RepositoryObject) []discover.RepositoryObjec
 
 // adapt compiles a scenario of the working tree with the CRDs and the installation of this revision.
 func (s *side) adapt(loaded *run.Story) (_ *run.Story, err error) {
-	if loaded.Expanded != nil {
+	if loaded.Expanded != nil && s.setups != "" {
 		return s.withOwnSetups(loaded)
 	}
 	m := loaded.Simulator()

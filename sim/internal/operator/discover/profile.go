@@ -104,7 +104,7 @@ func profileTables(o *Operator) string {
 }
 
 // profileSource takes the place of a file name in messages.
-func profileSource(p *operator.Profile) string { return "the pack for " + p.Product }
+func profileSource(p *operator.Profile) string { return p.Source() }
 
 // useProfileSamples replaces the repository's objects of some kinds with the profile's samples. It returns the kinds to
 // test: the chosen ones, or else those of the samples.

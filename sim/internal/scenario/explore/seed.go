@@ -66,7 +66,7 @@ func (s *Session) planStarts(paths []string) (starts []Seed, _ *scenario.Plan, _
 	for _, c := range p.Cases {
 		start := Seed{Scenario: c.Scenario, Variant: c.Variant}
 		switch {
-		case p.Cast != nil:
+		case c.OnlyCast:
 			start.Tree = s.castTree(p.Cast, c)
 		case c.Runner != nil && s.Out != "" && c.Scenario.Type() != run.TypeTree: // the project has an "as" key
 			p.Close()
@@ -104,12 +104,12 @@ func (s *Session) subjectTree(subject *tree.Subject, scenario *run.Story) *fault
 
 // castTree runs real programs for the variants that they replace, and models for the others.
 func (s *Session) castTree(cast tree.Cast, c scenario.PlannedRun) *faults.Tree {
-	models := slices.DeleteFunc(slices.Clone(c.Scenario.Variants()), func(variant string) bool {
+	models := slices.DeleteFunc(slices.Clone(c.Variants()), func(variant string) bool {
 		_, ok := (&scenario.PlannedRun{Scenario: c.Scenario, Variant: variant}).RunsOn(cast)
 		return ok
 	})
 	t := &faults.Tree{
-		Models: models, Flags: s.Selection.Trees.Flags(), Module: run.SeenFrom(".", c.Actors(cast)[0].Module()), Sets: c.Scenario.Variants(),
+		Models: models, Flags: s.Selection.Trees.Flags(), Module: run.SeenFrom(".", c.Actors(cast)[0].Module()), Sets: c.Variants(),
 		Runner: func(variant string) (run.Runner, error) {
 			e, err := cast.Ensemble(c.Scenario.Controllers, variant)
 			return s.Selection.Trees.Stoppable(e.Run), err

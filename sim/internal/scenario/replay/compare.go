@@ -18,13 +18,13 @@ func (r *PlanRunner) Compare(s *scenario.Selection, paths []string) ([]report.Pa
 		return nil, nil, err
 	}
 	defer p.Close()
-	models, err := s.Load(paths)
+	models, err := s.WithoutReal().Load(paths)
 	if err != nil {
 		return nil, nil, err
 	}
 	var cases []scenario.PlannedRun
 	for _, c := range p.Cases {
-		i := slices.IndexFunc(models, func(sc *run.Story) bool { return sc.Pos == c.Scenario.Pos })
+		i := slices.IndexFunc(models, func(sc *run.Story) bool { return sc.Pos.File == c.Scenario.Pos.File })
 		c.Cast = "" // the table names the trees
 		cases = append(cases, scenario.PlannedRun{Scenario: models[i], Variant: c.Variant, Flags: s.ModelFlags()}, c)
 	}

@@ -38,7 +38,7 @@ func Omissions(source *scenario.CodeSource, paths []string, p *scenario.Plan) (s
 // checksOfNoSet names the checks that are restricted to patch sets which the series lacks. Loading cannot reject those,
 // because a scenario may run with several series.
 func checksOfNoSet(p *scenario.Plan) (names []string) {
-	if p.Subject == nil || p.Cast != nil {
+	if p.Subject == nil {
 		return nil
 	}
 	sets := []string{tree.None, tree.All}
@@ -46,6 +46,9 @@ func checksOfNoSet(p *scenario.Plan) (names []string) {
 		sets = append(sets, "only-"+patch.Name, "without-"+patch.Name)
 	}
 	for cases := range p.ByScenario() {
+		if cases[0].OnlyCast { // its variants are those of a model
+			continue
+		}
 		sc := cases[0].Scenario
 		for _, c := range sc.Expect {
 			if !slices.ContainsFunc(sets, c.MadeFor) {

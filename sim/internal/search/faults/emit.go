@@ -53,6 +53,7 @@ func (s *Search) render(f *finding.Finding, source story.Source, path string, ke
 		return nil, err
 	}
 	expanded := s.player.Story.Expanded
+	keepOperator = keepOperator && !run.HasRealNeighbour(s.player.Story) // only the expanded text names the neighbour
 	if expanded != nil && !keepOperator {
 		text = expanded
 	}

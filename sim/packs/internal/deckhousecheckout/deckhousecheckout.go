@@ -24,6 +24,9 @@ var (
 // module is the folder of the controller's module. The chart and the CRDs are at the root of the repository.
 const module = "images/virtualization-artifact/"
 
+// startUp is the time after which the controller is ready. It provisions the disk first.
+const startUp = 10 * time.Second
+
 // distinct holds the Distinct checks of each scenario. The controller detects the two changes in different places.
 var distinct = map[string][]string{"node-selector-edited-after": {"starts"}, "class-node-selector-edited-after": {"starts"}}
 
@@ -46,6 +49,10 @@ func profile(s storage) *operator.Profile {
 		Cluster:   strings.Join([]string{s.crds, cluster, s.storageProfile}, "---\n"),
 		Samples:   samples,
 		Scenarios: sync.OnceValue(func() []operator.ProfileScenario { return realScenarios(s) }),
+		Neighbour: operator.NeighbourRole{
+			Name: "deckhouse", Plays: "deckhouse", Process: "virtualization-controller",
+			StartUp: startUp, Replacements: append(models()[0].Replacements, s.replacements...), Fakes: []string{"volumes"},
+		},
 	}
 }
 
@@ -68,7 +75,6 @@ func realScenarios(s storage) (converted []operator.ProfileScenario) {
 
 // models returns the scenarios of the pack's model, and those that need a part of the controller which the model lacks.
 func models() []operator.Model {
-	const startUp = 10 * time.Second           // the controller provisions the disk first
 	additions, _ := fs.Sub(files, "additions") // the name is valid
 	return []operator.Model{{
 		Files: scenarios.FS, Dir: "deckhouse", Additions: additions, StartUp: startUp,

@@ -22,6 +22,9 @@ var (
 	files embed.FS
 )
 
+// startUp is the time after which the controller is ready. It looks for KubeVirt 10 s after its start.
+const startUp = 20 * time.Second
+
 // Profile returns what the pack knows about a checkout of Kube-OVN.
 func Profile() *operator.Profile {
 	return &operator.Profile{
@@ -31,6 +34,10 @@ func Profile() *operator.Profile {
 		Args:    []string{"--ovn-nb-addr=tcp:127.0.0.1:6641", "--ovn-sb-addr=tcp:127.0.0.1:6641"},
 		Binding: binding, Module: "github.com/kubeovn/kube-ovn", Fakes: "the OVN databases and KubeVirt",
 		Cluster: cluster, Tables: tables, Samples: samples, Scenarios: sync.OnceValue(realScenarios),
+		Neighbour: operator.NeighbourRole{
+			Name: "kube-ovn", Plays: "kube-ovn", Process: "kube-ovn-controller",
+			StartUp: startUp, Replacements: models()[0].Replacements, Fakes: []string{ovncni.Name, "ovn"},
+		},
 	}
 }
 
@@ -48,7 +55,6 @@ func realScenarios() (converted []operator.ProfileScenario) {
 
 // models returns the scenarios of the pack's model, and those that need a part of the controller which the model lacks.
 func models() []operator.Model {
-	const startUp = 20 * time.Second           // the controller looks for KubeVirt 10 s after its start
 	additions, _ := fs.Sub(files, "additions") // the name is valid
 	return []operator.Model{{
 		Files: scenarios.FS, Dir: "ovn", Additions: additions, StartUp: startUp,

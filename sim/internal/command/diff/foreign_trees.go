@@ -1,0 +1,35 @@
+package diff
+
+import (
+	"cmp"
+	"slices"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/project"
+)
+
+// NamesForeignTree reports whether one of the scenarios or findings in args runs a tree of the project that is in another
+// repository than the working directory. Discovery cannot find that tree, so the project's trees must run.
+func NamesForeignTree(p *project.File, args []string) bool {
+	here := render.RepositoryRoot(".")
+	isForeign := func(controller *yaml.Node) bool {
+		return slices.ContainsFunc(p.Trees, func(t project.Tree) bool {
+			return t.Name == yamledit.Text(controller, "tree") && render.RepositoryRoot(t.Tree.Dir) != here
+		})
+	}
+	paths, _ := checkout.Resolve(args) // the command reports every error
+	for i, arg := range paths {
+		paths[i], _, _ = scenario.ResolveFinding(new(scenario.Selection), arg)
+	}
+	for _, root := range scenario.Documents(paths) {
+		if slices.ContainsFunc(cmp.Or(yamledit.Field(root, "controllers"), &yaml.Node{}).Content, isForeign) {
+			return true
+		}
+	}
+	return false
+}

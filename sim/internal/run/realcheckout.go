@@ -1,0 +1,32 @@
+package run
+
+import (
+	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/story"
+)
+
+// A NeighbourSetup is what the simulated cluster needs for the real program of another product's checkout.
+type NeighbourSetup struct {
+	// Tree is the name by which a scenario's controller runs the program.
+	Tree string
+	// Plays is the fake or the type of controller that the program replaces. The program gets the latency of that fake.
+	Plays string
+	// Kinds replace every other definition of the same kinds. Placeholders have no schema, so they replace none.
+	Kinds, Placeholders []kind.Resource
+	// Objects exist from the start of each scenario that runs the program.
+	Objects []story.Object
+}
+
+// WithNeighbours returns a simulator with real neighbours. It loads each scenario from the source that rewrite returns.
+// It is no method, because the methods are public.
+func WithNeighbours(m *Simulator, all []NeighbourSetup, rewrite func(story.Source) story.Source) (*Simulator, error) {
+	return m.loader.(interface {
+		WithNeighbours([]NeighbourSetup, func(story.Source) story.Source) (*Simulator, error)
+	}).WithNeighbours(all, rewrite)
+}
+
+// HasRealNeighbour reports whether a scenario runs the program of a NeighbourSetup.
+func HasRealNeighbour(s *Story) bool {
+	c, knows := s.compiled.(interface{ HasRealNeighbour() bool })
+	return knows && c.HasRealNeighbour()
+}
