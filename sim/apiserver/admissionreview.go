@@ -99,8 +99,14 @@ func asObject(content map[string]any) runtime.Object {
 // webhooks see the object with its defaults. Like the arguments, the returned object and its
 // metadata are not shared, so the caller may modify them.
 func (s *Server) mutate(res *resource, object, meta map[string]any, old *Object, w write) (changed, changedMeta map[string]any, err error) {
-	if err := s.runPlugins(res, object, old, w, true); err != nil || w.reviewed || !s.needsReview(res) {
+	if err := s.runPlugins(res, object, old, w, true); err != nil || w.reviewed {
 		return object, meta, err
+	}
+	if !s.needsReview(res) {
+		if old == nil {
+			object = s.withTokenVolume(object)
+		}
+		return object, meta, nil
 	}
 	if w.subresource == "" {
 		s.applyAdmissionDefaults(res, object)
@@ -199,7 +205,18 @@ func (r *review) mutate() error {
 	if !equal(before, r.GetObject().(*unstructured.Unstructured).Object) {
 		r.changes++
 	}
+	r.mountToken(before)
 	return r.callWebhooks("MutatingWebhookConfiguration")
+}
+
+// mountToken gives a new pod its token volume, unless a policy has added a volume to the pod as it was before. Scenarios
+// that are older than Options.TokenVolumes supply the token with such a policy, and their pods must not get two.
+func (r *review) mountToken(before map[string]any) {
+	object := r.GetObject().(*unstructured.Unstructured)
+	isNew := r.GetOperation() == admission.Create && !r.GetReinvocationContext().IsReinvoke()
+	if isNew && len(volumesOf(object.Object)) <= len(volumesOf(before)) {
+		object.Object = r.withTokenVolume(object.Object)
+	}
 }
 
 func (r *review) validate() error {

@@ -18,8 +18,8 @@
 //   - Admission policies and webhooks run. The built-in admission plugins are those in
 //     pluginselection.go, DefaultTolerationSeconds, NamespaceLifecycle, PodTopologyLabels and
 //     ResourceQuota. TaintNodesByCondition is missing.
-//   - The ServiceAccount plugin is optional, checks only pods that name an account, and mounts no
-//     token.
+//   - The ServiceAccount plugin is optional, and checks only pods that name an account. Its token
+//     volume is optional too, has a fixed name, and is added after the admission policies.
 //   - Every request is allowed, unless Options.RBAC is set. Aggregated ClusterRoles then grant the
 //     rules that they select, but the stored objects do not show those rules.
 //   - Clients get warnings about the objects that they write, but not about deprecated API

@@ -34,6 +34,8 @@ type Options struct {
 	Cluster bool
 	// ServiceAccounts makes the server reject pods that name a missing ServiceAccount.
 	ServiceAccounts bool
+	// TokenVolumes makes the server mount the token of its ServiceAccount in each new pod.
+	TokenVolumes bool
 	// Protobuf makes the server answer in protobuf if the client prefers it, as a real server does for
 	// built-in kinds. Otherwise a client that also accepts JSON gets JSON.
 	Protobuf bool
@@ -65,6 +67,7 @@ type Server struct {
 	aggregate      func(*engine.Request, user.Info, func() *engine.Response) *engine.Response // see SetAggregator
 	cluster        bool
 	checkAccounts  bool
+	tokenVolumes   bool
 	protobuf       bool
 	protectStorage bool      // new PVCs and PVs get protection finalizers; set by ProtectStorage
 	initialCatalog *catalog  // the catalog at creation if Options.Cluster is set, otherwise nil
@@ -119,6 +122,7 @@ func newServer(o Options, c *catalog) *Server {
 		exec:          o.Exec,
 		log:           o.Log,
 		checkAccounts: o.ServiceAccounts,
+		tokenVolumes:  o.TokenVolumes,
 		protobuf:      o.Protobuf,
 		cluster:       o.Cluster,
 	}

@@ -1,6 +1,7 @@
 package simulator
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -42,13 +43,21 @@ func (o *Options) server(clock engine.Clock, w *SimulatedCluster) (API, State) {
 		return o.Server(clock)
 	}
 	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.compiled.sim.resources, Webhooks: w.webhook, Exec: w.exec, Log: w.log,
-		ServiceAccounts: ChecksServiceAccounts(w.Story), RBAC: w.compiled.rbacOptions(), Protobuf: o.servesProtobuf(w.compiled)})
+		ServiceAccounts: ChecksServiceAccounts(w.Story), TokenVolumes: w.compiled.mountsTokens(), RBAC: w.compiled.rbacOptions(), Protobuf: o.servesProtobuf(w.compiled)})
 	return s, s
 }
 
 // ChecksServiceAccounts reports whether a scenario's API server rejects a pod whose ServiceAccount is missing.
 func ChecksServiceAccounts(s *run.Story) bool {
 	return s.Given.Settings["kube-apiserver.serviceAccounts"] == "true"
+}
+
+// mountsTokens reports whether new pods get a token volume. The scenario's setting overrides what the packs need.
+func (s *compiled) mountsTokens() bool {
+	if on, err := strconv.ParseBool(s.Given.Settings["kube-apiserver.tokenVolumes"]); err == nil {
+		return on
+	}
+	return slices.ContainsFunc(s.sim.packs, func(p Pack) bool { return p.NeedsTokens != nil && p.NeedsTokens(s.activeFakes) })
 }
 
 // ProtobufSetting is the key of the setting that makes the API server answer in protobuf.

@@ -39,6 +39,8 @@ type Pack struct {
 	// Refuses returns the reason why the product's webhooks reject an object that the user applies or patches,
 	// or "" to allow it. It may be nil.
 	Refuses func(state State, object map[string]any) (reason string)
+	// NeedsTokens reports whether pods need their token volume in a scenario that runs the named fakes. It may be nil.
+	NeedsTokens func(fakes []string) bool
 }
 
 // A System is an external dependency that controllers call, such as a database or a cloud API. It

@@ -55,8 +55,9 @@ var apiSettings = standin.Settings(struct {
 	Latency   time.Duration `setting:"kube-apiserver.latency" about:"how long the API server takes to answer a request; 1s models an overloaded server"`
 	Watch     time.Duration `setting:"kube-apiserver.watchLatency" about:"how long a watch event takes from the API server to an informer's cache"`
 	Accounts  bool          `setting:"kube-apiserver.serviceAccounts" about:"whether the API server rejects a pod whose ServiceAccount does not exist"`
+	Tokens    bool          `setting:"kube-apiserver.tokenVolumes" about:"whether each new pod gets a volume with the token of its ServiceAccount; a pack turns this on for a real program that needs it"`
 	Protobuf  bool          `setting:"kube-apiserver.protobuf" about:"whether the API server answers in protobuf to clients that prefer it, as a real one does; otherwise they get JSON"`
-}{1, latency.Request, latency.Watch, false, false})
+}{1, latency.Request, latency.Watch, false, false, false})
 
 var profileSetting = standin.Setting{Key: latency.Profile, Default: "usual", Check: latency.CheckProfile,
 	About: "fast, usual or loaded: the default latencies of all cluster components; individual settings override them"}

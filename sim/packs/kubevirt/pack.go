@@ -5,6 +5,8 @@
 package kubevirt
 
 import (
+	"slices"
+
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
@@ -21,5 +23,13 @@ func Pack() sim.Pack {
 		StandIns: []standin.Definition{virtcontroller.StandIn, virthandler.StandIn},
 		Protects: protects,
 		Refuses:  refuses,
+
+		NeedsTokens: hasRealController,
 	}
+}
+
+// hasRealController reports whether a scenario leaves virt-controller's work to a real program. That program counts the
+// token among the volumes of an attachment pod, and replaces a pod without one for ever.
+func hasRealController(fakes []string) bool {
+	return slices.Contains(fakes, virthandler.StandIn.Name) && !slices.Contains(fakes, virtcontroller.StandIn.Name)
 }

@@ -102,9 +102,18 @@ func (v *Handler) define(vmi *facts.VMI, d *domain) {
 func (v *Handler) becomeRunning(content map[string]any) {
 	now := v.Gate.Wall()
 	facts.EnterPhase(content, facts.PhaseRunning, now)
-	standin.Set(content, "none", "status", "selinuxContext") // a migration waits until this is set
+	reportSELinuxContext(content)
+	reportInterfaces(content)
 	standin.SetCondition(content, now, conditionMigratable, "True", "", "")
 	standin.SetCondition(content, now, "StorageLiveMigratable", "True", "", "")
+}
+
+// reportSELinuxContext says that the node has no SELinux. Until then, virt-controller creates neither the target pod of a
+// migration nor an attachment pod.
+func reportSELinuxContext(vmi map[string]any) {
+	if standin.String(vmi, "status", "selinuxContext") == "" {
+		standin.Set(vmi, "none", "status", "selinuxContext")
+	}
 }
 
 // guestActs reports whether the guest shuts down or crashes by itself, which it can do only once it

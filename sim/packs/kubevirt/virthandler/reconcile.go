@@ -130,6 +130,7 @@ func (v *Handler) switchNode(vmi *facts.VMI) standin.Plan {
 		standin.Set(content, node, "status", "nodeName")
 		standin.Remove(content, "status", "evacuationNodeName")
 		standin.Set(content, node, "metadata", "labels", facts.LabelNodeName)
+		reportInterfaces(content)
 	})}}
 }
 

@@ -29,6 +29,7 @@ func (v *Handler) syncVolumes(vmi *facts.VMI) standin.Plan {
 	content := standin.Edit(vmi.Content())
 	hotplug.SetStatuses(content, vmi, nextStatuses(vmi))
 	v.syncMigratable(content, vmi)
+	reportSELinuxContext(content)
 	if standin.Equal(content, vmi.Content()) {
 		return standin.Plan{}
 	}

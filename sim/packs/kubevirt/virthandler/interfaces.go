@@ -1,0 +1,42 @@
+package virthandler
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+)
+
+// infoSourceDomain marks the status of an interface that the domain has.
+const infoSourceDomain = "domain"
+
+// reportInterfaces lists the interfaces of a domain that has just started on a node (kubevirt.md#interfaces). It keeps
+// what others have reported about them, such as the name of the pod's interface.
+func reportInterfaces(vmi map[string]any) {
+	known := map[string]map[string]any{}
+	for _, status := range standin.Items(vmi, "status", "interfaces") {
+		known[standin.String(status, "name")] = status
+	}
+	var statuses []any
+	for _, wanted := range standin.Items(vmi, "spec", "domain", "devices", "interfaces") {
+		if wanted["state"] != "absent" {
+			statuses = append(statuses, interfaceStatus(wanted, known[standin.String(wanted, "name")]))
+		}
+	}
+	if len(statuses) > 0 {
+		standin.Set(vmi, statuses, "status", "interfaces")
+	}
+}
+
+func interfaceStatus(wanted, known map[string]any) map[string]any {
+	status := map[string]any{"name": wanted["name"], "infoSource": infoSourceDomain}
+	maps.Copy(status, known)
+	if sources := standin.String(status, "infoSource"); !slices.Contains(strings.Split(sources, ", "), infoSourceDomain) {
+		status["infoSource"] = infoSourceDomain + ", " + sources
+	}
+	if address, chosen := wanted["macAddress"]; chosen {
+		status["mac"] = address
+	}
+	return status
+}
