@@ -18,7 +18,8 @@ func (a *app) compareCommand() *cobra.Command {
 its models and fakes. It prints both verdicts, and each check that passes in only one
 of the two runs.
 
-In vmreplay.yaml, a tree's "plays" key names the type of controller or the fake that it
+--real NAME=DIR names the checkout of a product that a pack knows. For any other program,
+a tree's "plays" key in vmreplay.yaml names the type of controller or the fake that it
 replaces, and "as" maps its patch sets to the model's variants:
 
   trees:
@@ -34,8 +35,8 @@ watch run only the real side.
 
 Exit codes: 0 the same checks fail on both sides, 1 they differ, 2 bad input, 3 a run
 hung or was nondeterministic.`,
-		Example: `  vmreplay compare scenarios/together --trees fixtures/together/vmreplay.yaml
-  vmreplay compare --trees fixtures/together/vmreplay.yaml --real kubevirt --quiet`,
+		Example: `  vmreplay compare scenarios/ovn --real kubevirt=../kubevirt --quiet
+  vmreplay compare scenarios --trees trees.yaml --real ours`,
 		RunE: func(c *cobra.Command, paths []string) error {
 			if !c.Flags().Changed("real") && len(s.Trees.RealFolders()) > 0 { // the project's neighbours replace the default
 				s.Trees.Real = nil

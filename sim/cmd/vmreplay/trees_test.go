@@ -40,31 +40,18 @@ func TestSeveralTrees(t *testing.T) {
 	}
 }
 
-// Running the project with three real controllers needs their source trees, but validating it does
-// not.
+// The example names three checkouts beside the repository, and its scenarios are valid without them.
 func TestRealControllersTogether(t *testing.T) {
 	dir := t.TempDir()
-	for _, folder := range []string{"kube-ovn/pkg/controller", "kubevirt/cmd/virt-controller", "virtualization/images/virtualization-artifact/pkg/controller/vm"} {
-		if err := os.MkdirAll(filepath.Join(dir, folder), 0o700); err != nil {
-			t.Fatal(err)
-		}
-	}
-	for _, folder := range []string{"fixtures/together", "scenarios/together", "sim/packs/ovn", "sim/packs/deckhouse"} {
+	for _, folder := range []string{"fixtures/together", "scenarios/together"} {
 		if err := os.CopyFS(filepath.Join(dir, "vmreplay", folder), os.DirFS(filepath.Join("../../..", folder))); err != nil {
 			t.Fatal(err)
 		}
 	}
 	t.Chdir(filepath.Join(dir, "vmreplay/fixtures/together"))
-	if code, out, err := call(t, "validate"); code != exitOK || !strings.Contains(out, "13 scenarios are valid") {
-		t.Errorf("want a valid project, got %d\n%s%s", code, out, err)
-	}
-	for _, module := range []string{"kube-ovn", "kubevirt", "virtualization"} {
-		if err := os.WriteFile(filepath.Join(dir, module, "go.mod"), []byte("module example.com/"+module+"\n\ngo 1.26\n"), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	// gate reads the bindings and objects before it finds that no tree has patches.
-	answers(t, "gate --real all", exitBadInput, "expected a tree with patches that replaces a controller, found none")
+	answers(t, "validate --real none", exitOK, "scenarios are valid")
+	answers(t, "run", exitBadInput, "the real neighbour deckhouse of the project file: expected a checkout of Deckhouse", "../../../virtualization")
+	answers(t, "run --real kubevirt", exitBadInput, "expected a checkout of KubeVirt", "../../../kubevirt")
 }
 
 // Invalid combinations of trees are rejected before the build; these trees would not compile.

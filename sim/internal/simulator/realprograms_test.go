@@ -46,3 +46,31 @@ func TestRealProgramHasTheLatencyOfItsFake(t *testing.T) {
 		}
 	}
 }
+
+// The tree of a real neighbour has the latency of the fake too. Any other tree has none, as in earlier releases.
+func TestRealNeighbourHasTheLatencyOfItsFake(t *testing.T) {
+	plain, err := sim.New(sim.Pack{Name: "keeper", Controllers: []run.RunnableController{keeper}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	asTree := keeper
+	asTree.Type = run.TypeTree
+	text := strings.Replace(kept, "controllers: [", "controllers: [{name: binder, tree: theirs, variant: all}, ", 1)
+	for neighbour, want := range map[string]time.Duration{"theirs": 7 * time.Millisecond, "another": 2 * time.Millisecond} {
+		m, err := run.WithNeighbours(plain, []run.NeighbourSetup{{Tree: neighbour, Plays: "scheduler"}}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		scenarios, err := m.Load(filepath.Join(testfiles.New(t, map[string]string{"kept.yaml": text}), "kept.yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		steps := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []run.RunnableController{keeper, asTree}}).Trace.Steps
+		i := slices.IndexFunc(steps, func(s engine.Step) bool {
+			return s.Point.Process == "binder" && s.Point.Verb == engine.VerbDeliver && s.Point.Kind == "ConfigMap"
+		})
+		if i < 0 || steps[i].At != time.Second+want {
+			t.Errorf("with the neighbour %s: want the first ConfigMap after %s, found it as step %d of %v", neighbour, want, i, steps[max(i, 0)].At)
+		}
+	}
+}
