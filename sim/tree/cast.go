@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
@@ -150,7 +150,7 @@ func (c Cast) Tell(controllers []story.Controller, variant string) string {
 		case a == nil:
 			all = append(all, process.Name+" is a model")
 		case a.plays == story.TypeTree:
-			all = append(all, process.Name+" is the checkout "+userfile.Relative(a.tree.Dir))
+			all = append(all, process.Name+" is the checkout "+run.SeenFrom(".", a.tree.Dir))
 		case len(a.Patches) == 0:
 			all = append(all, process.Name+" is the tree "+a.Name)
 		default:

@@ -37,10 +37,7 @@ Exit codes: 0 the same checks fail on both sides, 1 they differ, 2 bad input, 3 
 hung or was nondeterministic.`,
 		Example: `  vmreplay compare scenarios/ovn --real kubevirt=../kubevirt --quiet
   vmreplay compare scenarios --trees trees.yaml --real ours`,
-		RunE: func(c *cobra.Command, paths []string) error {
-			if !c.Flags().Changed("real") && len(s.Trees.RealFolders()) > 0 { // the project's neighbours replace the default
-				s.Trees.Real = nil
-			}
+		RunE: func(_ *cobra.Command, paths []string) error {
 			pairs, record, err := r.Compare(&s, paths)
 			if err != nil {
 				return err

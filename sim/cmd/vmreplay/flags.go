@@ -59,6 +59,7 @@ func (a *app) allTreesFlags(c *cobra.Command, s *scenario.Selection, realDefault
 	f.StringSliceVar(&t.Real, "real", realDefault, realUsage)
 	c.PreRun = func(c *cobra.Command, _ []string) {
 		if c.Hidden { // a worker process leaves all messages to its parent
+			t.IsOfWorker = true
 			return
 		}
 		t.Warnings, t.Progress, t.Isolation.Log = a.err, a.buildProgress(), &a.uses

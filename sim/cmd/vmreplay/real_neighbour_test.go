@@ -36,7 +36,9 @@ const (
 	isKubeVirt = "virt-controller is the checkout ../kubevirt"
 )
 
-func vmRunsWith(controllers string) string { return strings.Replace(vmRuns, "CONTROLLERS", controllers, 1) }
+func vmRunsWith(controllers string) string {
+	return strings.Replace(vmRuns, "CONTROLLERS", controllers, 1)
+}
 
 // besideCheckouts creates the folders kubevirt, kube-ovn and elsewhere, and changes into one of them.
 func besideCheckouts(t *testing.T, name string) *repository {
@@ -53,13 +55,6 @@ func besideCheckouts(t *testing.T, name string) *repository {
 	return &repository{t, filepath.Join(parent, name)}
 }
 
-func (r *repository) commitAll() {
-	r.t.Helper()
-	r.runGit("init")
-	r.runGit("add", ".")
-	r.runGit("-c", "user.name=me", "-c", "user.email=me@example.com", "commit", "-m", "first")
-}
-
 func TestRealNeighbourReplacesItsFake(t *testing.T) {
 	r := besideCheckouts(t, "elsewhere")
 	for _, controllers := range []string{"", ofModel} {
@@ -67,7 +62,7 @@ func TestRealNeighbourReplacesItsFake(t *testing.T) {
 		answers(t, "run vm-runs.yaml --variant none", exitFailed, "runs")
 		answers(t, "run vm-runs.yaml --variant none --real kubevirt=../kubevirt --repeat 2", exitOK, isKubeVirt)
 	}
-	answers(t, "compare vm-runs.yaml --variant both --real kubevirt=../kubevirt", exitFailed, "vm-runs both fail! pass kubevirt")
+	answers(t, "compare vm-runs.yaml --variant both --real kubevirt=../kubevirt", exitFailed, "vm-runs both fail pass! kubevirt")
 
 	r.write("vmreplay.yaml", "{apiVersion: vmreplay/v1alpha1, kind: Project, real: {kubevirt: ../kubevirt}}")
 	for _, flags := range []string{"", "--real kubevirt", "--real all"} {
@@ -140,7 +135,7 @@ expect:
 	r.write("installed.yaml", "{apiVersion: kubevirt.io/v1, kind: KubeVirt, metadata: {namespace: kubevirt, name: kubevirt}}")
 	r.write("more.yaml", schemalessCRD("kubevirt.io", "KubeVirt", "Namespaced")+"\n---\n"+schemalessCRD("spare.kubevirt.io", "Spare", "Cluster"))
 	answers(t, "run already-scheduled", exitOK, "already-scheduled")
-	r.replace("vmreplay.yaml", "trees:\n", "trees:\n  - {name: other, dir: ../kubevirt, package: ./cmd/virt-controller, main: {namespace: kubevirt}, plays: virt-controller, objects: [installed.yaml]}\n")
+	r.replace("vmreplay.yaml", "trees:\n", "trees:\n  - {name: other, dir: ../kubevirt, package: ./cmd/virt-controller, main: {env: {POD_NAMESPACE: kubevirt}}, plays: virt-controller, objects: [installed.yaml]}\n")
 	r.replace("vmreplay.yaml", "crds: [", "crds: [more.yaml, ")
 	answers(t, "run late-pod.yaml --real other --crds more.yaml --repeat 2", exitOK, "virt-controller is the tree other")
 	r.replace("late-pod.yaml", "fakes: [virt-controller]", "objects: ["+r.read("installed.yaml")+"]")
@@ -170,18 +165,25 @@ func TestRealNeighbourReplacesItsModel(t *testing.T) {
 	answers(t, "run vm-runs.yaml"+real, exitOK, "kube-ovn-controller is the checkout ../kube-ovn")
 }
 
+func TestRealNeighbourThatDoesNotStart(t *testing.T) {
+	r := besideCheckouts(t, "elsewhere")
+	r.write("vm-runs.yaml", vmRunsWith(""))
+	r.replace("../kubevirt/cmd/virt-controller/virt-controller.go", "func main() {", "func main() {\n\tlog.Fatal(\"a new flag is required\")")
+	answers(t, "run vm-runs.yaml --real kubevirt=../kubevirt", exitBadInput, "expected a version of KubeVirt that starts", "a new flag is required")
+}
+
 func TestFolderThatIsNoCheckoutOfTheNeighbour(t *testing.T) {
 	r := besideCheckouts(t, "elsewhere")
 	r.write("vm-runs.yaml", vmRunsWith(""))
 	for value, want := range map[string]string{
-		"kubevirt=.":                   "--real kubevirt=.: expected a checkout of KubeVirt, found a folder without cmd/virt-controller/virt-controller.go",
-		"kubevirt=../kube-ovn":         "expected a checkout of KubeVirt, found one of Kube-OVN",
-		"kubevirt=../kubevirt/pkg":     "found a folder within one: name its root, ../kubevirt",
-		"kubevirt=../gone":             "expected a checkout of KubeVirt, found",
-		"kubevirt=":                    "found no folder after the equals sign",
-		"kubevirt":                     "write --real kubevirt=DIR",
-		"kubevrit=../kubevirt":         `(did you mean "kubevirt"?)`,
-		"deckhouse=../kubevirt":        "expected a checkout of Deckhouse Virtualization, found one of KubeVirt",
+		"kubevirt=.":                      "--real kubevirt=.: expected a checkout of KubeVirt, found a folder without cmd/virt-controller/virt-controller.go",
+		"kubevirt=../kube-ovn":            "expected a checkout of KubeVirt, found one of Kube-OVN",
+		"kubevirt=../kubevirt/pkg":        "found a folder within one: name its root, ../kubevirt",
+		"kubevirt=../gone":                "expected a checkout of KubeVirt, found",
+		"kubevirt=":                       "found no folder after the equals sign",
+		"kubevirt":                        "write --real kubevirt=DIR",
+		"kubevrit=../kubevirt":            `(did you mean "kubevirt"?)`,
+		"deckhouse=../kubevirt":           "expected a checkout of Deckhouse Virtualization, found one of KubeVirt",
 		"kubevirt=../kubevirt,kubevirt=.": "expected one checkout for kubevirt",
 	} {
 		answers(t, "run vm-runs.yaml --real "+value, exitBadInput, want)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
@@ -30,6 +31,9 @@ func Merge(ctx context.Context, o *pipeline.Options, shards *shard.ShardJournals
 	defer p.Close()
 	if err := errors.Join(p.Stubs.CheckFile(), useShards(p, shards)); err != nil {
 		return nil, err
+	}
+	if len(p.Subject.Project.Real) > 0 {
+		p.Log.Notifyf(render.Warning, "try runs the fakes, and not the real neighbours of %s: vmreplay run --for searches the scenarios with those", p.Subject.Project.Path)
 	}
 	repository, release, err := pipeline.FindRelease(p)
 	if err != nil {

@@ -14,12 +14,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/neighbour"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 // noReal is the value of --real that leaves out the neighbours of the project file.
 const noReal = "none"
 
-// AdoptReal adds the real neighbours of the project file to those of --real. The command reports a project file that does not load.
+// AdoptReal adds the real neighbours of the project file to those of --real, unless that flag selects some of them by name. The
+// command reports a project file that does not load.
 func (t *Trees) AdoptReal() {
 	if t.adopted {
 		return
@@ -32,11 +34,20 @@ func (t *Trees) AdoptReal() {
 	if p, err := Project("."); err == nil {
 		maps.Copy(folders, p.Real)
 	}
-	if p, err := t.project(); err == nil {
-		maps.Copy(folders, p.Real)
+	p, err := t.project()
+	if err != nil {
+		return
 	}
+	maps.Copy(folders, p.Real)
+	selectsSome := slices.ContainsFunc(t.Real, func(value string) bool { return folders[value] != "" })
 	for _, name := range slices.Sorted(maps.Keys(folders)) {
-		t.realOfProject = append(t.realOfProject, name+"="+folders[name])
+		if !selectsSome || slices.Contains(t.Real, name) {
+			t.realOfProject = append(t.realOfProject, name+"="+folders[name])
+		}
+	}
+	hasPlayers := slices.ContainsFunc(p.Trees, func(c project.Tree) bool { return c.Plays != "" })
+	if len(folders) > 0 && !hasPlayers { // "all" then means only the neighbours
+		t.Real = slices.DeleteFunc(slices.Clone(t.Real), func(value string) bool { return value == All })
 	}
 }
 

@@ -204,7 +204,11 @@ func (t *Trees) addNeighbours(cast *tree.Cast, scenarios []*run.Story) error {
 		}
 		actor := t.asActor(project.Tree{Name: c.Name(), Config: c.Config, Plays: run.TypeTree})
 		actor.Tree.Handlers = handlersOf(scenarios)
-		if err := t.addActor(cast, &actor, nil); err != nil {
+		err := t.addActor(cast, &actor, nil)
+		if err == nil && !t.IsOfWorker {
+			err = c.CheckStart(scenarios[slices.IndexFunc(scenarios, namesIt)].Simulator(), *cast)
+		}
+		if err != nil {
 			return t.blameReal(c.Name(), err)
 		}
 	}

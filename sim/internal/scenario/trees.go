@@ -39,6 +39,8 @@ type Trees struct {
 	Isolate, PlainGo     bool
 	// Warnings and Progress receive messages for the user. Either may be nil.
 	Warnings, Progress io.Writer
+	// IsOfWorker reports that the parent of this process has already checked that the real neighbours start.
+	IsOfWorker bool
 	// Shared, if set, keeps the tree open between plans.
 	Shared *SharedTree
 	// Relocation applies to the paths in File.

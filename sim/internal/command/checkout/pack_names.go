@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/neighbour"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -88,7 +89,7 @@ func (c *Checkout) writeNeighbourScenario(t *scenario.Trees, name string) (strin
 			continue
 		}
 		if dir, own := OfPack(); own != nil && own.Neighbour.Name != "" {
-			t.AddReal(own.Neighbour.Name, userfile.Relative(dir))
+			t.AddReal(own.Neighbour.Name, run.SeenFrom(".", dir))
 		}
 		return c.writeScenario(folders[other], sc, other)
 	}

@@ -72,9 +72,9 @@ func Check(name, dir string) error {
 		missing := slices.DeleteFunc(slices.Clone(wanted.Marks), func(mark string) bool { return userfile.Exists(filepath.Join(dir, mark)) })
 		return fmt.Errorf("%s, found a folder without %s: name the root of the checkout, in a version that docs/reference lists", expected, strings.Join(missing, " and "))
 	case found.Neighbour.Name != name:
-		return fmt.Errorf("%s, found one of %s in %s", expected, found.Product, userfile.Relative(root))
+		return fmt.Errorf("%s, found one of %s in %s", expected, found.Product, run.SeenFrom(".", root))
 	case root != canonical(dir):
-		return fmt.Errorf("%s, found a folder within one: name its root, %s", expected, userfile.Relative(root))
+		return fmt.Errorf("%s, found a folder within one: name its root, %s", expected, run.SeenFrom(".", root))
 	}
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -106,7 +106,7 @@ func (r *Rewriter) runsProduct(s *parsedScenario, c *RealCheckout) (bool, error)
 		}
 		if !c.IsIn(dir) {
 			return false, fmt.Errorf("expected one checkout of %s, found the scenario's own tree in %s and the neighbour %s in %s: select the code under test with --tree",
-				c.Profile.Product, userfile.Relative(canonical(dir)), c.Name(), userfile.Relative(c.Config.Tree.Dir))
+				c.Profile.Product, run.SeenFrom(".", dir), c.Name(), run.SeenFrom(".", c.Config.Tree.Dir))
 		}
 		return true, nil
 	}
