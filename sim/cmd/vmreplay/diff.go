@@ -112,7 +112,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 			return fmt.Errorf("--%s does not apply to diff: see vmreplay diff --help", name)
 		}
 	}
-	if err := o.Search.Selection.Trees.CheckReal(); err != nil {
+	if err := o.Search.Selection.Trees.RealChoice().Check(); err != nil {
 		return err
 	}
 	if c.Flags().Changed("prove") {
@@ -225,7 +225,7 @@ func (o *diffOptions) boundTree() (*project.Tree, error) {
 		return nil, err
 	}
 	chosen := trees.Dir+trees.File+trees.Package != "" || len(o.scenarios) > 0 && len(p.Trees) > 0
-	chosen = chosen || len(trees.RealNames()) > 0 || diff.NamesForeignTree(p, o.prove)
+	chosen = chosen || len(trees.RealChoice().Names()) > 0 || diff.NamesForeignTree(p, o.prove)
 	if !chosen && (o.Dir != "" || len(p.Trees) == 0 || slices.ContainsFunc(p.Trees, func(t project.Tree) bool { return t.Main != nil })) {
 		return nil, nil
 	}

@@ -63,7 +63,7 @@ func (a *app) allTreesFlags(c *cobra.Command, s *scenario.Selection, realDefault
 			return
 		}
 		t.Warnings, t.Progress, t.Isolation.Log = a.err, a.buildProgress(), &a.uses
-		t.AdoptReal()
+		t.RealChoice().Adopt()
 		s.DefaultVariant = !c.Flags().Changed("variant")
 	}
 }

@@ -165,6 +165,15 @@ func TestRealNeighbourReplacesItsModel(t *testing.T) {
 	answers(t, "run vm-runs.yaml"+real, exitOK, "kube-ovn-controller is the checkout ../kube-ovn")
 }
 
+// The base runs its own revision of a neighbour that is the repository itself.
+func TestProofOfAFixInARealNeighbour(t *testing.T) {
+	r := besideCheckouts(t, "kubevirt")
+	r.write("vm-runs.yaml", strings.NewReplacer("Always", "Halted", `== "Running"`, `== "Stopped"`).Replace(vmRunsWith(ofModel)))
+	r.commitAll()
+	r.replace("pkg/virt-controller/watch/application.go", "reportsStops = false", "reportsStops = true")
+	answers(t, "diff HEAD --prove vm-runs.yaml --real kubevirt=. --real kube-ovn=../kube-ovn", exitOK, "vm-runs: red on the base, green here")
+}
+
 func TestRealNeighbourThatDoesNotStart(t *testing.T) {
 	r := besideCheckouts(t, "elsewhere")
 	r.write("vm-runs.yaml", vmRunsWith(""))

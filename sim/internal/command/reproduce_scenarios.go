@@ -82,7 +82,7 @@ func (w *written) add(t *loop.T, original *explore.Seed) (err error) {
 	if err := w.Goal.CheckSymptom(original.Scenario); err != nil {
 		return err
 	}
-	s := &writtenScenario{written: w, builtIn: original.Tree == nil && !w.session.Selection.Trees.HasReal()}
+	s := &writtenScenario{written: w, builtIn: original.Tree == nil && !w.session.Selection.Trees.RealChoice().IsAny()}
 	if s.derivation, err = pipeline.Derive(w.session, original, w.temp, w.Goal.Command); err != nil {
 		return err
 	}

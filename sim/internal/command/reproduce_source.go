@@ -18,7 +18,7 @@ func sourceOf(s *scenario.Selection, start *explore.Seed, report *bugreport.BugR
 	switch {
 	case start.Tree == nil:
 		return directed.CodeUnderTest{}, nil
-	case s.Trees.HasReal():
+	case s.Trees.RealChoice().IsAny():
 		return realSourceOf(s, report)
 	}
 	config, err := s.Trees.Config()

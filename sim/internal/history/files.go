@@ -46,9 +46,12 @@ func CRDYAML(crds []discover.RepositoryObject) (text []byte, _ error) {
 }
 
 // InstallationYAML returns the content of InstallationFile: a fixture with o.InitialObjects.
-func InstallationYAML(o *discover.Operator) ([]byte, error) {
+func InstallationYAML(o *discover.Operator) ([]byte, error) { return FixtureYAML(o.InitialObjects()) }
+
+// FixtureYAML returns a fixture with some objects.
+func FixtureYAML(all []discover.RepositoryObject) ([]byte, error) {
 	var objects []any
-	for _, object := range o.InitialObjects() {
+	for _, object := range all {
 		objects = append(objects, object.Object)
 	}
 	return yaml.Marshal(map[string]any{"apiVersion": "vmreplay/v1alpha1", "kind": "Fixture", "objects": objects})

@@ -46,7 +46,7 @@ func Project(dir string) (*project.File, error) {
 func (s *CodeSource) Simulator() (*run.Simulator, error) {
 	m, err := s.withCRDs()
 	if err == nil {
-		m, err = s.Trees.withNeighbours(m)
+		m, err = s.Trees.RealChoice().withNeighbours(m)
 	}
 	if err != nil || s.Setups == "" {
 		return m, err
@@ -89,7 +89,7 @@ func (s *CodeSource) crdTree(p *project.File) *tree.Tree {
 			return &p.Trees[i].Tree
 		}
 	}
-	if t.Dir == "" || t.isNeighbour(t.Dir) { // a neighbour brings its kinds itself
+	if t.Dir == "" || t.RealChoice().isNeighbour(t.Dir) { // a neighbour brings its kinds itself
 		return nil
 	}
 	return &tree.Tree{Dir: t.Dir, Package: t.Package}

@@ -16,7 +16,7 @@ func (s CodeSource) PlanGate(paths, setKinds []string) (_ *Plan, sets []string, 
 	}
 	own, _ := all.Trees.splitByTree(p.Cast, scenarios)
 	variesActor := len(own) == 0 || hasPatchedModel(p)
-	if variesActor && len(s.Trees.RealNames()) > 0 {
+	if variesActor && len(s.Trees.RealChoice().Names()) > 0 {
 		sets, err = all.planRealGate(p, scenarios, setKinds)
 	} else {
 		err = all.Trees.planTreeGate(p, scenarios, setKinds)

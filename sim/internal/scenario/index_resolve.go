@@ -164,7 +164,7 @@ func (r *FindingRecord) apply(s *Selection) {
 // and another folder for a neighbour.
 func (r *FindingRecord) ApplyReal(t *Trees) {
 	saved := slices.Clone(r.Trees.Real)
-	if len(t.RealNames()) > 0 {
+	if len(t.RealChoice().Names()) > 0 {
 		saved = slices.DeleteFunc(saved, func(value string) bool { return !strings.Contains(value, "=") })
 	}
 	t.Real, t.realOfProject, t.adopted = mergeReal(t.Real, saved), nil, true

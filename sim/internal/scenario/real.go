@@ -16,7 +16,7 @@ import (
 
 // realTrees returns the trees of the project that --real names.
 func (t *Trees) realTrees() ([]project.Tree, error) {
-	wanted := t.RealNames()
+	wanted := t.RealChoice().Names()
 	if len(wanted) == 0 {
 		return nil, nil
 	}
@@ -80,7 +80,7 @@ func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool)
 	}
 	warnings := map[string]int{} // number of runs, by warning
 	for _, sc := range scenarios {
-		if sc.Type() == run.TypeTree && !s.Trees.isNeighbour(sc.Tree()) {
+		if sc.Type() == run.TypeTree && !s.Trees.RealChoice().isNeighbour(sc.Tree()) {
 			warnings[namesOwnTrees]++
 			continue
 		}
@@ -104,7 +104,7 @@ func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool)
 	for _, warning := range slices.Sorted(maps.Keys(warnings)) {
 		s.Trees.warn("%d of the runs: %s", warnings[warning], warning)
 	}
-	if len(p.Cases) == 0 && len(warnings) == 0 && len(s.Trees.RealNames()) == 0 {
+	if len(p.Cases) == 0 && len(warnings) == 0 && len(s.Trees.RealChoice().Names()) == 0 {
 		return fmt.Errorf("--variant: expected a variant that the scenarios have, found %s: a real neighbour that replaces a model has only %s", s.Variant, tree.None)
 	}
 	if len(p.Cases) == 0 {
@@ -121,7 +121,7 @@ func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool)
 // validateBeside checks the variant and the trees for the scenarios that need no tree under test. If the plan has such a tree,
 // the variant may be one of its patch sets.
 func (s *Selection) validateBeside(p *Plan, scenarios []*run.Story) error {
-	if len(s.Trees.RealNames()) == 0 {
+	if len(s.Trees.RealChoice().Names()) == 0 {
 		if err := s.Trees.CheckNames(scenarios); err != nil {
 			return err
 		}

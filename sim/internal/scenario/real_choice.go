@@ -20,44 +20,50 @@ import (
 // noReal is the value of --real that leaves out the neighbours of the project file.
 const noReal = "none"
 
-// AdoptReal adds the real neighbours of the project file to those of --real, unless that flag selects some of them by name. The
+// A RealChoice holds the real programs that --real and the project file choose for some Trees.
+type RealChoice struct{ trees *Trees }
+
+// RealChoice returns the real programs of t. Its methods may change t.
+func (t *Trees) RealChoice() RealChoice { return RealChoice{t} }
+
+// Adopt adds the real neighbours of the project file to those of --real, unless that flag selects some of them by name. The
 // command reports a project file that does not load.
-func (t *Trees) AdoptReal() {
-	if t.adopted {
+func (r RealChoice) Adopt() {
+	if r.trees.adopted {
 		return
 	}
-	t.adopted = true
-	if t.withoutNeighbours() {
+	r.trees.adopted = true
+	if r.withoutNeighbours() {
 		return
 	}
 	folders := map[string]string{}
 	if p, err := Project("."); err == nil {
 		maps.Copy(folders, p.Real)
 	}
-	p, err := t.project()
+	p, err := r.trees.project()
 	if err != nil {
 		return
 	}
 	maps.Copy(folders, p.Real)
-	selectsSome := slices.ContainsFunc(t.Real, func(value string) bool { return folders[value] != "" })
+	selectsSome := slices.ContainsFunc(r.trees.Real, func(value string) bool { return folders[value] != "" })
 	for _, name := range slices.Sorted(maps.Keys(folders)) {
-		if !selectsSome || slices.Contains(t.Real, name) {
-			t.realOfProject = append(t.realOfProject, name+"="+folders[name])
+		if !selectsSome || slices.Contains(r.trees.Real, name) {
+			r.trees.realOfProject = append(r.trees.realOfProject, name+"="+folders[name])
 		}
 	}
 	hasPlayers := slices.ContainsFunc(p.Trees, func(c project.Tree) bool { return c.Plays != "" })
 	if len(folders) > 0 && !hasPlayers { // "all" then means only the neighbours
-		t.Real = slices.DeleteFunc(slices.Clone(t.Real), func(value string) bool { return value == All })
+		r.trees.Real = slices.DeleteFunc(slices.Clone(r.trees.Real), func(value string) bool { return value == All })
 	}
 }
 
 // withoutNeighbours reports whether the user has passed --real none, and has no tree of that name.
-func (t *Trees) withoutNeighbours() bool {
-	return slices.Contains(t.Real, noReal) && t.checkProjectTree(noReal) != nil
+func (r RealChoice) withoutNeighbours() bool {
+	return slices.Contains(r.trees.Real, noReal) && r.trees.checkProjectTree(noReal) != nil
 }
 
-// real returns the values of --real, and those of the project file for the other neighbours.
-func (t *Trees) real() []string { return mergeReal(t.Real, t.realOfProject) }
+// values returns the values of --real, and those of the project file for the other neighbours.
+func (r RealChoice) values() []string { return mergeReal(r.trees.Real, r.trees.realOfProject) }
 
 // mergeReal returns the chosen values of --real, and the usual ones for the other neighbours. NAME alone stands for a usual NAME=DIR.
 func mergeReal(chosen, usual []string) []string {
@@ -72,17 +78,20 @@ func mergeReal(chosen, usual []string) []string {
 	return all
 }
 
-// RealNames returns the values of --real that name trees of the project.
-func (t *Trees) RealNames() []string {
-	return slices.DeleteFunc(t.real(), func(value string) bool {
-		return strings.Contains(value, "=") || value == noReal && t.withoutNeighbours()
+// IsAny reports whether some real program replaces a fake or a model.
+func (r RealChoice) IsAny() bool { return len(r.Names())+len(r.Folders()) > 0 }
+
+// Names returns the values of --real that name trees of the project.
+func (r RealChoice) Names() []string {
+	return slices.DeleteFunc(r.values(), func(value string) bool {
+		return strings.Contains(value, "=") || value == noReal && r.withoutNeighbours()
 	})
 }
 
-// RealFolders returns the folder of each real neighbour, by its name.
-func (t *Trees) RealFolders() map[string]string {
+// Folders returns the folder of each real neighbour, by its name.
+func (r RealChoice) Folders() map[string]string {
 	folders := map[string]string{}
-	for _, value := range t.real() {
+	for _, value := range r.values() {
 		if name, dir, hasFolder := strings.Cut(value, "="); hasFolder {
 			folders[name] = withHome(dir)
 		}
@@ -110,16 +119,16 @@ func mapRealFolders(values []string, move func(dir string) string) (all []string
 	return all
 }
 
-// CheckReal fails if a folder of --real is not the checkout that it should be, or if a neighbour has two folders.
-func (t *Trees) CheckReal() error {
-	folders := t.RealFolders()
-	for _, value := range t.real() {
+// Check fails if a folder of --real is not the checkout that it should be, or if a neighbour has two folders.
+func (r RealChoice) Check() error {
+	folders := r.Folders()
+	for _, value := range r.values() {
 		name, dir, hasFolder := strings.Cut(value, "=")
 		if !hasFolder {
 			continue
 		}
 		if err := neighbour.Check(name, withHome(dir)); err != nil {
-			return t.blameReal(name, err)
+			return r.blame(name, err)
 		}
 		if userfile.Absolute(withHome(dir)) != userfile.Absolute(folders[name]) {
 			return fmt.Errorf("--real: expected one checkout for %s, found %s and %s", name, dir, folders[name])
@@ -128,43 +137,43 @@ func (t *Trees) CheckReal() error {
 	return nil
 }
 
-// blameReal says where the user has chosen the neighbour that an error is about.
-func (t *Trees) blameReal(name string, err error) error {
-	if !t.isFlagged(name) {
+// blame says where the user has chosen the neighbour that an error is about.
+func (r RealChoice) blame(name string, err error) error {
+	if !r.isFlagged(name) {
 		return fmt.Errorf("the real neighbour %s of the project file: %w", name, err)
 	}
-	return fmt.Errorf("--real %s=%s: %w", name, t.RealFolders()[name], err)
+	return fmt.Errorf("--real %s=%s: %w", name, r.Folders()[name], err)
 }
 
 // isFlagged reports whether --real has the folder of a neighbour.
-func (t *Trees) isFlagged(name string) bool {
-	return slices.ContainsFunc(t.Real, func(value string) bool { return strings.HasPrefix(value, name+"=") })
+func (r RealChoice) isFlagged(name string) bool {
+	return slices.ContainsFunc(r.trees.Real, func(value string) bool { return strings.HasPrefix(value, name+"=") })
 }
 
 // neighbours returns the checkouts of the real neighbours, sorted by name, so that the order of the flags changes no run.
-func (t *Trees) neighbours() (all []*neighbour.RealCheckout, _ error) {
-	if err := t.CheckReal(); err != nil {
+func (r RealChoice) neighbours() (all []*neighbour.RealCheckout, _ error) {
+	if err := r.Check(); err != nil {
 		return nil, err
 	}
-	folders := t.RealFolders()
+	folders := r.Folders()
 	for _, name := range slices.Sorted(maps.Keys(folders)) {
-		c, err := neighbour.Open(cmp.Or(t.Context, context.Background()), name, t.revised(folders[name]))
+		c, err := neighbour.Open(cmp.Or(r.trees.Context, context.Background()), name, r.trees.revised(folders[name]))
 		if err != nil {
-			return nil, t.blameReal(name, err)
+			return nil, r.blame(name, err)
 		}
 		all = append(all, c)
 	}
 	return all, nil
 }
 
-func (t *Trees) isNeighbour(name string) bool {
-	_, is := t.RealFolders()[name]
+func (r RealChoice) isNeighbour(name string) bool {
+	_, is := r.Folders()[name]
 	return is
 }
 
 // withNeighbours returns a simulator whose scenarios run the real neighbours.
-func (t *Trees) withNeighbours(m *run.Simulator) (*run.Simulator, error) {
-	checkouts, err := t.neighbours()
+func (r RealChoice) withNeighbours(m *run.Simulator) (*run.Simulator, error) {
+	checkouts, err := r.neighbours()
 	if err != nil || len(checkouts) == 0 {
 		return m, err
 	}
@@ -172,14 +181,14 @@ func (t *Trees) withNeighbours(m *run.Simulator) (*run.Simulator, error) {
 	for _, c := range checkouts {
 		setups = append(setups, c.Setup)
 	}
-	rewriter := &neighbour.Rewriter{Checkouts: checkouts, Catalog: m.Catalog(), FolderOf: t.folderOf, Varied: t.Dir, TreePlaysModel: len(t.As) > 0}
+	rewriter := &neighbour.Rewriter{Checkouts: checkouts, Catalog: m.Catalog(), FolderOf: r.folderOf, Varied: r.trees.Dir, TreePlaysModel: len(r.trees.As) > 0}
 	return run.WithNeighbours(m, setups, rewriter.Source)
 }
 
 // folderOf returns the folder of one of the project's trees, or of the selected tree if name is "". It returns "" if there is none.
-func (t *Trees) folderOf(name string) string {
-	named := *t
-	named.Dir = cmp.Or(name, t.Dir)
+func (r RealChoice) folderOf(name string) string {
+	named := *r.trees
+	named.Dir = cmp.Or(name, r.trees.Dir)
 	c, err := named.Config()
 	if err != nil {
 		return ""
@@ -188,40 +197,40 @@ func (t *Trees) folderOf(name string) string {
 }
 
 // runsCheckout reports whether a scenario runs the code of a neighbour, under that name or as the tree under test.
-func (t *Trees) runsCheckout(sc *run.Story, c *neighbour.RealCheckout) bool {
+func (r RealChoice) runsCheckout(sc *run.Story, c *neighbour.RealCheckout) bool {
 	if namesTree(sc, c.Name()) {
 		return true
 	}
 	if sc.Type() != run.TypeTree {
 		return false
 	}
-	dir := t.folderOf(sc.Tree())
+	dir := r.folderOf(sc.Tree())
 	return dir != "" && c.IsIn(dir)
 }
 
 // warnUnused says which scenarios run without a neighbour that the user has asked for.
-func (t *Trees) warnUnused(c *neighbour.RealCheckout, scenarios []*run.Story) {
+func (r RealChoice) warnUnused(c *neighbour.RealCheckout, scenarios []*run.Story) {
 	var names []string
 	for _, sc := range scenarios {
 		names = append(names, sc.Metadata.Name)
 	}
-	t.warn("--real %s has no effect on %s without the fake %s: %s", c.Name(), render.Plural(len(names), "scenario"), c.Setup.Plays, render.Listed(names))
+	r.trees.warn("--real %s has no effect on %s without the fake %s: %s", c.Name(), render.Plural(len(names), "scenario"), c.Setup.Plays, render.Listed(names))
 }
 
-// AddReal adds a real neighbour, unless the user has chosen its checkout.
-func (t *Trees) AddReal(name, dir string) {
-	if !t.isNeighbour(name) {
-		t.realOfProject = slices.Sorted(slices.Values(append(slices.Clip(t.realOfProject), name+"="+dir)))
+// Add adds a real neighbour, unless the user has chosen its checkout.
+func (r RealChoice) Add(name, dir string) {
+	if !r.isNeighbour(name) {
+		r.trees.realOfProject = slices.Sorted(slices.Values(append(slices.Clip(r.trees.realOfProject), name+"="+dir)))
 	}
 }
 
-// ShareReal gives t the real programs of other.
-func (t *Trees) ShareReal(other *Trees) {
-	t.Real, t.realOfProject, t.adopted = other.Real, other.realOfProject, true
+// Share takes over the real programs of other.
+func (r RealChoice) Share(other *Trees) {
+	r.trees.Real, r.trees.realOfProject, r.trees.adopted = other.Real, other.realOfProject, true
 }
 
-// RealFlags returns the flags that select the same real programs, quoted for a shell.
-func (t *Trees) RealFlags() string { return (&Trees{Real: t.real()}).Flags() }
+// Flags returns the flags that select the same real programs, quoted for a shell.
+func (r RealChoice) Flags() string { return (&Trees{Real: r.values()}).Flags() }
 
 // WithoutReal returns a copy of a source whose scenarios run as they are written.
 func (s CodeSource) WithoutReal() *CodeSource {

@@ -5,16 +5,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
-// HasReal reports whether some real program replaces a fake or a model.
-func (t *Trees) HasReal() bool { return len(t.RealNames())+len(t.RealFolders()) > 0 }
-
 // RealTrees returns the trees of --real and those of the real neighbours.
 func RealTrees(s *Selection) ([]project.Tree, error) {
 	trees, err := s.Trees.quiet().realTrees()
 	if err != nil {
 		return nil, err
 	}
-	checkouts, err := s.Trees.neighbours()
+	checkouts, err := s.Trees.RealChoice().neighbours()
 	for _, c := range checkouts {
 		trees = append(trees, project.Tree{Name: c.Name(), Config: c.Config})
 	}

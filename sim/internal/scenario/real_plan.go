@@ -61,13 +61,13 @@ func (s *Selection) finishReal(p *Plan, err error) (*Plan, error) {
 
 // splitByTree returns the scenarios that the tree under test runs, and the others.
 func (t *Trees) splitByTree(cast tree.Cast, scenarios []*run.Story) (own, others []*run.Story) {
-	hasNames := len(t.RealNames()) > 0
+	hasNames := len(t.RealChoice().Names()) > 0
 	for _, sc := range scenarios {
 		var isOwn bool
 		switch {
 		case sc.Type() != run.TypeTree: // --as may make the tree run a model's scenario
 			isOwn = t.Dir != "" && !hasNames && len(t.As) > 0
-		case t.isNeighbour(sc.Tree()):
+		case t.RealChoice().isNeighbour(sc.Tree()):
 			isOwn = sc.Tree() == t.Dir || t.Patches != ""
 		default:
 			isOwn = !hasNames || usesCast(cast, sc)
@@ -97,7 +97,7 @@ func usesCast(cast tree.Cast, sc *run.Story) bool {
 func (t *Trees) checkNoTreeFlags() error {
 	describes := t.Package+t.Binding+t.Patches+t.ModFile != "" || len(t.As)+len(t.BuildFlags) > 0
 	switch {
-	case len(t.RealNames()) > 0 && (describes || t.Dir != ""):
+	case len(t.RealChoice().Names()) > 0 && (describes || t.Dir != ""):
 		return errors.New("--real takes its trees from " + project.Name + " or --trees: leave out --tree and the flags that describe one")
 	case describes:
 		return errors.New("expected a scenario that runs the tree which the flags describe, found only models and real neighbours: " +
@@ -189,14 +189,14 @@ func (t *Trees) addActor(cast *tree.Cast, c *project.Tree, variants []string) er
 
 // addNeighbours adds the real neighbours that some scenario runs to a cast, except for the one that is the tree under test.
 func (t *Trees) addNeighbours(cast *tree.Cast, scenarios []*run.Story) error {
-	checkouts, err := t.neighbours()
+	checkouts, err := t.RealChoice().neighbours()
 	if err != nil {
 		return err
 	}
 	for _, c := range checkouts {
-		unaffected := slices.DeleteFunc(slices.Clone(scenarios), func(sc *run.Story) bool { return t.runsCheckout(sc, c) })
-		if len(unaffected) > 0 && t.isFlagged(c.Name()) {
-			t.warnUnused(c, unaffected)
+		unaffected := slices.DeleteFunc(slices.Clone(scenarios), func(sc *run.Story) bool { return t.RealChoice().runsCheckout(sc, c) })
+		if len(unaffected) > 0 && t.RealChoice().isFlagged(c.Name()) {
+			t.RealChoice().warnUnused(c, unaffected)
 		}
 		namesIt := func(sc *run.Story) bool { return namesTree(sc, c.Name()) }
 		if t.isVaried(c.Name(), scenarios) || !slices.ContainsFunc(scenarios, namesIt) {
@@ -209,7 +209,7 @@ func (t *Trees) addNeighbours(cast *tree.Cast, scenarios []*run.Story) error {
 			err = c.CheckStart(scenarios[slices.IndexFunc(scenarios, namesIt)].Simulator(), *cast)
 		}
 		if err != nil {
-			return t.blameReal(c.Name(), err)
+			return t.RealChoice().blame(c.Name(), err)
 		}
 	}
 	return nil

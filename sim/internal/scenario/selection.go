@@ -81,8 +81,8 @@ func (s *Selection) validateController() error {
 // Plan selects the cases in paths and builds the source trees that they need. With --tree, that
 // tree runs all scenarios.
 func (s *Selection) Plan(paths []string) (*Plan, error) {
-	if s.Trees.HasReal() {
-		return s.planReal(paths, len(s.Trees.RealNames()) > 0)
+	if s.Trees.RealChoice().IsAny() {
+		return s.planReal(paths, len(s.Trees.RealChoice().Names()) > 0)
 	}
 	loaded, err := s.Load(paths)
 	if err != nil {

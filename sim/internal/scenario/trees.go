@@ -54,7 +54,7 @@ type Trees struct {
 
 	// stated holds the user's own flags, if Imply has changed them.
 	stated *Trees
-	// realOfProject holds the neighbours of the project file in the form of --real, once AdoptReal has set adopted.
+	// realOfProject holds the neighbours of the project file in the form of --real, once RealChoice.Adopt has set adopted.
 	realOfProject []string
 	adopted       bool
 }
@@ -93,7 +93,7 @@ func (t *Trees) args() []string {
 	}
 	add("tree", t.Dir)
 	add("trees", t.File)
-	add("real", t.real()...)
+	add("real", t.RealChoice().values()...)
 	add("package", t.Package)
 	add("binding", t.Binding)
 	add("patches", t.Patches)
@@ -124,7 +124,7 @@ func (t *Trees) Config() (*project.Tree, error) {
 	c := project.Tree{Config: tree.Config{Tree: tree.Tree{Dir: t.Dir}}}
 	named := slices.IndexFunc(p.Trees, func(c project.Tree) bool { return c.Name == cmp.Or(t.Dir, OperatorTree) })
 	switch {
-	case t.isNeighbour(t.Dir):
+	case t.RealChoice().isNeighbour(t.Dir):
 		return t.neighbourConfig()
 	case named >= 0:
 		c = p.Trees[named]
@@ -170,7 +170,7 @@ func (t *Trees) revised(dir string) string {
 
 // neighbourConfig is Config for a selected tree that is a real neighbour.
 func (t *Trees) neighbourConfig() (*project.Tree, error) {
-	all, err := t.neighbours()
+	all, err := t.RealChoice().neighbours()
 	if err != nil {
 		return nil, err
 	}
@@ -243,7 +243,7 @@ func (t *Trees) adoptNamedTree(scenarios []*run.Story) error {
 
 // checkDir fails if --tree is neither a folder nor the name of one of the project's trees.
 func (t *Trees) checkDir() error {
-	if _, err := os.Stat(t.Dir); t.Dir == "" || err == nil || t.isNeighbour(t.Dir) {
+	if _, err := os.Stat(t.Dir); t.Dir == "" || err == nil || t.RealChoice().isNeighbour(t.Dir) {
 		return nil
 	}
 	p, err := t.project()
@@ -262,7 +262,7 @@ func (t *Trees) CheckNames(scenarios []*run.Story) error {
 	var errs []error
 	for _, s := range scenarios {
 		for _, c := range s.Controllers {
-			if c.Tree == "" || t.isNeighbour(c.Tree) {
+			if c.Tree == "" || t.RealChoice().isNeighbour(c.Tree) {
 				continue
 			}
 			if err := hasTree(p, c.Tree); err != nil {
@@ -286,7 +286,7 @@ func (t *Trees) checkNamesBesideModels(scenarios []*run.Story) error {
 }
 
 func (t *Trees) checkName(name string) error {
-	if t.isNeighbour(name) {
+	if t.RealChoice().isNeighbour(name) {
 		return nil
 	}
 	return t.checkProjectTree(name)

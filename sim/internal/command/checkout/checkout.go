@@ -60,8 +60,8 @@ func open(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args 
 	if err != nil {
 		return nil, err
 	}
-	s.Trees.AdoptReal()
-	if err := s.Trees.CheckReal(); err != nil {
+	s.Trees.RealChoice().Adopt()
+	if err := s.Trees.RealChoice().Check(); err != nil {
 		return nil, err
 	}
 	named := &Checkout{}
@@ -158,7 +158,7 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 // find returns the checkout and its profile, or nil if the flags or a project file say what to run.
 func find(s *scenario.Selection) (dir string, _ *operator.Profile) {
 	t := &s.Trees
-	if t.File+t.Binding+t.Package != "" || len(t.RealNames()) > 0 || s.Controller != "" && s.Controller != run.TypeTree {
+	if t.File+t.Binding+t.Package != "" || len(t.RealChoice().Names()) > 0 || s.Controller != "" && s.Controller != run.TypeTree {
 		return "", nil
 	}
 	if p, err := scenario.Project("."); err != nil || len(p.Trees) > 0 { // the command reports the error

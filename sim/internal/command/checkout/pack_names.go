@@ -82,14 +82,14 @@ func OpenNeighbourScenario(t *scenario.Trees, name string) (*Checkout, error) {
 // writeNeighbourScenario returns the file of a scenario in the pack of a real neighbour, or "". The checkout around the
 // working directory becomes a real neighbour too, because the scenario has a fake in its place.
 func (c *Checkout) writeNeighbourScenario(t *scenario.Trees, name string) (string, error) {
-	folders := t.RealFolders()
+	folders := t.RealChoice().Folders()
 	for _, other := range slices.Sorted(maps.Keys(folders)) {
 		sc := scenarioOf(operator.ProfileOf(folders[other]), name)
 		if sc == nil {
 			continue
 		}
 		if dir, own := OfPack(); own != nil && own.Neighbour.Name != "" {
-			t.AddReal(own.Neighbour.Name, run.SeenFrom(".", dir))
+			t.RealChoice().Add(own.Neighbour.Name, run.SeenFrom(".", dir))
 		}
 		return c.writeScenario(folders[other], sc, other)
 	}
@@ -146,5 +146,9 @@ func writeInstallation(folder, dir string, root *yaml.Node) error {
 	if err != nil {
 		return err
 	}
-	return history.WriteFile(folder, history.InstallationFile, checkout.Installation)
+	text, err := history.FixtureYAML(checkout.Installed)
+	if err != nil {
+		return err
+	}
+	return history.WriteFile(folder, history.InstallationFile, text)
 }

@@ -90,7 +90,7 @@ func (c *WorkingChange) Run(ctx context.Context, scenarios []string) (*diff.Diff
 	for _, gap := range c.files.Gaps() {
 		c.OnNotice(render.Notice{Topic: render.Missing, Text: gap})
 	}
-	if c.operator != nil && c.Search.Selection.Trees.HasReal() {
+	if c.operator != nil && c.Search.Selection.Trees.RealChoice().IsAny() {
 		c.OnNotice(render.Notice{Topic: render.Warning, Text: "the real neighbours run only in the project's scenarios, and the fakes in the cases that diff adds"})
 	}
 	var written *comparison

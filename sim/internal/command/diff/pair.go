@@ -70,7 +70,7 @@ func (p *pair) selectOperator(c *WorkingChange) error {
 	if len(s.CRDs)+len(head.Subject.Project.CRDs) == 0 && len(head.Subject.Operator.CRDs) > 0 {
 		s.CRDs = []string{filepath.Join(head.Scratch.Dir, history.CRDFile)}
 	}
-	s.Trees.ShareReal(&c.Search.Selection.Trees)
+	s.Trees.RealChoice().Share(&c.Search.Selection.Trees)
 	p.head.selection, p.base.selection = s, s
 	p.base.selection.Trees = base.Scratch.Selection().Trees
 	// The scenarios keep their own processes, because they may have other handlers and arguments than the search.
@@ -84,7 +84,7 @@ func (p *pair) build(ctx context.Context, c *WorkingChange, args []string) error
 	if err != nil {
 		return err
 	}
-	p.base.selection.Trees.ShareReal(&p.head.selection.Trees)
+	p.base.selection.Trees.RealChoice().Share(&p.head.selection.Trees)
 	p.base.selection.Trees.Revision = func(dir string) string { return p.onBase(c, dir) }
 	if err := p.writeSetups(ctx, c, paths); err != nil {
 		return err
@@ -130,7 +130,7 @@ func (p *pair) applies(sc *run.Story) bool {
 // runsOnlyKnownTrees reports whether a scenario runs the discovered operator, and no other tree but its companions and the
 // real neighbours. The operator may be one of those neighbours.
 func (p *pair) runsOnlyKnownTrees(sc *run.Story) bool {
-	subject, folders := p.head.operator.Subject, p.head.selection.Trees.RealFolders()
+	subject, folders := p.head.operator.Subject, p.head.selection.Trees.RealChoice().Folders()
 	own := *sc.Scenario
 	own.Controllers = slices.DeleteFunc(slices.Clone(sc.Controllers), func(c story.Controller) bool { return folders[c.Tree] != "" })
 	isNeighbourItself := slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool {
@@ -217,7 +217,7 @@ func (p *pair) showCommand(c *scenario.PlannedRun) string {
 	if p.head.operator == nil { // otherwise the flags name temporary files
 		command += " --variant " + c.Variant + c.Flags
 	} else {
-		command += p.head.selection.Trees.RealFlags()
+		command += p.head.selection.Trees.RealChoice().Flags()
 	}
 	if seed := p.head.session.Seed; seed != 1 {
 		command += fmt.Sprint(" --seed ", seed)

@@ -113,8 +113,8 @@ func sortArguments(args []string, trees *scenario.Trees) (scenarios []string, su
 			if err != nil {
 				return nil, nil, err
 			}
-			for name, dir := range search.Trees.RealFolders() {
-				trees.AddReal(name, dir)
+			for name, dir := range search.Trees.RealChoice().Folders() {
+				trees.RealChoice().Add(name, dir)
 			}
 			scenarios = append(scenarios, paths...)
 		default:

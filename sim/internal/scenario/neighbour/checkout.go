@@ -2,6 +2,7 @@ package neighbour
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -12,7 +13,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -28,8 +28,8 @@ type RealCheckout struct {
 	// Config builds and starts the program.
 	Config tree.Config
 	Setup  run.NeighbourSetup
-	// Installation is the fixture of that name, which the scenarios of the pack may load.
-	Installation []byte
+	// Installed are all objects of the installation, which the scenarios of the pack may load as a fixture.
+	Installed []discover.RepositoryObject
 }
 
 // Name returns the name of the neighbour, which is also that of its tree.
@@ -89,11 +89,8 @@ func examine(ctx context.Context, dir string) (*RealCheckout, error) {
 	if foreign := o.ForeignKinds(); len(foreign) > 0 {
 		o.AddCRDFiles(source.Definitions(foreign))
 	}
-	c := &RealCheckout{Profile: o.Profile, Config: tree.Config{Tree: source, Main: &o.Pod}}
-	c.Setup = run.NeighbourSetup{Tree: c.Name(), Plays: o.Profile.Neighbour.Plays, Objects: objectsOf(o)}
-	if c.Installation, err = history.InstallationYAML(o); err != nil {
-		return nil, err
-	}
+	c := &RealCheckout{Profile: o.Profile, Config: tree.Config{Tree: source, Main: new(o.Pod)}, Installed: o.InitialObjects()}
+	c.Setup = run.NeighbourSetup{Tree: c.Name(), Plays: o.Profile.Neighbour.Plays, Objects: c.objects()}
 	if c.Setup.Kinds, err = kindsOf(o, true); err != nil {
 		return nil, err
 	}
@@ -103,9 +100,24 @@ func examine(ctx context.Context, dir string) (*RealCheckout, error) {
 
 // kindsOf returns the kinds of an operator that have a schema, or those that have none.
 func kindsOf(o *discover.Operator, withSchema bool) ([]kind.Resource, error) {
-	text, err := history.CRDYAML(slices.DeleteFunc(slices.Clone(o.CRDs), func(d discover.RepositoryObject) bool { return hasSchema(d) != withSchema }))
-	if err != nil || len(text) == 0 {
-		return nil, err
+	var text []byte
+	for i, d := range o.CRDs {
+		isRepeated := slices.ContainsFunc(o.CRDs[:i], func(first discover.RepositoryObject) bool { return discover.SameKind(first, d) })
+		if isRepeated || hasSchema(d) != withSchema {
+			continue
+		}
+		tidy, err := crd.Tidy(d.Object)
+		if err != nil {
+			return nil, err
+		}
+		document, err := json.Marshal(tidy)
+		if err != nil {
+			return nil, err
+		}
+		text = fmt.Appendf(text, "---\n%s\n", document)
+	}
+	if text == nil {
+		return nil, nil
 	}
 	return crd.Read(text)
 }
@@ -120,14 +132,14 @@ func hasSchema(definition discover.RepositoryObject) bool {
 	})
 }
 
-// objectsOf returns the namespaces of an operator, and the objects of its pack. The nodes are the scenario's own. As in the
+// objects returns the namespaces of the program, and the objects of its pack. The nodes are the scenario's own. As in the
 // scenarios of a pack, the installation's roles and webhooks are left out.
-func objectsOf(o *discover.Operator) []story.Object {
-	at := story.Pos{File: o.Profile.Source()}
+func (c *RealCheckout) objects() []story.Object {
+	at := story.Pos{File: c.Profile.Source()}
 	usual := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "default"}}
 	all := []story.Object{{Content: usual, Pos: at}}
-	for _, object := range o.InitialObjects() {
-		isOfPack := object.From == o.Profile.Source() && object.GetKind() != "Node"
+	for _, object := range c.Installed {
+		isOfPack := object.From == c.Profile.Source() && object.GetKind() != "Node"
 		if isOfPack || object.GetKind() == "Namespace" {
 			all = append(all, story.Object{Content: object.Object, Pos: at})
 		}
