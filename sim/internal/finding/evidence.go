@@ -184,7 +184,7 @@ func (f *Finding) describeSearched(e *Evidence) {
 }
 
 // nameCulprit says which of several programs the finding is about, and moves its mark into that program's checkout.
-func (f *Finding) nameCulprit(c cause.Culprit) {
+func (f *Finding) nameCulprit(c cause.BlamedProgram) {
 	if c.Process == "" {
 		return
 	}

@@ -12,8 +12,8 @@ type Analyzer struct {
 	scenario  *run.Story
 	underTest map[string]bool // the process names of the scenario's controllers
 	reference reference
-	programs  RealPrograms // nil unless there are several to choose from
-	culprit   Culprit      // set by Blamed
+	programs  ProcessSources // nil unless there are several to choose from
+	culprit   BlamedProgram  // set by Blamed
 }
 
 // reference holds what an Analyzer needs from the reference run.

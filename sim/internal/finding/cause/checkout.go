@@ -11,23 +11,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
-// A RealProgram is the source of a process. The zero value stands for a built-in model.
-type RealProgram struct {
+// A ProcessSource is the source of a process. The zero value stands for a built-in model.
+type ProcessSource struct {
 	// Module is the folder of the program's module, as seen from the working directory.
 	Module  string
 	Package string
 }
 
-// RealPrograms holds the program of each process that is built from source.
-type RealPrograms map[string]RealProgram
+// ProcessSources holds the program of each process that is built from source.
+type ProcessSources map[string]ProcessSource
 
 // AreSeveral reports whether the processes run more than one program. Replicas of one program do not.
-func (all RealPrograms) AreSeveral() bool {
+func (all ProcessSources) AreSeveral() bool {
 	return len(slices.Compact(slices.Collect(maps.Values(all)))) > 1
 }
 
 // Among makes the analyzer tell several programs apart: see Blamed. It changes nothing for a single program.
-func (a *Analyzer) Among(programs RealPrograms) *Analyzer {
+func (a *Analyzer) Among(programs ProcessSources) *Analyzer {
 	if programs.AreSeveral() {
 		a.programs = programs
 	}
@@ -47,23 +47,23 @@ func (a *Analyzer) Blamed(r *run.Result) *Analyzer {
 	process := blame{a, r, failed}.process()
 	only := a.Clone()
 	only.programs, only.underTest = nil, maps.Clone(a.underTest)
-	only.culprit = Culprit{Process: process, Module: a.programs[process].Module}
+	only.culprit = BlamedProgram{Process: process, Module: a.programs[process].Module}
 	maps.DeleteFunc(only.underTest, func(other string, _ bool) bool { return a.programs[other] != a.programs[process] })
 	return only
 }
 
 // Culprit returns the program that Blamed has chosen, or the zero value if there was no choice.
-func (a *Analyzer) Culprit() Culprit { return a.culprit }
+func (a *Analyzer) Culprit() BlamedProgram { return a.culprit }
 
-// A Culprit is the one of several programs that is at fault.
-type Culprit struct {
+// A BlamedProgram is the one of several programs that is at fault.
+type BlamedProgram struct {
 	Process string
-	// Module is as in RealProgram.
+	// Module is as in ProcessSource.
 	Module string
 }
 
 // Mark returns m with its file as seen from the working directory.
-func (c Culprit) Mark(m Mark) Mark {
+func (c BlamedProgram) Mark(m Mark) Mark {
 	if c.Module != "" && m.File != "" {
 		m.File, _ = c.find(m.File)
 	}
@@ -72,7 +72,7 @@ func (c Culprit) Mark(m Mark) Mark {
 
 // Suspects returns the places with their files as seen from the working directory. It leaves out the positions that the
 // checkout lacks under that name, such as those of a vendored client.
-func (c Culprit) Suspects(all Suspects) Suspects {
+func (c BlamedProgram) Suspects(all Suspects) Suspects {
 	if c.Module == "" {
 		return all
 	}
@@ -91,7 +91,7 @@ func (c Culprit) Suspects(all Suspects) Suspects {
 }
 
 // find returns the path of a file of the module, or of a module above it in the same repository.
-func (c Culprit) find(file string) (_ string, exists bool) {
+func (c BlamedProgram) find(file string) (_ string, exists bool) {
 	for dir := c.Module; ; dir = path.Join(dir, "..") {
 		if _, err := os.Stat(path.Join(dir, file)); err == nil {
 			return path.Join(dir, file), true

@@ -125,11 +125,11 @@ func (s *Session) castTree(cast tree.Cast, c scenario.PlannedRun) *faults.Tree {
 }
 
 // programsOf returns the programs of a scenario's controllers. sourceOf returns no module for a built-in controller.
-func programsOf(scenario *run.Story, sourceOf func(story.Controller) (module, pkg string)) cause.RealPrograms {
-	all := cause.RealPrograms{}
+func programsOf(scenario *run.Story, sourceOf func(story.Controller) (module, pkg string)) cause.ProcessSources {
+	all := cause.ProcessSources{}
 	for _, process := range scenario.Controllers {
 		if module, pkg := sourceOf(process); module != "" {
-			all[process.Name] = cause.RealProgram{Module: run.SeenFrom(".", module), Package: pkg}
+			all[process.Name] = cause.ProcessSource{Module: run.SeenFrom(".", module), Package: pkg}
 		}
 	}
 	return all

@@ -52,12 +52,12 @@ type Tree struct {
 	// to pass, so saved findings then have no verdicts.
 	Test func(path string) string
 
-	programs cause.RealPrograms // see SetPrograms
+	programs cause.ProcessSources // see SetPrograms
 }
 
 // SetPrograms says from which source each process of a tree is built. If there are several programs, a finding blames one of
 // them, and its source positions are relative to the working directory, so that each path names its checkout.
-func SetPrograms(t *Tree, programs cause.RealPrograms) { t.programs = programs }
+func SetPrograms(t *Tree, programs cause.ProcessSources) { t.programs = programs }
 
 // A Simulator runs a case on a scenario, with the built-in controllers or the programs that it is given.
 type Simulator = func(scenario *run.Story, variant string, builtIn []run.RunnableController, programs run.Runner, c loop.Case) *run.Result
@@ -218,7 +218,7 @@ func (s *Setting) module() string {
 }
 
 // programs returns what SetPrograms has set, or nil.
-func (s *Setting) programs() cause.RealPrograms {
+func (s *Setting) programs() cause.ProcessSources {
 	if s.Tree == nil {
 		return nil
 	}
