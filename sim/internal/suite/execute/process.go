@@ -22,6 +22,10 @@ import (
 // envProfile names a folder for the profiles of all processes: see docs/contributing/testing.md.
 const envProfile = "VMREPLAY_PROFILE"
 
+// envHostname is what the patched os.Hostname returns. Without it, the hook with which the cache sees writes would give the
+// suite the name of a pod.
+const envHostname = "VMREPLAY_HOSTNAME"
+
 // commandOf returns the command that starts the test binary as a child.
 func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 	seed := strconv.FormatInt(int64(c.Seed), 10)
@@ -67,6 +71,10 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 	s.Detector = detectorSettings(c, cmd.Environ(), j)
 	err := json.NewEncoder(j).Encode(s)
 	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+j.Name(), detectorVariable(s.Detector))
+	if c.IsFirstRun() {
+		hostname, _ := os.Hostname() // without a name, the suite gets that of a pod
+		cmd.Env = append(cmd.Env, envHostname+"="+hostname)
+	}
 	if c.NoCluster { // a search takes such tests unasked, and must not start their containers in every round
 		cmd.Env = append(cmd.Env, suite.NoContainerRuntime...)
 	}

@@ -16,6 +16,12 @@ import (
 //go:linkname getenvHook syscall.vmreplayGetenv
 var getenvHook func(name string)
 
+// fileUseHook also sees os.Mkdir, os.Remove, os.Readlink and their like, which Go's own test log misses. It returns the path
+// to use. Unlike os.vmreplayPath, it leaves os.Root as it is.
+//
+//go:linkname fileUseHook os.vmreplayMounted
+var fileUseHook func(name string, writes bool) string
+
 // flakeHook is called for a spec that has passed only in a further attempt.
 //
 //go:linkname flakeHook github.com/onsi/ginkgo/v2/internal.vmreplayOnFlake
@@ -50,6 +56,7 @@ func recordInputs(path string) {
 	l.add(wire.OwnFolder, os.TempDir())
 	setTestLogger(l)
 	getenvHook = func(name string) { l.add(wire.ReadsVariable, name) }
+	fileUseHook = l.addUse
 	flakeHook = func() { l.add(wire.Unrepeatable, "a spec is flaky") }
 	next := startHook
 	startHook = func(path string, args []string, attr *syscall.ProcAttr, start starter) (int, error) {
@@ -69,6 +76,18 @@ func (l *inputLog) Stat(name string) { l.addFile(wire.StatsFile, name) }
 
 // Chdir implements internal/testlog.Interface.
 func (l *inputLog) Chdir(dir string) { l.addFile(wire.StatsFile, dir) }
+
+// addUse implements fileUseHook. The outcome of a write depends on what is there, as that of a read does.
+func (l *inputLog) addUse(name string, writes bool) string {
+	switch {
+	case name == "":
+	case writes:
+		l.addFile(wire.OpensFile, name)
+	default:
+		l.addFile(wire.NamesFile, name)
+	}
+	return name
+}
 
 func (l *inputLog) addFile(kind wire.InputKind, name string) {
 	enterSimulator()

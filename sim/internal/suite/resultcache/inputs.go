@@ -53,6 +53,7 @@ func ReadInputs(log string, began time.Time, module string, own []string) (*RunI
 	in := &RunInputs{began: began, variables: slices.Clone(hiddenVariables), files: map[fileUse]bool{}}
 	ignored := withRealPaths(own...)
 	ordinary := withRealPaths(sharedMemory, module)
+	var named []string
 	for entry := range strings.SplitSeq(string(text), wire.InputEnd) {
 		if entry == "" {
 			continue
@@ -63,13 +64,22 @@ func ReadInputs(log string, began time.Time, module string, own []string) (*RunI
 			ignored = append(ignored, withRealPaths(name)...)
 		case wire.ReadsVariable:
 			in.addVariable(name)
-		case wire.OpensFile, wire.StatsFile:
+		case wire.OpensFile, wire.StatsFile, wire.NamesFile:
 			isOfSystem := isInAny(name, systemFolders) && !isInAny(name, ordinary)
-			if !isOfSystem && !isInAny(name, ignored) {
+			switch {
+			case isOfSystem || isInAny(name, ignored):
+			case kind == wire.NamesFile:
+				named = append(named, name)
+			default:
 				in.files[fileUse{Path: name, IsOpened: kind == wire.OpensFile}] = true
 			}
 		default:
 			return nil, fmt.Errorf("the run may not repeat, because %s", name)
+		}
+	}
+	for _, name := range named {
+		if !in.files[fileUse{Path: name, IsOpened: true}] { // the time of an opened file must not count
+			in.files[fileUse{Path: name}] = true
 		}
 	}
 	slices.Sort(in.variables)

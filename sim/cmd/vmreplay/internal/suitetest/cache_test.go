@@ -145,6 +145,31 @@ func TestOnlyASuiteThatWouldRepeatIsCached(t *testing.T) {
 	inShell("go test ./flaky").expectCached(0, exitOK)
 }
 
+func TestASuiteThatChangesAFolderIsNotCached(t *testing.T) {
+	hostname, _ := os.Hostname()
+	dir := moduleWithTests(t, map[string]string{"changes": `
+		if name, _ := os.Hostname(); name != "` + hostname + `" { t.Fatal(name) }
+		err := map[string]func() error{
+			"mkdir":   func() error { return os.Mkdir("../crumbs/folder", 0o700) },
+			"remove":  func() error { return os.Remove("../crumbs/removed") },
+			"symlink": func() error { return os.Symlink("nowhere", "../crumbs/link") },
+			"rename":  func() error { return os.Rename("../crumbs/old", "../crumbs/new") },
+			"own":     func() error { return os.Mkdir(t.TempDir()+"/folder", 0o700) },
+		}[os.Getenv("CHANGE")]()
+		if err != nil { t.Fatal(err) }`})
+	write(t, dir, map[string]string{"crumbs/removed": "", "crumbs/old": ""})
+	test := func(change string) testRun {
+		return vmreplayTest(t, dir, "--simulate", "./changes").with("CHANGE=" + change)
+	}
+	for cached := range 2 {
+		test("own").expectCached(cached, exitOK)
+	}
+	for _, change := range []string{"mkdir", "remove", "symlink", "rename"} {
+		test(change).expectCached(0, exitOK)
+		test(change).expectCached(0, exitFailed) // as the first run has left the folder
+	}
+}
+
 func TestACachedResultHidesNoSuiteThatDidNotRun(t *testing.T) {
 	dir := moduleWithTests(t, map[string]string{"sound": "", "broken": ""})
 	test := func() testRun { return vmreplayTest(t, dir, "--simulate", "./sound", "./broken") }

@@ -8,6 +8,8 @@ const (
 	ReadsVariable InputKind = 'v'
 	OpensFile     InputKind = 'o' // or a folder
 	StatsFile     InputKind = 's'
+	// NamesFile precedes OpensFile and StatsFile. Alone, it stands for os.Readlink.
+	NamesFile InputKind = 'n'
 	// OwnFolder names the run's temporary folder, which is empty at the start.
 	OwnFolder InputKind = 't'
 	// Unrepeatable says that the log does not cover all that the result depends on. The name is the reason.
