@@ -51,7 +51,7 @@ var realFixtures = []realFixture{
 		leftOut: map[string]string{"TestParallelOrders": "it has a race, which a real server decides at random"},
 	},
 	{
-		folder: "testdata/parity", env: []string{"PARITY_ASSETS=" + scratchFolder}, sample: "WatchResumes|TraceSees|RootLists|MetricsAndOpenID|VersionIsRemoved|ConversionWebhook|ApplyConverts",
+		folder: "testdata/parity", env: []string{"PARITY_ASSETS=" + scratchFolder}, sample: "WatchResumes|TraceSees|RootLists|MetricsAndOpenID|VersionIsRemoved|ConversionWebhook|ApplyConverts|StopTimesOut",
 		alone:   []string{"TestGleakSeesNoLeakInFreshProcess"},
 		leftOut: map[string]string{"TestServiceNameWithLeadingDigitIsInvalid": "it needs Kubernetes 1.35 or earlier"},
 	},

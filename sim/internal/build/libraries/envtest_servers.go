@@ -10,7 +10,7 @@ var envtestServers = &patch.Patch{
 	Module:    controllerRuntime,
 	Package:   "pkg/envtest",
 	Edits: []patch.SourceEdit{
-		patch.Struct("pkg/internal/testing/process/process.go", "State").AddFields(`vmreplayStop func()`),
+		patch.Struct("pkg/internal/testing/process/process.go", "State").AddFields(`vmreplayStop vmreplayStopper`),
 		patch.Func("pkg/internal/testing/process/process.go", "State.CheckFlag").Prepend(`
 			if vmreplayStart != nil {
 				return false, nil
@@ -20,10 +20,14 @@ var envtestServers = &patch.Patch{
 				ps.vmreplayStop, err = vmreplayStart(ps.Path, ps.HealthCheck.URL, ps.Args)
 				return err
 			}`),
+		// After a timeout, the inner call of Stop only removes the server's directory.
 		patch.Func("pkg/internal/testing/process/process.go", "State.Stop").Prepend(`
 			if stop := ps.vmreplayStop; stop != nil {
 				ps.vmreplayStop = nil
-				stop()
+				if !stop(ps.StopTimeout) {
+					_ = ps.Stop()
+					return vmreplayStopTimeout(ps.Path)
+				}
 			}`),
 		// An Environment must neither download servers nor use a real cluster.
 		patch.Func("pkg/envtest/server.go", "Environment.Start").Prepend(`
@@ -36,9 +40,20 @@ var envtestServers = &patch.Patch{
 	Adds: map[string]string{
 		"pkg/internal/testing/process/vmreplay_process.go": `package process
 
-import "net/url"
+import (
+	"fmt"
+	"net/url"
+	"path"
+	"time"
+)
 
-var vmreplayStart func(path string, address url.URL, args []string) (stop func(), err error)
+type vmreplayStopper = func(timeout time.Duration) (hasEnded bool)
+
+var vmreplayStart func(path string, address url.URL, args []string) (stop vmreplayStopper, err error)
+
+func vmreplayStopTimeout(program string) error {
+	return fmt.Errorf("timeout waiting for process %s to stop", path.Base(program))
+}
 `,
 		"pkg/envtest/vmreplay_server.go": `package envtest
 

@@ -1,6 +1,7 @@
 package execute
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -8,6 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
+
+var errWatched = errors.New("kube-apiserver waits for a watch")
 
 // changeServer follows the start or the end of an etcd or a kube-apiserver.
 func (d *driver) changeServer(s *wire.Server) error {
@@ -19,6 +22,11 @@ func (d *driver) changeServer(s *wire.Server) error {
 			continue
 		}
 		switch s.Change {
+		case wire.APIServerDrains:
+			if actions, isWatched := e.DrainAPIServer(s, d.outer.Elapsed()); isWatched {
+				d.actions = append(d.actions, actions...)
+				return errWatched
+			}
 		case wire.APIServerStops:
 			d.actions = append(d.actions, e.StopAPIServer(s.Address)...)
 		case wire.EtcdPauses:

@@ -121,6 +121,7 @@ func (c *client) RoundTrip(r *http.Request) (*http.Response, error) {
 		r.Header[wire.HeaderGroup] = c.user.Subject.Organization
 	}
 	r.Header[wire.HeaderServer] = []string{c.server.address}
+	labelShortWatch(r)
 	answer, err := c.server.engine.RoundTrip(r)
 	if err != nil {
 		return nil, err

@@ -16,10 +16,10 @@ import (
 )
 
 // serverHook replaces the start of etcd and of kube-apiserver. All other code of envtest runs as usual, so its
-// certificates, users and kubeconfigs are real.
+// certificates, users and kubeconfigs are real. stop returns false if the process has not ended within envtest's timeout.
 //
 //go:linkname serverHook sigs.k8s.io/controller-runtime/pkg/internal/testing/process.vmreplayStart
-var serverHook func(path string, address url.URL, args []string) (stop func(), err error)
+var serverHook func(path string, address url.URL, args []string) (stop func(timeout time.Duration) bool, err error)
 
 //go:linkname portsAreFree sigs.k8s.io/controller-runtime/pkg/internal/testing/addr.vmreplayPortsAreFree
 var portsAreFree bool
@@ -36,11 +36,8 @@ var existingClusterHook func(host string) (started func(kubeconfig []byte))
 //go:linkname routeHook net/http.vmreplayRoute
 var routeHook func(*http.Transport, *http.Request) http.RoundTripper
 
-// How long a real kube-apiserver takes to start and to stop. Tests rely on the latter for their managers to end before they do.
-const (
-	startTime = 2 * time.Second
-	stopTime  = time.Second
-)
+// startTime is how long a real kube-apiserver takes to start.
+const startTime = 2 * time.Second
 
 // A controlPlane stands in for the processes that envtest starts.
 type controlPlane struct {
@@ -92,14 +89,18 @@ func (c *controlPlane) serverAt(u *url.URL) *apiServer {
 	return c.servers[u.Port()]
 }
 
-func (c *controlPlane) start(path string, address url.URL, args []string) (stop func(), err error) {
+func (c *controlPlane) start(path string, address url.URL, args []string) (stop func(timeout time.Duration) bool, err error) {
 	enterSimulator()
 	defer leaveSimulator()
 	flags := wire.NormalizeFlags(args)
 	etcdURL, _, _ := strings.Cut(flags.Value("etcd-servers"), ",") // several URLs lead to one cluster
 	if etcdURL == "" {
 		address.Path = ""
-		return c.etcds.start(address.String(), args), nil
+		stopEtcd := c.etcds.start(address.String(), args)
+		return func(time.Duration) bool {
+			stopEtcd()
+			return true
+		}, nil
 	}
 	time.Sleep(startTime)
 	storage := c.etcds.at(etcdURL)
@@ -110,19 +111,20 @@ func (c *controlPlane) start(path string, address url.URL, args []string) (stop 
 	if err := c.host.tell(wire.GuestEvent{Server: starting}); err != nil {
 		return nil, err
 	}
-	stopping := &wire.Server{Cluster: storage.cluster, Address: address.Host, Change: wire.APIServerStops}
+	stopping := newShutdown(c.host, starting)
 	s := &apiServer{address: address.Host, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins, probeStops: c.host.probeStops}
 	if err := s.listen(flags); err != nil {
 		return nil, err
 	}
 	c.servers[address.Port()] = s
-	return func() {
+	return func(timeout time.Duration) bool {
 		enterSimulator()
 		defer leaveSimulator()
-		time.Sleep(stopTime)
+		hasEnded := stopping.wait(timeout)
 		delete(c.servers, address.Port())
 		s.server.Close()
-		c.host.note(wire.GuestEvent{Server: stopping})
+		stopping.finish()
+		return hasEnded
 	}, nil
 }
 

@@ -39,6 +39,8 @@ type stalls struct {
 	// lastSelect is the visit to which the next selectCase belongs, if it is of the same goroutine.
 	lastSelect visit
 	held       heldGoroutines
+	// heldUntil is the end of the latest stall.
+	heldUntil time.Duration
 	// helped holds the goroutines of tests whose last go statement was in a library, as in wait.Poll.
 	helped map[uint64]bool
 	// points counts the operations of all goroutines.
@@ -133,7 +135,13 @@ func (s *stalls) synchronize(operation syncOperation, object unsafe.Pointer) tim
 		return 0
 	}
 	s.held.add(test.Test, v, delay, object)
+	s.heldUntil = max(s.heldUntil, v.at+delay)
 	return delay
+}
+
+// holdsGoroutine reports whether a stall is in progress.
+func (s *stalls) holdsGoroutine() bool {
+	return s != nil && s.journal.elapsed() < s.heldUntil
 }
 
 // touch records that an operation uses a lock or channel, which may be nil.

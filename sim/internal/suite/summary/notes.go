@@ -52,6 +52,9 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	if suite.Subjects(r.Remarks, wire.DirectEtcd) != nil {
 		add("the suite connects to envtest's etcd, which the simulation lacks")
 	}
+	if suite.Subjects(r.Remarks, wire.WatchedAtStop) != nil && !r.Passed() {
+		add("Environment.Stop has timed out because a watch was open, as on real envtest: cancel the context of the manager before that call")
+	}
 	if names := listed(r.Remarks, wire.AggregatedServer); names != "" {
 		add("the aggregated server of %s works only inside the test binary, and gets no etcd, client certificate or watch: if it needs those, list the package under realEnvtest in vmreplay.yaml", names)
 	}

@@ -69,6 +69,8 @@ type heldRequest struct {
 type connection struct {
 	address string // of the kube-apiserver; empty for the connection of a fake
 	isWatch bool
+	began   time.Duration
+	timeout time.Duration // wire.HeaderWatchTimeout, or 0
 }
 
 // New starts the cluster for an API server that the suite has asked for.
@@ -148,7 +150,11 @@ func (e *SimulatedEnvironment) Admit(a lockstep.Arrival, now time.Duration) bool
 		return false
 	}
 	a.Process = a.Header[wire.HeaderActor]
-	e.open[a.ID] = connection{address: address}
+	c := connection{address: address, began: now}
+	if text := a.Header[wire.HeaderWatchTimeout]; text != "" {
+		c.timeout, _ = time.ParseDuration(text) // the guest has written a duration
+	}
+	e.open[a.ID] = c
 	delay := e.server.delayOf(&a, now)
 	if a.Process == wire.ActorController {
 		delay += thinkingTime
@@ -201,7 +207,9 @@ func (e *SimulatedEnvironment) Advance(now time.Duration) (_ []lockstep.Action, 
 func (e *SimulatedEnvironment) follow(a *lockstep.Action) {
 	switch a.Kind {
 	case lockstep.Open:
-		e.open[a.ID] = connection{address: e.open[a.ID].address, isWatch: true}
+		c := e.open[a.ID]
+		c.isWatch = true
+		e.open[a.ID] = c
 	case lockstep.Respond, lockstep.Fail, lockstep.End:
 		delete(e.open, a.ID)
 	case lockstep.Start:

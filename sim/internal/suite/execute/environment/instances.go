@@ -48,10 +48,14 @@ func (e *SimulatedEnvironment) StartAPIServer(s *wire.Server, kubernetes kubever
 
 // StopAPIServer returns the actions with which one kube-apiserver stops serving the suite.
 func (e *SimulatedEnvironment) StopAPIServer(address string) []lockstep.Action {
+	e.removeInstance(address)
+	return e.disconnect(func(c connection) bool { return c.address == address })
+}
+
+func (e *SimulatedEnvironment) removeInstance(address string) {
 	defer e.release.Enter(context.Background())()
 	e.server.instances = slices.DeleteFunc(e.server.instances, func(i instance) bool { return i.address == address })
 	e.server.chooseDefault()
-	return e.disconnect(func(c connection) bool { return c.address == address })
 }
 
 // Pause returns the actions with which all kube-apiservers stop serving the suite until Resume, because etcd has stopped.

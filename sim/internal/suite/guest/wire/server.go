@@ -3,7 +3,10 @@ package wire
 import (
 	"os"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
+	"time"
 )
 
 // AggregatedServer is the kind of a remark whose subject is an APIService with a server behind it.
@@ -40,6 +43,22 @@ func (f ServerFlags) Value(name string) (value string) {
 		}
 	}
 	return value
+}
+
+// Duration returns the last value of a flag, or else a default.
+func (f ServerFlags) Duration(name string, standard time.Duration) time.Duration {
+	if value, err := time.ParseDuration(f.Value(name)); err == nil {
+		return value
+	}
+	return standard
+}
+
+// IsOn reports whether a boolean flag is true.
+func (f ServerFlags) IsOn(name string) bool {
+	if value, err := strconv.ParseBool(f.Value(name)); err == nil {
+		return value
+	}
+	return slices.Contains(f, "--"+name)
 }
 
 // ReadFiles returns the readable files that the flags name, by path. The test binary has to read them,

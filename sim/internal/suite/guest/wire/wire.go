@@ -63,6 +63,8 @@ const (
 	HeaderServer = "Vmreplay-Server"
 	// HeaderActor holds ActorTest or ActorController.
 	HeaderActor = "Vmreplay-Actor"
+	// HeaderWatchTimeout holds the duration after which a real server would end a watch for good.
+	HeaderWatchTimeout = "Vmreplay-Watch-Timeout"
 	// HeaderUser and HeaderGroup hold the subject of a valid client certificate.
 	HeaderUser  = "X-Remote-User"
 	HeaderGroup = "X-Remote-Group"
@@ -164,6 +166,8 @@ type Server struct {
 	Binary string `json:",omitempty"`
 	// DownloadVersion is set if envtest would download that binary: Environment.DownloadBinaryAssetsVersion, or else "latest".
 	DownloadVersion string `json:",omitempty"`
+	// ClosedFor is, for APIServerDrains, the time since a real server would have stopped listening.
+	ClosedFor time.Duration `json:",omitempty"`
 }
 
 // A ServerChange is what happens to a Server.
@@ -178,6 +182,8 @@ const (
 	// EtcdPauses means that etcd stops and leaves its data, and EtcdResumes that an etcd starts with that data.
 	EtcdPauses
 	EtcdResumes
+	// APIServerDrains precedes APIServerStops. The host answers with an error for as long as the server has watches to wait for.
+	APIServerDrains
 )
 
 // A Remark is something that a suite does and in which the simulation may differ from real envtest.
@@ -201,6 +207,7 @@ const (
 	LeakCheck       RemarkKind = "leak-check"       // no subject: the suite has looked for leaked goroutines
 	DetectorReport  RemarkKind = "data-race"        // no subject: the race detector has made a report in a plain run
 	DirectEtcd      RemarkKind = "etcd"             // no subject: the suite has tried to connect to etcd
+	WatchedAtStop   RemarkKind = "watched-at-stop"  // no subject: envtest has killed a kube-apiserver that waited for a watch
 	IgnoredFlag     RemarkKind = "flag"             // a flag of kube-apiserver
 	Unsupported     RemarkKind = "unsupported"      // a request that the simulated server does not implement
 	Unserved        RemarkKind = "unserved"         // a path or kind that a real server may have, and that the simulated one lacks
