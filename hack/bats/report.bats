@@ -37,7 +37,7 @@ rejects() {
   vmreplay run "${one_run[@]}" --report "html=$out/r.html,junit=$out/j.xml,trace=$out/t.json" --report "markdown=$out/s.md,json=$out/r.json"
   assert_exit 0
   assert_equal "$(ls "$out")" "$(printf '%s\n' j.xml r.html r.json s.md t.json)"
-  assert_equal "$stderr" "$(printf "wrote $out/%s\n" r.html j.xml t.json s.md r.json)"
+  assert_equal "$stderr" "$(printf "wrote $out/%s\n" r.html j.xml t.json s.md r.json; echo 'vmreplay: passed')"
   [[ $output == *"1 run: 1 as expected"* ]]
 }
 
@@ -111,7 +111,8 @@ rejects() {
   make_it_fail
   vmreplay run "$file" --variant none --report github
   assert_exit 1
-  assert_equal "$(cut -d: -f1-3 <<<"$stderr")" "::error file=$file,line=14,col=5,title=idle%2C variant none%3A fail%2C expected pass"
+  assert_equal "$(cut -d: -f1-3 <<<"$stderr")" "::error file=$file,line=14,col=5,title=idle%2C variant none%3A fail%2C expected pass
+vmreplay: failed: see above"
 }
 
 @test "a report whose path is a device" { rejects 'is not a regular file' -- run "$file" --report trace=/dev/null; }
@@ -123,7 +124,8 @@ rejects() {
   cp "$file" "$odd/idle.yaml"
   vmreplay run "$odd/idle.yaml" --variant none --report "html=$odd/r.html"
   assert_exit 0
-  assert_equal "$stderr" "wrote $BATS_TEST_TMPDIR/odd\x1b[31m\x0a::error::x/r.html"
+  assert_equal "$stderr" "wrote $BATS_TEST_TMPDIR/odd\x1b[31m\x0a::error::x/r.html
+vmreplay: passed"
   vmreplay validate "$odd/idle.yaml" --verbose
   assert_equal "${lines[0]}" "$BATS_TEST_TMPDIR/odd\x1b[31m\x0a::error::x/idle.yaml: valid, for 5 variants of kube-ovn"
 }

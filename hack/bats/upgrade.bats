@@ -81,7 +81,7 @@ assert_note() {
   assert_exit 0
   assert_note 'directory "vmim" is now "ovn"'
   vmreplay run scenarios/ovn/same-node.yaml
-  assert_equal "$stderr" ""
+  assert_equal "$stderr" "vmreplay: passed"
 }
 
 @test "464d807: --controller and explain take the old names" {

@@ -30,8 +30,8 @@ type app struct {
 	record verdict.Record
 	// relayed is the exit code of the program for which the command stands in, or nil.
 	relayed *verdict.Code
-	// endsWithVerdict reports that the last line has to state the result of the record.
-	endsWithVerdict bool
+	// isPlainTest reports that the record is that of vmreplay test without a search.
+	isPlainTest bool
 	// published is nil until the report files are written.
 	published *publication
 
@@ -74,7 +74,7 @@ func (a *app) main(args []string) int {
 	if code != verdict.Passed.Code() && a.relayed == nil {
 		a.reportFailure()
 	}
-	a.sayVerdict()
+	a.sayVerdict(c)
 	return code.Int()
 }
 

@@ -22,12 +22,13 @@ type printedCase struct {
 	has, lacks []string
 }
 
-// run runs the command line, checks its exit code and that standard error is empty, and returns standard output.
+// run runs the command line, checks its exit code and that standard error has at most the verdict, and returns standard output.
 func (c printedCase) run(t *testing.T) string {
 	t.Helper()
 	paths := strings.NewReplacer("IDLE", idleFile, "MISSING", "scenarios/ovn/target-pod-not-created.yaml", "SAME", "scenarios/ovn/same-node.yaml")
 	code, out, err := callCalmly(t, strings.Fields(paths.Replace(c.line))...)
-	if code != c.code || err != "" {
+	verdictLine := map[int]string{exitOK: "vmreplay: passed\n", exitFailed: "vmreplay: failed: see above\n"}[code]
+	if code != c.code || strings.TrimSuffix(err, verdictLine) != "" {
 		t.Errorf("%s: exit code %d, want %d\nstdout: %s\nstderr: %s", c.line, code, c.code, out, err)
 	}
 	for _, pattern := range slices.Concat(c.has, c.lacks) {

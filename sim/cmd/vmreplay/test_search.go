@@ -17,7 +17,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
@@ -176,7 +175,7 @@ func (a *app) runTests(ctx context.Context, o gotest.Options, reports *replay.Re
 	if record == nil {
 		return err
 	}
-	a.endsWithVerdict = true
+	a.isPlainTest = true
 	switch {
 	case errors.Is(err, context.Canceled):
 		record.Set(wholeCommand, verdict.Unfinished, incompleteResults)
@@ -200,11 +199,4 @@ func (a *app) publishSuites(s *explore.Session, out *summary.SearchText, format 
 		}
 	}
 	return a.publishSearch(s, &out.SessionResult, out.Verdict, interrupted, write)
-}
-
-// sayVerdict ends the output of a plain run, after any error of the replays or of the report files.
-func (a *app) sayVerdict() {
-	if line := summary.LastLine(&a.record); a.endsWithVerdict && line != "" {
-		console.Say(a.err, line)
-	}
 }

@@ -7,21 +7,29 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
-// LastLine returns the verdict of a plain run in a few words. The lines before it speak of the tests or of the saved findings
-// alone, so "ok" and "0 failed" may precede a failure. It returns "" for a command that has only compiled its tests.
-func LastLine(record *verdict.Record) string {
+// VerdictLine returns the verdict of any command in a few words.
+func VerdictLine(record *verdict.Record) string {
 	switch record.Result() {
 	case verdict.Passed:
-		if record.Count(verdict.Package).Passed == 0 {
-			return ""
-		}
 		return "passed"
 	case verdict.Failed:
-		return "failed: " + describeFailed(record)
+		return "failed: see above"
 	case verdict.Rejected:
 		return "no verdict: bad input, see above"
 	}
 	return "no verdict: see above"
+}
+
+// LastLine is VerdictLine for a plain run. The lines before it speak of the tests or of the saved findings alone, so "ok" and
+// "0 failed" may precede a failure. It returns "" for a command that has only compiled its tests.
+func LastLine(record *verdict.Record) string {
+	switch {
+	case record.Passed() && record.Count(verdict.Package).Passed == 0:
+		return ""
+	case record.Result() == verdict.Failed:
+		return "failed: " + describeFailed(record)
+	}
+	return VerdictLine(record)
 }
 
 func describeFailed(record *verdict.Record) string {
