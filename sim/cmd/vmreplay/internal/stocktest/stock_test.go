@@ -1,0 +1,66 @@
+package stocktest
+
+import (
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
+)
+
+var (
+	firstSeed   = flag.Uint64("first", 100, "the seed of the night's first module")
+	moduleCount = flag.Uint64("modules", 25, "the number of the night's modules")
+	keptFolder  = flag.String("keep", "", "an absolute folder that keeps the generated modules")
+)
+
+// checkout is the root of vmreplay's repository.
+var checkout, _ = filepath.Abs("../../../../..")
+
+// binary is the path of the command. TestMain builds the command unless make has.
+var binary = os.Getenv("VMREPLAY_UNDER_TEST")
+
+func TestMain(m *testing.M) {
+	if flag.Parse(); testing.Short() {
+		fmt.Println("-short skips this package, which compiles Ginkgo with the patched runtime")
+		return
+	}
+	if binary == "" {
+		dir, err := os.MkdirTemp("", "vmreplay-stocktest")
+		if err != nil {
+			panic(err)
+		}
+		defer os.RemoveAll(dir)
+		binary = filepath.Join(dir, "vmreplay")
+		if out, err := exec.Command("go", "build", "-ldflags=-s -w", "-o", binary, "../..").CombinedOutput(); err != nil {
+			panic(fmt.Sprintf("build vmreplay: %v\n%s", err, out))
+		}
+	}
+	m.Run()
+}
+
+func compareModule(t *testing.T, seed uint64, size int) {
+	// go test does not see what a child process reads, and would otherwise reuse a result after an edit.
+	if err := filepath.WalkDir(filepath.Join(checkout, "sim"), func(_ string, _ fs.DirEntry, err error) error { return err }); err != nil {
+		t.Fatal(err)
+	}
+	t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { newModule(t, seed, size).compareInAllModes() })
+}
+
+func TestAFewPackagesAgreeWithStockGo(t *testing.T) {
+	compareModule(t, 2, 4)
+	compareModule(t, 6, 4)
+}
+
+func TestManyPackagesAgreeWithStockGo(t *testing.T) {
+	if !night.Enabled() {
+		t.Skip("nightly: links a thousand test binaries")
+	}
+	for i := range *moduleCount {
+		compareModule(t, *firstSeed+i, 20)
+	}
+}
