@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // These tests change the code that a patch edits, and expect the results in docs/reference/capabilities.md.
@@ -74,6 +75,20 @@ func TestBrokenPatchThatGoRequires(t *testing.T) {
 		}
 		p.expect(runBinding, exitOK, "runs may be nondeterministic .*"+cause, "1 as expected")
 	})
+}
+
+func TestAnUnsupportedGoGivesWayToASupportedToolchain(t *testing.T) {
+	if !night.Enabled() {
+		t.Skip("nightly: downloads a toolchain, and compiles its standard library")
+	}
+	lostAnchor := breakages[0].requiredOfGo
+	goroot := buildtest.ChangedGo(t, map[string]func(string) string{lostAnchor.file: buildtest.Replacing(lostAnchor.old, lostAnchor.replacement)})
+	dir := moduleWithTests(t, map[string]string{"sound": ""})
+	test := func(toolchain string) testRun {
+		return vmreplayTest(t, dir, "--simulate", "-vet=off", "./sound").with("GOROOT="+goroot, "GOTOOLCHAIN="+toolchain)
+	}
+	test("auto").expect(exitOK, `builds with go1\.[\d.]+, because its patch sql-stubs does not match`, `1 passed`)
+	test("local").expect(exitBadInput, `GOTOOLCHAIN=go1\.`)
 }
 
 func TestBrokenPatchThatEnvtestRequires(t *testing.T) {

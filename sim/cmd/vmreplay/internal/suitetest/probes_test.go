@@ -104,6 +104,8 @@ func TestASavedProbeRejectsAWrongFix(t *testing.T) {
 	}
 	if os.Getenv("WRONG") == "crash" && !isNew {
 		go func() { _ = all.Items[0] }()
+	}
+	for os.Getenv("WRONG") == "loop" && len(all.Items) == 0 && !isNew {
 	}`
 	const backup = "backup(ctx context.Context, tenant *corev1.ServiceAccount) (ctrl.Result, error) {"
 	const plan = `isNew := tenant.Annotations["result"] == ""`
@@ -122,5 +124,6 @@ var _ = BeforeEach(func() { if os.Getenv("WRONG") == "date" && time.Now().Month(
 	replay("list").expect(exitFailed, `still has the finalizer`, `^vmreplay: failed: 1 saved finding`)
 	replay("exit").expect(exitFailed, `the process ends during the probe`)
 	replay("crash").expect(exitFailed, `index out of range`)
+	replay("loop", "--stuck=2s").expect(exitInconclusive, `got\s+stuck`, `^vmreplay: no verdict`)
 	replay("date", "--date=2026-07-01").expect(exitFailed, `fails\s+at\s+the\s+saved\s+date\s+2026-05-01`)
 }

@@ -100,6 +100,22 @@ func TestOnlyMergeJudgesAFilterAndStrict(t *testing.T) {
 	}
 }
 
+// Each shard has a checkout of its own, and only one of them runs the test that writes.
+func TestATestThatWritesGoCodeDoesNotSpoilItsShard(t *testing.T) {
+	const writes = "package tool\nimport (\"os\"; \"testing\")\nfunc TestOne(*testing.T) { os.WriteFile(\"generated.go\", []byte(\"package tool\"), 0o600) }\n"
+	out, _ := runShards(t, bothPass, func(flags ...string) testRun {
+		dir := t.TempDir()
+		write(t, dir, map[string]string{
+			"go.work":           "go 1.25\nuse (\n./first\n./tool\n)\n",
+			"first/go.mod":      "module example.com/first\n\ngo 1.25\n",
+			"tool/go.mod":       "module example.com/tool\n\ngo 1.25\n",
+			"tool/tool_test.go": writes,
+		})
+		return vmreplayTest(t, filepath.Join(dir, "first"), append(flags, "example.com/tool")...)
+	})
+	vmreplay(t, out, "merge", ".").expect(exitOK, `^vmreplay: passed\n\z`)
+}
+
 func TestShardsOfAWrappedCommand(t *testing.T) {
 	dir := moduleWithTests(t, map[string]string{"once": failsOnce, "sound": ""})
 	// The rerun names other packages than the first command, and must still find its test in the same shard.
