@@ -127,6 +127,11 @@ func isSkippedHook(o RepositoryObject) bool {
 	return hooks != "" && (!onInstall || o.GetKind() == "Job" || o.GetKind() == "Pod")
 }
 
+// The work-arounds here and in helm_values.go read the errors and the log of Helm 3's engine, which is why vmreplay has not
+// moved to Helm 4. That version rewrites the error of a template as a trace of several lines, which neither templateError nor
+// errorPosition matches, and reports a missing required value through log/slog in other words. Helm only renders the user's
+// own charts here, and contacts no cluster or registry.
+
 // templateError matches the template's name and the cause in a render error.
 var templateError = regexp.MustCompile(`(?s)([^\s(]+/templates/[^\s:)]+)[:\d]*\)?: (.*)`)
 
