@@ -15,7 +15,7 @@ setup() {
 }
 
 @test "the README's examples, and the targets that it tells to make" {
-  run_page README.md 'make run' 'export PATH'
+  run_page README.md 'make run'
 
   cd "$checkout"
   page_block README.md 'make run' | sed 's/^make run/make --dry-run run/' >"$BATS_TEST_TMPDIR/block.sh"
@@ -25,14 +25,30 @@ setup() {
   assert_line --partial '--report html=out/report.html'
 }
 
-# In make test: "the README's examples...". The Ginkgo suite in scenarios has the runs of `make run`, page.bats
-# its page, and "docs/start/test.md" a part of `vmreplay test ./...`.
+# In make test: "the README's examples...". The Ginkgo suite in scenarios has the runs of `make run`, and page.bats
+# its page.
 # bats test_tags=night,guides
 @test "the README's commands for a checkout" {
   cd "$checkout"
   rm -f out/report.html
   run_part README.md '' 'Find a race in unchanged tests'
   assert [ -s "$checkout/out/report.html" ]
+}
+
+# A name without arguments, such as `vmreplay debug`, is no command to copy.
+@test "the commands in the running text of the README and the start pages" {
+  cd "$checkout"
+  run grep -ohE '`(vmreplay [a-z]+ |go [a-z]+ |make )[^`]+`' README.md docs/start/*.md
+  # TestTheSearchOfTheREADMEGivesAVerdict runs the first command, and make test has run the second to build $VMREPLAY.
+  assert_output - <<'END'
+`vmreplay test ./... --for 1m`
+`make build`
+`go install ./sim/cmd/vmreplay`
+END
+  # The tag of make build lets the installation use the same compiled packages.
+  GOBIN=$BATS_TEST_TMPDIR/installed GOFLAGS="$GOFLAGS -tags=kustomize_disable_go_plugin_support -ldflags=-s" go install ./sim/cmd/vmreplay
+  run "$BATS_TEST_TMPDIR/installed/vmreplay" version
+  assert_line --index 0 --regexp '^vmreplay '
 }
 
 @test "docs/start/test.md" {
@@ -66,6 +82,13 @@ setup() {
   run_part docs/start/findings.md Ranks 'Exporting a finding'
 }
 
+@test "docs/start/try.md, after its tutorial, with a smaller search" {
+  add_flags 'vmreplay try' --scenario widget-created --budget 3 --histories 1 --jobs 1
+  run_part docs/start/try.md 'Questions and answers' ''
+  assert [ -s found.html ]
+}
+
+# In make test: the test above.
 # bats test_tags=night,guides
 @test "docs/start/try.md, after its tutorial" {
   run_part docs/start/try.md 'Questions and answers' ''
