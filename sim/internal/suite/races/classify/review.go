@@ -78,7 +78,13 @@ func doubtBlame(a *analysis.FailureAnalysis, blame analysis.ControlVerdict) (_ a
 	if v, ok := doubtExpectation(a, patient, plain, blame.LosesWakeUp); ok {
 		return v, true
 	}
-	if blame.Class != races.ControllerBug || blame.LosesWakeUp {
+	if blame.Class != races.ControllerBug {
+		return analysis.ControlVerdict{}, false
+	}
+	if v, ok := doubtTestOrder(a.Operations(), blame); ok {
+		return v, true
+	}
+	if blame.LosesWakeUp {
 		return analysis.ControlVerdict{}, false
 	}
 	return doubtLastingState(a, patient, plain)
