@@ -157,6 +157,9 @@ func (c Cast) Tell(controllers []story.Controller, variant string) string {
 			all = append(all, process.Name+" is the tree "+a.Name+" with the patch set "+set)
 		}
 	}
+	if !slices.ContainsFunc(c, func(a *Actor) bool { return a.plays != story.TypeTree }) { // the variant selects no tree
+		return strings.Join(all, ", ")
+	}
 	return variant + ": " + strings.Join(all, ", ")
 }
 
