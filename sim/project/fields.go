@@ -28,7 +28,7 @@ type document struct {
 func (d *document) file(f *File) syntax.Mapping {
 	return syntax.Mapping{What: "the project", Fields: slices.Concat(d.Header(story.APIVersion, Kind), syntax.Fields{
 		syntax.List(d.Reader, "trees", "the source trees from which controllers are built; a controller in a scenario selects one by name", &f.Trees, d.tree),
-		d.real(&f.Real),
+		d.neighbours(&f.Real),
 		d.paths("crds", "files and folders with the CRDs that every scenario installs; by default, the CRDs in the usual folders (such as config/crd) of the only tree, or of the tree that --tree selects", &f.CRDs),
 		d.paths("scenarios", "the scenario files and folders that commands use if none are given on the command line", &f.Scenarios),
 		d.Name("findings", "the folder of saved findings, which run and try replay; it may be missing or empty", &f.Findings, func(n syntax.Name) { f.Findings = resolve(d.dir, n.Text) }),
@@ -63,9 +63,9 @@ func (d *document) tree(t *Tree) syntax.Mapping {
 	})}}
 }
 
-// real declares the checkouts of the neighbours. Their folders are checked when they are needed, so that a command
+// neighbours declares the checkouts of the neighbours. Their folders are checked when they are needed, so that a command
 // with --real none works without them.
-func (d *document) real(to *map[string]string) syntax.Field {
+func (d *document) neighbours(to *map[string]string) syntax.Field {
 	var fields syntax.Fields
 	for _, name := range operator.NeighbourNames() {
 		fields = append(fields, d.Name(name, "the folder of a checkout of "+operator.NeighbourProfile(name).Product, new(string), func(n syntax.Name) {

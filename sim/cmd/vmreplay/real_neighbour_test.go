@@ -121,14 +121,14 @@ expect:
   - {name: set-up, eventually: 'port("vm.default").?options.orValue({}).size() > 0', within: 20s, of: pod}`,
 	).Replace(vmRunsWith(ofOwnTree)))
 	r.commitAll()
-	const real = " --real kubevirt=../kubevirt"
-	answers(t, "run late-pod.yaml --repeat 2"+real, exitFailed, isKubeVirt, "set-up: not true")
-	answers(t, "run late-pod.yaml --real kube-ovn=."+real, exitFailed, isKubeVirt)
+	const beside = " --real kubevirt=../kubevirt"
+	answers(t, "run late-pod.yaml --repeat 2"+beside, exitFailed, isKubeVirt, "set-up: not true")
+	answers(t, "run late-pod.yaml --real kube-ovn=."+beside, exitFailed, isKubeVirt)
 	if night.Enabled() { // a patch set needs one more build
-		answers(t, "gate --scenarios late-pod.yaml --patches "+filepath.Join(switchesPatches, "02-*.diff")+real, exitOK, "retry-missing-pod late-pod")
+		answers(t, "gate --scenarios late-pod.yaml --patches "+filepath.Join(switchesPatches, "02-*.diff")+beside, exitOK, "retry-missing-pod late-pod")
 	}
 	r.applyPatch("02-retry-missing-pod.diff")
-	answers(t, "diff HEAD --prove late-pod.yaml"+real, exitOK, "late-pod")
+	answers(t, "diff HEAD --prove late-pod.yaml"+beside, exitOK, "late-pod")
 
 	// A tree of the project can replace the fake too, or run under its name.
 	expect(t, []string{"init", "--budget", "1"}, exitOK)
@@ -152,17 +152,17 @@ func schemalessCRD(group, kind, scope string) string {
 
 func TestRealNeighbourReplacesItsModel(t *testing.T) {
 	r := besideCheckouts(t, "kubevirt")
-	const real = " --real kube-ovn=../kube-ovn"
+	const beside = " --real kube-ovn=../kube-ovn"
 	const late = `set-up: not true within 10s of event "target-pod-created" at 31s`
-	answers(t, "run scenarios/ovn/target-pod-not-created.yaml --repeat 2"+real, exitFailed, "kube-ovn-controller is the checkout ../kube-ovn", late,
+	answers(t, "run scenarios/ovn/target-pod-not-created.yaml --repeat 2"+beside, exitFailed, "kube-ovn-controller is the checkout ../kube-ovn", late,
 		"scenarios/ovn/target-pod-not-created.yaml:")
-	answers(t, "run target-pod-not-created"+real, exitFailed, "operator is the checkout ../kube-ovn", late)
-	answers(t, "run scenarios/ovn/target-pod-not-created.yaml --variant both"+real, exitBadInput, "a real neighbour that replaces a model has only none")
+	answers(t, "run target-pod-not-created"+beside, exitFailed, "operator is the checkout ../kube-ovn", late)
+	answers(t, "run scenarios/ovn/target-pod-not-created.yaml --variant both"+beside, exitBadInput, "a real neighbour that replaces a model has only none")
 
 	r.write("vm-runs.yaml", vmRunsWith(ofModel))
-	answers(t, "run vm-runs.yaml --real kubevirt=. --repeat 2"+real, exitOK, "ports is the checkout ../kube-ovn, virt-controller is the checkout .")
+	answers(t, "run vm-runs.yaml --real kubevirt=. --repeat 2"+beside, exitOK, "ports is the checkout ../kube-ovn, virt-controller is the checkout .")
 	r.write("vm-runs.yaml", strings.Replace(vmRunsWith(ofOwnTree), "fakes: [virt-controller]", "objects: [{apiVersion: kubevirt.io/v1, kind: KubeVirt, metadata: {namespace: kubevirt, name: kubevirt}}]", 1))
-	answers(t, "run vm-runs.yaml"+real, exitOK, "kube-ovn-controller is the checkout ../kube-ovn")
+	answers(t, "run vm-runs.yaml"+beside, exitOK, "kube-ovn-controller is the checkout ../kube-ovn")
 }
 
 // The base runs its own revision of a neighbour that is the repository itself.

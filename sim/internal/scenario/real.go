@@ -90,7 +90,8 @@ func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool)
 				p.Cases = append(p.Cases, c)
 				continue
 			}
-			if warnings[warning]++; !ok {
+			warnings[warning]++
+			if !ok {
 				continue
 			}
 			if err := p.Cast.Serves(sc.Controllers, c.Variant); err != nil {

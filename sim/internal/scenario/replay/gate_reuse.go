@@ -20,7 +20,7 @@ import (
 //   - only one set has some init function, exported method, or function whose name the package already uses;
 //   - the sets differ in a function that the initializer of a variable in its package refers to;
 //   - the sets differ in an added, deleted, generated, vendored or embedded file, or in go.mod;
-//   - the user passes --no-reuse, --plain-go or --real, or asks for an HTML or trace report.
+//   - the user passes --no-reuse or --plain-go, varies a tree that replaces a model with --real, or asks for an HTML or trace report.
 //
 // The messages of a reused run have the line numbers of the set that ran.
 
