@@ -24,7 +24,8 @@ func (a *app) cacheCommand() *cobra.Command {
 build cache.
 
 After each build, vmreplay trims its cache to ` + diskcache.DefaultLimit.String() + `, or to the size in
-` + diskcache.EnvLimit + `. Saved findings do not count towards the limit, and are not trimmed.`,
+` + diskcache.EnvLimit + `. Findings do not count towards the limit. The cache keeps only
+the latest ones, so keep an important finding with --save.`,
 		Example: `  vmreplay cache
   vmreplay cache --format json`,
 		RunE: func(c *cobra.Command, args []string) error {
