@@ -88,6 +88,10 @@ func (r *replayedRace) judge(result *report.Result) {
 	if result.Verdict == report.Fail && result.Remark != "" { // the remark of a passing run does not know the similar schedules
 		remarks = append(remarks, result.Remark)
 	}
+	isOfFailingTest := r.Race.Advice == "" && r.Race.Schedule.Probe == nil
+	if isOfFailingTest && r.replay.Outcome == nearby.Fails && result.Verdict == report.Pass {
+		remarks = append(remarks, r.Race.ID+" has failed in one run, but passes in the run that is shown, so the suite is nondeterministic")
+	}
 	result.Remark = strings.Join(remarks, "\n")
 }
 

@@ -57,11 +57,17 @@ func CuredBy(wait time.Duration) string {
 func (a *FailureAnalysis) BlameHaste(patient *suite.TestRun, evidence string, wait time.Duration) ControlVerdict {
 	passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
 	v := a.BlameTest(recorded.FailedRead(a.Failing), patient, evidence)
-	if waited := recorded.Rounded(a.Failing.End - recorded.QuietSince(a.Failing)); wait > a.ShortPause() && waited > time.Second {
+	waited := recorded.Rounded(a.Failing.End - recorded.QuietSince(a.Failing))
+	polled := recorded.ExhaustedWait(a.Failing, passing.Waits.ShortestLimit)
+	switch {
+	case wait > a.ShortPause() && waited > time.Second:
 		v.Class = races.Undecided
 		v.EndsRight = true
 		v.Evidence = append(v.Evidence, fmt.Sprintf("the test has already waited %v after the fault, so the controller may be too slow to recover", waited))
-	} else if polled := recorded.ExhaustedWait(a.Failing, passing.Waits.ShortestLimit); polled > 0 {
+	case polled > 0 && waited > wait:
+		v.Evidence = []string{fmt.Sprintf("the test passes if it waits %v after its last write, although its poll of %v does not help: "+
+			"a step between the two comes too early, such as a direct call of Reconcile", wait, recorded.Rounded(polled))}
+	case polled > 0:
 		v.Evidence = append(v.Evidence, fmt.Sprintf("it already polls there for %v, so that limit may be too short", recorded.Rounded(polled)))
 	}
 	return v

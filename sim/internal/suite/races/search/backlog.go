@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -277,6 +278,9 @@ func (s *suiteSearch) add(a *analysis.FailureAnalysis, race *races.Race) {
 	cause.FindCulprit(a, race)
 	if a.IsCutShort && race.Class == races.Undecided { // the remaining runs may decide the class
 		race.IsUnfinished = true
+	}
+	if programs := suite.Subjects(a.Result.Remarks, wire.StartedProgram); programs != nil {
+		race.Evidence = append(race.Evidence, "a replay may differ, because the suite starts real programs: "+strings.Join(programs, ", "))
 	}
 	judged := a.Result
 	shrink.ShortenDelays(a)
