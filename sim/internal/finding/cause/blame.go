@@ -85,16 +85,21 @@ func (b blame) busiest() (process string) {
 	return process
 }
 
-// firstToDiverge returns the process whose write is the first that makes the runs end differently. A program that waits
-// for a missing write of another, or that copies a wrong value, differs only later.
-//
-// Another course of events is not wrong in itself, though: a delay may decide whether a job is cancelled or finishes. So if
-// the writer of the checked object watches that other course and does not follow it, that writer is at fault.
+// firstToDiverge returns the process that the comparison with a passing run blames, or "".
 func (b blame) firstToDiverge() string {
 	if !b.reference.passes {
 		return ""
 	}
-	all := forksOf(b.reference.steps, b.run.Trace.Steps)
+	return b.amongForks(forksOf(b.reference.steps, b.run.Trace.Steps))
+}
+
+// amongForks returns the process whose write is the first that makes the runs end differently. A program that waits
+// for a missing write of another, or that copies a wrong value, differs only later. There are two exceptions:
+//   - Another course of events is not wrong in itself: a delay may decide whether a job is cancelled or finishes. If the
+//     writer of the checked object watches that other course and does not follow it, that writer is at fault.
+//   - A program that is merely late makes no fork, but may hold up a fake, such as the kubelet. A program that then waits
+//     for the fake is not at fault.
+func (b blame) amongForks(all []fork) string {
 	ours := slices.DeleteFunc(slices.Clone(all), func(f fork) bool { return !b.underTest[f.process] || f.at > b.failed.At })
 	if len(ours) == 0 {
 		return ""
@@ -104,10 +109,22 @@ func (b blame) firstToDiverge() string {
 	if i < 0 {
 		i = slices.IndexFunc(ours, func(f fork) bool { return isChecked(f.object) })
 	}
-	if i < 0 || !b.ignoresOtherCourse(ours[i], ours[0], all) {
-		return ours[0].process
+	switch {
+	case i >= 0 && b.ignoresOtherCourse(ours[i], ours[0], all):
+		return ours[i].process
+	case b.waitsForFake(ours[0], all) && b.underTest[b.faulted()]:
+		return b.faulted()
 	}
-	return ours[i].process
+	return ours[0].process
+}
+
+// waitsForFake reports whether the first fork of the programs is an omitted write, and follows an omitted write of a
+// fake that its program watches.
+func (b blame) waitsForFake(first fork, all []fork) bool {
+	return !first.isMade && slices.ContainsFunc(all, func(f fork) bool {
+		isFake := !b.underTest[f.process] && f.process != engine.User
+		return isFake && !f.isMade && f.at < first.at && watches(b.run.Trace.Steps, first.process, f.object.Kind)
+	})
 }
 
 // ignoresOtherCourse reports whether the writer of the checked object only omits a write, although it watches the object of
@@ -122,7 +139,7 @@ func (b blame) ignoresOtherCourse(checked, first fork, all []fork) bool {
 // violating returns the process whose write violates the check, or "".
 func (b blame) violating() string { return b.failed.After.Process }
 
-// faulted returns the first process under test that has suffered a fault of the search, or "".
+// faulted returns the process that suffers the first fault of the search, or "".
 func (b blame) faulted() string {
 	if !b.reference.passes {
 		return ""
