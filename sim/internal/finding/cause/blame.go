@@ -127,13 +127,17 @@ func (b blame) waitsForFake(first fork, all []fork) bool {
 	})
 }
 
-// ignoresOtherCourse reports whether the writer of the checked object only omits a write, although it watches the object of
-// the first fork, and others have written something else in the failing run.
+// ignoresOtherCourse reports whether the writer of the checked object only omits a write, although it watches an object that
+// takes another course in the failing run. That course must belong to the first fork: the same process writes it, or the
+// writer of the checked object watches the first fork too.
 func (b blame) ignoresOtherCourse(checked, first fork, all []fork) bool {
 	sees := func(f fork) bool { return watches(b.run.Trace.Steps, checked.process, f.object.Kind) }
 	follows := slices.ContainsFunc(all, func(f fork) bool { return f.isMade && f.process == checked.process && f.object == checked.object })
-	isOtherCourse := slices.ContainsFunc(all, func(f fork) bool { return f.isMade && f.process != checked.process && sees(f) })
-	return !follows && sees(first) && isOtherCourse
+	isOtherCourse := func(f fork) bool {
+		isRelated := f.process == first.process || sees(first)
+		return f.isMade && f.process != checked.process && isRelated && sees(f)
+	}
+	return !follows && slices.ContainsFunc(all, isOtherCourse)
 }
 
 // violating returns the process whose write violates the check, or "".

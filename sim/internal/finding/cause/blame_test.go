@@ -25,6 +25,7 @@ func TestBlameAmongForks(t *testing.T) {
 		{"the input never comes", "Port", "scheduler", []fork{omits("jobs", "Job"), omits("network", "Port")}, "jobs"},
 		{"a wrong value is copied", "Port", "jobs", []fork{makes("jobs", "Job"), omits("network", "Port"), makes("network", "Port")}, "jobs"},
 		{"another course is ignored", "Port", "jobs", []fork{omits("jobs", "Job"), makes("jobs", "Job"), omits("network", "Port")}, "network"},
+		{"the other course begins unseen", "Port", "jobs", []fork{omits("jobs", "Task"), makes("jobs", "Job"), omits("network", "Port")}, "network"},
 		{"a late program holds up a fake", "Job", "network", []fork{omits("kubelet", "Pod"), omits("jobs", "Job")}, "network"},
 		{"only a fake differs", "Job", "network", []fork{omits("kubelet", "Pod")}, ""},
 	} {
