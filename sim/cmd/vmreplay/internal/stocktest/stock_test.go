@@ -53,7 +53,9 @@ func compareModule(t *testing.T, seed uint64, size int) {
 
 func TestAFewPackagesAgreeWithStockGo(t *testing.T) {
 	compareModule(t, 2, 4)
-	compareModule(t, 6, 4)
+	// This module has what has once passed wrongly: an edit of a folder in /dev/shm, specs that another Go test declares, and
+	// -list= and -ginkgo.dry-run=0 behind a pipe. After a change of the generator, choose a seed that has them too.
+	compareModule(t, 2370, 4)
 }
 
 func TestManyPackagesAgreeWithStockGo(t *testing.T) {

@@ -105,7 +105,9 @@ func TestASavedProbeRejectsAWrongFix(t *testing.T) {
 	if os.Getenv("WRONG") == "crash" && !isNew {
 		go func() { _ = all.Items[0] }()
 	}
-	for os.Getenv("WRONG") == "loop" && len(all.Items) == 0 && !isNew {
+	if os.Getenv("WRONG") == "loop" && len(all.Items) == 0 && !isNew {
+		for {
+		}
 	}`
 	const backup = "backup(ctx context.Context, tenant *corev1.ServiceAccount) (ctrl.Result, error) {"
 	const plan = `isNew := tenant.Annotations["result"] == ""`
