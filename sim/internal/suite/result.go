@@ -186,6 +186,12 @@ const ginkgoFocusExitCode = 197
 // FailsForFocus reports whether Ginkgo has failed the run because of FIt, FDescribe or another focus in the source.
 func (r *SuiteResult) FailsForFocus() bool { return r.ExitCode == ginkgoFocusExitCode }
 
+// RejectsFlags reports whether package flag or package testing has ended a binary for its arguments. A TestMain may choose
+// the same exit code for any other reason.
+func (r *SuiteResult) RejectsFlags() bool {
+	return r.EndedByFramework && r.ExitCode == 2 && r.Counts == Totals{}
+}
+
 // NeverStarted returns the planned tests that have neither begun nor been skipped.
 func (r *SuiteResult) NeverStarted() (tests []wire.Test) {
 	isReached := map[wire.Test]bool{}

@@ -82,9 +82,9 @@ func (r *Repository) checkOut(ctx context.Context, rev Revision, entries []entry
 	})
 	if _, err := inCopy.output("read-tree", "--reset", "-u", "--no-recurse-submodules", rev.Commit); err != nil {
 		if partial, _ := inRepository.line("config", "--get-regexp", `^remote\..*\.promisor$`); partial != "" {
-			err = fmt.Errorf("this is a partial clone: check that revision out once to download it: %w", err)
+			return nil, fmt.Errorf("this is a partial clone: check that revision out once to download it: %w", err)
 		}
-		return nil, err
+		return nil, fmt.Errorf("%w; expected every file of that revision, also those outside a sparse checkout: fetch what git fsck names, or use a full clone", err)
 	}
 	changed, err := inRepository.list("diff-index", "--name-only", "-z", "--ignore-submodules", rev.Commit, "--")
 	if err != nil {

@@ -58,7 +58,7 @@ func (j *judgement) enterBinary(run *session.SuiteRecord, index int) {
 	switch {
 	case !run.HasEnded || !run.HasVerdict():
 		j.record.Set(item, verdict.Unreliable, "no verdict: a suite did not run to its end")
-	case rejectsFlags(run):
+	case run.RejectsFlags():
 		j.reject(item, "a test binary rejects its flags: "+j.FlagAdvice)
 	case run.Ending != suite.Finished && len(run.Unfinished) == 0:
 		j.record.Set(item, verdict.Failed, "the test binary of "+run.Package+" has ended early, outside any test")
@@ -67,10 +67,4 @@ func (j *judgement) enterBinary(run *session.SuiteRecord, index int) {
 	default:
 		j.record.Set(item, verdict.Passed, "")
 	}
-}
-
-// rejectsFlags reports whether package flag or package testing has ended a binary for its arguments. A TestMain may choose
-// the same exit code for any other reason.
-func rejectsFlags(r *session.SuiteRecord) bool {
-	return r.EndedByFramework && r.ExitCode == 2 && r.Counts == suite.Totals{}
 }

@@ -38,7 +38,8 @@ func (s *PlainSummary) leadingGaps() []string {
 
 // hasFailureToExplain reports whether a run has failed or ended early, for a reason that the simulation could have caused.
 func hasFailureToExplain(r *session.SuiteRecord) bool {
-	return !r.Passed() && !r.FailsForFocus() && !r.FailsForDataRaces() && r.Ending != suite.Interrupted
+	hasOwnReason := r.FailsForFocus() || r.FailsForDataRaces() || r.RejectsFlags() || r.Ending == suite.Interrupted
+	return !r.Passed() && !hasOwnReason
 }
 
 // serverGaps says in which ways the API server of a run has fallen short of a real one. A request before a test counts too,

@@ -48,3 +48,11 @@ func TestWhatTheServerLacksComesFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestARejectedFlagDoesNotComeFromTheSimulation(t *testing.T) {
+	r := timingSensitiveSuite("./a", 1)
+	r.SuiteResult = suite.SuiteResult{ExitCode: 2, EndedByFramework: true, Remarks: []wire.Remark{{Kind: wire.StartedProgram, Subject: "git"}}}
+	if notes := strings.Join(notesOn(&r, ""), "\n"); strings.Contains(notes, mayComeFromVmreplay) {
+		t.Errorf("expected no doubt about the simulation, found\n%s", notes)
+	}
+}

@@ -24,7 +24,7 @@ func (out *SearchText) nextForFinding(f *render.Description) []string {
 	isKnownByID := f.Replay == findings.ReplayCommand(f.ID)
 	switch {
 	case isKnownByID && out.isSaved(f.ID):
-		return []string{showCommand(f) + `; to accept it, add "accepted: REASON" to its file`}
+		return []string{"after a fix, vmreplay diff HEAD --prove " + f.ID + ` proves it; to accept the finding instead, add "accepted: REASON" to its file`}
 	case isKnownByID:
 		return []string{showCommand(f) + "; add --save to its replay to keep it"}
 	case out.hasSearched():
