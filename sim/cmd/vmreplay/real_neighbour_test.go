@@ -88,6 +88,18 @@ func TestRealNeighbourRunsTheSameHoweverItIsNamed(t *testing.T) {
 	}
 }
 
+// The real virt-controller starts no migration while the cluster has two configurations.
+func TestConfigurationOfARealNeighbourGivesWay(t *testing.T) {
+	besideCheckouts(t, "elsewhere").write("own.yaml", `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: own}
+given: {fakes: [virt-controller], objects: [{apiVersion: kubevirt.io/v1, kind: KubeVirt, metadata: {namespace: platform, name: config}}]}
+until: 1s
+expect: [{name: only-ours, always: 'kubevirt("platform/config") != null && kubevirt("kubevirt/kubevirt") == null'}]
+`)
+	answers(t, "run own.yaml --real kubevirt=../kubevirt --repeat 2", exitOK, isKubeVirt)
+}
+
 func TestFindingKeepsItsRealNeighbour(t *testing.T) {
 	r := besideCheckouts(t, "elsewhere")
 	r.write("vm-runs.yaml", strings.Replace(vmRunsWith(ofModel), `== "Running"`, `== "Stopped"`, 1))

@@ -18,6 +18,9 @@ type NeighbourRole struct {
 	Replacements []string
 	// Fakes are the fakes that the program needs in a scenario whose pods run.
 	Fakes []string
+	// Singletons are the kinds of which a cluster may have only one object. The pack's object of such a kind gives way to that
+	// of the scenario. If the program replaces a fake, it also gives way to that of another neighbour.
+	Singletons []string
 }
 
 // NeighbourNames returns the sorted names that --real NAME=DIR accepts.

@@ -15,6 +15,8 @@ type NeighbourSetup struct {
 	Kinds, Placeholders []kind.Resource
 	// Objects exist from the start of each scenario that runs the program.
 	Objects []story.Object
+	// Singletons name the kinds whose Objects are left out if the scenario or an earlier neighbour has an object of that kind.
+	Singletons []string
 }
 
 // WithNeighbours returns a simulator with real neighbours. It loads each scenario from the source that rewrite returns.

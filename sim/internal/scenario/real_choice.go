@@ -177,12 +177,16 @@ func (r RealChoice) withNeighbours(m *run.Simulator) (*run.Simulator, error) {
 	if err != nil || len(checkouts) == 0 {
 		return m, err
 	}
-	var setups []run.NeighbourSetup
+	var ofModels, ofFakes []run.NeighbourSetup // the singletons of the first take precedence
 	for _, c := range checkouts {
-		setups = append(setups, c.Setup)
+		if slices.Contains(m.Catalog().StandIns, c.Setup.Plays) {
+			ofFakes = append(ofFakes, c.Setup)
+		} else {
+			ofModels = append(ofModels, c.Setup)
+		}
 	}
 	rewriter := &neighbour.Rewriter{Checkouts: checkouts, Catalog: m.Catalog(), FolderOf: r.folderOf, Varied: r.trees.Dir, TreePlaysModel: len(r.trees.As) > 0}
-	return run.WithNeighbours(m, setups, rewriter.Source)
+	return run.WithNeighbours(m, slices.Concat(ofModels, ofFakes), rewriter.Source)
 }
 
 // folderOf returns the folder of one of the project's trees, or of the selected tree if name is "". It returns "" if there is none.

@@ -68,10 +68,18 @@ func (s *compiled) addRealNeighbours() {
 	for _, n := range s.sim.neighbours.setups {
 		processes := s.processesOf(n.Tree)
 		if len(processes) > 0 {
-			s.installed = append(s.installed, n.Objects...)
+			s.installed = append(s.installed, missingObjects(&n, slices.Concat(s.installed, s.Given.Objects))...)
 			s.inheritSettings(n.Plays, processes...)
 		}
 	}
+}
+
+// missingObjects returns the objects of a neighbour, without the singletons of which the cluster has another.
+func missingObjects(n *run.NeighbourSetup, present []story.Object) []story.Object {
+	return slices.DeleteFunc(slices.Clone(n.Objects), func(o story.Object) bool {
+		kind, _ := o.Content["kind"].(string)
+		return slices.Contains(n.Singletons, kind) && slices.ContainsFunc(present, func(other story.Object) bool { return other.Content["kind"] == kind })
+	})
 }
 
 func (s *compiled) processesOf(tree string) (names []string) {

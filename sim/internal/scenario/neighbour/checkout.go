@@ -90,7 +90,7 @@ func examine(ctx context.Context, dir string) (*RealCheckout, error) {
 		o.AddCRDFiles(source.Definitions(foreign))
 	}
 	c := &RealCheckout{Profile: o.Profile, Config: tree.Config{Tree: source, Main: new(o.Pod)}, Installed: o.InitialObjects()}
-	c.Setup = run.NeighbourSetup{Tree: c.Name(), Plays: o.Profile.Neighbour.Plays, Objects: c.objects()}
+	c.Setup = run.NeighbourSetup{Tree: c.Name(), Plays: o.Profile.Neighbour.Plays, Objects: c.objects(), Singletons: o.Profile.Neighbour.Singletons}
 	if c.Setup.Kinds, err = kindsOf(o, true); err != nil {
 		return nil, err
 	}

@@ -50,7 +50,7 @@ func profile(s storage) *operator.Profile {
 		Samples:   samples,
 		Scenarios: sync.OnceValue(func() []operator.ProfileScenario { return realScenarios(s) }),
 		Neighbour: operator.NeighbourRole{
-			Name: "deckhouse", Plays: "deckhouse", Process: "virtualization-controller",
+			Name: "deckhouse", Plays: "deckhouse", Process: "virtualization-controller", Singletons: []string{"KubeVirt"},
 			StartUp: startUp, Replacements: append(models()[0].Replacements, s.replacements...), Fakes: []string{"volumes"},
 		},
 	}

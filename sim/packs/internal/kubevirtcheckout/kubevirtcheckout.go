@@ -30,7 +30,7 @@ func Profile() *operator.Profile {
 		Cluster:   cluster,
 		Samples:   samples,
 		Scenarios: sync.OnceValue(scenarios),
-		Neighbour: operator.NeighbourRole{Name: "kubevirt", Plays: "virt-controller"},
+		Neighbour: operator.NeighbourRole{Name: "kubevirt", Plays: "virt-controller", Singletons: []string{"KubeVirt"}},
 	}
 }
 
