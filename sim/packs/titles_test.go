@@ -9,13 +9,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
+	"github.com/vmreplay/vmreplay/sim/packs/internal/kubevirtcheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // A user of try has not read the pack's scenarios, so the name and the expression of a check explain nothing.
 func TestSearchedChecksOfCheckoutsHavePlainWords(t *testing.T) {
-	for _, sc := range slices.Concat(ovncheckout.Profile().Searched(), deckhousecheckout.Profiles()[0].Searched()) {
+	for _, sc := range slices.Concat(ovncheckout.Profile().Searched(), deckhousecheckout.Profiles()[0].Searched(), kubevirtcheckout.Profile().Searched()) {
 		checkPlainWords(t, sc)
 	}
 }

@@ -19,6 +19,20 @@ timeline:
     apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {namespace: default, name: move}, spec: {vmiName: vm}}
 until: 3m
 expect:
-  - {name: succeeds, eventually: 'vmim("default/move").status.phase == "Succeeded"', of: migrated, within: 1m}
-  - {name: one-target, never: 'pods().size() > 2'}
-  - {name: keeps-running, eventually: 'vmi("default/vm").status.phase == "Running"', of: created, within: 1m, lasting: true}
+  - name: succeeds
+    title: A migration does not succeed
+    effect: the VM stays on its node
+    eventually: vmim("default/move").status.phase == "Succeeded"
+    of: migrated
+    within: 1m
+  - name: one-target
+    title: A migration gets a second target pod
+    effect: the extra pod holds the resources of a whole VM
+    never: pods().size() > 2
+  - name: keeps-running
+    title: A VM stops during a migration
+    effect: the guest loses its memory and its connections
+    eventually: vmi("default/vm").status.phase == "Running"
+    of: created
+    within: 1m
+    lasting: true
