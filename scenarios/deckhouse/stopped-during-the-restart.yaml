@@ -4,10 +4,8 @@ metadata:
   name: stopped-during-the-restart
 description: |
   A VM is switched off while it is being restarted after a node selector
-  correction. The requests to stop the VMI and start another are never
-  withdrawn. KubeVirt creates a VMI, the controller deletes it before
-  KubeVirt counts the start request as fulfilled, and this repeats
-  forever.
+  correction. Most variants leave the start request in place, so KubeVirt
+  creates one more VMI, which the controller deletes. That must be the last.
 given:
   fixtures: [deckhouse/cluster]
   fakes: [scheduler, kubelet, virt-controller, virt-handler, pod-gc]
@@ -62,11 +60,4 @@ expect:
   - name: settles
     quiet: {process: virtualization-controller, from: 82s}
 verdicts:
-  green: [none, delete-kvvmi, restart-required, level, none-ee, delete-kvvmi-ee, restart-required-ee, level-ee]
-  red:
-    node-selector: [does-not-spin, settles]
-    vm-placement: [does-not-spin, settles]
-    placement: [does-not-spin, settles]
-    node-selector-ee: [does-not-spin, settles]
-    vm-placement-ee: [does-not-spin, settles]
-    placement-ee: [does-not-spin, settles]
+  green: [none, node-selector, vm-placement, placement, delete-kvvmi, restart-required, level, none-ee, node-selector-ee, vm-placement-ee, placement-ee, delete-kvvmi-ee, restart-required-ee, level-ee]

@@ -79,11 +79,18 @@ func (p *reconciliation) scheduling(content map[string]any) {
 	}
 }
 
+// dropOwnFinalizer removes the VMI controller's finalizer under both of its names (kubevirt.md#finalizers).
+func dropOwnFinalizer(vmi map[string]any) {
+	for _, name := range []string{facts.FinalizerVMI, "foregroundDeleteVirtualMachine"} {
+		standin.DropFinalizer(vmi, name)
+	}
+}
+
 // final removes the VMI finalizer once the cache has no pod of the VMI. It also removes the VM
 // controller's finalizer if the VM is gone, since nothing else would.
 func (p *reconciliation) final(content map[string]any) {
 	if len(p.PodsOf(p.vmi)) == 0 {
-		standin.DropFinalizer(content, facts.FinalizerVMI)
+		dropOwnFinalizer(content)
 	}
 	if p.OwnerVM(p.vmi) == nil {
 		standin.DropFinalizer(content, facts.FinalizerVM)
@@ -95,7 +102,7 @@ func (p *reconciliation) final(content map[string]any) {
 func (p *reconciliation) waitingForSync(content map[string]any) {
 	switch {
 	case p.vmi.Deleting:
-		standin.DropFinalizer(content, facts.FinalizerVMI)
+		dropOwnFinalizer(content)
 		if p.OwnerVM(p.vmi) == nil {
 			standin.DropFinalizer(content, facts.FinalizerVM)
 		}

@@ -18,12 +18,14 @@ type Controller struct {
 	queue *standin.Queue
 	// expected tracks the expected creations and deletions of VMIs.
 	expected standin.Expectations
+	// started holds the keys of the VMs whose start request a new VMI has fulfilled since their last reconcile.
+	started map[string]bool
 }
 
 // New creates the controller. The cache's owner must pass events to the methods whose names end in
 // Changed.
 func New(c *cache.Cache) *Controller {
-	m := &Controller{Cache: c, expected: standin.Expectations{}}
+	m := &Controller{Cache: c, expected: standin.Expectations{}, started: map[string]bool{}}
 	m.queue = c.NewQueue(standin.QueueOptions{Kind: facts.KindVM, Latency: c.Latency, Workers: workers}, m.reconcile)
 	return m
 }
@@ -54,6 +56,7 @@ func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
 		c.expected.DeletionObserved(vm.Key(), ev.Key)
 	case ev.Old == nil:
 		c.expected.CreationObserved(vm.Key())
+		c.noteCreation(vm, vmi)
 	}
 	c.queue.Add(vm.Key())
 }
@@ -71,6 +74,7 @@ type reconciliation struct {
 	// specAtStart is the VM's spec from when its VMI was started, as cached at the beginning of the
 	// reconcile. It is nil if that is not cached or there is no VMI.
 	specAtStart map[string]any
+	wasStarted  bool // the VM was in Controller.started
 }
 
 // A syncError is a failure that is reported in the VM's Failure condition. The status is still
@@ -93,12 +97,14 @@ const (
 )
 
 func (c *Controller) reconcile(key string) standin.Plan {
+	wasStarted := c.started[key]
+	delete(c.started, key)
 	vm := c.VMs.Get(key)
 	if vm == nil {
 		delete(c.expected, key)
 		return standin.Plan{}
 	}
-	p := &reconciliation{Controller: c, key: key, vm: vm, content: standin.Edit(vm.Content())}
+	p := &reconciliation{Controller: c, key: key, vm: vm, content: standin.Edit(vm.Content()), wasStarted: wasStarted}
 	if vm.Annotation(facts.AnnotationObservedVersion) != facts.ObservedVersion {
 		standin.Set(p.content, facts.ObservedVersion, "metadata", "annotations", facts.AnnotationObservedVersion)
 		return standin.Plan{Writes: []standin.Write{p.Update(vm.Ref, p.content, "")}}
@@ -140,6 +146,7 @@ func (p *reconciliation) satisfied() bool {
 }
 
 func (p *reconciliation) sync() standin.Plan {
+	p.trimFulfilledStart()
 	if !p.satisfied() {
 		return p.updateStatus(nil)
 	}

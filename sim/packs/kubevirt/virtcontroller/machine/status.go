@@ -74,7 +74,7 @@ func trims(next facts.StateChange, vmi *facts.VMI) bool {
 	if next.Action == facts.ActionStop {
 		return vmi == nil || next.UID != vmi.UID
 	}
-	return next.Action == facts.ActionStart && vmi != nil && !vmi.Deleting && !vmi.Final()
+	return fulfilsStart(next, vmi)
 }
 
 // trim removes only the VM's first state change request, because the later ones have not been
