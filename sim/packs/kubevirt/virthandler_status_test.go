@@ -23,11 +23,13 @@ func statusAfterHandler(t *testing.T, vmi string) map[string]any {
 // TestInterfacesAreReported checks kubevirt.md#interfaces.
 func TestInterfacesAreReported(t *testing.T) {
 	withInterfaces := strings.NewReplacer(
+		"uid: vmi-1,", "uid: vmi-1, annotations: {cni.cilium.io/ipAddress: 10.0.0.7},",
+		"spec: {", "spec: {networks: [{name: front, pod: {}}, {name: back, multus: {networkName: b}}], ",
 		"devices: {}", `devices: {interfaces: [{name: front}, {name: back, macAddress: "02:00:00:00:00:01"}, {name: old, state: absent}]}`,
 		"status: {", "status: {interfaces: [{name: front, podInterfaceName: eth0, infoSource: multus-status}], ",
 		"status:\n", "status:\n  interfaces: [{name: front, podInterfaceName: eth0, infoSource: 'domain, multus-status'}, {name: old}]\n")
 	want := []map[string]any{
-		{"name": "front", "podInterfaceName": "eth0", "infoSource": "domain, multus-status"},
+		{"name": "front", "podInterfaceName": "eth0", "infoSource": "domain, multus-status", "ipAddress": "10.0.0.7", "ipAddresses": []any{"10.0.0.7"}},
 		{"name": "back", "mac": "02:00:00:00:00:01", "infoSource": "domain"},
 	}
 	for event, vmi := range map[string]string{"a start": scheduled, "a migration": handedOff} {

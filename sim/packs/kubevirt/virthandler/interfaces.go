@@ -11,6 +11,9 @@ import (
 // infoSourceDomain marks the status of an interface that the domain has.
 const infoSourceDomain = "domain"
 
+// annotationAddress asks the network for an address. Deckhouse sets it, and expects the guest to have that address.
+const annotationAddress = "cni.cilium.io/ipAddress"
+
 // reportInterfaces lists the interfaces of a domain that has just started on a node (kubevirt.md#interfaces). It keeps
 // what others have reported about them, such as the name of the pod's interface.
 func reportInterfaces(vmi map[string]any) {
@@ -20,13 +23,30 @@ func reportInterfaces(vmi map[string]any) {
 	}
 	var statuses []any
 	for _, wanted := range standin.Items(vmi, "spec", "domain", "devices", "interfaces") {
-		if wanted["state"] != "absent" {
-			statuses = append(statuses, interfaceStatus(wanted, known[standin.String(wanted, "name")]))
+		if wanted["state"] == "absent" {
+			continue
 		}
+		name := standin.String(wanted, "name")
+		status := interfaceStatus(wanted, known[name])
+		if address := requestedAddress(vmi, name); address != "" {
+			status["ipAddress"] = address
+			status["ipAddresses"] = []any{address}
+		}
+		statuses = append(statuses, status)
 	}
 	if len(statuses) > 0 {
 		standin.Set(vmi, statuses, "status", "interfaces")
 	}
+}
+
+// requestedAddress returns the address that a VMI asks for on a network, or "". Only the pod network has one.
+func requestedAddress(vmi map[string]any, name string) string {
+	for _, network := range standin.Items(vmi, "spec", "networks") {
+		if network["name"] == name && network["pod"] != nil {
+			return standin.String(vmi, "metadata", "annotations", annotationAddress)
+		}
+	}
+	return ""
 }
 
 func interfaceStatus(wanted, known map[string]any) map[string]any {
