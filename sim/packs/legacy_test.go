@@ -45,6 +45,9 @@ var corrections = map[string]correction{
 	"second-target-pod": {commit: "a2dbc3b", variants: []string{"scheduling-retry", "both"}, failed: []string{"follows-the-hand-over", "is-set-up"}},
 	// Deckhouse's reason is VirtualMachineClassNotReady, not ClassNotReady.
 	"class-does-not-exist": {commit: "a2dbc3b", failed: []string{"reports"}},
+	// KubeVirt counts a VMI that is deleted at once as the answer to its start request.
+	"stopped-during-the-restart": {commit: "7f25201",
+		variants: []string{"node-selector", "vm-placement", "placement", "node-selector-ee", "vm-placement-ee", "placement-ee"}},
 }
 
 // TestVerdictsOfOldRelease runs every variant of the 110 scenarios of the built-in controllers.
