@@ -19,7 +19,15 @@ timeline:
     apply: {apiVersion: kubevirt.io/v1, kind: VirtualMachineInstanceMigration, metadata: {namespace: default, name: move}, spec: {vmiName: vm}}
 until: 3m
 expect:
+  - name: ends
+    title: A migration does not end
+    effect: the VM cannot migrate again
+    eventually: vmim("default/move").status.phase in ["Succeeded", "Failed"]
+    of: migrated
+    within: 1m
+  # A migration may time out under faults, so a search checks only that it ends.
   - name: succeeds
+    skipInSearch: true
     title: A migration does not succeed
     effect: the VM stays on its node
     eventually: vmim("default/move").status.phase == "Succeeded"
