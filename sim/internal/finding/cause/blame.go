@@ -105,12 +105,11 @@ func (b blame) amongForks(all []fork) string {
 		return ""
 	}
 	isChecked := b.checkedObjects()
-	i := slices.IndexFunc(ours, func(f fork) bool { return isChecked(f.object) && !b.isWatchedByOthers(f.object.Kind, f.process) })
-	if i < 0 {
-		i = slices.IndexFunc(ours, func(f fork) bool { return isChecked(f.object) })
-	}
+	i := slices.IndexFunc(ours, func(f fork) bool {
+		return isChecked(f.object) && f.process != ours[0].process && b.ignoresOtherCourse(f, ours[0], all)
+	})
 	switch {
-	case i >= 0 && b.ignoresOtherCourse(ours[i], ours[0], all):
+	case i >= 0:
 		return ours[i].process
 	case b.waitsForFake(ours[0], all) && b.underTest[b.faulted()]:
 		return b.faulted()
