@@ -207,7 +207,8 @@ END
 # bats test_tags=night,guides
 @test "docs/guides/ci.md: sharding" { CGO_ENABLED=0 run_part docs/guides/ci.md Sharding ''; }
 
-@test "docs/guides/scenarios.md: running and searching" { run_part docs/guides/scenarios.md 'Running and viewing a scenario' ''; }
+# The section on real neighbours needs checkouts of other projects. real_neighbour_test.go runs its flags on fixtures.
+@test "docs/guides/scenarios.md: running and searching" { run_part docs/guides/scenarios.md 'Running and viewing a scenario' 'Real neighbours'; }
 
 # bats test_tags=night,guides
 @test "docs/guides/patches.md: a pack" { run_part docs/guides/patches.md '' 'Running a source tree with a binding' FROM; }
