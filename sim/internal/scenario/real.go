@@ -43,6 +43,9 @@ func (t *Trees) realTrees() ([]project.Tree, error) {
 		if role := operator.NeighbourProfile(name); role != nil && !slices.Contains(names, name) {
 			return nil, fmt.Errorf("--real %s: expected the folder of a checkout of %s, found none: write --real %[1]s=DIR", name, role.Product)
 		}
+		if strings.Contains(name, "/") && !slices.Contains(names, name) {
+			return nil, fmt.Errorf("--real %s: expected NAME=DIR, found only a folder: put the product's name and = before it", name)
+		}
 	}
 	if len(names) == 1 {
 		return nil, errors.New("expected a tree with a \"plays\" key in " + project.Name + " or --trees FILE, found none: see vmreplay compare --help")

@@ -37,6 +37,7 @@ type KnownBug struct {
 //
 //   - A fault that had no effect moves to similar decision points.
 //   - The delays of a saved finding or of a known bug grow. Any other scenario keeps the delays that its author has chosen.
+//   - For a known bug, the first events of a lagging informer get longer delays too.
 //   - The other faults of a saved finding move to repetitions of their requests and events.
 //
 // bug may be nil. The bug is then the check in the name of a saved finding, or else any check.

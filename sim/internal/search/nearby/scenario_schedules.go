@@ -54,6 +54,9 @@ func newScenarioSchedules(asWritten *run.Result, known *KnownBug, judge func(*ru
 	if s.mayLengthen() {
 		s.queue = append(s.queue, written.lengthened(asWritten)...)
 	}
+	if s.isKnown && len(s.unapplied) == 0 {
+		s.queue = append(s.queue, written.lagged(asWritten)...)
+	}
 	if s.isSaved() {
 		s.queue = append(s.queue, written.renumbered(asWritten)...)
 	}
