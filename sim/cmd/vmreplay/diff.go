@@ -106,13 +106,18 @@ func (a *app) diffCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) diff(c *cobra.Command, o *diffOptions) error {
+// checkFlags refuses the shared flags that diff cannot use, and a real neighbour that is no such checkout.
+func (o *diffOptions) checkFlags(c *cobra.Command) error {
 	for _, name := range []string{"resume", "update-baseline"} {
 		if c.Flags().Changed(name) {
 			return fmt.Errorf("--%s does not apply to diff: see vmreplay diff --help", name)
 		}
 	}
-	if err := o.Search.Selection.Trees.RealChoice().Check(); err != nil {
+	return o.Search.Selection.Trees.RealChoice().Check()
+}
+
+func (a *app) diff(c *cobra.Command, o *diffOptions) error {
+	if err := o.checkFlags(c); err != nil {
 		return err
 	}
 	if c.Flags().Changed("prove") {

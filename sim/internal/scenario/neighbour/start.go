@@ -13,15 +13,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-// firstSeconds is how long CheckStart watches a program after its start-up.
-const firstSeconds = 2 * time.Second
+// watchedTime is how long CheckStart watches a program after its start-up.
+const watchedTime = 2 * time.Second
 
 // CheckStart builds the program, which is a member of the cast, and runs it alone. It fails if the program exits or lacks a
 // kind. Every scenario would fail then, although the code under test is not at fault.
 func (c *RealCheckout) CheckStart(m *run.Simulator, cast tree.Cast) error {
 	at := story.Pos{File: c.Profile.Source()}
 	alone, err := m.Compile(&story.Scenario{
-		Pos: at, Metadata: story.Metadata{Name: "start"}, Until: c.Profile.Neighbour.StartUp + firstSeconds,
+		Pos: at, Metadata: story.Metadata{Name: "start"}, Until: c.Profile.Neighbour.StartUp + watchedTime,
 		Controllers: []story.Controller{{Name: c.Name(), Type: story.TypeTree, Tree: c.Name(), Program: operator.Process, Pos: at}},
 	})
 	if err != nil {
