@@ -70,7 +70,7 @@ type Note struct {
 	Text    string // log message; error text; delay of add-after
 	// After is the number of steps in the trace before this log line or queue operation.
 	After int
-	// Callers is the call stack, as in Exchange.
+	// Callers is the call stack in the program's own code, innermost first.
 	Callers []string
 	// Worker is the reconcile that logged the line or used the queue, as in lockstep.Arrival.
 	//

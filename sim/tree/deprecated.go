@@ -20,9 +20,9 @@ func GoTest(t Tree, library map[string][]byte) (_ *exec.Cmd, done func(), _ erro
 	return builder.SuiteCommand(build.SuiteTests{Library: library}, os.DevNull)
 }
 
-// GoTestBinary builds the tests of the tree's package for the simulation. library is as for
-// GoTest. files replaces files by their absolute paths, and nil removes one. title names a slow build for the user.
-// A failure of the go command is a *BuildError.
+// GoTestBinary builds the tests of the tree's package for the simulation. library holds the packages that the standard library
+// gains, by their paths below vmreplay. files replaces files by their absolute paths, and nil removes one. title names a slow
+// build for the user. A failure of the go command is a *BuildError.
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func GoTestBinary(t Tree, library, files map[string][]byte, title, out string) error {

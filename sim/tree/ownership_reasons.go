@@ -17,7 +17,7 @@ type patchReach struct {
 	scenarios []string
 	// files have changed statements.
 	files []string
-	// global is as in tripwire.Contrast.
+	// global describes a change that may take effect although no wire is tripped, or is "" if there is none.
 	global string
 }
 

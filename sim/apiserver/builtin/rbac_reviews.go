@@ -15,7 +15,7 @@ import (
 )
 
 // Review answers an access or rules review of the group authorization.k8s.io with kube-apiserver's
-// code, and returns its status. ctx is as for CheckEscalation.
+// code, and returns its status. ctx must have the request's user, namespace and RequestInfo.
 func (r *Roles) Review(ctx context.Context, by authorizer.UnconditionalAuthorizer, kind string, content map[string]any) (status map[string]any, _ error) {
 	var storage rest.Creater //nolint:misspell // Kubernetes' spelling
 	switch kind {

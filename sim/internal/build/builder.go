@@ -92,7 +92,7 @@ type target struct {
 	// missing is where the binary records its missing capabilities.
 	missing missingFile
 	isSuite bool
-	// runsOutside and vetFlag are as in SuiteTests.
+	// runsOutside builds tests that run outside the simulation. vetFlag is the flag -vet of go test; without it, vet is off.
 	runsOutside bool
 	vetFlag     string
 	// isOrdinary builds a main package as the user's go build would, so that both share Go's build cache.

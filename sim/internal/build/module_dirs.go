@@ -10,7 +10,7 @@ import (
 // apiPackage is a package that every version of gocmd.APIModule has. No patch leads to the folder of that module.
 const apiPackage = gocmd.APIModule + "/core/v1"
 
-// moduleDirs returns the argument of GoTool.CompilerFlags. found is as in Builder.
+// moduleDirs returns the argument of GoTool.CompilerFlags. found holds the listed packages by their import paths.
 func (t *target) moduleDirs(files *overlay, found map[string]*gocmd.ListedPackage) map[string]string {
 	if !t.isSuite { // an operator may be built in another copy of its checkout
 		return nil

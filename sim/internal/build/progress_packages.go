@@ -77,7 +77,7 @@ type packageCount struct {
 	tool gocmd.GoTool // a copy, because the build changes its own
 	args []string     // the flags and the packages
 	log  string
-	// runsTests is as in progress.
+	// runsTests reports that the go command goes on after its build, to run the tests.
 	runsTests bool
 	// hasOneBinary reports that nothing is compiled after the linker has started.
 	hasOneBinary bool

@@ -71,7 +71,7 @@ type SuiteTests struct {
 	Debug *SuiteDebug
 }
 
-// Suite builds test binaries into out, which is as for go test -c -o.
+// Suite builds test binaries into out, which is a file or, for several packages, a folder.
 func (b *Builder) Suite(s SuiteTests, out string) error {
 	end, err := b.Cache.BeginBuild()
 	if err != nil {

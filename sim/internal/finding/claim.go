@@ -27,7 +27,7 @@ type Claim struct {
 	Mark           cause.Mark
 }
 
-// A Wrong names an object that a run gets wrong, and the field as in state.Difference.Path.
+// A Wrong names an object that a run gets wrong, and the field, without the names of list items or the keys of labels.
 type Wrong struct {
 	Object engine.Ref
 	Field  string

@@ -44,7 +44,7 @@ type Evidence struct {
 	// Why, if set, is a sentence that opens the explanation.
 	Why   string
 	Notes []string
-	// Replay is as in Finding.
+	// Replay is the command that replays the finding, if that is not the default for its file.
 	Replay string
 }
 
@@ -52,7 +52,8 @@ type Evidence struct {
 type Searched struct {
 	Cause    cause.Cause
 	Schedule fault.Schedule
-	// First, Dropped and Code are as in Finding, and Until is the length of the run.
+	// First is the number of the first schedule that failed. Dropped names the timeline events that the failure does not need.
+	// Code lists the places in the code under test to look at, and Until is the length of the run.
 	First   int
 	Dropped []string
 	Code    cause.Suspects

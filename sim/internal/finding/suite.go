@@ -47,7 +47,7 @@ type Note struct {
 	Text string `json:"text"`
 	// ID, if set, lets vmreplay test --replay repeat advice, or analyse an unsettled failure.
 	ID string `json:"id,omitempty"`
-	// FailsAt is as in RaceDetails, if the note is about a failure.
+	// FailsAt is the file and line at which a test fails, if the note is about a failure.
 	FailsAt string `json:"failsAt,omitempty"`
 	// ExitCode is what the note gives if nothing else fails.
 	ExitCode int `json:"exitCode,omitempty"`

@@ -112,7 +112,7 @@ func WithEntry(m map[string]string, key, value string) map[string]string {
 	return all
 }
 
-// restore returns a copy of m in which a key is as in original.
+// restore returns a copy of m in which a key has its value of original, or is absent if original lacks it.
 func restore(m, original map[string]string, key string) map[string]string {
 	if value, had := original[key]; had {
 		return WithEntry(m, key, value)

@@ -46,7 +46,7 @@ func passesValidation(d state.Diff, resources []kind.Resource) bool {
 	return err == nil
 }
 
-// withField returns a copy of value, which is at path, in which one field is as in other. It neither adds nor
+// withField returns a copy of value, which is at path, in which one field is taken from other. It neither adds nor
 // removes the named items of a list.
 func withField(value, other any, path, field string) any {
 	if path == field || value == nil {

@@ -109,7 +109,7 @@ func remove(kind, more string) string {
 type historyCase struct {
 	name, quirks string
 	events       []string
-	// given and more are as in scenarioText.
+	// given is the scenario's section of that name, and more holds further sections.
 	given, more string
 	// fails is the oracle that fails, followed by the symptom of its first difference.
 	fails string

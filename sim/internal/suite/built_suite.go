@@ -14,7 +14,7 @@ import (
 // A BuiltSuite is a built test binary, with all that its runs have in common.
 type BuiltSuite struct {
 	Options
-	// Binary, Args, Dir, Env and Module are as in Invocation. The binary has a temporary folder of its own.
+	// Binary has a temporary folder of its own. It runs with Args and Env in Dir, and its frames are relative to Module.
 	Binary string
 	Args   Args
 	Dir    string

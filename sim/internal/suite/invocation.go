@@ -38,16 +38,16 @@ type Invocation struct {
 	// Binary was built as build.SuiteTests.
 	Binary string
 	Args   Args
-	// Dir and Env are as in exec.Cmd.
+	// Dir is the working directory of the binary, and Env its environment, with entries of the form key=value.
 	Dir            string
 	Env            []string
 	Stdout, Stderr io.Writer
 	Timing         Slowness
 	// HasWorkingCluster replaces Fakes with all components of a working cluster.
 	HasWorkingCluster bool
-	// InputLog is as in wire.BinarySettings.
+	// InputLog, if set, names a new file for the variables and files that the binary reads.
 	InputLog string
-	// SampleFile is as in wire.BinarySettings. Only a first run writes it.
+	// SampleFile, if set, is a file to which the binary appends what it spends its real time on. Only a first run writes it.
 	SampleFile string
 	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
 	// tests have ended, each as often as it is listed.

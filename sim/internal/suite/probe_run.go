@@ -51,7 +51,7 @@ type RecordedWrite struct {
 	At time.Duration
 	// Actor is wire.ActorTest, wire.ActorController, wire.ProbeProcess, or the process of a fake.
 	Actor string
-	// Worker and Stack are as in Operation.
+	// Worker is the reconcile that has made the write, if any. Stack holds the frames in the user's module, innermost first.
 	Worker string
 	Stack  []wire.StackLine
 	// Cluster counts the environments of the run, from 0.
@@ -71,7 +71,7 @@ type QueueOperation struct {
 	CancelsDelay bool
 }
 
-// Worker returns the name of the key's reconciles, as in Operation.
+// Worker returns the name of the key's reconciles: the queue, a space and the key.
 func (o QueueOperation) Worker() string { return o.Queue + " " + o.Key }
 
 // A ProbePanic is a panic that a library has recovered outside the goroutines of tests.

@@ -72,8 +72,8 @@ type SuiteResult struct {
 	// Hash covers the traces of all clusters, and the verdict of each test.
 	Hash uint64
 
-	// The run of a FaultPlan also has its tests in the order of their starts, Ginkgo's order as in wire.GuestEvent, the number of
-	// its steps, and the lines that retry a failed write without back-off.
+	// The run of a FaultPlan also has its tests in the order of their starts, the texts of all specs in Ginkgo's order,
+	// the number of its steps, and the lines that retry a failed write without back-off.
 	Tests              []*TestRun `json:"-"`
 	Order              [][]string `json:"-"`
 	Operations         int

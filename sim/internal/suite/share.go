@@ -9,11 +9,11 @@ import (
 
 // A ShareOfRun says how a run has divided its tests among shards.
 type ShareOfRun struct {
-	// Package is as in wire.BinaryShare.
+	// Package is the import path of the binary's package.
 	Package string
 	// Specs is zero unless the run has divided specs.
 	GoTests, Specs DividedTests
-	// Shared is as in wire.TestDivision.
+	// Shared names the Go tests that run in every shard, because each shard needs them to run its specs.
 	Shared []string `json:",omitempty"`
 	// Uncounted holds the passed tests that only serve this shard's specs, or that the first shard counts.
 	Uncounted []wire.Test `json:",omitempty"`
@@ -21,7 +21,7 @@ type ShareOfRun struct {
 
 // DividedTests are the top-level Go tests of a binary, or its specs.
 type DividedTests struct {
-	// Digest is as in wire.TestDivision.
+	// Digest identifies the list that was divided. Two shards with equal digests have made the same division.
 	Digest string
 	// Selected holds those that the filters select, in any shard.
 	Selected []wire.Test

@@ -17,7 +17,7 @@ type TestRun struct {
 	// HasSpecs reports that this is the Go test which runs Ginkgo.
 	HasSpecs bool
 	// IsParallel reports that the test has called Parallel in a run whose tests may overlap. Resumed is when that call has
-	// returned, or 0. Queued is as in wire.TestProgress.
+	// returned, or 0. Queued is how long the test has waited for other tests.
 	IsParallel      bool
 	Resumed, Queued time.Duration
 	// State is wire.Running if the run has ended before the test has.
@@ -56,7 +56,7 @@ type TestRun struct {
 
 // A ReconcileError is an error that a reconciler has returned to controller-runtime.
 type ReconcileError struct {
-	// Worker is as in Operation.
+	// Worker is the reconcile that has returned the error: its queue, a space and its key.
 	Worker string
 	Text   string
 	At     time.Duration

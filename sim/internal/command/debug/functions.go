@@ -21,7 +21,7 @@ func isNamedReconcile(at callstack.Frame) bool {
 }
 
 // A codeMap relates the call stacks of a run to the functions that it entered. A function is named by
-// its place, as in engine.Ran.
+// its position in the source.
 type codeMap struct {
 	trace     *engine.Trace
 	positions map[string]callstack.Frame // of the functions

@@ -39,7 +39,7 @@ type WorkingChange struct {
 	Base       revision.Revision
 	// Tree is the tree that the user has described, for example with a binding. If it is nil, the operator is discovered.
 	Tree *project.Tree
-	// Suites and Env are as in specs.Options.
+	// Suites, if set, are the only packages whose tests run. Env is the user's environment, by default that of the process.
 	Suites, Env []string
 	// Named holds the values of --scenarios.
 	Named []string

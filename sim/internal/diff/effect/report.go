@@ -17,9 +17,9 @@ type ChangeReport struct {
 	Examples []ReportedExample `json:"examples"`
 	Tests    []ChangedTest     `json:"tests"`
 	Gaps     []Gap             `json:"gaps"`
-	// Unmapped is as in coverage.ChangedCode.
+	// Unmapped are the changed files that may affect any function, such as go.mod and generated code.
 	Unmapped []string `json:"unmapped"`
-	// Unparsed is as in coverage.ChangedCode. In JSON, one of the gaps names these files.
+	// Unparsed are the files of either revision that do not parse. In JSON, one of the gaps names these files.
 	Unparsed coverage.UnparsedFiles `json:"-"`
 	// Verbose makes AddTo list every example and every test.
 	Verbose bool `json:"-"`

@@ -96,7 +96,8 @@ func (g *gapRecorder) failBuild(t *loop.T, side coverage.Side, err error) {
 	g.skip(remaining, "do not build"+onSide[side], g.makePass(side), detail)
 }
 
-// started reports whether a run has got through the suite's set-up, and otherwise records the reason. runners is as in catalog.
+// started reports whether a run has got through the suite's set-up, and otherwise records the reason.
+// runners names the Go tests that run Ginkgo.
 func (g *gapRecorder) started(t *loop.T, side coverage.Side, r *run, runners []string) bool {
 	switch {
 	case r == nil:
@@ -157,8 +158,8 @@ func (g *gapRecorder) addLeftOut(t *loop.T, left int, total string) {
 	}
 }
 
-// addBroken records the specs that did not pass, if any. total is as in addLeftOut. The cause is unknown: such a spec may
-// be wrong, lack an input, or rely on a spec that has not run.
+// addBroken records the specs that did not pass, if any. total is like "9 tests of ./controller". The cause is unknown:
+// such a spec may be wrong, lack an input, or rely on a spec that has not run.
 func (g *gapRecorder) addBroken(broken []*spec, total string) {
 	if len(broken) == 0 {
 		return

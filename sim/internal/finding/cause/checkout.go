@@ -58,7 +58,7 @@ func (a *Analyzer) Culprit() BlamedProgram { return a.culprit }
 // A BlamedProgram is the one of several programs that is at fault.
 type BlamedProgram struct {
 	Process string
-	// Module is as in ProcessSource.
+	// Module is the folder of the program's module, as seen from the working directory.
 	Module string
 }
 

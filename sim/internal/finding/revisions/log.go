@@ -51,7 +51,7 @@ type WrittenRevision struct {
 	IsListed bool
 	// Actor is empty for an object with which the run begins.
 	Actor string
-	// Callers is as in engine.Exchange.
+	// Callers is the call stack of the write in the program's own code, innermost first.
 	Callers []string
 }
 

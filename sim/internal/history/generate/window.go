@@ -46,7 +46,7 @@ type creationRun struct {
 	oracle.Creation
 	// run is the whole result.
 	run *run.Result
-	// children is as in a window.
+	// children lists the objects that the operator created.
 	children []child
 	// denied holds the verb and kind of the requests that RBAC denies even then.
 	denied map[string]bool

@@ -113,7 +113,8 @@ func (c *worldCorpus) endOf(w world) state.Snapshot {
 
 func hasEnded(o *state.Object) bool { return o == nil || state.IsFinished(o) || state.HasFailed(o) }
 
-// undoFromStart queues the history in which an input begins in a state, and leaves it. then is as in notice.
+// undoFromStart queues the history in which an input begins in a state, and leaves it. then, which may be nil,
+// is called if the history passes and the operator reacts to the last action.
 func (v *visitor) undoFromStart(w world, d action.Departure, then func()) {
 	v.notice(action.UndoneInputs, w.StartingWith(d).Then(action.Undo{Input: d.Input}), then)
 }

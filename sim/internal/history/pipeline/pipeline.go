@@ -44,7 +44,7 @@ type Role struct {
 	InitFolder string
 	// Clock is the clock of the command, if another pipeline has already started it.
 	Clock *campaign.Clock
-	// Quiet and Decide are as in triage.Triage.
+	// Quiet withholds every finding. Decide, if set, is asked about each failure before it joins the findings.
 	Quiet  bool
 	Decide func(triage.Arrival) triage.Decision
 

@@ -104,7 +104,7 @@ func TestUndoubtedOrDoubtful(t *testing.T) {
 	port, image := wrong("Service", "spec.port", state.Changed), wrong("StatefulSet", "spec.template", state.Changed)
 	for _, test := range []struct {
 		name string
-		// creation and later are as in assess. The failing run is the creation, followed by then.
+		// The reference run is creation followed by later, and the failing run is creation followed by then.
 		creation, later, then string
 		// check is an oracle if the difference is set. The default is path-independent.
 		check      string

@@ -125,7 +125,7 @@ func nextVersion(name, current string) string {
 }
 
 // stringsByName are values for strings by the name of the field. The first match counts. $NAME and
-// $PORT are as in shapes.
+// $PORT stand for a name and a port that no other value has.
 var stringsByName = []struct{ names, values string }{
 	{commandNames, "true|/bin/true"},
 	{argNames, "--$NAME"},

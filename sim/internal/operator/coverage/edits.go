@@ -20,7 +20,7 @@ type RevisionDelta struct {
 
 // A Callable is a declared function, or a package-level variable that holds function literals.
 type Callable struct {
-	// Name is as in stack traces, and Package is an import path.
+	// Name is spelled the way that stack traces print it, and Package is an import path.
 	Name, Package string
 	Position
 

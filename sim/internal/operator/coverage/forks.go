@@ -10,7 +10,7 @@ import (
 
 // A Fork is a place at which a run has left a way to a target.
 type Fork struct {
-	// Next is the ID of the block on that way which the run has not entered, and Distance is as in TargetLine.Distance.
+	// Next is the ID of the block on that way which the run has not entered. Distance counts the branches and calls up to the target.
 	Next     uint64
 	Distance int
 	// NeedsError reports that the block handles an error, or a failed type assertion.
@@ -69,7 +69,7 @@ func (f Fork) Position() Position {
 	return f.target.program.position(f.target.program.byID[f.Next].Start)
 }
 
-// Blocker returns the fork's condition, or nil if it has none. misses are as for Codebase.Report.
+// Blocker returns the fork's condition, or nil if it has none. misses may explain why the condition did not hold.
 func (f Fork) Blocker(misses []Miss) *Blocker {
 	b := f.target.program.blockerAt(f.guard)
 	if b != nil {

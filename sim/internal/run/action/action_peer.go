@@ -14,7 +14,7 @@ import (
 // first object must not notice any of these.
 type CreatePeer struct {
 	// Namesake gives the peer the name of the first object, in another namespace. Otherwise the peer has another name in
-	// the same namespace, and Taken is as in Second.
+	// the same namespace, and its children avoid the names in Taken, which the first object's children have.
 	Namesake bool
 	Taken    []string
 	// Changes are what the peer's spec differs in.

@@ -178,7 +178,7 @@ func embedsSecret(v any) bool {
 	return false
 }
 
-// Field returns the value of an object's field, whose path is as in "data.password", or is "" for the whole object.
+// Field returns the value of an object's field, at a path such as "data.password", or "" for the whole object.
 func Field(object engine.Ref, path string, value any) any {
 	isSecret := object.Kind == Kind
 	top, _, _ := strings.Cut(strings.ReplaceAll(path, "[", "."), ".")

@@ -25,7 +25,7 @@ func (r *storedRevision) Ref() engine.Ref         { return r.ref }
 func (r *storedRevision) Version() uint64         { return r.version }
 func (r *storedRevision) Content() map[string]any { return r.content }
 
-// Write merges fields, which are as for Decode, into an object of the namespace default. It creates the object if need be.
+// Write merges fields, which are in YAML's flow style, into an object of the namespace default, which it may create.
 func (s *ObjectStore) Write(t *testing.T, kind, name, fields string) engine.Change {
 	t.Helper()
 	c := engine.Change{Type: engine.Added, Ref: engine.Ref{Kind: kind, Namespace: "default", Name: name}}

@@ -151,7 +151,7 @@ var (
 	SuiteRound = Order{Class: Faults}
 	// WantedProbe is a planned probe if the user has asked for those first.
 	WantedProbe = Order{Class: First}
-	// NovelProbe is a probe that tests what no earlier one does. The Turn is as in SuiteRound.
+	// NovelProbe is a probe that tests what no earlier one does. The Turn is the suite's cost so far.
 	NovelProbe = Order{Class: Probes}
 	// FurtherProbe is a probe that only has another test.
 	FurtherProbe = Order{Class: Filler, Priority: 1}

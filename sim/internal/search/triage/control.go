@@ -13,7 +13,7 @@ import (
 
 // A control is a small change of a failing run. A mistake in the code survives it, but a coincidence of the simulation does not.
 type control struct {
-	// seed is added to the seed of the run, and jitter is as in engine.Latency.
+	// seed is added to the seed of the run. jitter lengthens each latency by a random part, up to this fraction.
 	seed   uint64
 	jitter float64
 }

@@ -30,7 +30,7 @@ type InstanceConfig struct {
 type ServerInstance struct {
 	// Activate makes the server behave like this instance.
 	Activate func()
-	// Ignored is as in NewServer.
+	// Ignored holds the flags that could change the server's behaviour and that it does not honour, each as "--name=value".
 	Ignored []string
 
 	api    *apiserver.Server

@@ -10,12 +10,13 @@ import (
 // A FailureCause holds the values by which failures are grouped. The first of Request, Error and Line that is set decides.
 type FailureCause struct {
 	Request RefusedRequest
-	// OnlyPrecedes is as in Refusal. Error must then agree too, or a harmless probe would merge all failures.
+	// OnlyPrecedes reports that nothing ties the request to the failure, except that a controller's error follows it.
+	// Error must then agree too, or a harmless probe would merge all failures.
 	OnlyPrecedes bool
 	// Error is what the controller Queue has returned.
 	Queue, Error string
 	Line         FailedLine
-	// Names is as in FailureReport.
+	// Names holds the namespaces, names and UIDs of the test's objects that occur in the refusal or in an error.
 	Names []string
 }
 

@@ -87,7 +87,7 @@ type APIAccess struct {
 // A KeyOutcome is what has become of one key of a work queue.
 type KeyOutcome struct {
 	Queue, Key string
-	// State is empty if the key was not enqueued during the test. Fate is as check.Key.Fate.
+	// State is empty if the key was not enqueued during the test. Fate describes that state in a sentence.
 	State check.State
 	Fate  string
 	// Error is what the last finished reconcile has returned. Repeats counts the key's reconciles with that error.

@@ -16,10 +16,12 @@ import (
 
 // Limits say how much a search does.
 type Limits struct {
-	// For is the time for all suites together, or 0. The other fields are as in search.Options.
-	For                   time.Duration
+	// For is the time for all suites together, or 0.
+	For time.Duration
+	// Budget is the number of rounds for each suite, or 0. Shard, from 1 to Shards, selects a part of them; both are 0 for all.
 	Budget, Shard, Shards int
-	ProbesFirst           bool
+	// ProbesFirst runs the planned probes before the planned trials.
+	ProbesFirst bool
 }
 
 // rounds returns how many rounds of the budget belong to the shard.

@@ -35,7 +35,7 @@ type SourceModule struct {
 // IsOutsideWildcards reports whether a pattern such as ./... leaves out the folders of a name.
 func IsOutsideWildcards(folder string) bool { return folder == "testdata" || folder[0] == '_' }
 
-// Read reads the module in dir, for a user who has set some tags. skip is as in source.List.
+// Read reads the module in dir, for a user who has set some tags. skip, which may be nil, names folders to leave out.
 func Read(dir string, tags []string, skip func(folder string) bool) *SourceModule {
 	m := &SourceModule{Path: source.ModulePath(dir), Dir: dir, tags: tags, needs: map[*source.ModuleFile][]string{}, Linked: map[string]bool{}}
 	m.packages = source.ReadPackages(dir, skip, m.chooseTags)

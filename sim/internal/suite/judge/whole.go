@@ -22,7 +22,7 @@ type RunFacts struct {
 	RunsTests bool `json:"runsTests,omitempty"`
 	// Unstarted counts the binaries that a wrapped command has compiled and not started.
 	Unstarted int `json:"unstarted,omitempty"`
-	// Unobserved is as in session.GoTestRecord.
+	// Unobserved counts the ordinary test binaries that the command has built, and whose runs leave no record.
 	Unobserved          int  `json:"unobserved,omitempty"`
 	PassesSimulatedTest bool `json:"passesSimulatedTest,omitempty"`
 	HidesSpecs          bool `json:"hidesSpecs,omitempty"`

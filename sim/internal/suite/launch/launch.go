@@ -34,11 +34,11 @@ type Options struct {
 	OnlySuites bool
 	// Shard is zero unless the command is one shard of a plain run.
 	Shard packages.ShardScope
-	// ImpliesSimulation is as packages.SimulationScope.Implied.
+	// ImpliesSimulation simulates all packages but end-to-end tests, for a search that has found no other suite.
 	ImpliesSimulation bool
-	// ReplaysSaved and WritesReports are as in session.Session.
+	// ReplaysSaved replays the saved findings of the packages. WritesReports keeps each binary, because reports need a repetition.
 	ReplaysSaved, WritesReports bool
-	// CachesResults is as in session.Session.
+	// CachesResults lets go test answer for a suite that has passed with the same inputs.
 	CachesResults bool
 
 	// alsoSimulated holds further folders for packages.SimulationScope.Listed.

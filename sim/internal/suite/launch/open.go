@@ -51,7 +51,7 @@ func Open(ctx context.Context, f *racefile.RaceFile, o Options) (_ *suite.BuiltS
 }
 
 // OpenTest builds the package of a test from the current code, and gives the test's suite that binary until release is
-// called. o is as for Open.
+// called. o gives the streams, the environment, and further flags of go test in Args.
 func OpenTest(ctx context.Context, t *plainrun.ChosenTest, o Options) (release func(), _ error) {
 	s := t.Suite
 	if !userfile.Exists(s.Dir) {

@@ -19,7 +19,7 @@ import (
 
 // A Sandbox lets another command build and run test binaries without go test.
 type Sandbox struct {
-	// Kubernetes is as in suite.Options.
+	// Kubernetes is the version of every API server. If it has no source, each has the version that its suite asks envtest for.
 	Kubernetes kubeversion.VersionChoice
 	// Dir is a temporary folder, which the caller removes.
 	Dir string
@@ -57,7 +57,8 @@ func NewSandbox(ctx context.Context, dir, module string, user []string) (s *Sand
 // OnRealEnvtest reports whether vmreplay.yaml keeps the package in a folder out of the simulation.
 func (s *Sandbox) OnRealEnvtest(dir string) bool { return packages.MatchesAny(s.realEnvtest, dir) }
 
-// Build returns the test binary of a package. files and title are as in build.SuiteTests. The cache keeps the last binary for each key.
+// Build returns the test binary of a package. files replaces files by their absolute paths, and title names a slow build
+// for the user. The cache keeps the last binary for each key.
 func (s *Sandbox) Build(checkout gocmd.Options, files map[string][]byte, title, key string) (binary string, _ error) {
 	library, err := suite.Library()
 	if err != nil {

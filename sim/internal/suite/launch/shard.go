@@ -96,7 +96,7 @@ func testNothing(g goargs.GoTestArgs, s packages.PackageSelection, record *sessi
 	return os.WriteFile(profile, []byte("mode: "+cmp.Or(g.Value("covermode"), mode)+"\n"), 0o666)
 }
 
-// testPart tests the packages that the command has kept. matchesNothing is as for testSelection.
+// testPart tests the packages that the command has kept. matchesNothing reports that go list has found no package.
 func (p *process) testPart(ctx context.Context, part commandPart, matchesNothing bool, record *session.GoTestRecord) (int, error) {
 	s := part.tested
 	hasOnlyOthers := p.session.OnlySuites && len(s.Suites)+len(s.Broken) == 0

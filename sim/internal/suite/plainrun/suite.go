@@ -21,7 +21,8 @@ type TracedSuite struct {
 	suite.BuiltSuite
 	// Began is the real time at which the binary has started.
 	Began time.Time
-	// These are as in suite.SuiteResult. Only a process of ginkgo -p needs Begun.
+	// Ending says how the run has ended, Hash covers its traces and verdicts, and Elapsed is its virtual time. Begun holds
+	// the tests in the order of their starts, which only a process of ginkgo -p needs.
 	Ending  suite.Ending
 	Hash    uint64
 	Elapsed time.Duration

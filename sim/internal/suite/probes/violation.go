@@ -36,8 +36,8 @@ type RuleViolation struct {
 	Rule ProbeRule
 	// At is when the run has shown the violation.
 	At time.Duration
-	// After is as in wire.PlannedProbe, for the stop that has shown the violation. IsBeforeDeletion reports that the probe had not
-	// deleted anything by then.
+	// After is the point of the test's last write before the stop that has shown the violation, such as "test: update Site #1".
+	// IsBeforeDeletion reports that the probe had not deleted anything by then.
 	After            string
 	IsBeforeDeletion bool
 	// Object is the object that is written late, written wrongly or never removed. It is empty for a panic.

@@ -44,7 +44,7 @@ type Row struct {
 	repeats int
 }
 
-// A note is an operation of a work queue. order is as in Row.
+// A note is an operation of a work queue. order is its position among the rows and notes of the same time.
 type note struct {
 	engine.Note
 	order int

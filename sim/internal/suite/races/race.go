@@ -73,7 +73,7 @@ func sideOfAccess(subject string, access wire.MemoryAccess) RaceSide {
 	return RaceSide{Text: text, Stack: access.Stack}
 }
 
-// A ProbeVerdict is what the finding of a probe has beyond a race. Its fields are as in probes.RuleViolation.
+// A ProbeVerdict is what the finding of a probe has beyond a race. Title says what goes wrong, and Fix what to change.
 type ProbeVerdict struct {
 	// Kind is that of the violation's object. It is empty for a panic, and in the files of older releases.
 	Kind       string

@@ -183,7 +183,7 @@ func (r *SuiteReport) AllTrials() (sum TrialCount) {
 type StuckRound struct {
 	// Number is that of the round, from 1.
 	Number int
-	// Detail is as in suite.SuiteResult, and Tests are the innermost tests that were running.
+	// Detail says why the run has hung or was abandoned, and Tests are the innermost tests that were running.
 	Detail string
 	Tests  []wire.Test
 	// Schedule has the tests that had begun, with their faults until then. It has no entries if none had begun.

@@ -32,7 +32,7 @@ func (s Schedule) Runs(name string) bool {
 
 // A Schedule decides a run of a suite. Its methods return changed copies.
 type Schedule struct {
-	// Seed decides random names and the order of maps. Goroutines is as in suite.FaultPlan.
+	// Seed decides random names and the order of maps. Goroutines, if not 0, seeds a random order of goroutines.
 	Seed, Goroutines uint64
 	// Entries are the only tests that run, with the Go tests around them. The last one is the test that fails.
 	Entries []FaultedTest

@@ -72,7 +72,7 @@ type totals struct {
 	Passed  int `json:"passed"`
 	Failed  int `json:"failed"`
 	Skipped int `json:"skipped"`
-	// Forgiven is as in verdict.ItemCounts.
+	// Forgiven counts those among the passed tests that have failed before.
 	Forgiven int `json:"forgiven,omitempty"`
 }
 

@@ -195,7 +195,7 @@ func (s *testRecord) acceptRetry() {
 	}
 }
 
-// Fail records the first failure of a test. name is as wire.GuestEvent.Test.
+// Fail records the first failure of a test. name, if set, is that of the Go test that fails.
 func (r *RunRecorder) Fail(name string, f *wire.FailedAssertion, now time.Duration) {
 	test := r.tracker.Named(name)
 	if test == nil || test.Data.Failure != nil {

@@ -31,7 +31,7 @@ type RequestSource interface {
 	Described() engine.RequestInfo
 	// Origin returns the wire.HeaderOrigin of the request that is being served, or "".
 	Origin() string
-	// Version and SkipVersions are as in apiserver.Server.
+	// Version returns the resourceVersion of the last write, and SkipVersions gives the next write the version next.
 	Version() uint64
 	SkipVersions(next uint64)
 }

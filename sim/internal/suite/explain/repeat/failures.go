@@ -24,7 +24,7 @@ type ExplainedFailure struct {
 	Test wire.Test
 	// State is that of the test in the repetition. It is empty if the test has not begun.
 	State wire.TestState
-	// OnlyNeighbours is as in Record.
+	// OnlyNeighbours reports that the repetition has left out the specs of other files and the other top-level Go tests.
 	OnlyNeighbours bool
 	// Report is nil unless the test has failed again, and has used a cluster.
 	Report *explain.FailureReport

@@ -95,7 +95,7 @@ type SuiteRecord struct {
 	EarlierPasses uint64
 	// Traced has the settings of the run, and none of its results. It is nil unless the run has ended.
 	Traced *plainrun.TracedSuite
-	// NoCluster is as in suite.Options.
+	// NoCluster reports that the binary does not link envtest, so that it has no API server.
 	NoCluster bool
 	// Explanations are about the failures that were repeated.
 	Explanations []repeat.ExplainedFailure

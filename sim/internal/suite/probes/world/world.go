@@ -30,7 +30,7 @@ type Inventory struct {
 type TrackedObject struct {
 	engine.Ref
 	UID string
-	// Number is as in wire.ProbeTarget. It is 0 for an object of the suite's set-up.
+	// Number counts the objects of the kind that were created during the tests, from 1. It is 0 for one of the suite's set-up.
 	Number int
 	// Creation is the first write, and Last the latest.
 	Creation, Last suite.RecordedWrite

@@ -28,11 +28,12 @@ type RealCase struct {
 	Assets string
 	// Seed is only that of Ginkgo.
 	Seed uint64
-	// Tests, Faults and Kinds are as in wire.Real. The result is about the last test.
+	// Tests names the only tests that run, and the result is about the last one. Kinds maps resources such as
+	// "deployments.apps" to their kinds in the points of Faults.
 	Tests  []string
 	Faults []wire.Fault
 	Kinds  map[string]string
-	// Probe, if set, is as in wire.Real. The last test then counts as passed when the probe is over.
+	// Probe, if set, ends the run with a probe. The last test then counts as passed when the probe is over.
 	Probe *wire.PlannedProbe
 	// Namesakes counts the tests that run under the last name, as the entries of a table may. Any of them can fail.
 	Namesakes int
