@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"strings"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
@@ -32,11 +33,20 @@ type Operation struct {
 	// At is when the operation was executed, or 0 if it never was.
 	Raised, At time.Duration
 	Status     int
+	// FindsNothing reports that a cache lacks the object of a read, or has no object for a list.
+	FindsNothing bool
 	// Version is the resourceVersion that was read, written or delivered.
 	Version uint64
 	Changes []engine.Change
 	// Fault has no Point if none was injected.
 	Fault engine.Fault
+}
+
+// ParseCacheRead reads the operation of a note of wire.SourceCache.
+func ParseCacheRead(op string) (object engine.Ref, findsNothing bool) {
+	op, findsNothing = strings.CutSuffix(op, wire.FoundNothing)
+	kind, key, _ := strings.Cut(op, " ")
+	return engine.ParseKey(kind, key), findsNothing
 }
 
 // IsEvent reports whether the operation delivers a watch event.

@@ -64,12 +64,17 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 			test.waits.LongestInterval = max(test.waits.LongestInterval, interval)
 		}
 	}
-	onCacheRead = func(_, kind, namespace, name, _, _ string, _ bool) {
+	onCacheRead = func(_, kind, namespace, name, _, _ string, found bool) {
 		enterSimulator()
 		defer leaveSimulator()
-		if goroutine() != 0 {
-			h.Note(wire.SourceCache, kind+" "+namespace+"/"+name, "", h.origins.current())
+		if goroutine() == 0 {
+			return
 		}
+		result := ""
+		if !found {
+			result = wire.FoundNothing
+		}
+		h.Note(wire.SourceCache, kind+" "+namespace+"/"+name+result, "", h.origins.current())
 	}
 }
 

@@ -177,7 +177,7 @@ func stepOf(o *suite.Operation) engine.Step {
 	s.Point.Object = strings.TrimSuffix(o.Object.Key(), "/")
 	switch {
 	case o.Point.Verb == suite.VerbRead:
-		s.Outcome = "from the cache"
+		s.Outcome = outcomeOfRead(o)
 	case o.At == 0:
 		s.Point.Verb, s.Point.Detail = verbHeld, strings.TrimSpace(o.Point.Verb+" "+o.Point.Detail)
 		s.At, s.Outcome = o.Raised, "beyond the test's end"
@@ -186,6 +186,16 @@ func stepOf(o *suite.Operation) engine.Step {
 	}
 	s.Exchange = exchangeOf(o.Stack)
 	return s
+}
+
+func outcomeOfRead(o *suite.Operation) string {
+	switch {
+	case !o.FindsNothing:
+		return "from the cache"
+	case o.Object.Name == "":
+		return "none in the cache"
+	}
+	return "not found in the cache"
 }
 
 // exchangeOf returns an exchange that has only callers, or nil for an empty stack.
@@ -232,8 +242,8 @@ func (c *collector) addNotes(t *engine.Trace, all []engine.Note) {
 	for _, n := range slices.Insert(queued, get+1, reads...) {
 		c.order++
 		if n.Source == wire.SourceCache {
-			kind, key, _ := strings.Cut(n.Op, " ")
-			c.place(readKey(engine.ParseKey(kind, key), n.At))
+			object, _ := suite.ParseCacheRead(n.Op)
+			c.place(readKey(object, n.At))
 		} else {
 			c.notes = append(c.notes, note{n, c.order})
 		}

@@ -118,3 +118,17 @@ func TestATestThatDoesNotRunIsExplained(t *testing.T) {
 		}
 	}
 }
+
+func TestACachedReadSaysThatItFindsNothing(t *testing.T) {
+	for op, want := range map[string]string{
+		"Pod a/web":                     "a/web: from the cache",
+		"Pod a/web" + wire.FoundNothing: "a/web: not found in the cache",
+		"Pod a/" + wire.FoundNothing:    "a: none in the cache",
+	} {
+		read := &suite.Operation{Point: engine.Point{Verb: suite.VerbRead}, Origin: &wire.Origin{}, At: 1}
+		read.Object, read.FindsNothing = suite.ParseCacheRead(op)
+		if step := stepOf(read); step.Point.Object+": "+step.Outcome != want {
+			t.Errorf("%s: got %+v, want %q", op, step, want)
+		}
+	}
+}

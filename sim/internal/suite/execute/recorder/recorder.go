@@ -261,13 +261,13 @@ func (r *RunRecorder) chooseFault(s *testRecord, o *suite.Operation) {
 }
 
 // Read records a note of wire.SourceCache.
-func (r *RunRecorder) Read(object, origin, worker string, now time.Duration) {
-	kind, key, _ := strings.Cut(object, " ")
-	o := &suite.Operation{Object: engine.ParseKey(kind, key), Origin: r.DecodeOrigin(origin), Worker: worker, Raised: now, At: now}
-	cached := naming.ClusterObject{Kind: kind, Namespace: o.Object.Namespace, Name: o.Object.Name}
+func (r *RunRecorder) Read(op, origin, worker string, now time.Duration) {
+	object, findsNothing := suite.ParseCacheRead(op)
+	o := &suite.Operation{Object: object, FindsNothing: findsNothing, Origin: r.DecodeOrigin(origin), Worker: worker, Raised: now, At: now}
+	cached := naming.ClusterObject{Kind: object.Kind, Namespace: object.Namespace, Name: object.Name}
 	test := r.tracker.Owner(naming.APIMessage{Object: cached, Origin: *o.Origin})
 	if s := recordOf(test); s != nil {
-		point := test.Number(apifault.Point{Process: o.Actor, Verb: suite.VerbRead, Kind: kind})
+		point := test.Number(apifault.Point{Process: o.Actor, Verb: suite.VerbRead, Kind: object.Kind})
 		o.Point = engine.Point(point)
 		s.Operations = append(s.Operations, o)
 	}

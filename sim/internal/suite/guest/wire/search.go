@@ -69,6 +69,10 @@ const HeaderOrigin = "Vmreplay-Origin"
 // object's key, and its text is the Origin as JSON. The key of a list has no name.
 const SourceCache = "(cache)"
 
+// FoundNothing ends the operation of a note of SourceCache if the object is absent, or the list is empty. It is not the note's
+// key, because the notes of one instant are sorted by their keys.
+const FoundNothing = " (nothing)"
+
 // SourceError is the source of the lockstep note whose text is the error that a reconcile has returned.
 const SourceError = "(error)"
 
