@@ -53,7 +53,7 @@ func (a *app) addSuiteFlags(c *cobra.Command, s *suiteFlags) {
 	f.StringSliceVar(&s.undivided, "undivided", nil, "keep each of these `suites` in one shard, because its tests depend on each other: ./internal/controller,./test/...")
 	f.StringVar(&s.replay, "replay", "", "replay the finding with this `ID` or file, with the suite's own output")
 	f.BoolVar(&s.save, "save", false, "write the findings to "+racefile.Folder+" in their packages, where every later run replays them")
-	f.BoolVar(&a.verbose, "verbose", false, "print whole messages, call stacks and known findings")
+	f.BoolVar(&a.verbose, "verbose", false, "print whole messages, call stacks and known findings, and all of the suite's output in a replay")
 	f.Func("fail-on", "exit with 1 only for a new finding of this `class`: controller, or its synonym code (default: any)", func(class string) error {
 		switch {
 		case namesBugs(class):

@@ -89,7 +89,7 @@ func Replay(ctx context.Context, j *Judging, s *suite.BuiltSuite, f *racefile.Ra
 	if r.isExcused {
 		return r.Conclude(ctx), nil
 	}
-	if err := runAloud(ctx, j.Runner, streams, s, r.Current.Race.Schedule); err != nil {
+	if err := runAloud(ctx, j, streams, s, r.Current.Race.Schedule); err != nil {
 		return nil, err
 	}
 	if j.Save {
@@ -101,8 +101,9 @@ func Replay(ctx context.Context, j *Judging, s *suite.BuiltSuite, f *racefile.Ra
 // outputFlags are the switches of a test binary that only change what it prints.
 var outputFlags = strings.Fields("test.v ginkgo.v ginkgo.vv ginkgo.no-color")
 
-// runAloud runs a schedule to the end of the binary, because a suite prints a failure only after its test.
-func runAloud(ctx context.Context, run suite.CaseRunner, streams console.Streams, s *suite.BuiltSuite, schedule races.Schedule) error {
+// runAloud runs a schedule to the end of the binary, because a suite prints a failure only after its test. It prints only
+// the end of a long output unless the user has asked for details, because a suite may log megabytes.
+func runAloud(ctx context.Context, j *Judging, streams console.Streams, s *suite.BuiltSuite, schedule races.Schedule) error {
 	c := s.Case(schedule.Seed, schedule.Plan())
 	c.Plan.Until = ""
 	c.Stdout = streams.Stdout
@@ -112,6 +113,11 @@ func runAloud(ctx context.Context, run suite.CaseRunner, streams console.Streams
 			c.Args = append(suite.Args{arg}, c.Args...)
 		}
 	}
-	_, err := run(ctx, c)
-	return err
+	var ending console.Ending
+	if !j.Layout.Verbose {
+		c.Stdout = ending.Hold(streams.Stdout)
+		c.Stderr = ending.Hold(streams.Stderr)
+	}
+	_, err := j.Runner(ctx, c)
+	return errors.Join(err, ending.Release(streams.Stderr, "--verbose prints all of it"))
 }
