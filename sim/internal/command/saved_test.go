@@ -73,6 +73,20 @@ func TestSavedThingsHaveKinds(t *testing.T) {
 	}
 }
 
+func TestAShortenedOrMistypedIDGetsASuggestion(t *testing.T) {
+	savedThings(t)
+	for text, want := range map[string]string{"aaaa": suiteID, "aaa1aaaa": suiteID, "bbbbbbbbb": scenarioID, "bbbbb": scenarioID, "cccc1ccc": traceID} {
+		if _, err := saved.Resolve(text); err == nil || !strings.HasSuffix(err.Error(), "did you mean "+want+"?") {
+			t.Errorf("%s: want the suggestion %s, got %v", text, want, err)
+		}
+	}
+	for _, text := range []string{"aaa", "dddd", "ipv6"} {
+		if _, err := saved.Resolve(text); err != nil {
+			t.Errorf("%s may be the name of a scenario, got %v", text, err)
+		}
+	}
+}
+
 func TestARefusalNamesTheCommandsThatTakeTheArgument(t *testing.T) {
 	savedThings(t)
 	for _, c := range []struct {

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"cmp"
+	"io/fs"
 	"os"
 	"path/filepath"
 
@@ -35,4 +36,22 @@ func FindingFiles(id, name string) (paths []string) {
 		}
 	}
 	return paths
+}
+
+// FindingIDs returns the IDs of the findings in the cache, and of those that the project has saved. An ID may occur twice.
+func FindingIDs() (ids []string) {
+	if base, err := indexRoot(); err == nil {
+		folders, _ := fs.Glob(os.DirFS(base), "*/*") // the pattern is valid
+		for _, folder := range folders {
+			ids = append(ids, filepath.Base(folder))
+		}
+	}
+	if p, err := Project("."); err == nil {
+		for _, path := range SavedFindings(p) {
+			if parts := fileName.FindStringSubmatch(path); parts != nil {
+				ids = append(ids, parts[1])
+			}
+		}
+	}
+	return ids
 }

@@ -31,7 +31,8 @@ type Argument struct {
 	Traced *plainrun.TracedCommand
 }
 
-// Resolve finds out what an argument names. It returns an error if that is a damaged finding of a suite, or a damaged trace.
+// Resolve finds out what an argument names. It returns an error if that is a damaged finding of a suite, or a damaged trace,
+// and for a shortened or mistyped ID.
 func Resolve(text string) (Argument, error) {
 	race, err := racefile.Find(text)
 	if err != nil {
@@ -50,5 +51,5 @@ func Resolve(text string) (Argument, error) {
 	if scenario.KnowsFinding(text) {
 		return Argument{Text: text, Kind: ScenarioFinding}, nil
 	}
-	return Argument{Text: text, Kind: Path}, nil
+	return Argument{Text: text, Kind: Path}, rejectNearMiss(text)
 }

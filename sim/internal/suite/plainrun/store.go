@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -35,6 +36,15 @@ func (c *TracedCommand) Remember() error {
 		return err
 	}
 	return diskcache.SaveTestRun(fileName(c.Trace), text)
+}
+
+// Traces returns the traces that the cache has.
+func Traces() (all []string) {
+	for _, path := range diskcache.TestRuns("") {
+		trace, _, _ := strings.Cut(filepath.Base(path), "-")
+		all = append(all, trace)
+	}
+	return all
 }
 
 // Find returns the command whose trace an argument is, preferably one of this module. It returns nil and no error if the

@@ -172,21 +172,42 @@ func packageOf(path string) string {
 
 func currentModule() string { return source.ModuleOf(userfile.Absolute(".")) }
 
-func inModule(id string) (found string) {
+// moduleFolders yields the Folder of each package that the current module may have. It need not exist.
+func moduleFolders(yield func(string) bool) {
 	root := currentModule()
 	_ = fs.WalkDir(os.DirFS(root), ".", func(dir string, e fs.DirEntry, err error) error { // a folder that cannot be read has no finding
 		if err == nil && e.IsDir() {
 			if dir != "." && isIgnoredFolder(e.Name()) {
 				return fs.SkipDir
 			}
-			if path := filepath.Join(root, dir, Folder, id+".yaml"); userfile.Exists(path) {
-				found = path
+			if !yield(filepath.Join(root, dir, Folder)) {
 				return fs.SkipAll
 			}
 		}
 		return nil
 	})
-	return found
+}
+
+func inModule(id string) string {
+	for folder := range moduleFolders {
+		if path := filepath.Join(folder, id+".yaml"); userfile.Exists(path) {
+			return path
+		}
+	}
+	return ""
+}
+
+// SavedIDs returns the IDs of the findings in the testdata of the current module.
+func SavedIDs() (ids []string) {
+	for folder := range moduleFolders {
+		entries, _ := os.ReadDir(folder) // most packages have none
+		for _, e := range entries {
+			if id := strings.TrimSuffix(e.Name(), ".yaml"); idPattern.MatchString(id) {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids
 }
 
 // inCache prefers what a search of this checkout has found.
