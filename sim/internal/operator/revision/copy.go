@@ -19,7 +19,8 @@ type Copy struct {
 	// Unfiltered lists the changed files that a filter of git would convert. They have the bytes that git stores.
 	Unfiltered []string
 
-	root           string // of the working tree
+	root           string   // of the working tree
+	absent         []string // see absentFiles
 	changed        []string
 	removed, added Lines
 	lasting        bool // the folder is not temporary: see Exported
@@ -52,6 +53,9 @@ func (r *Repository) Copy(ctx context.Context, rev Revision) (*Copy, error) {
 func (c *Copy) Gaps() (all []string) {
 	if len(c.Missing) > 0 {
 		all = append(all, fmt.Sprintf("the submodules %s in %s: git submodule update --init fetches them", strings.Join(c.Missing, ", "), c.Revision))
+	}
+	if len(c.absent) > 0 {
+		all = append(all, fmt.Sprintf("%s in %s, which git lacks and the sparse checkout leaves out of the working tree too", someOf(c.absent), c.Revision))
 	}
 	if len(c.Unfiltered) > 0 {
 		all = append(all, fmt.Sprintf("the filtered content of %s in %s: vmreplay runs no git filter; for Git LFS, git lfs fetch --all downloads it",

@@ -25,11 +25,18 @@ type entry struct{ mode, object, path string }
 func (r *Repository) export(ctx context.Context, rev Revision, c *Copy, below string) error {
 	entries, err := r.entries(ctx, rev)
 	if err != nil {
-		return err
+		return fmt.Errorf("cannot list the files of %s: %w; if this clone is partial, %s", rev, err, refetch)
 	}
-	unfiltered, err := r.checkOut(ctx, rev, entries, filepath.Join(c.Dir, below))
+	absent, err := r.absentFiles(ctx, rev, entries)
 	if err != nil {
 		return fmt.Errorf("cannot copy the files of %s: %w", rev, err)
+	}
+	unfiltered, err := r.checkOut(ctx, rev, entries, absent, filepath.Join(c.Dir, below))
+	if err != nil {
+		return fmt.Errorf("cannot copy the files of %s: %w", rev, err)
+	}
+	for _, name := range absent {
+		c.absent = append(c.absent, path.Join(below, name))
 	}
 	for _, name := range unfiltered {
 		c.Unfiltered = append(c.Unfiltered, path.Join(below, name))
@@ -60,8 +67,8 @@ func (r *Repository) entries(ctx context.Context, rev Revision) (all []entry, _ 
 }
 
 // checkOut lets git write the files of a revision into dir, so attributes such as eol apply. It uses an index of
-// its own. It returns the files that lack the work of their filter: see Copy.Unfiltered.
-func (r *Repository) checkOut(ctx context.Context, rev Revision, entries []entry, dir string) (unfiltered []string, _ error) {
+// its own, and leaves out the absent files. It returns the files that lack the work of their filter: see Copy.Unfiltered.
+func (r *Repository) checkOut(ctx context.Context, rev Revision, entries []entry, absent []string, dir string) (unfiltered []string, _ error) {
 	temp, err := os.MkdirTemp("", "vmreplay-index")
 	if err != nil {
 		return nil, err
@@ -80,11 +87,8 @@ func (r *Repository) checkOut(ctx context.Context, rev Revision, entries []entry
 		cmd.Env = append(cmd.Env, "GIT_INDEX_FILE="+filepath.Join(temp, "index"))
 		return cmd
 	})
-	if _, err := inCopy.output("read-tree", "--reset", "-u", "--no-recurse-submodules", rev.Commit); err != nil {
-		if partial, _ := inRepository.line("config", "--get-regexp", `^remote\..*\.promisor$`); partial != "" {
-			return nil, fmt.Errorf("this is a partial clone: check that revision out once to download it: %w", err)
-		}
-		return nil, fmt.Errorf("%w; expected every file of that revision, also those outside a sparse checkout: fetch what git fsck names, or use a full clone", err)
+	if err := writeFiles(inCopy, rev, absent); err != nil {
+		return nil, err
 	}
 	changed, err := inRepository.list("diff-index", "--name-only", "-z", "--ignore-submodules", rev.Commit, "--")
 	if err != nil {
@@ -100,4 +104,22 @@ func (r *Repository) checkOut(ctx context.Context, rev Revision, entries []entry
 	}
 	filtered, err := withFilter(inCopy, filters, stored)
 	return slices.DeleteFunc(filtered, func(name string) bool { return r.takeLargeFile(ctx, filepath.Join(dir, name)) }), err
+}
+
+// writeFiles fills the index and the working tree of a runner with a revision, apart from the absent files.
+func writeFiles(run runner, rev Revision, absent []string) error {
+	if len(absent) == 0 {
+		_, err := run.output("read-tree", "--reset", "-u", "--no-recurse-submodules", rev.Commit)
+		return err
+	}
+	if _, err := run.output("read-tree", "--no-recurse-submodules", rev.Commit); err != nil {
+		return err
+	}
+	for some := range slices.Chunk(absent, maxArguments) {
+		if _, err := run.output(append([]string{"update-index", "--force-remove", "--"}, some...)...); err != nil {
+			return err
+		}
+	}
+	_, err := run.output("checkout-index", "--all", "--force")
+	return err
 }
