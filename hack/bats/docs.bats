@@ -128,6 +128,7 @@ END
 @test "docs/guides/ci.md: setting up" {
   run_part docs/guides/ci.md '' 'Envtest suites'
   assert grep -qx ' *vmreplay test --suites --strict -tags made ./...' .github/workflows/vmreplay.yaml
+  assert grep -qx ' *"PASS_HOLDER": "make"' .github/workflows/vmreplay.yaml
 }
 
 # In make test: tutorial.bats has init, the check, the reports and the action; grouping.bats has --update-baseline.

@@ -22,6 +22,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -42,6 +43,8 @@ type InitSetup struct {
 	Search string
 	// HasSuites reports that the module has an envtest suite.
 	HasSuites bool
+	// Variables are those that the module's Makefile gives to its tests.
+	Variables discover.TestVariables
 	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
 	// findings, which fail even if the baseline accepts them.
 	Scenarios string
@@ -96,6 +99,7 @@ func suitesSetup(ctx context.Context, dir, module string) *InitSetup {
 		Test:      test,
 		Search:    strings.Replace(test, " --strict", " --for 5m", 1),
 		HasSuites: len(suites) > 0,
+		Variables: discover.TestVariablesOf(module),
 		Dir:       run.SeenFrom(root, dir),
 		Go:        goRelease(module),
 		Version:   ownVersion(),
@@ -164,7 +168,7 @@ func (s *InitSetup) fill(text string) string {
 	var b strings.Builder
 	// A workflow uses double braces for its own expressions, in which a string has single quotes.
 	expression := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-	parsed := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"expression": expression}).Parse(text))
+	parsed := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"expression": expression, "quote": report.Quote, "join": strings.Join}).Parse(text))
 	if err := parsed.Execute(&b, s); err != nil {
 		panic(fmt.Sprint("cannot render a template of vmreplay init: ", err))
 	}

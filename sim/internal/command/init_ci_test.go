@@ -16,6 +16,7 @@ import (
 type workflowStep struct {
 	ID, If, Uses, Run string
 	Dir               string `json:"working-directory"`
+	Env               map[string]string
 	With              struct{ Path, Key string }
 }
 
@@ -70,6 +71,19 @@ func checkSavesTheBuild(t *testing.T, s *InitSetup) {
 		if check.Dir != "op" || !strings.Contains(save.If, "!cancelled() && steps."+check.ID+".outputs.built") {
 			t.Errorf("want the check in op, and a save that depends on its output: %+v, %+v", check, save)
 		}
+	}
+}
+
+func TestWorkflowHasTheVariablesOfTheMakefile(t *testing.T) {
+	s := &InitSetup{Test: "vmreplay test ./...", Dir: "op"}
+	s.Variables.Fixed = map[string]string{"ON": "1: yes"}
+	s.Variables.Computed = []string{"CRDS"}
+	steps := workflowSteps(t, s)
+	if suites := steps[len(steps)-2]; suites.Env["ON"] != "1: yes" || suites.Dir != "op" {
+		t.Errorf("want the variable in the step of the suites, got %+v", suites)
+	}
+	if got := s.Instructions(); !strings.Contains(got, "  ON='1: yes' vmreplay test ./...\n\nYour Makefile also computes CRDS. ") {
+		t.Errorf("want both variables in\n%s", got)
 	}
 }
 
