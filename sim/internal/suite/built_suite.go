@@ -89,6 +89,16 @@ func (s *BuiltSuite) SearchArgs() Args {
 // ReplayArgs returns the arguments that the run of a Schedule needs.
 func (s *BuiltSuite) ReplayArgs() Args { return s.SearchArgs().Without(filterFlags...) }
 
+// Filters returns the flags that select tests, as a user passes them to go test.
+func (s *BuiltSuite) Filters() (flags []string) {
+	for _, name := range filterFlags {
+		if value := s.Args.Value(name); value != "" {
+			flags = append(flags, "-"+strings.TrimPrefix(name, "test.")+"='"+value+"'")
+		}
+	}
+	return flags
+}
+
 // Case returns the run of a plan. Its output is discarded.
 func (s *BuiltSuite) Case(seed uint64, p *FaultPlan) Invocation {
 	args := s.SearchArgs()

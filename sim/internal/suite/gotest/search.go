@@ -70,11 +70,28 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchT
 		all[i].RecordDuration(took, l)
 	}
 	if ctx.Err() == nil && !slices.ContainsFunc(searched, selectsTests) {
-		return nil, errors.New("expected a test to search, found none that the filters select and that is not skipped: -list . names the tests, and -ginkgo.dry-run -ginkgo.v -v the specs")
+		return nil, nothingToSearch(built.Suites)
 	}
 	all[0].NoteNotRun(built.Total)
 	out := summary.OfSearch(findings.Conclude(ctx, &o.Judging, all))
 	return out, nil
+}
+
+// nothingToSearch names the filters, because a Makefile or a variable may have added some that the user has not typed.
+func nothingToSearch(suites []*suite.BuiltSuite) error {
+	var filters []string
+	for _, s := range suites {
+		for _, filter := range s.Filters() {
+			if !slices.Contains(filters, filter) {
+				filters = append(filters, filter)
+			}
+		}
+	}
+	if len(filters) == 0 {
+		return errors.New("expected a test to search, found none that is not skipped: -v prints why a test is skipped")
+	}
+	return fmt.Errorf("expected a test to search, found none that %s selects and that is not skipped: "+
+		"-list . names the tests, and -ginkgo.dry-run -ginkgo.v -v the specs", strings.Join(filters, " with "))
 }
 
 // sayYields prints how a search has divided its time, if the user has asked for details. It uses standard error, so that two
