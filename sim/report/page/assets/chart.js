@@ -6,7 +6,7 @@ const NEAR = 6, TOP = 40;
 class Chart {
   constructor(name, record, options) {
     this.record = record;
-    this.options = options; // { run, mode, filter, arrows, select, moved }
+    this.options = options; // { run, mode, filter, arrows, captions, select, moved }
     this.svg = svg('svg', { 'aria-hidden': 'true' });
     this.surface = el('div', { class: 'surface', tabindex: 0, role: 'group', 'aria-label': `Timeline of ${options.run}. Arrow keys move between events, plus and minus zoom, and zero shows the whole run.` }, this.svg);
     this.root = el('div', { class: 'chart' }, name ? el('div', { class: 'name' }, name) : null, this.surface);
@@ -97,7 +97,7 @@ class Chart {
 
   labels() {
     const room = Math.floor((this.gutter - 26) / 6.9);
-    const text = (x, y, cls, s) => svg('text', { x, y, class: cls }, svg('title', {}, s), s.length > room ? s.slice(0, room - 1) + '…' : s);
+    const text = (x, y, cls, s) => svg('text', { x, y, class: cls }, svg('title', {}, s), withoutMiddle(s, room));
     return svg('g', {},
       this.groups.map((g) => [svg('rect', { class: 'band', x: 0, y: g.y + 2, width: this.width, height: HEAD - 4 }), svg('text', { x: 8, y: g.y + 15, class: 'head' }, g.name)]),
       this.lanes.map((l) => [svg('line', { class: 'rule', x1: 0, x2: this.width, y1: l.y + l.height, y2: l.y + l.height }), text(18, l.y + (l.tall ? 49 : 15), 'soft', laneName(l.lane))]));
@@ -121,7 +121,23 @@ class Chart {
       const x = this.x(Math.max(b.u, this.from - 1));
       return svg('rect', { class: `gapbar ${b.cls}`, x, y: middle - 4, width: Math.max(1, this.x(b.to) - x), height: 8, rx: 2 });
     });
-    return svg('g', {}, this.thin(bars, 600), this.curves(l), this.attempts(l), this.marks(l, middle));
+    return svg('g', {}, this.thin(bars, 600), this.curves(l), this.attempts(l), this.marks(l, middle), this.captions(l, middle));
+  }
+
+  // captions names the events of the scenario, for a chart that has no tooltips. A caption stands on the side of its mark
+  // that has more room, and loses the kind if that room is still too small.
+  captions(l, middle) {
+    if (!this.options.captions || l.lane.process !== pack.user) return [];
+    const places = [...l.marks.map((m) => this.x(m.u)), this.x(this.scale.last)];
+    let taken = this.gutter;
+    return l.marks.map((m, i) => {
+      const s = this.record.steps[m.index], x = places[i];
+      const before = x - taken, after = places[i + 1] - x, left = before > after;
+      const fits = (text) => 7 * text.length + 16 < Math.max(before, after);
+      const says = [`${s.verb} ${(s.kind || '').split('.')[0]}`, s.verb].find(fits) ?? '';
+      taken = left ? x : x + 7 * says.length + 8;
+      return svg('text', { class: 'caption', x: x + (left ? -9 : 9), y: middle + 4, 'text-anchor': left ? 'end' : 'start' }, says);
+    });
   }
 
   thin(list, most) { return list.length <= most ? list : list.filter((_, i) => i % Math.ceil(list.length / most) === 0); }
@@ -233,7 +249,7 @@ class Chart {
       row = x - last < 220 ? (row + 1) % 2 : 0;
       last = x;
       const left = x > this.width - 220;
-      out.push(svg('line', { class: 'violation', x1: x, x2: x, y1: 4, y2: this.height }), svg('text', { class: 'bad', x: x + (left ? -4 : 4), y: 12 + row * 12, 'text-anchor': left ? 'end' : 'start' }, `✕ ${c.name}, ${span(c.at)}`));
+      out.push(svg('line', { class: 'violation', x1: x, x2: x, y1: 4, y2: this.height }), svg('text', { class: 'bad', x: x + (left ? -4 : 4), y: 12 + row * 12, 'text-anchor': left ? 'end' : 'start' }, `✕ ${this.options.captions ? `check ${c.name} fails` : c.name}, ${span(c.at)}`));
     }
     return out;
   }
@@ -307,6 +323,13 @@ class Chart {
     }[e.key];
     if (does) { e.preventDefault(); does(); }
   }
+}
+
+// withoutMiddle shortens a name. It keeps the end, because that is where VirtualMachine and VirtualMachineInstance differ.
+function withoutMiddle(name, room) {
+  if (name.length <= room) return name;
+  const start = Math.floor((room - 1) / 2);
+  return `${name.slice(0, start)}…${name.slice(start + 1 - room)}`;
 }
 
 // lower returns the index of the first mark at or after position u.

@@ -42,12 +42,12 @@ function wholeRun(run) {
     step: (s) => s.process === pack.user || s.process === process,
     note: () => false,
     attempt: (a) => a.k.process === process,
-  }).root;
+  }, { captions: true }).root;
 }
 
 // stillChart returns a chart that takes no input.
-function stillChart(run, filter) {
-  const chart = new Chart('', run.record, { run: run.anchor, mode: 'compact', arrows: false, filter, select() {} });
+function stillChart(run, filter, options = {}) {
+  const chart = new Chart('', run.record, { run: run.anchor, mode: 'compact', arrows: false, filter, select() {}, ...options });
   chart.surface.removeAttribute('tabindex'); // only the enclosing link takes focus
   chart.surface.removeAttribute('role');
   chart.surface.removeAttribute('aria-label');
