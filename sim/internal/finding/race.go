@@ -78,6 +78,26 @@ func (f *Finding) completeRace(view *render.Description) {
 	}
 }
 
+// addCallers shows how the code reaches the marked line of a race. That line is often in a helper which many callers share, and
+// the mistake is then a caller's. A single caller is left out, because the sentence about the operation names it.
+func (r *Report) addCallers(f *Finding, view *render.Description) {
+	if view.Source == nil || len(f.Code) == 0 || len(f.Code[0].At) == 0 {
+		return
+	}
+	marked := f.Code[0].At[0]
+	for _, side := range f.Code[1:] {
+		i := slices.Index(side.At, marked)
+		if i < 0 || len(side.At) <= i+2 {
+			continue
+		}
+		for _, caller := range side.At[i+1:] {
+			at, function := r.locate(caller)
+			render.AddCaller(view, at, function)
+		}
+		return
+	}
+}
+
 // joinPlaces names each file once, as in "a_test.go:9, 12 and b_test.go:7".
 func joinPlaces(places []string) string {
 	sorted := slices.SortedFunc(slices.Values(places), func(a, b string) int {

@@ -140,6 +140,7 @@ func (r *Report) View(f *Finding) *render.Description {
 	}
 	if f.Race != nil {
 		f.completeRace(view)
+		r.addCallers(f, view)
 	}
 	view.DropOutdatedSource()
 	return view

@@ -41,6 +41,8 @@ type PageFinding struct {
 	// Check is the name of the check that fails.
 	Check                         string
 	Trigger, Effect, Cause, Notes []string
+	// ClassEvidence says what the control runs of a suite's finding have shown.
+	ClassEvidence []string
 	// Source is nil if no source line is known.
 	Source *PageExcerpt
 	// Replay and Debug are commands. Either may be empty.

@@ -37,6 +37,8 @@ type Description struct {
 	Affects []string
 	// Source is the line to look at, or nil.
 	Source *Excerpt
+	// callers lead to that line, innermost first. They have no listings.
+	callers []*Excerpt
 	// Notes are assumptions that the finding depends on, and what the baseline file says about it.
 	Notes []string
 	// Replay is the command that reproduces the failure on this machine, and Elsewhere the one for any
@@ -69,6 +71,11 @@ type Description struct {
 // WordAsQuestion makes the title of a finding a question in texts for people. It is no method, because public signatures reach
 // the type, and would make a method a released name.
 func WordAsQuestion(f *Description) { f.isQuestion = true }
+
+// AddCaller adds the next caller of the marked line. It is no method, for the reason of WordAsQuestion.
+func AddCaller(f *Description, at Location, function string) {
+	f.callers = append(f.callers, &Excerpt{File: at.File, Line: at.Line, Function: function})
+}
 
 // A Location is a line in a file, whose path is absolute or relative to the working directory.
 type Location struct {

@@ -52,10 +52,12 @@ func (f *Description) Markdown() string {
 	}
 	section("Trigger", f.trigger())
 	section("Effect", f.Effect, f.Lasts, f.affected(maxItemColumns))
-	section("Cause", f.Cause)
+	cause, evidence := SplitEvidence(f)
+	section("Cause", cause)
 	if f.Source != nil {
-		b.WriteString(fenced("text", f.Source.lines(maxItemColumns)...) + "\n")
+		b.WriteString(fenced("text", f.sourceLines(maxItemColumns)...) + "\n")
 	}
+	section("Evidence", evidence)
 	section("Note", f.notes())
 	if command := f.portableReplay(); command != "" {
 		b.WriteString("**Replay:**\n\n" + fenced("sh", verbatim(command)))

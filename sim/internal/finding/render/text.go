@@ -110,10 +110,12 @@ func (f *Description) renderBelow(lines []string, l Layout) string {
 	if affected := f.affected(width); affected != "" && !l.Verbose { // the section Also has all fields
 		extent = append(extent, affected)
 	}
+	cause, evidence := SplitEvidence(f)
 	sections := []section{
 		{label: "Trigger", prose: prose(f.trigger()...), weight: 3},
 		{label: "Effect", prose: prose(f.Effect...), fixed: extent, weight: 3},
-		{label: "Cause", prose: prose(f.Cause...), fixed: f.Source.lines(width), weight: 4},
+		{label: "Cause", prose: prose(cause...), fixed: f.sourceLines(width), weight: 4},
+		{label: "Evidence", prose: prose(evidence...), weight: 2},
 		{label: "Note", prose: prose(f.notes()...), weight: 2},
 	}
 	if l.Verbose {
@@ -163,6 +165,21 @@ func (f *Description) head(width int) []string {
 	lines := limit(wrap(cmp.Or(oneLine(f.heading()), f.Check, "Finding"), room, "   "), maxTitleLines, room)
 	if tail != "" {
 		lines[0] += strings.Repeat(" ", room-columns(lines[0])+2) + tail
+	}
+	return lines
+}
+
+// maxCallers is how many callers follow the marked line. The details have the whole stack.
+const maxCallers = 4
+
+// sourceLines returns the excerpt, followed by the callers of its marked line.
+func (f *Description) sourceLines(width int) []string {
+	const lead = "called at "
+	lines := f.Source.lines(width)
+	for _, caller := range f.callers[:min(len(f.callers), maxCallers)] {
+		for _, line := range caller.lines(width - len(lead)) {
+			lines = append(lines, lead+line)
+		}
 	}
 	return lines
 }

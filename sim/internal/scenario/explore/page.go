@@ -56,11 +56,12 @@ func (r *SessionResult) Overview() *overview.PageSearch {
 }
 
 func (r *SessionResult) overviewFinding(f render.Description) overview.PageFinding {
+	cause, evidence := render.SplitEvidence(&f)
 	out := overview.PageFinding{
 		Number: f.Number, ID: f.ID, Title: render.TitleOf(&f),
 		Rank: render.RankOf(&f), Severe: f.Consequence >= consequence.Drift, Minor: f.Consequence == consequence.Minor,
 		Doubt: f.Doubt, Remedy: f.Remedy, Known: f.Known, Inconclusive: f.Inconclusive, Check: f.Check,
-		Trigger: f.Trigger, Effect: f.EffectLines(), Cause: f.Cause, Notes: f.Notes, Replay: f.Replay, Also: f.Also, Details: f.Details,
+		Trigger: f.Trigger, Effect: f.EffectLines(), Cause: cause, ClassEvidence: evidence, Notes: f.Notes, Replay: f.Replay, Also: f.Also, Details: f.Details,
 	}
 	if f.IsAdvice {
 		out.IsAdvice = true

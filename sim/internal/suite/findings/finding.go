@@ -206,7 +206,7 @@ func conductOf(r *races.Race) (lines []string) {
 		lines = append(lines, r.Verdict.Fix)
 	}
 	if len(r.Evidence) > 0 {
-		lines = append(lines, "control runs: "+strings.Join(r.Evidence, "; "))
+		lines = append(lines, render.JoinEvidence(r.Evidence))
 	}
 	return lines
 }

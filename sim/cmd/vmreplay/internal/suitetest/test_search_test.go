@@ -27,7 +27,7 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 	}
 
 	text, _ := search("--report", "junit=r.xml,html=r.html,github").expect(exitFailed, `^vmreplay: \d+s: found \w{8}, race of the test`, `first the test gets RoleBinding`,
-		`control runs: `, `it also fails "An account may read`, `^::error file=testdata/races/accounts_test.go,line=`, `1 new finding, 0 known$`, `^not tried .*1 package of ordinary tests$`)
+		`^ +Evidence \w`, `it also fails "An account may read`, `^::error file=testdata/races/accounts_test.go,line=`, `1 new finding, 0 known$`, `^not tried .*1 package of ordinary tests$`)
 	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
 	file := filepath.Join(pkg, "testdata/vmreplay", id+".yaml")
 	if _, err := os.Stat(file); err == nil || !strings.Contains(contentOf(t, "r.xml"), `failures="1"`) || !strings.Contains(contentOf(t, "r.html"), "race of the test") {
@@ -56,7 +56,7 @@ func TestSuiteFindingsAreReportedAndKept(t *testing.T) {
 	rerun("--baseline=known.yaml", focus).expect(exitOK, `^known +`+id)
 	rerun("-ginkgo.focus=region").expect(exitOK, `the filters leave out 1 saved finding`)
 	rerun().with("FIXED=read").expect(exitOK, id+` no longer fails: the saved schedule passes, and \d+ similar`)
-	rerun("-ginkgo.focus=nothing", "--budget=1").expect(2, `expected a test to search`)
+	rerun("-ginkgo.focus=nothing", "--budget=1").expect(2, `expected a test to search, found none that -ginkgo.focus='nothing' selects`)
 
 	saved := contentOf(t, file)
 	write(file, saved+"accepted: next week\n")

@@ -47,6 +47,6 @@ func withdrawGuess(s races.Schedule, r *races.Race) {
 	if r.Class == races.Undecided && len(s.Faults()) > 1 {
 		r.Sides = []races.RaceSide{races.FailedAssertion(r)}
 		r.Cause = cmp.Or(cmp.Or(r.Failure.Stack...), r.Failure.Place)
-		r.Evidence = []string{"none has shown a cause before the search ended"}
+		r.Evidence = []string{"no control run has shown a cause before the search ended"}
 	}
 }
