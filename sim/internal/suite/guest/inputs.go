@@ -2,6 +2,7 @@ package guest
 
 import (
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -69,7 +70,22 @@ func recordInputs(path string) {
 func (l *inputLog) Getenv(string) {}
 
 // Open implements internal/testlog.Interface.
-func (l *inputLog) Open(name string) { l.addFile(wire.OpensFile, name) }
+func (l *inputLog) Open(name string) {
+	kind := wire.OpensFile
+	if isInOpenRoot() {
+		kind = wire.OpensRoot
+	}
+	l.addFile(kind, name)
+}
+
+// isInOpenRoot reports whether the call of inputLog.Open comes from os.OpenRoot.
+func isInOpenRoot() bool {
+	enterSimulator()
+	defer leaveSimulator()
+	var pcs [2]uintptr
+	depth := runtime.Callers(3, pcs[:]) // skips Callers, this function and Open
+	return slices.ContainsFunc(framesOf(pcs[:depth]), func(f runtime.Frame) bool { return f.Function == "os.OpenRoot" })
+}
 
 // Stat implements internal/testlog.Interface.
 func (l *inputLog) Stat(name string) { l.addFile(wire.StatsFile, name) }

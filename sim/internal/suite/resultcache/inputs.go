@@ -35,6 +35,9 @@ var systemFolders = []string{"/dev", "/proc", "/sys"}
 // sharedMemory is a file system in memory, in which some CI runners keep their checkouts.
 const sharedMemory = "/dev/shm"
 
+// maxFilesOfRoot bounds the time that the check of an os.Root takes.
+const maxFilesOfRoot = 5000
+
 // RunInputs are the variables and files that a run has read.
 type RunInputs struct {
 	began     time.Time
@@ -64,12 +67,16 @@ func ReadInputs(log string, began time.Time, module string, own []string) (*RunI
 			ignored = append(ignored, withRealPaths(name)...)
 		case wire.ReadsVariable:
 			in.addVariable(name)
-		case wire.OpensFile, wire.StatsFile, wire.NamesFile:
+		case wire.OpensFile, wire.StatsFile, wire.NamesFile, wire.OpensRoot:
 			isOfSystem := isInAny(name, systemFolders) && !isInAny(name, ordinary)
 			switch {
 			case isOfSystem || isInAny(name, ignored):
 			case kind == wire.NamesFile:
 				named = append(named, name)
+			case kind == wire.OpensRoot:
+				if err := in.addTree(name); err != nil {
+					return nil, err
+				}
 			default:
 				in.files[fileUse{Path: name, IsOpened: kind == wire.OpensFile}] = true
 			}
@@ -102,6 +109,27 @@ func (in *RunInputs) AddFile(path string) {
 	for _, e := range entries {
 		in.files[fileUse{Path: filepath.Join(path, e.Name()), IsOpened: true}] = true
 	}
+}
+
+// addTree enters the folder of an os.Root with all that is below it. A Root follows no link out of its folder.
+func (in *RunInputs) addTree(root string) error {
+	in.files[fileUse{Path: root, IsOpened: true}] = true
+	count := 0
+	for folders := []string{root}; len(folders) > 0; folders = folders[1:] {
+		entries, _ := os.ReadDir(folders[0]) // the state of the folder covers the error
+		count += len(entries)
+		if count > maxFilesOfRoot {
+			return fmt.Errorf("the os.Root %s has more than %d files", root, maxFilesOfRoot)
+		}
+		for _, e := range entries {
+			path := folders[0] + "/" + e.Name() // without Clean, because ".." may follow a link
+			in.files[fileUse{Path: path, IsOpened: true}] = true
+			if e.IsDir() {
+				folders = append(folders, path)
+			}
+		}
+	}
+	return nil
 }
 
 // states returns the states of the files, unless the run may have seen other ones.

@@ -90,6 +90,9 @@ func TestWhichChangesOfAFileCount(t *testing.T) {
 		"time after Stat":           {wire.StatsFile, file, rewrite, true},
 		"creation":                  {wire.StatsFile, "crds/b.yaml", add, true},
 		"entry of an opened folder": {wire.OpensFile, "crds", add, true},
+		"entry below a Root":        {wire.OpensRoot, ".", add, true},
+		"entry beside a Root":       {wire.OpensRoot, "other", add, false},
+		"content in a linked Root":  {wire.OpensRoot, "link", func(p project) { p.write(file, "two") }, true},
 		"entry after Stat":          {wire.StatsFile, "crds", add, false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -133,6 +136,10 @@ func TestARunThatMayNotRepeatLeavesNoLog(t *testing.T) {
 			os.Remove(p.path("link"))
 			os.Symlink("other", p.path("link"))
 			return entry(wire.OpensFile, p.path("link/a.yaml"))
+		},
+		"changes a mode below a Root": func(p project) string {
+			os.Chmod(p.path("crds/a.yaml"), 0o700)
+			return entry(wire.OpensRoot, p.dir)
 		},
 		"says so": func(project) string { return entry(wire.Unrepeatable, "a spec is flaky") },
 	} {

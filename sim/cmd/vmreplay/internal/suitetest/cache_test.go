@@ -154,17 +154,18 @@ func TestASuiteThatChangesAFolderIsNotCached(t *testing.T) {
 			"remove":  func() error { return os.Remove("../crumbs/removed") },
 			"symlink": func() error { return os.Symlink("nowhere", "../crumbs/link") },
 			"rename":  func() error { return os.Rename("../crumbs/old", "../crumbs/new") },
+			"root":    func() error { root, _ := os.OpenRoot("../crumbs"); return root.Mkdir("deep/folder", 0o700) },
 			"own":     func() error { return os.Mkdir(t.TempDir()+"/folder", 0o700) },
 		}[os.Getenv("CHANGE")]()
 		if err != nil { t.Fatal(err) }`})
-	write(t, dir, map[string]string{"crumbs/removed": "", "crumbs/old": ""})
+	write(t, dir, map[string]string{"crumbs/removed": "", "crumbs/old": "", "crumbs/deep/file": ""})
 	test := func(change string) testRun {
 		return vmreplayTest(t, dir, "--simulate", "./changes").with("CHANGE=" + change)
 	}
 	for cached := range 2 {
 		test("own").expectCached(cached, exitOK)
 	}
-	for _, change := range []string{"mkdir", "remove", "symlink", "rename"} {
+	for _, change := range []string{"mkdir", "remove", "symlink", "rename", "root"} {
 		test(change).expectCached(0, exitOK)
 		test(change).expectCached(0, exitFailed) // as the first run has left the folder
 	}

@@ -10,6 +10,8 @@ const (
 	StatsFile     InputKind = 's'
 	// NamesFile precedes OpensFile and StatsFile. Alone, it stands for os.Readlink.
 	NamesFile InputKind = 'n'
+	// OpensRoot stands for all uses of an os.Root, most of which no hook sees.
+	OpensRoot InputKind = 'r'
 	// OwnFolder names the run's temporary folder, which is empty at the start.
 	OwnFolder InputKind = 't'
 	// Unrepeatable says that the log does not cover all that the result depends on. The name is the reason.
