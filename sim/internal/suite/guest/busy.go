@@ -29,6 +29,8 @@ type workload struct {
 	points    int
 	// doneAt is the time at which one processor would have finished that work.
 	doneAt time.Duration
+	// isInProbe reports that a probe holds the test.
+	isInProbe bool
 }
 
 // progressInterval is the virtual time after which busy goroutines tell the watchdog that they have not stopped the clock.
@@ -59,17 +61,20 @@ func (w *workload) add(points int, now time.Duration) time.Duration {
 		w.doneAt = now
 	}
 	w.points += points
-	w.doneAt += time.Duration(points) * pointCost << w.doublings()
+	w.doneAt += time.Duration(points) * w.costOfPoint()
 	return max(w.doneAt-now-freeWork, 0)
 }
 
-func (w *workload) doublings() int {
-	if w.points < doublingPoints {
+func (w *workload) costOfPoint() time.Duration {
+	switch {
+	case w.points < doublingPoints:
+		return pointCost
+	case w.shortcuts.take(wire.CostlierCPU):
+		return pointCost << min(w.points/doublingPoints, maxDoublings)
+	case w.isInProbe:
+		// A probe waits for many minutes, which an endless loop would fill with as much real time. So the work now stops the
+		// clock, as any computation does, and the watchdog ends the run unless the work ends first.
 		return 0
 	}
-	mayDouble := w.shortcuts.take(wire.CostlierCPU)
-	if !mayDouble {
-		return 0
-	}
-	return min(w.points/doublingPoints, maxDoublings)
+	return pointCost
 }

@@ -71,7 +71,9 @@ func (p *probeStops) stop(stop wire.ProbeStop) {
 			}
 		}
 		p.host.hangs.restart()
+		p.host.workload.isInProbe = true
 		time.Sleep(order.Sleep)
+		p.host.workload.isInProbe = false
 		stop.Continues = true
 	}
 }

@@ -108,11 +108,16 @@ func TestASavedProbeRejectsAWrongFix(t *testing.T) {
 	if os.Getenv("WRONG") == "loop" && len(all.Items) == 0 && !isNew {
 		for {
 		}
+	}
+	if os.Getenv("WRONG") == "spin" && len(all.Items) == 0 && !isNew {
+		for lock := new(sync.Mutex); ; lock.Unlock() {
+			lock.Lock()
+		}
 	}`
 	const backup = "backup(ctx context.Context, tenant *corev1.ServiceAccount) (ctrl.Result, error) {"
 	const plan = `isNew := tenant.Annotations["result"] == ""`
 	source := filepath.Join(probesPackage, "tenants.go")
-	edit := strings.NewReplacer(backup, backup+wrongFixes, plan, plan+wrongExits, `"errors"`, `"errors"; "log"; "os"`)
+	edit := strings.NewReplacer(backup, backup+wrongFixes, plan, plan+wrongExits, `"errors"`, `"errors"; "log"; "os"; "sync"`)
 	write(t, dir, map[string]string{source: edit.Replace(contentOf(t, filepath.Join(dir, source)))})
 	write(t, dir, map[string]string{filepath.Join(probesPackage, "date_test.go"): `package probes
 import ("os"; "time"; . "github.com/onsi/ginkgo/v2")
@@ -126,6 +131,8 @@ var _ = BeforeEach(func() { if os.Getenv("WRONG") == "date" && time.Now().Month(
 	replay("list").expect(exitFailed, `still has the finalizer`, `^vmreplay: failed: 1 saved finding`)
 	replay("exit").expect(exitFailed, `the process ends during the probe`)
 	replay("crash").expect(exitFailed, `index out of range`)
-	replay("loop", "--stuck=2s").expect(exitInconclusive, `got\s+stuck`, `^vmreplay: no verdict`)
+	for _, endless := range []string{"loop", "spin"} {
+		replay(endless, "--stuck=2s").expect(exitInconclusive, `got\s+stuck`, `^vmreplay: no verdict`)
+	}
 	replay("date", "--date=2026-07-01").expect(exitFailed, `fails\s+at\s+the\s+saved\s+date\s+2026-05-01`)
 }
