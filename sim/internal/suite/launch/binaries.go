@@ -17,13 +17,29 @@ import (
 
 // binariesFolder returns a folder of vmreplay's cache for go test -o, or "" if the binaries cannot be kept. The go command
 // links a binary there again only if its build ID has changed, and that ID covers every file, flag and tool of the build.
+//
+// Commands share the folder whatever their packages, so that a replay after a search of ./... links nothing. A command that
+// runs beside another one gets a folder for its own packages.
 func binariesFolder(g goargs.GoTestArgs, packages []string) (dir string, release func()) {
-	root, err := diskcache.Root()
-	if err != nil || haveEqualNames(packages) {
+	if haveEqualNames(packages) {
 		return "", nil
 	}
 	here, _ := os.Getwd() // without it, checkouts merely share a folder
-	key := sha256.Sum256(fmt.Append(nil, here, packages, g.Only(goargs.LoadFlags...), g.MeasuresCoverage(), g.HasAny("race")))
+	build := fmt.Sprint(here, g.Only(goargs.LoadFlags...), g.MeasuresCoverage(), g.HasAny("race"))
+	dir, release = lockBinaries(build)
+	if dir != "" {
+		return dir, release
+	}
+	return lockBinaries(fmt.Sprint(build, packages))
+}
+
+// lockBinaries returns the folder of binaries with a name, or "" if another command has it.
+func lockBinaries(name string) (dir string, release func()) {
+	root, err := diskcache.Root()
+	if err != nil {
+		return "", nil
+	}
+	key := sha256.Sum256([]byte(name))
 	dir = filepath.Join(root, diskcache.Builds, diskcache.Programs, fmt.Sprintf("test-%x", key[:12]))
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", nil
