@@ -10,5 +10,5 @@
 //
 // To repeat one module and keep its files, or to run more of them:
 //
-//	VMREPLAY_NIGHT=1 go test ./sim/cmd/vmreplay/internal/stocktest -run Many -first 107 -modules 1 -keep /tmp/generated
+//	VMREPLAY_NIGHT=1 go test ./sim/cmd/vmreplay/internal/stocktest -run Many -first 107 -modules 1 -keep "$PWD/out/generated"
 package stocktest

@@ -27,6 +27,11 @@ func readsFile(path string) input {
 	}
 }
 
+// inRoot returns the code of an input whose statements use root, an os.Root of the package's folder.
+func inRoot(statements string) string {
+	return `func Read() bool { root, _ := os.OpenRoot("."); defer root.Close(); ` + statements + ` }`
+}
+
 // word returns texts of one length, so that the size of a file does not show an edit.
 func word(isBroken bool) string {
 	if isBroken {
@@ -56,7 +61,11 @@ var inputs = []input{
 	{`func Read() bool { entries, _ := os.ReadDir("testdata"); return len(entries) > 1 }`, addsFile},
 	{`func Read() bool { files, _ := filepath.Glob("testdata/*.yaml"); return len(files) > 1 }`, addsFile},
 	{`func Read() bool { _, err := fs.ReadFile(os.DirFS("testdata"), "bad.yaml"); return err == nil }`, addsFile},
-	{`func Read() bool { root, _ := os.OpenRoot("testdata"); defer root.Close(); _, err := root.Stat("bad.yaml"); return err == nil }`, addsFile},
+	{inRoot(`_, err := root.Stat("testdata/bad.yaml"); return err == nil`), addsFile},
+	{inRoot(`text, _ := root.ReadFile("testdata/state.txt"); return string(text) == "sick"`), readsFile("testdata/state.txt").set},
+	{inRoot(`target, _ := root.Readlink("testdata/link"); return target == "sick"`), setsLink},
+	// This write always fails, but its error shows whether the file exists.
+	{inRoot(`return !os.IsNotExist(root.Mkdir("testdata/bad.yaml/folder", 0o700))`), addsFile},
 	{`func Read() bool { return os.Getenv("STATE_NAME") == "sick" }`, setsVariable},
 	{`func Read() bool { return os.ExpandEnv("$STATE_NAME") == "sick" }`, setsVariable},
 	{"//go:embed testdata/state.txt\nvar state string\nfunc Read() bool { return state == \"sick\" }", readsFile("testdata/state.txt").set},

@@ -137,32 +137,47 @@ type judgement struct {
 	passing, failing []*testPackage
 }
 
-// judge runs stock go test. -o keeps it from linking the same binaries again, and -count from using its cache.
+// judge runs stock go test until each package has a result, because -failfast starts no package after one has failed.
 func (m *module) judge(flags commandLine) (j judgement) {
+	for left := m.packages; len(left) > 0; {
+		e, results := m.runStock(flags, left)
+		j.logged = append(j.logged, e.logged...)
+		var notStarted []*testPackage
+		for _, p := range left {
+			switch results[p.name] {
+			case "pass":
+				j.passing = append(j.passing, p)
+			case "fail":
+				j.failing = append(j.failing, p)
+			default:
+				notStarted = append(notStarted, p)
+			}
+		}
+		if len(notStarted) == len(left) {
+			m.t.Fatalf("expected a result of stock go test, found none in\n%s", e.transcript)
+		}
+		left = notStarted
+	}
+	return j
+}
+
+// runStock returns "pass" or "fail" by the names of packages. -o keeps go test from linking the same binaries again, and -count
+// from using its cache.
+func (m *module) runStock(flags commandLine, packages []*testPackage) (execution, map[string]string) {
 	command := []string{"go", "test", "-json", "-o", filepath.Join(m.scratch, "stock") + "/"}
 	if !strings.Contains(strings.Join(flags.goFlags, " "), "-count") {
 		command = append(command, "-count=1")
 	}
-	j.execution = m.execute(flags, append(command, flags.arguments(m.packages)...))
+	e := m.execute(flags, append(command, flags.arguments(packages)...))
 	results := map[string]string{}
-	for line := range strings.Lines(j.stdout) {
+	for line := range strings.Lines(e.stdout) {
 		var event struct{ Action, Package, Test, FailedBuild string }
 		if err := json.Unmarshal([]byte(line), &event); err != nil || event.FailedBuild != "" {
-			m.t.Fatalf("expected packages that build, found %s in\n%s", line, j.transcript)
+			m.t.Fatalf("expected packages that build, found %s in\n%s", line, e.transcript)
 		}
 		if event.Test == "" && slices.Contains([]string{"pass", "fail"}, event.Action) {
 			results[path.Base(event.Package)] = event.Action
 		}
 	}
-	for _, p := range m.packages {
-		switch results[p.name] {
-		case "pass":
-			j.passing = append(j.passing, p)
-		case "fail":
-			j.failing = append(j.failing, p)
-		default:
-			m.t.Fatalf("expected a result of stock go test for %s, found none in\n%s", p.name, j.transcript)
-		}
-	}
-	return j
+	return e, results
 }

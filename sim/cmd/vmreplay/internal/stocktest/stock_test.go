@@ -52,8 +52,8 @@ func compareModule(t *testing.T, seed uint64, size int) {
 }
 
 func TestAFewPackagesAgreeWithStockGo(t *testing.T) {
-	compareModule(t, 2, 4)
 	// After a change of the generator, choose other seeds that have these cases, each of which has once passed wrongly.
+	compareModule(t, 8, 4)    // an edit of a link below an os.Root
 	compareModule(t, 2370, 4) // an edit of a folder in /dev/shm, and -list= and -ginkgo.dry-run=0 behind a pipe
 	compareModule(t, 732, 1)  // one Go test declares all specs, and another runs them
 }
