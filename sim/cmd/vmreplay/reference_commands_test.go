@@ -31,8 +31,8 @@ func commandsPage(root *cobra.Command) string {
 
 	var b strings.Builder
 	fmt.Fprintf(&b, "# Commands\n\n%s\n\n", aboutPaths)
-	b.WriteString("A flag that several commands take is described once, under [Shared flags](#shared-flags).\n")
-	b.WriteString("`vmreplay help COMMAND` prints all flags of one command, and the default of `--jobs`, which can depend on the machine.\n")
+	b.WriteString("This page has the purpose, examples and flags of each command. A flag that several commands take is described once, under [Shared flags](#shared-flags).\n")
+	b.WriteString("**`vmreplay help COMMAND` prints the whole description of a command**, and the default of `--jobs`, which can depend on the machine.\n")
 	b.WriteString("[Exit codes](verdict.md) explains when a command passes.\n\n")
 	b.WriteString("| Command | What it does |\n|---|---|\n")
 	for _, c := range commands {
@@ -49,7 +49,8 @@ func commandsPage(root *cobra.Command) string {
 func writeCommand(b *strings.Builder, c *cobra.Command, users map[flagRow][]string) {
 	fmt.Fprintf(b, "\n## %s\n\n```text\n%s\n", c.CommandPath(), c.UseLine())
 	if c.Long != "" {
-		fmt.Fprintf(b, "\n%s\n", strings.TrimSpace(c.Long))
+		firstParagraph, _, _ := strings.Cut(strings.TrimSpace(c.Long), "\n\n")
+		fmt.Fprintf(b, "\n%s\n", firstParagraph)
 	}
 	if c.Example != "" {
 		fmt.Fprintf(b, "\nExamples:\n%s\n", c.Example)

@@ -16,14 +16,15 @@ var namesOnly = map[string]string{
 	"fake": "These are the names for `given.fakes`. `vmreplay explain NAME` prints the process of a fake, and whether that process can crash.",
 	"kind": "These kinds need no CRD. In an expression, `pod(\"default/web\")` is one object or null, and `pods()` lists all pods. " +
 		"`vmreplay explain KIND` prints the functions of each kind.",
+	"setting": "These are the keys of `given.settings`, and of `settings` in `vmreplay.yaml`. `vmreplay explain NAME` prints what a setting means, and its default.",
 	"fixture": "These are the built-in names for `given.fixtures`. `vmreplay explain NAME` says what a fixture contains.",
 }
 
 // scenarioPage is an overview of the language. It leaves the details of each keyword to vmreplay explain.
 func scenarioPage(topics []story.Topic) string {
 	var b strings.Builder
-	b.WriteString("# Scenario reference\n\nThis page lists every keyword of a scenario, with its purpose and an example. " +
-		"**`vmreplay explain KEYWORD` prints the full rules of a keyword and describes each of its fields**, and `vmreplay explain --all` prints them all as Markdown.\n" +
+	b.WriteString("# Scenario reference\n\nThis page lists every keyword of a scenario, with its purpose. " +
+		"**`vmreplay explain KEYWORD` prints the full rules of a keyword, its fields and an example**, and `vmreplay explain --all` prints them all as Markdown.\n" +
 		"[Writing scenarios](../guides/scenarios.md) teaches the language by example.\n")
 	for _, family := range byFamily(topics) {
 		// The full reference has the family's heading, and one line for each member that has no fields.
@@ -41,12 +42,45 @@ func scenarioPage(topics []story.Topic) string {
 			b.WriteString("\n## " + section)
 		default:
 			fmt.Fprintf(&b, "\n## %s\n", heading)
-			for _, topic := range family {
-				writeKeyword(&b, topic, topics)
-			}
+			writeFamily(&b, family, topics)
 		}
 	}
 	return b.String()
+}
+
+// listedAlike has the families in which some members have the same example apart from their own line. The page lists those
+// members below one example.
+var listedAlike = map[string]struct {
+	introduction string
+	isAlike      func(story.Topic) bool
+}{
+	"check": {
+		"### Oracles\n\nThese checks [need no specification](oracles.md), and are all written as in this example:",
+		func(topic story.Topic) bool { return slices.Equal(fieldNames(topic), []string{"ignore", "strict"}) },
+	},
+	"fault": {
+		"Each entry of [`schedule`](#schedule) has a decision point and one fault, as in this example:",
+		func(story.Topic) bool { return true },
+	},
+}
+
+func writeFamily(b *strings.Builder, family, all []story.Topic) {
+	list, hasList := listedAlike[family[0].Family]
+	var alike []story.Topic
+	for _, topic := range family {
+		if hasList && list.isAlike(topic) {
+			alike = append(alike, topic)
+		} else {
+			writeKeyword(b, topic, all)
+		}
+	}
+	if len(alike) == 0 {
+		return
+	}
+	fmt.Fprintf(b, "\n%s\n\n```yaml\n%s\n```\n\n", list.introduction, alike[0].Example)
+	for _, topic := range alike {
+		fmt.Fprintf(b, "- `%s`: %s\n", topic.Name, purpose(topic.Text))
+	}
 }
 
 // byFamily groups consecutive topics of one family.
