@@ -14,4 +14,24 @@
 //   - instrument makes the user's files record which of their code runs.
 //   - tripwire finds out whether a run has reached the code in which two sets of the user's patches differ.
 //   - buildtest has the fixtures that the tests of builds share.
+//
+// # How the builder applies patches
+//
+//   - A patch that does not compile. After a failed build, the builder finds the first patched package that does not
+//     compile, and compiles that package with fewer patches. It blames a patch only if the package compiles without it.
+//     vmreplay test cannot repeat go test, so it first builds the suites once for each set of versions, and caches which
+//     patches compile.
+//   - Modules. The go command refuses to overlay the module cache. A patched module therefore appears below
+//     $GOCACHE/vmreplay-modules, or in vmreplay's cache if GOCACHE is inside a module. The files exist only in the overlay,
+//     but the folders are real, because the go command starts vet in them. The overlay adds a replace directive to go.work,
+//     or else to the go.mod or -modfile in use. A vendored or local module is overlaid where it is.
+//   - Caches. The builder keeps the place of each edit by the hash of the edit and of the file, so it parses only files that
+//     have changed. It keeps the folders of downloaded libraries by the contents of go.mod and go.sum. Only the go command
+//     decides whether a suite's binary is up to date.
+//   - Sharing. Operators and suites get the same patches in the packages that both import, so test, diff and try compile
+//     those packages once. Ordinary tests get them too, so a patch must have no effect while its hooks are nil. They lack
+//     only guest, replaced packages and the patches of their own module.
+//   - fsnotify waits in the kernel, so libraries/fsnotify replaces the whole package. It has the same API, and compares
+//     snapshots of the watched files. lockstep makes it scan when all goroutines are blocked and package os has counted a
+//     change. In a binding that does not call lockstep.Main, and outside a run, it polls every 100 ms.
 package build

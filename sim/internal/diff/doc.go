@@ -78,4 +78,12 @@
 // to a question and is not ready on the base either, the operator may be holding its work back. A hot loop, a child that is
 // left behind and another end state are then doubtful. A hazard is not saved as a scenario, so only the command on its
 // Replay line repeats it.
+//
+// # The path of a change
+//
+//  1. operator/coverage maps the hunks to functions and blocks on both revisions. One effect.Sheet collects the answer for
+//     each function.
+//  2. The project's scenarios run on both revisions, then its specs (diff/specs), then cases that diff/approach steers
+//     towards the changed lines.
+//  3. history/behaviour compares two runs. The sheet confirms a difference with other seeds, and shrinks its case.
 package diff

@@ -16,4 +16,19 @@
 //   - campaign has the tasks that run the generated scenarios, without faults and with them.
 //   - pipeline connects all these for a command, and concludes the search.
 //   - tasktest tests the tasks with scripted runs.
+//
+// # The path of a generated history
+//
+// Suppose that vmreplay try tests an operator that ignores edits of spec.size.
+//
+//  1. operator/discover finds the program and the sample. history/setup creates the sample, supplies what the operator
+//     lacked, and records each addition as a guess.
+//  2. A task of history/generate asks for a history that edits several fields. A worker runs it, and an oracle sees that the
+//     end state differs from that of a fresh object.
+//  3. The task shrinks the history to the edit of spec.size, and reports a Violation.
+//  4. search/triage repeats the run, has finding/cause locate the mistake, and merges the findings of one mistake.
+//  5. history/workspace saves the scenario, and finding/render prints the finding.
+//
+// A scenario with given.operator uses only step 1: command/checkout has history/setup write the scenario that starts the
+// operator, and story merges it into the user's file.
 package history

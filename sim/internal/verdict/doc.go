@@ -12,6 +12,20 @@
 //
 // The headline, the report files and the exit code of a command are views of its Record, so they cannot disagree.
 //
+// Package main creates one Record for a command, and its exit_code.go takes the code of the greatest result. From least to
+// greatest:
+//
+//   - Passed gives 0.
+//   - Unfinished and NotStarted give 3: the item has not run to its end.
+//   - Failed gives 1: the item has run and failed, or has not run although the user has demanded that it does.
+//   - Unreliable gives 3: the item has hung, was nondeterministic, or has left a damaged record.
+//   - Rejected gives 2: bad input has kept the item from running. An error that the command returns is Rejected, and no
+//     error carries a code of its own.
+//
+// An empty record gives 3, unless testsNothing lists the command, as it does list. A command that stands in for another
+// program, such as serve, relays that program's code if the record has no objection. replay.Agree adds a failed row to the
+// reports for each objection that no run shows.
+//
 // # Special cases of the commands
 //
 // Ordinary tests, which run outside the simulation, have the verdict that go test gives their package. vmreplay does

@@ -17,4 +17,13 @@
 // therefore changes the speed of a search, and never its findings.
 //
 // Loop.Do is the whole loop. Package looptest has a ScriptedWorld, whose runs are scripted.
+//
+// A World is what a run starts from: a built operator with its installation, a sample and its guesses. A Case adds a
+// history, a schedule and a seed. A case that equals a recent one reuses its result, unless it confirms or diagnoses a
+// failure. A CaseResult has the trace, the checks and the code that ran, and a Violation is a check that fails, with the
+// smallest case that shows it.
+//
+// Every search for faults in a scenario goes through faults.Drive, and every finding comes from finding.New. The IDs come
+// from finding/ids, which must not change. Test the order of work in history/tasktest, whose runs are scripted, and not with
+// a whole search.
 package loop

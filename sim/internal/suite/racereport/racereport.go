@@ -1,4 +1,3 @@
-// Package racereport reads the text that Go's race detector prints. The detector has no other form of output.
 package racereport
 
 import (
