@@ -206,7 +206,7 @@ END
 }
 
 # bats test_tags=night,guides
-@test "docs/guides/ci.md: sharding" { CGO_ENABLED=0 run_part docs/guides/ci.md Sharding ''; }
+@test "hack/ci-examples/README.md" { CGO_ENABLED=0 run_page hack/ci-examples/README.md; }
 
 # The section on real neighbours needs checkouts of other projects. real_neighbour_test.go runs its flags on fixtures.
 @test "docs/guides/scenarios.md: running and searching" { run_part docs/guides/scenarios.md 'Running and viewing a scenario' 'Real neighbours'; }

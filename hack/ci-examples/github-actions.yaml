@@ -3,7 +3,7 @@
 # The artifact "found" has a regression test for each.
 #
 # A shard whose process dies is continued at once. After a timeout, "Re-run failed jobs" continues it.
-# See docs/guides/ci.md#sharding.
+# See README.md.
 #
 # Each job lifts Ubuntu's restriction of user namespaces, which isolate the programs that the operator starts. On
 # self-hosted runners that is left to their owner. See docs/reference/limits.md#isolation.

@@ -2,7 +2,7 @@
 # records it on a shared volume. A pod that dies is replaced, and the new one continues its shard.
 #
 # kubernetes-search.sh applies this file after kubernetes-volume.yaml, and starts the merge when the shards are
-# complete. The merge fails if there is a finding, and saves each in the volume's folder "found". See docs/guides/ci.md#sharding.
+# complete. The merge fails if there is a finding, and saves each in the volume's folder "found". See README.md.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -4,7 +4,7 @@
 // controller's requests are scheduled and replayed like those of any other client.
 //
 // The package depends only on client-go: the server is given as a rest.Config.
-// Package apiserver has an example, which docs/reference/cluster.md#fake-clientsets shows.
+// Package apiserver has an example, in fake_example_test.go.
 //
 // # Adapting a test
 //
