@@ -15,26 +15,27 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
-const showHelp = `show replays one scenario under one variant and prints every step in virtual time:
+const showHelp = `show replays a finding, a test or a scenario, and prints every step in virtual time:
 requests and the fields that they changed, watch events and their delay, work queue
-operations and log lines. The verdict follows. An ID names a finding that try or explore
-has saved; show then ends with that finding in full.
-
-With --object, show prints objects as YAML instead, as they are at the end of the run or the
-test, or at --at. Comments list the last revisions, with their writers and changed fields. show
-then exits with 0 whatever the verdict, and with 2 if there is no such object. The data of
-Secrets is always hidden.
+operations and log lines. The verdict follows, or the finding in full.
 
 For a finding of vmreplay test, by its ID or its file, show prints the steps of the failing
 test, and marks the faults and the operations that race. For the TRACE that vmreplay test has
 printed, it repeats that run, and prints the steps of the first failed test or of --test.
+A scenario runs under one variant.
 
-With --report html=FILE, show writes a finding or a scenario as a page for a browser instead.`
+With --report html=FILE, show writes a finding or a scenario as a page for a browser instead.
 
-const showExamples = `  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
-  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s
+With --object, show prints objects as YAML instead, as they are at the end of the run or the
+test, or at --at. Comments list the last revisions, with their writers and changed fields. show
+then exits with 0 whatever the verdict, and with 2 if there is no such object. The data of
+Secrets is always hidden.`
+
+const showExamples = `  vmreplay show 3f9a12c4
+  vmreplay show 3f9a12c4 --report html=finding.html
   vmreplay show 3f9a12c4 --object 'Deployment default/shop' --at 57
-  vmreplay show 3f9a12c4 --report html=finding.html`
+  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
+  vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s`
 
 func (a *app) showCommand() *cobra.Command {
 	var s scenario.Selection
