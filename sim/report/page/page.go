@@ -142,7 +142,7 @@ var style = sync.OnceValue(func() template.CSS {
 var layout = sync.OnceValue(func() *template.Template {
 	// Like the JavaScript function of the same name, visible escapes invisible characters, so that
 	// a name cannot be disguised.
-	funcs := template.FuncMap{"visible": report.Printable, "count": count}
+	funcs := template.FuncMap{"visible": report.Printable, "count": count, "split": strings.Split}
 	return template.Must(template.New("page").Funcs(funcs).Parse(string(slices.Concat(asset("page.html"), asset("search.html"), asset("finding.html"), asset("coverage.html"), asset("tests.html"), asset("featured.html")))))
 })
 

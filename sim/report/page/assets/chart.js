@@ -249,7 +249,7 @@ class Chart {
       row = x - last < 220 ? (row + 1) % 2 : 0;
       last = x;
       const left = x > this.width - 220;
-      out.push(svg('line', { class: 'violation', x1: x, x2: x, y1: 4, y2: this.height }), svg('text', { class: 'bad', x: x + (left ? -4 : 4), y: 12 + row * 12, 'text-anchor': left ? 'end' : 'start' }, `✕ ${this.options.captions ? `check ${c.name} fails` : c.name}, ${span(c.at)}`));
+      out.push(svg('line', { class: 'violation', x1: x, x2: x, y1: 4, y2: this.height }), svg('text', { class: 'bad', x: x + (left ? -4 : 4), y: 12 + row * 12, 'text-anchor': left ? 'end' : 'start' }, `✕ ${this.options.captions ? `check “${c.name}” fails` : c.name}, ${span(c.at)}`));
     }
     return out;
   }
