@@ -113,11 +113,11 @@ func runAloud(ctx context.Context, j *Judging, streams console.Streams, s *suite
 			c.Args = append(suite.Args{arg}, c.Args...)
 		}
 	}
-	var ending console.Ending
+	var held console.HeldOutput
 	if !j.Layout.Verbose {
-		c.Stdout = ending.Hold(streams.Stdout)
-		c.Stderr = ending.Hold(streams.Stderr)
+		c.Stdout = held.Hold(streams.Stdout)
+		c.Stderr = held.Hold(streams.Stderr)
 	}
 	_, err := j.Runner(ctx, c)
-	return errors.Join(err, ending.Release(streams.Stderr, "--verbose prints all of it"))
+	return errors.Join(err, held.Release(streams.Stderr, "--verbose prints all of it"))
 }
