@@ -154,7 +154,7 @@ servers:
 
 .PHONY: conformance
 conformance: build $(GOTESTSUM) servers ## compare the simulation with real Kubernetes and OVN servers (SCENARIO_TIME=10m for more scenarios than the sample, 0 for all)
-	$(call go-test,conformance,$(CONFORMANCE) $(CONFORMANCE_FILTER) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME)),$(TEST_ENV) $(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
+	$(call go-test,conformance,$(CONFORMANCE) $(if $(SCENARIO_TIME),-timeout=0 -all-scenarios -scenario-time=$(SCENARIO_TIME)),$(TEST_ENV) $(SERVERS) CONFORMANCE_SUMMARY=$(CURDIR)/$(RESULTS)/agreement.txt)
 	@cat $(RESULTS)/agreement.txt
 
 # The requests of a failing suite are compared too, and the target then fails.

@@ -1,5 +1,5 @@
 # The nightly checks, which find what .ci/run cannot. Each part is a target, and a job of .github/workflows/night.yaml.
-# A bats test joins night-PART with the tags night,PART. A Go test joins night-go by skipping itself without VMREPLAY_NIGHT.
+# A bats test joins night-PART with the tags night,PART. A Go test joins night-go by calling night.Enabled in its own function.
 
 NIGHT_COMPUTING := night-mistakes night-mistakes-fleet night-mutants night-go night-guides night-commands night-repeat night-builds night-race
 # These parts run real servers in real time, and mostly wait.
@@ -53,9 +53,8 @@ night-race: build $(GOTESTSUM) ## the race detector on the worker pools
 	$(call go-test,race-loop,$(RACE) ./sim/internal/search/loop)
 	$(call go-test,race-pools,$(RACE) -tags $(TAGS) -run '^TestWorkerPools$$' ./sim/cmd/vmreplay,$(TEST_ENV) $(NIGHT_ENV))
 
-# The filter names the tests of which make conformance runs only a sample.
-night-conformance: ## all API cases, workloads, random clusters and requests of the fixtures' suites, and a quarter of an hour of scenarios, on real servers
-	$(MAKE) conformance SCENARIO_TIME=15m CONFORMANCE_FILTER="-run='^Test(Cases|BareServer|Workloads|Scheduler|Scenarios|SuiteRequests)'"
+night-conformance: ## make conformance with all cases and fixtures in place of its samples, and with a quarter of an hour of scenarios
+	$(MAKE) conformance SCENARIO_TIME=15m
 
 night-confirm: programs build $(BATS) ## confirm shows the planted mistakes on real servers, and none without them
 	$(night-bats)
