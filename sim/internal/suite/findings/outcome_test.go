@@ -139,3 +139,25 @@ func TestTheExitCodeOfAReplay(t *testing.T) {
 		}
 	}
 }
+
+// --update-baseline removes the entries that are gone, so a search with a gap would drop a finding that is still there.
+func TestOnlyASearchWithoutAGapCallsABaselineEntryGone(t *testing.T) {
+	failed := []races.Failed{{Test: wire.Test{Name: "rings"}}}
+	scenario := searched(t, Judging{}, races.SuiteReport{Rounds: 2}).Reports[0].Scenario
+	judging := Judging{Baseline: []finding.Known{{ID: "aaaaaaaa", Scenario: scenario}}}
+	for name, c := range map[string]struct {
+		found  races.SuiteReport
+		isGone bool
+	}{
+		"every schedule has passed":           {races.SuiteReport{Rounds: 2}, true},
+		"a schedule got stuck":                {races.SuiteReport{Rounds: 2, Stuck: 1}, false},
+		"a test fails without faults":         {races.SuiteReport{Rounds: 2, Broken: failed}, false},
+		"an unsettled failure after an error": {races.SuiteReport{Rounds: 2, Unsettled: []races.Failed{{NeedsError: true}}}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if gone := searched(t, judging, c.found).Reports[0].Gone; (len(gone) > 0) != c.isGone {
+				t.Errorf("the entry is gone: want %v, got %+v", c.isGone, gone)
+			}
+		})
+	}
+}
