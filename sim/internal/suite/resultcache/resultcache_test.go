@@ -28,6 +28,7 @@ func newProject(t *testing.T) project {
 	os.Mkdir(p.path("other"), 0o700)
 	p.write("other/a.yaml", "two")
 	os.Symlink("crds", p.path("link"))
+	os.Symlink("crds/a.yaml", p.path("a-link.yaml"))
 	time.Sleep(30 * time.Millisecond) // no call can set a change time back
 	p.began = time.Now()
 	return p
@@ -126,6 +127,10 @@ func TestARunThatMayNotRepeatLeavesNoLog(t *testing.T) {
 		"moves an older file in": func(p project) string {
 			os.Rename(p.path("other/a.yaml"), p.path("crds/a.yaml"))
 			return entry(wire.OpensFile, p.path("crds/a.yaml"))
+		},
+		"moves an older file in behind a link": func(p project) string {
+			os.Rename(p.path("other/a.yaml"), p.path("crds/a.yaml"))
+			return entry(wire.OpensFile, p.path("a-link.yaml"))
 		},
 		"moves an older folder in": func(p project) string {
 			os.RemoveAll(p.path("crds"))
