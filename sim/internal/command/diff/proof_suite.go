@@ -58,6 +58,10 @@ func (c *WorkingChange) proveSuiteFinding(ctx context.Context, proof *Proof, arg
 	if base.Outcome == nearby.FailsNearby {
 		t.Remarks = append(t.Remarks, "on the base, "+findings.DescribeNearby(base))
 	}
+	if base.Outcome == nearby.Inconclusive {
+		t.Remarks = append(t.Remarks, "on the base, the run gets stuck or the suite's set-up fails: to see why, check the base out and run "+
+			findings.ReplayCommand(arg.Text))
+	}
 	for _, remark := range here.Remarks() {
 		t.Remarks = append(t.Remarks, "here, "+remark)
 	}
@@ -83,6 +87,9 @@ func (c *WorkingChange) replayHere(ctx context.Context, f *racefile.RaceFile) (*
 func (c *WorkingChange) replayOnBase(ctx context.Context, f *racefile.RaceFile) (replay.Replayed, error) {
 	if !userfile.Exists(f.Dir) {
 		return replay.Replayed{Outcome: nearby.Absent}, nil
+	}
+	if err := c.files.PrepareForTests(ctx); err != nil {
+		return replay.Replayed{}, err
 	}
 	build := c.SuiteBuild
 	build.Env = revision.WithoutRepository(build.Env)

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 )
 
 // mirror returns the module's folder in a copy of the repository, with one side's data files and the working tree's test data.
@@ -51,7 +52,7 @@ func (m *mirror) copy(name string) error {
 	info, err := os.Lstat(from)
 	switch {
 	case path.Base(name) == ".git":
-		return writeEmptyRepository(to)
+		return revision.WriteEmptyRepository(to)
 	case info == nil && isChanged:
 		return nil
 	case err != nil:
@@ -77,13 +78,4 @@ func (m *mirror) copy(name string) error {
 		err = cmp.Or(err, m.copy(entry))
 	}
 	return err
-}
-
-// writeEmptyRepository writes a .git folder. A test finds the root by it, and its git commands cannot change the user's repository.
-func writeEmptyRepository(dir string) error {
-	return cmp.Or(
-		os.MkdirAll(filepath.Join(dir, "objects"), 0o755),
-		os.MkdirAll(filepath.Join(dir, "refs"), 0o755),
-		os.WriteFile(filepath.Join(dir, "HEAD"), []byte("ref: refs/heads/main\n"), 0o644),
-	)
 }
