@@ -38,7 +38,7 @@ that do not go as the scenario expects, and which variant passes which scenario.
 
 An ID names a finding that try, explore or test has saved. It is replayed as the search ran
 it, and fails until the bug is fixed. If it passes, similar schedules with longer delays
-follow, so a short sleep is no fix.
+follow, so a sleep is no fix.
 
 A run fails if an expression names a field that the schema lacks, or compares different
 types. A check about an object that never existed or a list that was always empty gets a

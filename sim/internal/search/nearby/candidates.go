@@ -7,7 +7,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A candidate is a scenario's schedule in which some faults have other points or longer delays.
@@ -17,6 +16,8 @@ type candidate struct {
 	changed []int
 	// isLonger reports that a fault has a longer delay than in the scenario.
 	isLonger bool
+	// keepsOrder reports that the events of the timeline which have followed those faults wait for their delays.
+	keepsOrder bool
 	// distance is larger for a candidate that resembles the saved schedule less.
 	distance int
 }
@@ -35,7 +36,7 @@ func (c candidate) moved(r *run.Result, mayLengthen bool) []candidate {
 			if !mayLengthen {
 				continue
 			}
-			for step, delay := range longerDelays(f.Delay, point) {
+			for step, delay := range longerDelays(f.Delay, point, r) {
 				all = append(all, there.delayed(i, delay, step+1))
 			}
 		}
@@ -55,7 +56,7 @@ func (c candidate) lengthened(r *run.Result) (all []candidate) {
 		if step == nil {
 			continue
 		}
-		for rank, delay := range longerDelays(f.Delay, step.Point) {
+		for rank, delay := range longerDelays(f.Delay, step.Point, r) {
 			all = append(all, c.delayed(i, delay, rank))
 			if rank == len(together) {
 				together = append(together, c)
@@ -77,7 +78,7 @@ func (c candidate) renumbered(r *run.Result) (all []candidate) {
 		}
 		for rank, point := range repetitions(step.Point, r) {
 			there := c.at(i, point, rank+1)
-			if longer := longerDelays(f.Delay, point); len(longer) > 0 {
+			if longer := longerDelays(f.Delay, point, r); len(longer) > 0 {
 				there = there.delayed(i, longer[0], 0)
 			}
 			all = append(all, there)
@@ -86,24 +87,28 @@ func (c candidate) renumbered(r *run.Result) (all []candidate) {
 	return all
 }
 
-// A replay tries the delays of a search from shortestDelay to usualLimit. It leaves out the longer ones, because correct
-// controllers wait only a few minutes for their cache, as those of Kubernetes do.
-const shortestDelay, usualLimit = time.Second, time.Minute
-
-// longerDelays returns the delays that replace a saved one, the shortest first. Shrinking has left the shortest delay that
-// showed the bug, and a sleep outlasts that one.
-func longerDelays(saved time.Duration, at engine.Point) (all []time.Duration) {
-	if saved == 0 {
+// lessOvertaken returns the candidate to try after an event of the timeline has overtaken a delay of c. The later events first
+// wait for the delay. Those without a fixed time cannot, so the delays are then halved until they fit.
+func (c candidate) lessOvertaken() []candidate {
+	if !c.keepsOrder {
+		c.keepsOrder = true
+		return []candidate{c}
+	}
+	if c.longestDelay() <= 2*shortestDelay {
 		return nil
 	}
-	for _, delay := range slices.Sorted(slices.Values(fault.Delays(at))) {
-		isLonger := delay > saved && delay >= shortestDelay
-		isNeeded := delay <= usualLimit || len(all) == 0
-		if isLonger && isNeeded {
-			all = append(all, delay)
-		}
+	for _, i := range c.changed {
+		c = c.delayed(i, c.schedule[i].Delay/2, 0)
 	}
-	return all
+	return []candidate{c}
+}
+
+// longestDelay counts only the faults that a candidate has changed.
+func (c candidate) longestDelay() (longest time.Duration) {
+	for _, i := range c.changed {
+		longest = max(longest, c.schedule[i].Delay)
+	}
+	return longest
 }
 
 // at returns a copy of c that has the fault with an index at another point.

@@ -25,14 +25,15 @@
 // scenario counts as a saved finding if it has the key grace.
 //
 //   - A delay grows to 1 second, and then to 1 minute for a watch event or 30 seconds for a request. A delay of 1
-//     minute or more grows to 400 seconds. A longer sleep than that is not noticed, so the output names the longest
-//     delay.
+//     minute or more grows to 400 seconds. The last delay is as long as the rest of the run: see longestDelay.
+//   - Under informerDelays, each event of a lag and the first event of a hold get that last delay, in one run each.
 //   - A saved fault also moves to up to three repetitions of its request or event, such as #2 for #1. A saved finding
-//     that passes therefore costs up to five more runs for each fault.
+//     that passes therefore costs up to six more runs for each fault.
 //   - Only the bug's own check counts, besides a panic and a hot loop. That is the check in the finding's name, or
 //     those that fail on the base. Another failing check gives a remark.
 //   - A longer delay is judged as in a search. Deadlines extend to the grace period after the delay, which is 5 minutes
-//     by default. Checks of exact times, and those with skipInSearch, are skipped.
+//     by default and at least the delay. Checks of exact times, and those with skipInSearch, are skipped.
 //   - An eventually without lasting is not judged if the next event of the timeline comes during the delay, or before
-//     its within has passed after the delay. A remark says so.
+//     its within has passed after the delay. The run is then repeated with the later events postponed. If an event
+//     has no fixed time, the delay is halved until it fits, and a remark says so.
 package nearby

@@ -8,36 +8,50 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// maxLaggedEvents is how many watch events of one lagging informer get longer delays.
-const maxLaggedEvents = 3
-
-// lagged returns the candidates that further delay one of the first watch events of an informer that lags in r, the run of c.
-// A sleep outlasts the lag that the author has written, as it does the delay of a fault.
+// lagged returns a candidate for each watch event that informerDelays has made late in r, the run of c. That event comes as
+// late as the scenario can wait, because a sleep outlasts the lag or the hold that the author has written.
 func (c candidate) lagged(r *run.Result) (all []candidate) {
+	free := freePoints(r, func(p engine.Point) bool { return p.Verb == engine.VerbDeliver })
 	for _, informer := range r.Story.Informers {
-		for rank, point := range laggedEvents(informer, r) {
-			added := candidate{schedule: append(slices.Clone(c.schedule), story.Fault{Fault: engine.Fault{Point: point.String()}})}
-			for step, delay := range longerDelays(*informer.Lag, point) {
-				all = append(all, added.delayed(len(c.schedule), delay, rank+step))
+		for _, late := range lateEvents(informer, r) {
+			saved := late.At - late.Raised
+			longest := longestDelay(saved, late, r)
+			if longest <= saved || !slices.Contains(free, late.Point) {
+				continue
 			}
+			added := candidate{keepsOrder: true}
+			added.schedule = append(slices.Clone(c.schedule), story.Fault{Fault: engine.Fault{Point: late.Point.String()}})
+			all = append(all, added.delayed(len(c.schedule), longest, 0))
 		}
 	}
 	return all
 }
 
-// laggedEvents returns the first events without a fault that an entry of informerDelays has made late. A hold has none.
-func laggedEvents(informer story.InformerClock, r *run.Result) (points []engine.Point) {
-	if informer.Lag == nil {
-		return nil
-	}
-	for _, s := range r.Trace.Steps {
-		p := s.Point
+// lateEvents returns all events of an informer with a lag, because the bug may need the earlier ones to arrive. Of a hold it
+// returns the first event, behind which the others wait.
+func lateEvents(informer story.InformerClock, r *run.Result) (late []*engine.Step) {
+	for i := range r.Trace.Steps {
+		step := &r.Trace.Steps[i]
+		p := step.Point
 		isOfInformer := p.Verb == engine.VerbDeliver && p.Process == informer.Process && p.Kind == informer.Kind
 		isOfObject := informer.Object == "" || p.Object == informer.Object
-		hasFault := slices.ContainsFunc(r.Story.Schedule, func(f story.Fault) bool { return f.Point == p.String() })
-		if isOfInformer && isOfObject && !hasFault && len(points) < maxLaggedEvents {
-			points = append(points, p)
+		switch {
+		case !isOfInformer || !isOfObject || p.Detail == engine.Bookmark:
+		case informer.Hold == nil:
+			late = append(late, step)
+		case hasBegun(informer.Hold, i, r):
+			return []*engine.Step{step}
 		}
 	}
-	return points
+	return late
+}
+
+// hasBegun reports whether a hold has begun before the step with an index.
+func hasBegun(hold *story.Hold, step int, r *run.Result) bool {
+	if hold.From.Event == "" {
+		return r.Trace.Steps[step].At > hold.From.Offset
+	}
+	return slices.ContainsFunc(r.Events, func(e run.DoneEvent) bool {
+		return r.Story.Timeline[e.Index].Name == hold.From.Event && e.Step < step
+	})
 }

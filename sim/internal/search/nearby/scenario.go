@@ -18,6 +18,8 @@ type ScenarioReplay struct {
 	// Attempts is nil if the scenario needed no similar schedule.
 	Attempts *Attempts
 
+	// writtenUntil is the end of the scenario as it is written. A run with postponed events ends later.
+	writtenUntil time.Duration
 	// otherChecks names the checks that similar schedules have failed without showing the bug.
 	otherChecks []string
 	// overtakenChecks names the checks of the bug that a longer delay has kept from being judged: see isOvertaken.
@@ -36,8 +38,8 @@ type KnownBug struct {
 // alone, because a user cannot change their code.
 //
 //   - A fault that had no effect moves to similar decision points.
-//   - The delays of a saved finding or of a known bug grow. Any other scenario keeps the delays that its author has chosen.
-//   - For a known bug, the first events of a lagging informer get longer delays too.
+//   - The delays of a saved finding or of a known bug grow, also those of informerDelays. Any other scenario keeps the delays
+//     that its author has chosen.
 //   - The other faults of a saved finding move to repetitions of their requests and events.
 //
 // bug may be nil. The bug is then the check in the name of a saved finding, or else any check.
@@ -106,6 +108,9 @@ func (s ScenarioReplay) Remarks() []string {
 		var faults []string
 		for _, f := range s.Run.Story.Schedule {
 			faults = append(faults, cause.DescribeFault(f.Fault))
+		}
+		if s.Run.Story.Until > s.writtenUntil {
+			faults = append(faults, "the later events of the timeline wait for that")
 		}
 		return []string{text + ": " + strings.Join(faults, "; ")}
 	}

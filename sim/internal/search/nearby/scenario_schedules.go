@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
-// maxRuns limits the similar schedules of one scenario.
+// maxRuns limits the similar schedules of one scenario, apart from the longer delays at the points of the saved ones.
 const maxRuns = 32
 
 // defaultGrace is the time to converge after a fault that the scenario's author has not chosen.
@@ -21,8 +21,9 @@ const defaultGrace = 5 * time.Minute
 
 // scenarioSchedules implements SimilarSchedules for a scenario that passes as it is written.
 type scenarioSchedules struct {
-	story *run.Story
-	judge func(*run.Story) *run.Result
+	asWritten *run.Result
+	story     *run.Story
+	judge     func(*run.Story) *run.Result
 	// bug names the checks that show the bug. If it is empty, any check does.
 	bug []string
 	// isKnown reports that the scenario has shown its bug on another revision.
@@ -30,14 +31,15 @@ type scenarioSchedules struct {
 	// unapplied lists the points of the faults that had no effect. It is empty if the bug needs none of them.
 	unapplied []string
 
-	queue  []candidate
-	runs   int
-	replay ScenarioReplay
+	queue    []candidate
+	runsLeft int
+	replay   ScenarioReplay
 }
 
 func newScenarioSchedules(asWritten *run.Result, known *KnownBug, judge func(*run.Story) *run.Result) *scenarioSchedules {
 	s := &scenarioSchedules{
-		story: asWritten.Story, judge: judge, bug: savedCheck(asWritten), unapplied: asWritten.Unapplied, replay: ScenarioReplay{Run: asWritten},
+		asWritten: asWritten, story: asWritten.Story, judge: judge, bug: savedCheck(asWritten), unapplied: asWritten.Unapplied,
+		runsLeft: maxRuns, replay: ScenarioReplay{Run: asWritten, writtenUntil: asWritten.Story.Until},
 	}
 	if known != nil {
 		s.bug = known.Checks
@@ -52,10 +54,12 @@ func newScenarioSchedules(asWritten *run.Result, known *KnownBug, judge func(*ru
 		s.queue = written.moved(asWritten, s.mayLengthen())
 	}
 	if s.mayLengthen() {
-		s.queue = append(s.queue, written.lengthened(asWritten)...)
-	}
-	if s.isKnown && len(s.unapplied) == 0 {
-		s.queue = append(s.queue, written.lagged(asWritten)...)
+		longer := written.lengthened(asWritten)
+		if len(s.unapplied) == 0 {
+			longer = append(longer, written.lagged(asWritten)...)
+		}
+		s.queue = append(s.queue, longer...)
+		s.runsLeft += len(longer)
 	}
 	if s.isSaved() {
 		s.queue = append(s.queue, written.renumbered(asWritten)...)
@@ -83,31 +87,46 @@ func (s *scenarioSchedules) mayLengthen() bool { return s.isSaved() || s.isKnown
 
 // Next returns one schedule, the most similar, because the run of each may add others.
 func (s *scenarioSchedules) Next() []candidate {
-	if s.runs >= maxRuns || len(s.queue) == 0 {
+	if s.runsLeft == 0 || len(s.queue) == 0 {
 		return nil
 	}
 	slices.SortStableFunc(s.queue, func(a, b candidate) int { return cmp.Compare(a.distance, b.distance) })
 	nearest := s.queue[0]
 	s.queue = s.queue[1:]
-	s.runs++
+	s.runsLeft--
 	return []candidate{nearest}
 }
 
 // Run implements SimilarSchedules.
 func (s *scenarioSchedules) Run(all []candidate) (runs []*run.Result) {
 	for _, c := range all {
-		runs = append(runs, s.judge(WithSchedule(s.story, c.schedule, s.graceFor(c))))
+		sc := WithSchedule(s.story, c.schedule, s.graceFor(c))
+		if c.keepsOrder {
+			postpone(sc.Scenario, s.savedEnd(c), c.longestDelay()+sc.Grace)
+		}
+		runs = append(runs, s.judge(sc))
 	}
 	return runs
 }
 
+// savedEnd returns when the last step that a candidate delays has happened in the scenario as it is written.
+func (s *scenarioSchedules) savedEnd(c candidate) (end time.Duration) {
+	for _, i := range c.changed {
+		if step := stepOf(c.schedule[i], s.asWritten); step != nil {
+			end = max(end, step.At)
+		}
+	}
+	return end
+}
+
 // graceFor returns how long after its last fault a run may converge, or 0 for the author's deadlines and counts. These hold only
 // for faults like the author's. They still judge a known bug whose fault has merely moved, because they may be what shows it.
+// A back-off that has doubled during a delay can last as long again.
 func (s *scenarioSchedules) graceFor(c candidate) time.Duration {
 	if s.isKnown && !c.isLonger {
 		return s.story.Grace
 	}
-	return cmp.Or(s.story.Grace, defaultGrace)
+	return max(cmp.Or(s.story.Grace, defaultGrace), c.longestDelay())
 }
 
 // Judge implements SimilarSchedules.
@@ -134,9 +153,11 @@ func (s *scenarioSchedules) Judge(c candidate, r *run.Result) Sighting {
 			return ShowsBug
 		}
 	}
-	s.replay.overtakenChecks = append(s.replay.overtakenChecks, overtaken...)
-	missesSteps := slices.Contains(r.Failed(), check.TimelineHappens)
-	if missesSteps || len(overtaken) > 0 {
+	if len(overtaken) > 0 {
+		s.retryOvertaken(c, overtaken)
+		return Irrelevant
+	}
+	if slices.Contains(r.Failed(), check.TimelineHappens) {
 		return Irrelevant
 	}
 	s.replay.otherChecks = append(s.replay.otherChecks, other...)
@@ -150,13 +171,18 @@ func (s *scenarioSchedules) Judge(c candidate, r *run.Result) Sighting {
 	return LacksBug
 }
 
-// LongestDelay counts only the faults that a candidate has changed.
-func (s *scenarioSchedules) LongestDelay(c candidate) (longest time.Duration) {
-	for _, i := range c.changed {
-		longest = max(longest, c.schedule[i].Delay)
+// retryOvertaken queues what may replace a candidate that some checks could not judge.
+func (s *scenarioSchedules) retryOvertaken(c candidate, checks []string) {
+	if c.keepsOrder {
+		s.replay.overtakenChecks = append(s.replay.overtakenChecks, checks...)
 	}
-	return longest
+	retries := c.lessOvertaken()
+	s.queue = append(retries, s.queue...)
+	s.runsLeft += len(retries)
 }
+
+// LongestDelay implements SimilarSchedules.
+func (s *scenarioSchedules) LongestDelay(c candidate) time.Duration { return c.longestDelay() }
 
 // showsBug reports whether a failed check counts as the bug.
 func (s *scenarioSchedules) showsBug(failed string) bool {

@@ -233,3 +233,19 @@ func TestAnEventThatOvertakesALongerDelayFailsNoCheck(t *testing.T) {
 		}
 	}
 }
+
+// The operator sleeps for 10s. The next event has no fixed time, and overtakes a delay of 30s.
+func TestAnOvertakenDelayIsHalvedUntilItFits(t *testing.T) {
+	sc := savedWith(appliedUpdate)
+	sc.Timeline = []story.Event{{Name: "down"}}
+	sc.Expect = []check.Check{{Name: "holds", Demand: &check.Eventually{Within: time.Second}}}
+	judge := scripted(func(r *run.Result, delays []time.Duration) {
+		stepOf(r.Story.Schedule[0], r).At = delays[0]
+		r.Events = []run.DoneEvent{{Step: len(r.Trace.Steps)}}
+		r.Trace.Steps = append(r.Trace.Steps, engine.Step{At: 20 * time.Second})
+		r.Checks[0].OK = delays[0] < 10*time.Second
+	})
+	if got := Search(judge(sc), nil, judge); !got.FailsNearby() || got.Run.Story.Schedule[0].Delay != 15*time.Second {
+		t.Errorf("want a failure with a delay of 15s, got %q", got.Remarks())
+	}
+}
