@@ -143,7 +143,8 @@ func (p *Player) setReference(r *run.Result, faults fault.Schedule) {
 		w.ground[g] = true
 	}
 	w.hashes, _ = orderHashes(r.Trace)
-	p.reference, p.analyzer = w, cause.New(r, faults).Among(p.programs())
+	p.reference = w
+	p.analyzer = cause.New(r, faults).Among(p.programs())
 	p.reference.outcome = p.outcome(r)
 }
 
@@ -151,6 +152,10 @@ func (p *Player) setReference(r *run.Result, faults fault.Schedule) {
 func (p *Player) PlayOne(s fault.Schedule) *ScheduleOutcome {
 	r := p.runWarm(s)
 	o := p.outcome(r)
+	if o.Red && p.catchesUp(r, s) {
+		o.Red = false
+		o.Cause = cause.Cause{}
+	}
 	if len(s) == 1 && r.Status == run.Judged && !o.Red { // only single faults that pass are later combined into pairs
 		o.Lacks = p.missingSteps(r.Trace)
 	}
