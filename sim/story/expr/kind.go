@@ -27,6 +27,7 @@ type Kind struct {
 
 // Called returns the kinds that match a name in any form that kubectl accepts: Widget, widgets, wd,
 // widgets.toys.example or widgets.v1.toys.example. Several results mean that the name is ambiguous.
+// A kind's own name takes precedence over the short name of another, as IP does over that of IPAddress.
 func Called(name string, kinds []Kind) []Kind {
 	short, group, full := strings.Cut(strings.ToLower(name), ".")
 	var all []Kind
@@ -34,6 +35,10 @@ func Called(name string, kinds []Kind) []Kind {
 		if slices.Contains(k.Names, short) && (!full || k.isOf(strings.TrimSuffix(group, "."))) {
 			all = append(all, k)
 		}
+	}
+	isAbbreviated := func(k Kind) bool { return !strings.EqualFold(k.Kind, short) }
+	if exact := slices.DeleteFunc(slices.Clone(all), isAbbreviated); len(exact) > 0 {
+		all = exact
 	}
 	if i := slices.IndexFunc(all, func(k Kind) bool { return k.Standard }); i >= 0 && !full {
 		return all[i : i+1]

@@ -83,3 +83,18 @@ func TestHiddenKinds(t *testing.T) {
 		t.Errorf("want %s, got %v", want, err)
 	}
 }
+
+func TestTheNameOfAKindPrecedesAShortName(t *testing.T) {
+	kinds := []Kind{
+		{Name: "IPAddress", Kind: "IPAddress", Names: []string{"ipaddress", "ip"}, Served: served("networking.k8s.io", "v1"), Standard: true},
+		{Name: "IP", Kind: "IP", Names: []string{"ip", "ips"}, Served: served("net.example", "v1")},
+	}
+	for name, want := range map[string]string{"IP": "IP", "ip": "IP", "ip.networking.k8s.io": "IPAddress"} {
+		if got := Called(name, kinds); len(got) != 1 || got[0].Name != want {
+			t.Errorf("%s: want %s, got %q", name, want, Fulls(got))
+		}
+	}
+	if got := Called("IP", kinds[:1]); len(got) != 1 {
+		t.Errorf("want IPAddress by its short name, got %q", Fulls(got))
+	}
+}

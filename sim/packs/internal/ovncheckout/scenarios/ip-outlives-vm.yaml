@@ -7,7 +7,7 @@ given:
   fakes: [scheduler, kubelet, kube-ovn-cni, ovn, virt-controller, virt-handler]
 controllers: [{name: operator, type: tree}]
 informerDelays:
-  - {process: operator, apiVersion: kubeovn.io/v1, kind: IP, hold: {from: 19s, until: 70s}}
+  - {process: operator, kind: IP, hold: {from: 19s, until: 70s}}
 timeline:
   - at: 20s
     apply:
