@@ -14,6 +14,8 @@ type Analyzer struct {
 	reference reference
 	programs  ProcessSources // nil unless there are several to choose from
 	culprit   BlamedProgram  // set by Blamed
+	// neglectedObject is set by Blamed if the culprit ignores another course of events. Its other writes rightly differ then.
+	neglectedObject *engine.Ref
 }
 
 // reference holds what an Analyzer needs from the reference run.

@@ -16,11 +16,12 @@ type blame struct {
 	*Analyzer
 	run    *run.Result
 	failed *check.Result
+	forks  []fork // none if the reference run fails too
 }
 
 // process returns the process at fault, from the strongest evidence that the run has.
 func (b blame) process() string {
-	for _, evidence := range []func() string{b.misbehaving, b.firstToDiverge, b.violating, b.faulted, b.lastWriter} {
+	for _, evidence := range []func() string{b.misbehaving, b.amongForks, b.violating, b.faulted, b.lastWriter} {
 		if process := evidence(); b.underTest[process] {
 			return process
 		}
@@ -85,42 +86,47 @@ func (b blame) busiest() (process string) {
 	return process
 }
 
-// firstToDiverge returns the process that the comparison with a passing run blames, or "".
-func (b blame) firstToDiverge() string {
-	if !b.reference.passes {
-		return ""
-	}
-	return b.amongForks(forksOf(b.reference.steps, b.run.Trace.Steps))
-}
-
 // amongForks returns the process whose write is the first that makes the runs end differently. A program that waits
 // for a missing write of another, or that copies a wrong value, differs only later. There are two exceptions:
 //   - Another course of events is not wrong in itself: a delay may decide whether a job is cancelled or finishes. If the
 //     writer of the checked object watches that other course and does not follow it, that writer is at fault.
 //   - A program that is merely late makes no fork, but may hold up a fake, such as the kubelet. A program that then waits
 //     for the fake is not at fault.
-func (b blame) amongForks(all []fork) string {
-	ours := slices.DeleteFunc(slices.Clone(all), func(f fork) bool { return !b.underTest[f.process] || f.at > b.failed.At })
-	if len(ours) == 0 {
-		return ""
-	}
-	isChecked := b.checkedObjects()
-	i := slices.IndexFunc(ours, func(f fork) bool {
-		return isChecked(f.object) && f.process != ours[0].process && b.ignoresOtherCourse(f, ours[0], all)
-	})
+func (b blame) amongForks() string {
+	ours := ownForks(b)
+	neglected := b.neglected()
 	switch {
-	case i >= 0:
-		return ours[i].process
-	case b.waitsForFake(ours[0], all) && b.underTest[b.faulted()]:
+	case len(ours) == 0:
+		return ""
+	case neglected != nil:
+		return neglected.process
+	case b.waitsForFake(ours[0]) && b.underTest[b.faulted()]:
 		return b.faulted()
 	}
 	return ours[0].process
 }
 
+// ownForks returns the forks of the programs before the failure.
+func ownForks(b blame) []fork {
+	return slices.DeleteFunc(slices.Clone(b.forks), func(f fork) bool { return !b.underTest[f.process] || f.at > b.failed.At })
+}
+
+// neglected returns the write of the checked object that is omitted because its program ignores another course, or nil.
+func (b blame) neglected() *fork {
+	ours := ownForks(b)
+	isChecked := b.checkedObjects()
+	for _, f := range ours {
+		if isChecked(f.object) && f.process != ours[0].process && b.ignoresOtherCourse(f, ours[0]) {
+			return &f
+		}
+	}
+	return nil
+}
+
 // waitsForFake reports whether the first fork of the programs is an omitted write, and follows an omitted write of a
 // fake that its program watches.
-func (b blame) waitsForFake(first fork, all []fork) bool {
-	return !first.isMade && slices.ContainsFunc(all, func(f fork) bool {
+func (b blame) waitsForFake(first fork) bool {
+	return !first.isMade && slices.ContainsFunc(b.forks, func(f fork) bool {
 		isFake := !b.underTest[f.process] && f.process != engine.User
 		return isFake && !f.isMade && f.at < first.at && watches(b.run.Trace.Steps, first.process, f.object.Kind)
 	})
@@ -129,14 +135,14 @@ func (b blame) waitsForFake(first fork, all []fork) bool {
 // ignoresOtherCourse reports whether the writer of the checked object only omits a write, although it watches an object that
 // takes another course in the failing run. That course must belong to the first fork: the same process writes it, or the
 // writer of the checked object watches the first fork too.
-func (b blame) ignoresOtherCourse(checked, first fork, all []fork) bool {
+func (b blame) ignoresOtherCourse(checked, first fork) bool {
 	sees := func(f fork) bool { return watches(b.run.Trace.Steps, checked.process, f.object.Kind) }
-	follows := slices.ContainsFunc(all, func(f fork) bool { return f.isMade && f.process == checked.process && f.object == checked.object })
+	follows := slices.ContainsFunc(b.forks, func(f fork) bool { return f.isMade && f.process == checked.process && f.object == checked.object })
 	isOtherCourse := func(f fork) bool {
 		isRelated := f.process == first.process || sees(first)
 		return f.isMade && f.process != checked.process && isRelated && sees(f)
 	}
-	return !follows && slices.ContainsFunc(all, isOtherCourse)
+	return !follows && slices.ContainsFunc(b.forks, isOtherCourse)
 }
 
 // violating returns the process whose write violates the check, or "".

@@ -47,9 +47,14 @@ func TestBlameAmongForks(t *testing.T) {
 			},
 			run:    &run.Result{Trace: &engine.Trace{Steps: steps(time.Second)}, Violations: []run.OracleFailure{{Check: "ends", Differences: wrong}}},
 			failed: &check.Result{Name: "ends", At: time.Minute},
+			forks:  c.forks,
 		}
-		if got := b.amongForks(c.forks); got != c.want {
+		if got := b.amongForks(); got != c.want {
 			t.Errorf("%s: blamed %q, want %q", c.name, got, c.want)
+		}
+		isNeglected := c.checked == "Port" && c.want == "network"
+		if got := b.neglected(); (got != nil) != isNeglected {
+			t.Errorf("%s: got the neglected write %+v", c.name, got)
 		}
 	}
 }

@@ -44,9 +44,17 @@ func (a *Analyzer) Blamed(r *run.Result) *Analyzer {
 	if failed == nil {
 		return a
 	}
-	process := blame{a, r, failed}.process()
+	b := blame{Analyzer: a, run: r, failed: failed}
+	if a.reference.passes {
+		b.forks = forksOf(a.reference.steps, r.Trace.Steps)
+	}
+	process := b.process()
 	only := a.Clone()
-	only.programs, only.underTest = nil, maps.Clone(a.underTest)
+	if f := b.neglected(); f != nil && f.process == process {
+		only.neglectedObject = &f.object
+	}
+	only.programs = nil
+	only.underTest = maps.Clone(a.underTest)
 	only.culprit = BlamedProgram{Process: process, Module: a.programs[process].Module}
 	maps.DeleteFunc(only.underTest, func(other string, _ bool) bool { return a.programs[other] != a.programs[process] })
 	return only

@@ -46,6 +46,11 @@ func (a *Analyzer) compareWrites(failing *run.Result, suspects func(ours, theirs
 	passing, steps := a.reference.steps, failing.Trace.Steps
 	ours, end := a.writes(steps)
 	theirs, right := a.reference.writes, a.reference.end
+	if a.neglectedObject != nil {
+		isOther := func(w write) bool { return w.ref != *a.neglectedObject }
+		ours = slices.DeleteFunc(ours, isOther)
+		theirs = slices.DeleteFunc(slices.Clone(theirs), isOther)
+	}
 	omitted := firstMissing(suspects(theirs, ours), ours, end)
 	made := firstMissing(slices.DeleteFunc(slices.Clone(suspects(ours, theirs)), func(d write) bool { return d.change == engine.Modified }), theirs, right)
 	if made == nil && omitted == nil { // the final states agree, so look for a transient difference
