@@ -69,8 +69,10 @@ func TestRealNeighbourReplacesItsFake(t *testing.T) {
 		answers(t, "run vm-runs.yaml --variant none "+flags, exitOK, isKubeVirt)
 	}
 	answers(t, "run vm-runs.yaml --variant none --real none", exitFailed, "runs")
-	answers(t, "run scenarios/ovn/target-pod-not-created.yaml --real kubevirt=../kubevirt", exitOK,
-		"--real kubevirt has no effect on 1 scenario without the fake virt-controller: target-pod-not-created")
+	for _, flags := range []string{"", "--real kubevirt=../kubevirt"} {
+		answers(t, "run scenarios/ovn/target-pod-not-created.yaml "+flags, exitOK,
+			"the real neighbour kubevirt has no effect on 1 scenario without the fake virt-controller: target-pod-not-created")
+	}
 }
 
 func TestRealNeighbourRunsTheSameHoweverItIsNamed(t *testing.T) {
@@ -103,12 +105,16 @@ expect: [{name: only-ours, always: 'kubevirt("platform/config") != null && kubev
 func TestFindingKeepsItsRealNeighbour(t *testing.T) {
 	r := besideCheckouts(t, "elsewhere")
 	r.write("vm-runs.yaml", strings.Replace(vmRunsWith(ofModel), `== "Running"`, `== "Stopped"`, 1))
-	out := expect(t, strings.Fields("explore vm-runs.yaml --variant none --budget 2 --jobs 2 --real kubevirt=../kubevirt --out found"), exitFailed)
+	out := expect(t, strings.Fields("explore vm-runs.yaml --variant none --budget 2 --jobs 2 --real kubevirt=../kubevirt --out found"), exitFailed, isKubeVirt)
 	id := strings.Fields(lineAfter(t, out, replayLabel))[2]
 	if strings.HasSuffix(id, ".yaml") {
 		id = strings.TrimSuffix(id[strings.LastIndex(id, "-")+1:], ".yaml")
 	}
 	answers(t, "run "+id+" --repeat 2", exitFailed, isKubeVirt)
+	cached := expect(t, strings.Fields("explore vm-runs.yaml --variant none --budget 2 --jobs 1 --real kubevirt=../kubevirt"), exitFailed, "vmreplay show "+id)
+	if got, want := lineAfter(t, cached, replayLabel), "vmreplay run "+id+" --real kubevirt=../kubevirt"; got != want {
+		t.Errorf("want the replay %q, got %q", want, got)
+	}
 	answers(t, "run found --variant none", exitBadInput, "expected a checkout of KubeVirt, found none: pass --real kubevirt=DIR")
 	answers(t, "run found --variant none --real kubevirt=../kubevirt", exitFailed, isKubeVirt)
 }
@@ -140,7 +146,7 @@ expect:
 		answers(t, "gate --scenarios late-pod.yaml --patches "+filepath.Join(switchesPatches, "02-*.diff")+beside, exitOK, "retry-missing-pod late-pod")
 	}
 	r.applyPatch("02-retry-missing-pod.diff")
-	answers(t, "diff HEAD --prove late-pod.yaml"+beside, exitOK, "late-pod")
+	answers(t, "diff HEAD --prove late-pod.yaml"+beside, exitOK, "late-pod", isKubeVirt)
 
 	// A tree of the project can replace the fake too, or run under its name.
 	expect(t, []string{"init", "--budget", "1"}, exitOK)
@@ -191,6 +197,9 @@ func TestRealNeighbourThatDoesNotStart(t *testing.T) {
 	r.write("vm-runs.yaml", vmRunsWith(""))
 	r.replace("../kubevirt/cmd/virt-controller/virt-controller.go", "func main() {", "func main() {\n\tlog.Fatal(\"a new flag is required\")")
 	answers(t, "run vm-runs.yaml --real kubevirt=../kubevirt", exitBadInput, "expected a version of KubeVirt that starts", "a new flag is required")
+
+	r.replace("../kubevirt/cmd/virt-controller/virt-controller.go", `log.Fatal("a new flag is required")`, "for {\n\t}")
+	answers(t, "run vm-runs.yaml --real kubevirt=../kubevirt", exitBadInput, "found a start without a verdict")
 }
 
 func TestFolderThatIsNoCheckoutOfTheNeighbour(t *testing.T) {

@@ -74,6 +74,8 @@ type Finding struct {
 	guarded    bool
 	// replacedTitle is the title that the run suggests, if the check has its own title.
 	replacedTitle string
+	// realFlags follow the ID in the command that replays the finding.
+	realFlags string
 }
 
 // A Variant is a further failure that has the same cause as a finding.
@@ -91,6 +93,9 @@ func Attach(f *Finding, value any) { f.attachment = value }
 
 // Attachment returns the value that Attach has given to a finding, or nil.
 func Attachment(f *Finding) any { return f.attachment }
+
+// SetRealFlags makes the replay command of a finding name the real programs of its search. flags are quoted for a shell.
+func SetRealFlags(f *Finding, flags string) { f.realFlags = flags }
 
 // MarkGuarded records that a scenario of the project fails with this finding, as the scenario is written.
 func MarkGuarded(f *Finding) { f.guarded = true }

@@ -117,7 +117,7 @@ func (r *Report) View(f *Finding) *render.Description {
 	}
 	view.Replay = cmp.Or(r.ReplayCommand(f), view.Elsewhere)
 	if a.Indexed {
-		view.Replay = render.ReplayByID(f.ID)
+		view.Replay = render.ReplayByID(f.ID) + f.realFlags
 	}
 	if len(a.Effect) == 0 { // the report of an earlier release
 		view.Effect = strings.Split(f.Message, "\n")

@@ -18,6 +18,9 @@ type Story struct {
 	text []byte
 }
 
+// WholeCluster stands in a list of fakes for all components of a working cluster, with its nodes and its storage class.
+const WholeCluster = "cluster"
+
 // Compiled holds the parts of a Story that only package simulator reads, such as its fakes.
 type Compiled interface {
 	// SharesJitter reports whether all runs in this process draw the jitter of their retries from one source.

@@ -90,7 +90,8 @@ func (t *Trees) openOther(name string, handlers []tree.Handler) (*tree.Subject, 
 			return nil, err
 		}
 		other = &Trees{Dir: name, File: t.File, Relocation: t.Relocation, Isolate: t.Isolate, PlainGo: t.PlainGo, Progress: t.Progress, Debug: t.Debug, Context: t.Context, Isolation: t.Isolation}
-		other.Real, other.Revision = t.RealChoice().values(), t.Revision
+		other.RealChoice().Share(t)
+		other.Revision = t.Revision
 	}
 	c, err := other.Config()
 	if err != nil {

@@ -9,30 +9,17 @@ import (
 // PlanGate returns the cases of the scenarios under the given kinds of patch set. If a tree of --real has the patches, the
 // cases have the variants of models, and sets holds the patch set of each case.
 func (s CodeSource) PlanGate(paths, setKinds []string) (_ *Plan, sets []string, _ error) {
-	p, all := &Plan{}, &Selection{Variant: All, CodeSource: s}
-	scenarios, err := all.openCast(p, paths)
-	if err != nil {
-		return closeWith(p, err)
-	}
-	own, _ := all.Trees.splitByTree(p.Cast, scenarios)
-	variesActor := len(own) == 0 || hasPatchedModel(p)
-	if variesActor && len(s.Trees.RealChoice().Names()) > 0 {
+	all := &Selection{Variant: All, CodeSource: s}
+	plan, err := all.planWithCast(paths, func(p *Plan, scenarios []*run.Story) (err error) {
+		own, _ := all.Trees.splitByTree(p.Cast, scenarios)
+		variesActor := len(own) == 0 || hasPatchedModel(p)
+		if !variesActor || len(s.Trees.RealChoice().Names()) == 0 {
+			return all.Trees.planTreeGate(p, scenarios, setKinds)
+		}
 		sets, err = all.planRealGate(p, scenarios, setKinds)
-	} else {
-		err = all.Trees.planTreeGate(p, scenarios, setKinds)
-	}
-	if err == nil {
-		err = p.buildCast(&all.Trees)
-	}
-	if err != nil {
-		return closeWith(p, err)
-	}
-	return p, sets, nil
-}
-
-func closeWith(p *Plan, err error) (*Plan, []string, error) {
-	p.Close()
-	return nil, nil, err
+		return err
+	})
+	return plan, sets, err
 }
 
 // hasPatchedModel reports whether a tree of --real has patches, and replaces a model.
@@ -72,7 +59,8 @@ func (s *Selection) planRealGate(p *Plan, scenarios []*run.Story, setKinds []str
 	if err != nil {
 		return nil, err
 	}
-	p.Subject, p.shared = varied.Subject, true
+	p.Subject = varied.Subject
+	p.shared = true
 	for _, c := range all.Cases {
 		set, err := varied.SetOf(c.Scenario.Type(), c.Variant, setKinds)
 		if err != nil {

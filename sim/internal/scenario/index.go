@@ -62,7 +62,7 @@ type SavedTrees struct {
 
 // TreesOf returns the flags of t.
 func TreesOf(t *Trees) SavedTrees {
-	return SavedTrees{t.Dir, t.Package, t.Binding, t.Patches, t.ModFile, t.File, t.BuildFlags, t.As, t.RealChoice().values(), t.Isolate, t.PlainGo}
+	return SavedTrees{t.Dir, t.Package, t.Binding, t.Patches, t.ModFile, t.File, t.BuildFlags, t.As, t.RealChoice().texts(), t.Isolate, t.PlainGo}
 }
 
 func indexRoot() (string, error) {

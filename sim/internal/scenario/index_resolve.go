@@ -163,11 +163,12 @@ func (r *FindingRecord) apply(s *Selection) {
 // ApplyReal gives t the real programs of the search, in place of those of the project file. The user's flags may name other trees,
 // and another folder for a neighbour.
 func (r *FindingRecord) ApplyReal(t *Trees) {
-	saved := slices.Clone(r.Trees.Real)
+	saved := parseReal(r.Trees.Real)
 	if len(t.RealChoice().Names()) > 0 {
-		saved = slices.DeleteFunc(saved, func(value string) bool { return !strings.Contains(value, "=") })
+		saved = slices.DeleteFunc(saved, func(v realValue) bool { return !v.hasFolder })
 	}
-	t.Real, t.realOfProject, t.adopted = mergeReal(t.Real, saved), nil, true
+	t.Real = realTexts(mergeReal(parseReal(t.Real), saved))
+	t.implied = []realValue{}
 }
 
 func or(chosen, saved []string) []string {

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/project"
+	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -63,17 +64,15 @@ func (t *Trees) asActor(c project.Tree) project.Tree {
 	c.Isolate = c.Isolate || t.Isolate
 	c.PlainGo = c.PlainGo || t.PlainGo
 	c.Progress = t.Progress
-	c.Debug, c.Isolation = t.Debug, t.Isolation
+	c.Debug = t.Debug
+	c.Isolation = t.Isolation
 	if t.Context != nil {
 		c.Tree.Context = stop.WithoutDeadline(t.Context)
 	}
 	return c
 }
 
-const (
-	namesOwnTrees = "skipped, because the scenario names its own trees"
-	usesNoTree    = "skipped, because they use none of the trees"
-)
+const namesOwnTrees = "skipped, because the scenario names its own trees"
 
 // addCastCases adds the cases of scenarios that need no tree under test. It warns about skipped cases, and about controllers
 // that remain models. Unless onlyReal is set, a scenario that uses no real program runs as it is.
@@ -87,12 +86,13 @@ func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool)
 			warnings[namesOwnTrees]++
 			continue
 		}
+		hasTree := slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool { return c.Type == run.TypeTree })
+		if !onlyReal && !hasTree {
+			p.Cases = append(p.Cases, s.modelCases(sc)...)
+			continue
+		}
 		for _, c := range s.castCases(sc) {
 			warning, ok := c.RunsOn(p.Cast)
-			if !onlyReal && warning == usesNoTree {
-				p.Cases = append(p.Cases, c)
-				continue
-			}
 			warnings[warning]++
 			if !ok {
 				continue
@@ -100,7 +100,8 @@ func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool)
 			if err := p.Cast.Serves(sc.Controllers, c.Variant); err != nil {
 				return err
 			}
-			c.OnlyCast, c.Flags = true, ShellArgs(s.crdArgs())+s.Trees.Flags()
+			c.OnlyCast = true
+			c.Flags = ShellArgs(s.crdArgs()) + s.Trees.Flags()
 			p.Cases = append(p.Cases, c)
 		}
 	}
@@ -172,7 +173,7 @@ func (c *PlannedRun) RunsOn(cast tree.Cast) (warning string, ok bool) {
 		}
 	}
 	if !ok {
-		return usesNoTree, false
+		return "skipped, because they use none of the trees", false
 	}
 	return warning, true
 }

@@ -5,10 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -29,10 +26,10 @@ func (t *Trees) RealChoice() RealChoice { return RealChoice{t} }
 // Adopt adds the real neighbours of the project file to those of --real, unless that flag selects some of them by name. The
 // command reports a project file that does not load.
 func (r RealChoice) Adopt() {
-	if r.trees.adopted {
+	if r.trees.implied != nil {
 		return
 	}
-	r.trees.adopted = true
+	r.trees.implied = []realValue{}
 	if r.withoutNeighbours() {
 		return
 	}
@@ -48,7 +45,7 @@ func (r RealChoice) Adopt() {
 	selectsSome := slices.ContainsFunc(r.trees.Real, func(value string) bool { return folders[value] != "" })
 	for _, name := range slices.Sorted(maps.Keys(folders)) {
 		if !selectsSome || slices.Contains(r.trees.Real, name) {
-			r.trees.realOfProject = append(r.trees.realOfProject, name+"="+folders[name])
+			r.trees.implied = append(r.trees.implied, realValue{name, withHome(folders[name]), true})
 		}
 	}
 	hasPlayers := slices.ContainsFunc(p.Trees, func(c project.Tree) bool { return c.Plays != "" })
@@ -63,75 +60,47 @@ func (r RealChoice) withoutNeighbours() bool {
 }
 
 // values returns the values of --real, and those of the project file for the other neighbours.
-func (r RealChoice) values() []string { return mergeReal(r.trees.Real, r.trees.realOfProject) }
+func (r RealChoice) values() []realValue { return mergeReal(parseReal(r.trees.Real), r.trees.implied) }
 
-// mergeReal returns the chosen values of --real, and the usual ones for the other neighbours. NAME alone stands for a usual NAME=DIR.
-func mergeReal(chosen, usual []string) []string {
-	all := slices.Clone(chosen)
-	for _, value := range usual {
-		name, _, _ := strings.Cut(value, "=")
-		all = slices.DeleteFunc(all, func(other string) bool { return other == name })
-		if !slices.ContainsFunc(all, func(other string) bool { return strings.HasPrefix(other, name+"=") }) {
-			all = append(all, value)
-		}
-	}
-	return all
-}
+func (r RealChoice) texts() []string { return realTexts(r.values()) }
 
 // IsAny reports whether some real program replaces a fake or a model.
 func (r RealChoice) IsAny() bool { return len(r.Names())+len(r.Folders()) > 0 }
 
 // Names returns the values of --real that name trees of the project.
-func (r RealChoice) Names() []string {
-	return slices.DeleteFunc(r.values(), func(value string) bool {
-		return strings.Contains(value, "=") || value == noReal && r.withoutNeighbours()
-	})
+func (r RealChoice) Names() (names []string) {
+	for _, v := range r.values() {
+		meansFakes := v.name == noReal && r.withoutNeighbours()
+		if !v.hasFolder && !meansFakes {
+			names = append(names, v.name)
+		}
+	}
+	return names
 }
 
 // Folders returns the folder of each real neighbour, by its name.
 func (r RealChoice) Folders() map[string]string {
 	folders := map[string]string{}
-	for _, value := range r.values() {
-		if name, dir, hasFolder := strings.Cut(value, "="); hasFolder {
-			folders[name] = withHome(dir)
+	for _, v := range r.values() {
+		if v.hasFolder {
+			folders[v.name] = v.dir
 		}
 	}
 	return folders
 }
 
-// withHome replaces a leading ~, which a shell leaves alone after an equals sign.
-func withHome(dir string) string {
-	home, err := os.UserHomeDir()
-	if rest, isInHome := strings.CutPrefix(dir, "~/"); isInHome && err == nil {
-		return filepath.Join(home, rest)
-	}
-	return dir
-}
-
-// mapRealFolders returns values of --real with other folders.
-func mapRealFolders(values []string, move func(dir string) string) (all []string) {
-	for _, value := range values {
-		if name, dir, hasFolder := strings.Cut(value, "="); hasFolder && dir != "" {
-			value = name + "=" + move(withHome(dir))
-		}
-		all = append(all, value)
-	}
-	return all
-}
-
 // Check fails if a folder of --real is not the checkout that it should be, or if a neighbour has two folders.
 func (r RealChoice) Check() error {
 	folders := r.Folders()
-	for _, value := range r.values() {
-		name, dir, hasFolder := strings.Cut(value, "=")
-		if !hasFolder {
+	for _, v := range r.values() {
+		if !v.hasFolder {
 			continue
 		}
-		if err := neighbour.Check(name, withHome(dir)); err != nil {
-			return r.blame(name, err)
+		if err := neighbour.Check(v.name, v.dir); err != nil {
+			return r.blame(v.name, err)
 		}
-		if userfile.Absolute(withHome(dir)) != userfile.Absolute(folders[name]) {
-			return fmt.Errorf("--real: expected one checkout for %s, found %s and %s", name, dir, folders[name])
+		if userfile.Absolute(v.dir) != userfile.Absolute(folders[v.name]) {
+			return fmt.Errorf("--real: expected one checkout for %s, found %s and %s", v.name, v.dir, folders[v.name])
 		}
 	}
 	return nil
@@ -139,15 +108,10 @@ func (r RealChoice) Check() error {
 
 // blame says where the user has chosen the neighbour that an error is about.
 func (r RealChoice) blame(name string, err error) error {
-	if !r.isFlagged(name) {
+	if !hasFolderOf(name, parseReal(r.trees.Real)) {
 		return fmt.Errorf("the real neighbour %s of the project file: %w", name, err)
 	}
 	return fmt.Errorf("--real %s=%s: %w", name, r.Folders()[name], err)
-}
-
-// isFlagged reports whether --real has the folder of a neighbour.
-func (r RealChoice) isFlagged(name string) bool {
-	return slices.ContainsFunc(r.trees.Real, func(value string) bool { return strings.HasPrefix(value, name+"=") })
 }
 
 // neighbours returns the checkouts of the real neighbours, sorted by name, so that the order of the flags changes no run.
@@ -166,10 +130,7 @@ func (r RealChoice) neighbours() (all []*neighbour.RealCheckout, _ error) {
 	return all, nil
 }
 
-func (r RealChoice) isNeighbour(name string) bool {
-	_, is := r.Folders()[name]
-	return is
-}
+func (r RealChoice) isNeighbour(name string) bool { return hasFolderOf(name, r.values()) }
 
 // withNeighbours returns a simulator whose scenarios run the real neighbours.
 func (r RealChoice) withNeighbours(m *run.Simulator) (*run.Simulator, error) {
@@ -218,26 +179,29 @@ func (r RealChoice) warnUnused(c *neighbour.RealCheckout, scenarios []*run.Story
 	for _, sc := range scenarios {
 		names = append(names, sc.Metadata.Name)
 	}
-	r.trees.warn("--real %s has no effect on %s without the fake %s: %s", c.Name(), render.Plural(len(names), "scenario"), c.Setup.Plays, render.Listed(names))
+	r.trees.warn("the real neighbour %s has no effect on %s without the fake %s: %s", c.Name(), render.Plural(len(names), "scenario"), c.Setup.Plays, render.Listed(names))
 }
 
 // Add adds a real neighbour, unless the user has chosen its checkout.
 func (r RealChoice) Add(name, dir string) {
+	r.Adopt()
 	if !r.isNeighbour(name) {
-		r.trees.realOfProject = slices.Sorted(slices.Values(append(slices.Clip(r.trees.realOfProject), name+"="+dir)))
+		r.trees.implied = append(slices.Clone(r.trees.implied), realValue{name, dir, true})
+		slices.SortFunc(r.trees.implied, func(a, b realValue) int { return cmp.Compare(a.name, b.name) })
 	}
 }
 
 // Share takes over the real programs of other.
 func (r RealChoice) Share(other *Trees) {
-	r.trees.Real, r.trees.realOfProject, r.trees.adopted = other.Real, other.realOfProject, true
+	r.trees.Real = other.Real
+	r.trees.implied = append([]realValue{}, other.implied...)
 }
 
 // Flags returns the flags that select the same real programs, quoted for a shell.
-func (r RealChoice) Flags() string { return (&Trees{Real: r.values()}).Flags() }
+func (r RealChoice) Flags() string { return (&Trees{Real: r.texts()}).Flags() }
 
 // WithoutReal returns a copy of a source whose scenarios run as they are written.
 func (s CodeSource) WithoutReal() *CodeSource {
-	s.Trees.Real, s.Trees.realOfProject = nil, nil
+	s.Trees.RealChoice().Share(&Trees{})
 	return &s
 }

@@ -14,24 +14,34 @@ import (
 // PlanReal selects the cases in which a program of --real replaces a model or a fake, and builds those programs. It leaves
 // out the scenarios that need the tree under test.
 func (s *Selection) PlanReal(paths []string) (*Plan, error) {
-	p := &Plan{}
-	scenarios, err := s.openCast(p, paths)
-	if err == nil {
-		err = s.Trees.checkNoTreeFlags()
-	}
-	if err == nil {
-		err = s.addCastCases(p, scenarios, true)
-	}
-	return s.finishReal(p, err)
+	return s.planWithCast(paths, func(p *Plan, scenarios []*run.Story) error {
+		if err := s.Trees.checkNoTreeFlags(); err != nil {
+			return err
+		}
+		return s.addCastCases(p, scenarios, true)
+	})
 }
 
-// planReal is Plan with real programs. With onlyReal, it leaves out the scenarios that use none of them.
-func (s *Selection) planReal(paths []string, onlyReal bool) (*Plan, error) {
+// planWithCast opens the real programs, has addCases select the cases, and builds the programs that those need.
+func (s *Selection) planWithCast(paths []string, addCases func(*Plan, []*run.Story) error) (*Plan, error) {
 	p := &Plan{}
 	scenarios, err := s.openCast(p, paths)
-	if err != nil {
-		return s.finishReal(p, err)
+	if err == nil {
+		err = addCases(p, scenarios)
 	}
+	if err == nil {
+		err = p.buildCast(&s.Trees)
+	}
+	if err != nil {
+		p.Close()
+		return nil, err
+	}
+	return p, nil
+}
+
+// addRealCases adds the cases of Plan. If --real names trees, it leaves out the scenarios that use none of them.
+func (s *Selection) addRealCases(p *Plan, scenarios []*run.Story) (err error) {
+	onlyReal := len(s.Trees.RealChoice().Names()) > 0
 	own, others := s.Trees.splitByTree(p.Cast, scenarios)
 	if len(own) == 0 {
 		err = s.Trees.checkNoTreeFlags()
@@ -44,19 +54,7 @@ func (s *Selection) planReal(paths []string, onlyReal bool) (*Plan, error) {
 	if !onlyReal {
 		p.noteLeftOut(scenarios)
 	}
-	return s.finishReal(p, err)
-}
-
-// finishReal builds the cast of a plan. It closes the plan if that fails, or if err is set.
-func (s *Selection) finishReal(p *Plan, err error) (*Plan, error) {
-	if err == nil {
-		err = p.buildCast(&s.Trees)
-	}
-	if err != nil {
-		p.Close()
-		return nil, err
-	}
-	return p, nil
+	return err
 }
 
 // splitByTree returns the scenarios that the tree under test runs, and the others.
@@ -96,8 +94,9 @@ func usesCast(cast tree.Cast, sc *run.Story) bool {
 // checkNoTreeFlags fails if flags describe a tree under test although no scenario has one, because they would have no effect.
 func (t *Trees) checkNoTreeFlags() error {
 	describes := t.Package+t.Binding+t.Patches+t.ModFile != "" || len(t.As)+len(t.BuildFlags) > 0
+	selects := describes || t.Dir != ""
 	switch {
-	case len(t.RealChoice().Names()) > 0 && (describes || t.Dir != ""):
+	case selects && len(t.RealChoice().Names()) > 0:
 		return errors.New("--real takes its trees from " + project.Name + " or --trees: leave out --tree and the flags that describe one")
 	case describes:
 		return errors.New("expected a scenario that runs the tree which the flags describe, found only models and real neighbours: " +
@@ -115,7 +114,9 @@ func (s *Selection) addTreeCases(p *Plan, scenarios []*run.Story) error {
 	if err != nil {
 		return err
 	}
-	p.Subject, p.Cases, p.shared = own.Subject, own.Cases, own.shared
+	p.Subject = own.Subject
+	p.Cases = own.Cases
+	p.shared = own.shared
 	return nil
 }
 
@@ -195,7 +196,7 @@ func (t *Trees) addNeighbours(cast *tree.Cast, scenarios []*run.Story) error {
 	}
 	for _, c := range checkouts {
 		unaffected := slices.DeleteFunc(slices.Clone(scenarios), func(sc *run.Story) bool { return t.RealChoice().runsCheckout(sc, c) })
-		if len(unaffected) > 0 && t.RealChoice().isFlagged(c.Name()) {
+		if len(unaffected) > 0 {
 			t.RealChoice().warnUnused(c, unaffected)
 		}
 		namesIt := func(sc *run.Story) bool { return namesTree(sc, c.Name()) }

@@ -82,7 +82,7 @@ func (s *Selection) validateController() error {
 // tree runs all scenarios.
 func (s *Selection) Plan(paths []string) (*Plan, error) {
 	if s.Trees.RealChoice().IsAny() {
-		return s.planReal(paths, len(s.Trees.RealChoice().Names()) > 0)
+		return s.planWithCast(paths, s.addRealCases)
 	}
 	loaded, err := s.Load(paths)
 	if err != nil {

@@ -54,9 +54,8 @@ type Trees struct {
 
 	// stated holds the user's own flags, if Imply has changed them.
 	stated *Trees
-	// realOfProject holds the neighbours of the project file in the form of --real, once RealChoice.Adopt has set adopted.
-	realOfProject []string
-	adopted       bool
+	// implied holds the real neighbours that --real does not name. It is nil until RealChoice.Adopt has read the project file.
+	implied []realValue
 }
 
 // Imply selects a tree of a generated file, with the options of the project's entry own, which may be nil. A replay command
@@ -93,7 +92,7 @@ func (t *Trees) args() []string {
 	}
 	add("tree", t.Dir)
 	add("trees", t.File)
-	add("real", t.RealChoice().values()...)
+	add("real", t.RealChoice().texts()...)
 	add("package", t.Package)
 	add("binding", t.Binding)
 	add("patches", t.Patches)

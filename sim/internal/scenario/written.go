@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"errors"
 	"io/fs"
 	"os"
@@ -96,7 +95,6 @@ func Documents(paths []string) map[string]*yaml.Node {
 // OperatorKinds returns the sorted kinds whose setups the scenarios in paths need: those in given.operator, and those
 // whose samples they refer to. needed reports that some scenario has given.operator.
 func OperatorKinds(paths []string) (kinds []string, needed bool) {
-	items := func(n *yaml.Node) []*yaml.Node { return cmp.Or(n, &yaml.Node{}).Content }
 	for _, root := range Documents(paths) {
 		given := yamledit.Field(root, "given")
 		operator := yamledit.Field(given, "operator")
@@ -105,13 +103,13 @@ func OperatorKinds(paths []string) (kinds []string, needed bool) {
 		}
 		yamledit.Expand(root)
 		needed, kinds = true, append(kinds, operator.Value)
-		for _, kind := range items(operator) {
+		for _, kind := range operator.Content {
 			kinds = append(kinds, kind.Value)
 		}
-		for _, object := range items(yamledit.Field(given, "objects")) {
+		for _, object := range yamledit.Items(given, "objects") {
 			kinds = append(kinds, yamledit.Text(object, "sample"))
 		}
-		for _, event := range items(yamledit.Field(root, "timeline")) {
+		for _, event := range yamledit.Items(root, "timeline") {
 			kinds = append(kinds, yamledit.Text(yamledit.Field(event, "apply"), "sample"))
 		}
 	}

@@ -158,7 +158,8 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 // find returns the checkout and its profile, or nil if the flags or a project file say what to run.
 func find(s *scenario.Selection) (dir string, _ *operator.Profile) {
 	t := &s.Trees
-	if t.File+t.Binding+t.Package != "" || len(t.RealChoice().Names()) > 0 || s.Controller != "" && s.Controller != run.TypeTree {
+	selectsModel := s.Controller != "" && s.Controller != run.TypeTree
+	if t.File+t.Binding+t.Package != "" || len(t.RealChoice().Names()) > 0 || selectsModel {
 		return "", nil
 	}
 	if p, err := scenario.Project("."); err != nil || len(p.Trees) > 0 { // the command reports the error

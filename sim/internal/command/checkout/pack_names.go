@@ -1,7 +1,6 @@
 package checkout
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"path/filepath"
@@ -137,9 +136,8 @@ func (c *Checkout) writeScenario(dir string, sc *operator.ProfileScenario, tree 
 
 // writeInstallation writes the installation of the checkout in dir as a fixture below folder, if a scenario loads that fixture.
 func writeInstallation(folder, dir string, root *yaml.Node) error {
-	fixtures := cmp.Or(yamledit.Field(yamledit.Field(root, "given"), "fixtures"), &yaml.Node{})
 	isInstallation := func(n *yaml.Node) bool { return "fixtures/"+n.Value+".yaml" == history.InstallationFile }
-	if !slices.ContainsFunc(fixtures.Content, isInstallation) {
+	if !slices.ContainsFunc(yamledit.Items(yamledit.Field(root, "given"), "fixtures"), isInstallation) {
 		return nil
 	}
 	checkout, err := neighbour.Open(context.Background(), operator.ProfileOf(dir).Neighbour.Name, dir)

@@ -131,17 +131,17 @@ func checkModels(ctx context.Context, o *pipeline.Options, s *scenario.Selection
 
 // runsOperator reports whether a scenario's first controller runs the tree under test, by its type or by the name that init gives it.
 func runsOperator(root *yaml.Node) bool {
-	all := yamledit.Field(root, "controllers")
-	if all == nil || len(all.Content) == 0 {
+	all := yamledit.Items(root, "controllers")
+	if len(all) == 0 {
 		return false
 	}
-	return yamledit.Text(all.Content[0], "type") == run.TypeTree || yamledit.Text(all.Content[0], "tree") == scenario.OperatorTree
+	return yamledit.Text(all[0], "type") == run.TypeTree || yamledit.Text(all[0], "tree") == scenario.OperatorTree
 }
 
 // controllerType returns the type of a scenario's first controller, or nil.
 func controllerType(root *yaml.Node) *yaml.Node {
-	if all := yamledit.Field(root, "controllers"); all != nil && len(all.Content) > 0 {
-		return yamledit.Field(all.Content[0], "type")
+	if all := yamledit.Items(root, "controllers"); len(all) > 0 {
+		return yamledit.Field(all[0], "type")
 	}
 	return nil
 }

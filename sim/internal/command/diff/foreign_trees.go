@@ -1,7 +1,6 @@
 package diff
 
 import (
-	"cmp"
 	"slices"
 
 	"go.yaml.in/yaml/v3"
@@ -27,7 +26,7 @@ func NamesForeignTree(p *project.File, args []string) bool {
 		paths[i], _, _ = scenario.ResolveFinding(new(scenario.Selection), arg)
 	}
 	for _, root := range scenario.Documents(paths) {
-		if slices.ContainsFunc(cmp.Or(yamledit.Field(root, "controllers"), &yaml.Node{}).Content, isForeign) {
+		if slices.ContainsFunc(yamledit.Items(root, "controllers"), isForeign) {
 			return true
 		}
 	}

@@ -124,7 +124,8 @@ func (p *pair) applies(sc *run.Story) bool {
 	}
 	subject := p.head.operator.Subject
 	origin, _ := generated.AuthorOf(sc.Pos.File) // the file has just been read
-	return p.runsOnlyKnownTrees(sc) && (origin != generated.Generated || len(subject.Choice.Args) == 0)
+	hasOtherArgs := origin == generated.Generated && len(subject.Choice.Args) > 0
+	return p.runsOnlyKnownTrees(sc) && !hasOtherArgs
 }
 
 // runsOnlyKnownTrees reports whether a scenario runs the discovered operator, and no other tree but its companions and the

@@ -150,6 +150,9 @@ func (c *WorkingChange) proveScenarios(ctx context.Context, proof *Proof, args [
 		warnings := replay.WarningsOf(both.head)
 		proof.warnings += len(warnings)
 		t.Remarks = slices.Concat(both.remarks(), warnings)
+		if of.Cast != "" {
+			t.Remarks = append(t.Remarks, of.Cast)
+		}
 		t.Outcome = both.outcome()
 		if colours, hasAdvice := coloursOf[t.Outcome]; hasAdvice && replay.IgnoresInput(both.head) {
 			t.Message = colours + ", but the simulation ignores a part of the scenario. Resolve the warning below first"

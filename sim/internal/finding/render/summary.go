@@ -193,7 +193,7 @@ func (s *Summary) SuggestReplay(debuggable bool) {
 		return
 	}
 	f := &s.Findings[0]
-	if f.Replay != ReplayByID(f.ID) {
+	if !strings.HasPrefix(f.Replay, ReplayByID(f.ID)) {
 		s.Next = append(s.Next, fmt.Sprintf("replay finding %d with the command at its end", f.Number))
 		return
 	}

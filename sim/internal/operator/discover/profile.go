@@ -25,13 +25,13 @@ func (opts *Options) adoptProfile(dir string) *operator.Profile {
 func installFromProfile(o *Operator, options Options) (own, installed []RepositoryObject, _ error) {
 	p := o.Profile
 	if options.Installation+options.Deployment != "" || len(options.Values) > 0 {
-		return nil, nil, fmt.Errorf("expected no choice of an installation, because %s installs %s, found one: remove --installation, --deployment and the values of a chart", profileSource(p), p.Program)
+		return nil, nil, fmt.Errorf("expected no choice of an installation, because %s installs %s, found one: remove --installation, --deployment and the values of a chart", p.Source(), p.Program)
 	}
 	own, err := profileKinds(p, o.Dir)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s cannot start this version: %w", profileSource(p), err)
+		return nil, nil, fmt.Errorf("%s cannot start this version: %w", p.Source(), err)
 	}
-	o.Source, o.CRDs, o.Pod.Namespace = profileSource(p), slices.Clone(own), p.Namespace
+	o.Source, o.CRDs, o.Pod.Namespace = p.Source(), slices.Clone(own), p.Namespace
 	completePods(o, options.Args)
 	return own, own, nil
 }
@@ -41,7 +41,7 @@ func profileKinds(p *operator.Profile, dir string) ([]RepositoryObject, error) {
 	if err != nil {
 		return nil, err
 	}
-	crds := ParseObjects(profileSource(p), []byte(manifest))
+	crds := ParseObjects(p.Source(), []byte(manifest))
 	for _, d := range crds {
 		frozen.Freeze(d.Object) // crd.Define hashes the CRD for every object that is validated
 		if _, err := crd.Define(d.Object); err != nil {
@@ -63,7 +63,7 @@ func applyProfile(o *Operator, l *launch) {
 			l.pod.Args = append(slices.Clip(l.pod.Args), arg)
 		} else {
 			o.Missing = append(o.Missing, fmt.Sprintf("the flag --%s in this revision of %s: the program starts without %s, which %s would pass. "+
-				"If the flag has another name here, pass it after \"--\"", flagName(arg), p.Program, arg, profileSource(p)))
+				"If the flag has another name here, pass it after \"--\"", flagName(arg), p.Program, arg, p.Source()))
 		}
 	}
 	l.unknown = slices.DeleteFunc(l.unknown, func(arg string) bool { return setsFlag(p.Args, flagName(arg)) })
@@ -82,7 +82,7 @@ func addProfileCluster(o *Operator) {
 	if o.Profile == nil {
 		return
 	}
-	for _, object := range concreteObjects(profileSource(o.Profile), []byte(o.Profile.Cluster+profileTables(o))) {
+	for _, object := range concreteObjects(o.Profile.Source(), []byte(o.Profile.Cluster+profileTables(o))) {
 		if object.GetKind() == crdKind {
 			o.CRDs, _ = appendCRDs(o.CRDs, []RepositoryObject{object})
 			continue
@@ -103,16 +103,13 @@ func profileTables(o *Operator) string {
 	return manifest
 }
 
-// profileSource takes the place of a file name in messages.
-func profileSource(p *operator.Profile) string { return p.Source() }
-
 // useProfileSamples replaces the repository's objects of some kinds with the profile's samples. It returns the kinds to
 // test: the chosen ones, or else those of the samples.
 func useProfileSamples(repo *repository, p *operator.Profile, chosen []string) (kinds []string) {
 	if p == nil {
 		return chosen
 	}
-	samples := concreteObjects(profileSource(p), []byte(p.Samples))
+	samples := concreteObjects(p.Source(), []byte(p.Samples))
 	for _, s := range samples {
 		repo.objects = slices.DeleteFunc(slices.Clone(repo.objects), func(other RepositoryObject) bool {
 			return groupKind(other) == s.GroupVersionKind().GroupKind()

@@ -175,8 +175,7 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 func (s *Session) summarize(result *SessionResult, searched []Seed) {
 	summary := finding.Summarize(result.Reports)
 	summary.Scenarios, summary.Schedules = len(searched), summary.Schedules+result.Unreported
-	summary.Sections = append(summary.Sections, result.Sections...)
-	summary.Sections = append(summary.Sections, sparedStartUps(searched)...)
+	summary.Sections = slices.Concat(summary.Sections, realPrograms(searched), result.Sections, sparedStartUps(searched))
 	if len(result.missing) > 0 {
 		summary.Sections = append(summary.Sections, render.Section{Label: render.LabelNotRun, Text: result.missing.Explain()})
 	}

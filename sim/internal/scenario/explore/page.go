@@ -71,7 +71,7 @@ func (r *SessionResult) overviewFinding(f render.Description) overview.PageFindi
 		out.Source = widen(f.Source)
 	}
 	debuggable := func(run page.Run) bool { return run.Cause == f.ID && run.Evidence != nil && run.Evidence.FromSource }
-	isKnownByID := f.Replay == render.ReplayByID(f.ID) || f.Replay == render.ReplayInSuite(f.ID)
+	isKnownByID := strings.HasPrefix(f.Replay, render.ReplayByID(f.ID)) || f.Replay == render.ReplayInSuite(f.ID)
 	if isKnownByID && slices.ContainsFunc(r.Runs, debuggable) {
 		out.Debug = "vmreplay debug " + f.ID
 	}

@@ -69,7 +69,9 @@ func (s *Session) Describe(r *report.Result, found *finding.Report, f *finding.F
 	}
 	r.CodeFile, r.CodeLine = found.Line(f)
 	r.Replay = cmp.Or(found.ReplayCommand(f), found.View(f).Elsewhere)
-	r.Verdict, r.Expected, r.Unexpected = report.Fail, report.Pass, render.TitleOf(found.View(f))
+	r.Verdict = report.Fail
+	r.Expected = report.Pass
+	r.Unexpected = render.TitleOf(found.View(f))
 	if !fails(found, f, s.FailOn) {
 		r.Expected, r.Unexpected = report.Fail, ""
 	} else if s.Baseline != "" {

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -24,6 +25,7 @@ type Seed struct {
 	Source   story.Source
 	Variant  string
 	Tree     *faults.Tree // nil for built-in controllers
+	cast     string       // see scenario.PlannedRun.Cast
 }
 
 // digest returns the value of finding.Report.Source.
@@ -64,7 +66,7 @@ func (s *Session) planStarts(paths []string) (starts []Seed, _ *scenario.Plan, _
 		return nil, nil, errors.New("--variant: a search is of one variant: vmreplay list --variants names them")
 	}
 	for _, c := range p.Cases {
-		start := Seed{Scenario: c.Scenario, Variant: c.Variant}
+		start := Seed{Scenario: c.Scenario, Variant: c.Variant, cast: c.Cast}
 		switch {
 		case c.OnlyCast:
 			start.Tree = s.castTree(p.Cast, c)
@@ -130,6 +132,17 @@ func programsOf(scenario *run.Story, sourceOf func(story.Controller) (module, pk
 	for _, process := range scenario.Controllers {
 		if module, pkg := sourceOf(process); module != "" {
 			all[process.Name] = cause.ProcessSource{Module: run.SeenFrom(".", module), Package: pkg}
+		}
+	}
+	return all
+}
+
+// realPrograms tells the user which programs of the searches were real.
+func realPrograms(searched []Seed) (all []render.Section) {
+	for _, s := range searched {
+		isSame := func(earlier render.Section) bool { return earlier.Text == s.cast }
+		if s.cast != "" && !slices.ContainsFunc(all, isSame) {
+			all = append(all, render.Section{Label: "real", Text: s.cast})
 		}
 	}
 	return all

@@ -7,13 +7,11 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
-
-// wholeCluster is the shorthand in given.fakes for the fakes of a working cluster.
-const wholeCluster = "cluster"
 
 // A parsedScenario is the file of a scenario, without aliases.
 type parsedScenario struct {
@@ -26,14 +24,10 @@ func isEditable(root *yaml.Node) bool {
 	is := func(n *yaml.Node, kind yaml.Kind) bool { return n == nil || n.Kind == kind }
 	isOther := func(n *yaml.Node) bool { return cmp.Or(n.Alias, n).Kind != yaml.MappingNode }
 	return is(yamledit.Field(root, "given"), yaml.MappingNode) && is(yamledit.Field(root, "controllers"), yaml.SequenceNode) &&
-		!slices.ContainsFunc(itemsOf(root, "controllers"), isOther)
+		!slices.ContainsFunc(yamledit.Items(root, "controllers"), isOther)
 }
 
-func itemsOf(m *yaml.Node, name string) []*yaml.Node {
-	return cmp.Or(yamledit.Field(m, name), &yaml.Node{}).Content
-}
-
-func (s *parsedScenario) controllers() []*yaml.Node { return itemsOf(s.root, "controllers") }
+func (s *parsedScenario) controllers() []*yaml.Node { return yamledit.Items(s.root, "controllers") }
 
 func (s *parsedScenario) controllersWith(field, value string) []*yaml.Node {
 	return slices.DeleteFunc(slices.Clone(s.controllers()), func(c *yaml.Node) bool { return yamledit.Text(c, field) != value })
@@ -70,7 +64,7 @@ func (s *parsedScenario) fakesField() string {
 // fakes returns the entries of given.fakes.
 func (s *parsedScenario) fakes() (entries []*yaml.Node) {
 	list := yamledit.Field(yamledit.Field(s.root, "given"), s.fakesField())
-	if list != nil && list.Value == wholeCluster {
+	if list != nil && list.Value == run.WholeCluster {
 		return []*yaml.Node{list}
 	}
 	return cmp.Or(list, &yaml.Node{}).Content
@@ -89,8 +83,9 @@ func (s *parsedScenario) lists(entry string) bool {
 }
 
 func (s *parsedScenario) hasFake(name string) bool {
-	isOfCluster := s.lists(wholeCluster) && slices.Contains(s.catalog.Cluster.StandIns, name)
-	return (s.lists(name) || isOfCluster) && !s.lists("-"+name)
+	isOfCluster := s.lists(run.WholeCluster) && slices.Contains(s.catalog.Cluster.StandIns, name)
+	isAdded := s.lists(name) || isOfCluster
+	return isAdded && !s.lists("-"+name)
 }
 
 func (s *parsedScenario) appendFake(entry string) {

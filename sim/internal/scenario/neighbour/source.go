@@ -2,7 +2,6 @@ package neighbour
 
 import (
 	"io/fs"
-	"slices"
 	"strings"
 	"testing/fstest"
 
@@ -29,30 +28,30 @@ func (e editedFiles) Display(name string) string { return syntax.Display(e.FS, n
 
 func (e editedFiles) Edit(root *yaml.Node) (bool, error) { return e.rewriter.Edit(root) }
 
+// Stat lets the loader refuse a pipe or a huge file before Open reads it.
+func (e editedFiles) Stat(name string) (fs.FileInfo, error) { return fs.Stat(e.FS, name) }
+
 // Open replaces the texts that fit only a model. No replacement adds a line.
 func (e editedFiles) Open(name string) (fs.File, error) {
-	pairs, text := e.replacementsIn(name)
-	if len(pairs) == 0 {
-		return e.FS.Open(name)
+	text, err := fs.ReadFile(e.FS, name)
+	if err != nil {
+		return nil, err
 	}
-	return fstest.MapFS{"file": {Data: []byte(strings.NewReplacer(pairs...).Replace(text))}}.Open("file")
+	replaced := strings.NewReplacer(e.replacementsIn(text)...).Replace(string(text))
+	return fstest.MapFS{"file": {Data: []byte(replaced)}}.Open("file")
 }
 
-// replacementsIn returns the replacements for the models of a scenario, and its text. Loading reports a file that it cannot read.
-func (e editedFiles) replacementsIn(name string) (pairs []string, text string) {
-	r := syntax.NewScope(story.Catalog{}).Open(e.FS, name)
-	if r == nil {
-		return nil, ""
+// replacementsIn returns the replacements for the models of a scenario. Loading reports a text that does not parse.
+func (e editedFiles) replacementsIn(text []byte) (pairs []string) {
+	doc, err := yamledit.Parse(text)
+	if err != nil {
+		return nil
 	}
+	s := &parsedScenario{root: doc.Root}
 	for _, c := range e.rewriter.Checkouts {
-		role := c.Profile.Neighbour
-		if slices.ContainsFunc(itemsOf(r.Root, "controllers"), func(n *yaml.Node) bool { return yamledit.Text(n, "type") == role.Plays }) {
+		if role := c.Profile.Neighbour; len(s.controllersWith("type", role.Plays)) > 0 {
 			pairs = append(pairs, role.Replacements...)
 		}
 	}
-	content, err := fs.ReadFile(e.FS, name)
-	if err != nil {
-		return nil, ""
-	}
-	return pairs, string(content)
+	return pairs
 }

@@ -16,8 +16,8 @@ import (
 // watchedTime is how long CheckStart watches a program after its start-up.
 const watchedTime = 2 * time.Second
 
-// CheckStart builds the program, which is a member of the cast, and runs it alone. It fails if the program exits or lacks a
-// kind. Every scenario would fail then, although the code under test is not at fault.
+// CheckStart builds the program, which is a member of the cast, and runs it alone. It fails if the program hangs, exits or
+// lacks a kind. Every scenario would fail then, although the code under test is not at fault.
 func (c *RealCheckout) CheckStart(m *run.Simulator, cast tree.Cast) error {
 	at := story.Pos{File: c.Profile.Source()}
 	alone, err := m.Compile(&story.Scenario{
@@ -32,6 +32,9 @@ func (c *RealCheckout) CheckStart(m *run.Simulator, cast tree.Cast) error {
 		return err
 	}
 	r := simulator.Run(nil, alone, tree.None, simulator.Options{Seed: 1, Runner: e.Run}) // only a program in this process needs a test
+	if r.Status != run.Judged {
+		return fmt.Errorf("expected a version of %s that starts with what the pack supplies, found a start without a verdict (%s): %s", c.Profile.Product, r.Status, r.Detail)
+	}
 	i := slices.IndexFunc(r.Checks, func(k check.Result) bool {
 		return !k.OK && slices.Contains([]string{check.NoExit, check.NoPanic, check.Unserved}, k.Name)
 	})

@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"cmp"
 	"path/filepath"
 
 	"go.yaml.in/yaml/v3"
@@ -25,7 +24,7 @@ func isInCache(dir string) bool {
 // of the dropped ones under given.without, and returns the indexes that the other dropped events have in the file.
 func dropOperatorEvents(root *yaml.Node, sc *story.Scenario, dropped []int) (own []int) {
 	timeline := sc.Timeline
-	added := len(timeline) - len(cmp.Or(yamledit.Field(root, "timeline"), &yaml.Node{}).Content)
+	added := len(timeline) - len(yamledit.Items(root, "timeline"))
 	var without []string
 	for _, i := range dropped {
 		if i >= added {

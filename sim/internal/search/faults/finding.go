@@ -156,7 +156,8 @@ func (s *Search) examine(e *finding.Evidence, p *Player) (repeats bool) {
 	if !s.stopped() {
 		near = p.neighbour(e.Run, searched.Schedule)
 	}
-	e.Check, searched.Nearest = p.analyzer.FirstFailed(e.Run), near.analyzer.Blamed(e.Run)
+	e.Check = p.analyzer.FirstFailed(e.Run)
+	searched.Nearest = near.analyzer.Blamed(e.Run)
 	searched.Code, e.Diagnosis = near.diagnose(searched.Nearest, e.Run, searched.Schedule, searched.Cause)
 	mistake := ""
 	if e.Diagnosis != nil && e.Diagnosis.Mistake != (cause.Mistake{}) {

@@ -63,6 +63,14 @@ func Text(m *yaml.Node, name string) string {
 	return ""
 }
 
+// Items returns the items of a field that is a list, or none. m may be nil.
+func Items(m *yaml.Node, name string) []*yaml.Node {
+	if n := Field(m, name); n != nil {
+		return n.Content
+	}
+	return nil
+}
+
 func position(m *yaml.Node, name string) int {
 	for i := 0; m != nil && i+1 < len(m.Content); i += 2 {
 		if m.Content[i].Value == name {

@@ -7,11 +7,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
-
-// wholeCluster stands for all components of a working cluster, with its nodes and its storage class.
-const wholeCluster = "cluster"
 
 // ParseFakes reads a list like that of a scenario: names of fakes, "cluster", and "-NAME" to remove an earlier one.
 func ParseFakes(list []string) (suite.Fakes, error) {
@@ -20,13 +18,13 @@ func ParseFakes(list []string) (suite.Fakes, error) {
 	for _, entry := range list {
 		name, removes := strings.CutPrefix(entry, "-")
 		switch i := slices.IndexFunc(all, func(d standin.Definition) bool { return d.Name == name }); {
-		case entry == wholeCluster:
+		case entry == run.WholeCluster:
 			f.Names = append(f.Names, WorkingCluster().Names...)
 			f.HasObjects = true
 		case i < 0:
-			return suite.Fakes{}, fmt.Errorf("expected %s or one of %s, found %q", wholeCluster, strings.Join(cluster.Names(all), ", "), entry)
+			return suite.Fakes{}, fmt.Errorf("expected %s or one of %s, found %q", run.WholeCluster, strings.Join(cluster.Names(all), ", "), entry)
 		case removes && !slices.Contains(f.Names, name):
-			return suite.Fakes{}, fmt.Errorf("expected %q to follow a list that has %s, such as %s,%s", entry, name, wholeCluster, entry)
+			return suite.Fakes{}, fmt.Errorf("expected %q to follow a list that has %s, such as %s,%s", entry, name, run.WholeCluster, entry)
 		case removes:
 			f.Names = slices.DeleteFunc(f.Names, func(listed string) bool { return listed == name })
 		default:

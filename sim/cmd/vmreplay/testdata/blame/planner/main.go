@@ -2,56 +2,16 @@
 package main
 
 import (
-	"encoding/json"
-	"errors"
 	"log"
 	"net/http"
-	"strings"
 	"time"
+
+	"client.example"
 )
 
-const configMaps = "https://kubernetes.default.svc/api/v1/namespaces/default/configmaps"
+func main() { client.Watch(reconcile) }
 
-type configMap struct {
-	Metadata struct{ Name string }
-	Data     map[string]string
-}
-
-func main() {
-	for ; ; time.Sleep(time.Second) {
-		answer, err := http.Get(configMaps + "?watch=true")
-		if err != nil {
-			continue
-		}
-		for events := json.NewDecoder(answer.Body); ; {
-			var event struct{ Object configMap }
-			if events.Decode(&event) != nil {
-				break
-			}
-			reconcile(event.Object)
-		}
-		answer.Body.Close()
-	}
-}
-
-func send(method, path, contentType, body string) error {
-	request, err := http.NewRequest(method, configMaps+path, strings.NewReader(body))
-	if err != nil {
-		return err
-	}
-	request.Header.Set("Content-Type", contentType)
-	answer, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return err
-	}
-	answer.Body.Close()
-	if answer.StatusCode >= http.StatusInternalServerError {
-		return errors.New(answer.Status)
-	}
-	return nil
-}
-
-func reconcile(c configMap) {
+func reconcile(c client.ConfigMap) {
 	switch c.Metadata.Name {
 	case "order":
 		if err := setState("open"); err != nil {
@@ -66,5 +26,5 @@ func reconcile(c configMap) {
 }
 
 func setState(state string) error {
-	return send(http.MethodPatch, "/plan", "application/merge-patch+json", `{"data":{"state":"`+state+`"}}`)
+	return client.Send(http.MethodPatch, "/plan", "application/merge-patch+json", `{"data":{"state":"`+state+`"}}`)
 }

@@ -1,0 +1,3 @@
+module client.example
+
+go 1.25
