@@ -16,6 +16,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -142,5 +143,5 @@ func (s *Server) withRequester(res *resource, state *kind.State) *kind.State {
 	if s.bare == nil || res.key != "CertificateSigningRequest" {
 		return state
 	}
-	return res.Rules.State(with(state.Content, "spec", merge(child(state.Content, "spec"), userContent(s.user()))))
+	return res.Rules.State(with(state.Content, "spec", jsonobj.MergePatch(child(state.Content, "spec"), userContent(s.user()))))
 }

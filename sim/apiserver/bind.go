@@ -12,6 +12,7 @@ import (
 	"k8s.io/apiserver/pkg/util/feature"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // Bind assigns a pod to a node, as pods/binding does: it sets spec.nodeName and the PodScheduled
@@ -40,7 +41,7 @@ func (s *Server) bind(ref engine.Ref, b binding) error {
 	}
 	meta := maps.Clone(pod.meta())
 	if len(b.annotations) > 0 {
-		meta["annotations"] = merge(child(meta, "annotations"), b.annotations)
+		meta["annotations"] = jsonobj.MergePatch(child(meta, "annotations"), b.annotations)
 	}
 	s.addTopologyLabels(meta, b.node)
 	next := with(pod.content, "metadata", meta)
@@ -63,7 +64,7 @@ func (s *Server) addTopologyLabels(meta map[string]any, node string) {
 	where := maps.Clone(child(o.meta(), "labels"))
 	maps.DeleteFunc(where, func(key string, _ any) bool { return !slices.Contains(topologyLabels, key) })
 	if len(where) > 0 {
-		meta["labels"] = merge(child(meta, "labels"), where)
+		meta["labels"] = jsonobj.MergePatch(child(meta, "labels"), where)
 	}
 }
 

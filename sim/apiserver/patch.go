@@ -2,7 +2,6 @@ package apiserver
 
 import (
 	"encoding/json"
-	"maps"
 	"net/http"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -12,6 +11,7 @@ import (
 	"k8s.io/apiserver/pkg/endpoints/handlers/negotiation"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A patcher applies one type of patch without modifying its arguments. The result may share data
@@ -92,7 +92,7 @@ func applyMergePatch(old *Object, data []byte) (map[string]any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return merge(old.content, patch), nil
+	return jsonobj.MergePatch(old.content, patch), nil
 }
 
 func decodePatch(data []byte) (map[string]any, error) {
@@ -107,21 +107,3 @@ func decodePatch(data []byte) (map[string]any, error) {
 }
 
 var errNoJSON = apierrors.NewBadRequest("invalid JSON patch")
-
-// merge returns target with a merge patch applied. The result shares the unchanged parts.
-func merge(target, patch map[string]any) map[string]any {
-	merged := make(map[string]any, len(target)+len(patch))
-	maps.Copy(merged, target)
-	for k, v := range patch {
-		inner, ok := v.(map[string]any)
-		switch {
-		case v == nil:
-			delete(merged, k)
-		case ok:
-			merged[k] = merge(child(target, k), inner)
-		default:
-			merged[k] = v
-		}
-	}
-	return merged
-}

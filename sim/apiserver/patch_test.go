@@ -12,6 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 func TestPatch(t *testing.T) {
@@ -87,7 +88,7 @@ func TestMergeAgreesWithLibrary(t *testing.T) {
 			t.Fatal(err)
 		}
 		var got any
-		if err := json.Unmarshal(kind.AppendJSON(nil, merge(target, patch)), &got); err != nil {
+		if err := json.Unmarshal(kind.AppendJSON(nil, jsonobj.MergePatch(target, patch)), &got); err != nil {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(wanted, got); diff != "" {

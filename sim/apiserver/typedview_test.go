@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // An object that is decoded into its Go type reuses data from earlier decodings. It must still
@@ -77,7 +78,7 @@ func withPatch(o *Object, patch string) map[string]any {
 		}
 		*into = decoded
 	}
-	return merge(content, changes)
+	return jsonobj.MergePatch(content, changes)
 }
 
 func compareViews(t *rapid.T, o *Object) {

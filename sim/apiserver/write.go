@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 var metadataPath = field.NewPath("metadata")
@@ -65,23 +66,10 @@ func (s *Server) withRunMetadata(state *kind.State, own map[string]any) map[stri
 
 // withCurrentTime returns a copy of v with each kind.Now placeholder replaced by the current time.
 func (s *Server) withCurrentTime(v any) any {
-	switch x := v.(type) {
-	case map[string]any:
-		c := make(map[string]any, len(x))
-		for key, value := range x {
-			c[key] = s.withCurrentTime(value)
-		}
-		return c
-	case []any:
-		c := make([]any, 0, len(x))
-		for _, value := range x {
-			c = append(c, s.withCurrentTime(value))
-		}
-		return c
-	case string:
-		if x == kind.Now {
+	return jsonobj.MapLeaves(v, func(leaf any) any {
+		if text, _ := leaf.(string); text == kind.Now {
 			return s.now()
 		}
-	}
-	return v
+		return leaf
+	})
 }

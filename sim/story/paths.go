@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -61,7 +62,7 @@ func (l Library) Open(paths []string) ([]Source, error) {
 		problems, _ := errors.AsType[Errors](err)
 		errs = append(errs, problems...)
 		for _, s := range sources {
-			if id := absolute(s.Path()); !seen[id] {
+			if id := userfile.Absolute(s.Path()); !seen[id] {
 				seen[id] = true
 				all = append(all, s)
 			}
@@ -106,7 +107,7 @@ func (l Library) fixtures() folder { return folder{l.Fixtures, "fixtures"} }
 // messages show the fixtures with relative paths too.
 func (l Library) fixturesFor(file string) fs.FS {
 	for dir := filepath.Dir(file); ; dir = filepath.Join(dir, "..") {
-		own, tree := filepath.Join(dir, "fixtures"), absolute(dir)
+		own, tree := filepath.Join(dir, "fixtures"), userfile.Absolute(dir)
 		if info, err := os.Stat(own); err == nil && info.IsDir() {
 			if there, err := filepath.EvalSymlinks(tree); err == nil {
 				return layers{{confined{there}, own}, l.fixtures()}
@@ -116,14 +117,6 @@ func (l Library) fixturesFor(file string) fs.FS {
 			return l.fixtures()
 		}
 	}
-}
-
-// absolute returns the absolute form of p, or p itself if the working directory is unknown.
-func absolute(p string) string {
-	if abs, err := filepath.Abs(p); err == nil {
-		return abs
-	}
-	return p
 }
 
 // find returns the scenarios below the directory root, sorted by path, or root itself if it is a
@@ -142,11 +135,12 @@ func find(fsys fs.FS, root string, fixtures func(file string) fs.FS) ([]Source, 
 		at := Pos{File: syntax.Display(fsys, name), Line: 1, Column: 1}
 		errs = append(errs, &Error{Pos: at, Message: message})
 	}
+	isSkipped := func(folder string) bool { return folder == "fixtures" || strings.ContainsAny(folder[:1], "._") }
 	walk := func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			report(name, "the folder cannot be read: "+err.Error())
-		case entry.IsDir() && name != root && (entry.Name() == "fixtures" || strings.ContainsAny(entry.Name()[:1], "._")):
+		case entry.IsDir() && name != root && isSkipped(entry.Name()):
 			return fs.SkipDir
 		case entry.IsDir() || holdsManifests(fsys, name):
 		case path.Ext(name) == ".yaml":
@@ -171,7 +165,8 @@ func find(fsys fs.FS, root string, fixtures func(file string) fs.FS) ([]Source, 
 // holdsManifests reports whether a YAML file has only objects of other APIs. A scenario with a mistake in its apiVersion or its kind
 // does not count, so that loading reports the mistake.
 func holdsManifests(fsys fs.FS, name string) bool {
-	if info, err := fs.Stat(fsys, name); err != nil || !info.Mode().IsRegular() || path.Ext(name) != ".yaml" && path.Ext(name) != ".yml" {
+	isYAML := path.Ext(name) == ".yaml" || path.Ext(name) == ".yml"
+	if info, err := fs.Stat(fsys, name); err != nil || !info.Mode().IsRegular() || !isYAML {
 		return false
 	}
 	text, err := fs.ReadFile(fsys, name)

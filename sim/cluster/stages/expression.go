@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/itchyny/gojq"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A subject is the input of expressions and templates: an object, with the run's clock and
@@ -50,24 +52,14 @@ func compileJQ(text string) (query, error) {
 
 // toJQ converts the numbers in decoded JSON to the types that gojq supports.
 func toJQ(v any) any {
-	switch x := v.(type) {
-	case map[string]any:
-		all := make(map[string]any, len(x))
-		for key, value := range x {
-			all[key] = toJQ(value)
+	return jsonobj.MapLeaves(v, func(leaf any) any {
+		n, isInteger := leaf.(int64)
+		if !isInteger {
+			return leaf
 		}
-		return all
-	case []any:
-		all := make([]any, len(x))
-		for i, value := range x {
-			all[i] = toJQ(value)
+		if int64(int(n)) != n {
+			return big.NewInt(n)
 		}
-		return all
-	case int64:
-		if int64(int(x)) != x {
-			return big.NewInt(x)
-		}
-		return int(x)
-	}
-	return v
+		return int(n)
+	})
 }

@@ -4,8 +4,9 @@ import (
 	"context"
 	"errors"
 	"os"
-	"syscall"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 // lockFirstBuild makes the first builds of a module follow each other. The ginkgo command starts several at once, and each
@@ -17,8 +18,8 @@ func lockFirstBuild(b *Builder) (unlock func(), _ error) {
 		return nil, err
 	}
 	for !b.Go.IsCanceled() {
-		err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-		if !errors.Is(err, syscall.EWOULDBLOCK) { // without the lock, a build only takes longer
+		err := filelock.Lock(lock, filelock.TryExclusive)
+		if !errors.Is(err, filelock.ErrHeld) { // without the lock, a build only takes longer
 			return func() { lock.Close() }, nil
 		}
 		time.Sleep(retryAfter)

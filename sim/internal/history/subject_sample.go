@@ -1,7 +1,6 @@
 package history
 
 import (
-	"maps"
 	"reflect"
 	"slices"
 	"time"
@@ -11,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // target returns the scenario's sample as the target of its history.
@@ -68,9 +68,7 @@ func (s *Scenario) ChangesTo(other *discover.Sample) (all []delta.FieldChange) {
 	}
 	own, _ := s.Sample.Manifest()["spec"].(map[string]any)
 	theirs, _ := other.Manifest()["spec"].(map[string]any)
-	names := slices.Concat(slices.Collect(maps.Keys(own)), slices.Collect(maps.Keys(theirs)))
-	slices.Sort(names)
-	for _, name := range slices.Compact(names) {
+	for _, name := range jsonobj.KeysOfEither(own, theirs) {
 		if value, has := theirs[name]; !reflect.DeepEqual(own[name], value) {
 			all = append(all, delta.FieldChange{Path: delta.PathOf("spec", name), Value: value, Remove: !has, Objects: objects})
 		}

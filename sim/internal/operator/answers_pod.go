@@ -45,7 +45,8 @@ func WithCopy(pod lockstep.Pod, path, from, packageDir string) lockstep.Pod {
 	}
 	// A volume hides the files of the image, so the content has to be in the volume. The pod can hold only text there.
 	_ = filepath.WalkDir(from, func(name string, entry fs.DirEntry, err error) error {
-		if err != nil || !entry.Type().IsRegular() && name != from {
+		isSpecial := err == nil && !entry.Type().IsRegular() && name != from
+		if err != nil || isSpecial {
 			return nil //nolint:nilerr // the operator reports a file that is missing
 		}
 		if text, err := os.ReadFile(name); err == nil && utf8.Valid(text) {

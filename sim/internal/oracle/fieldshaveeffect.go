@@ -130,9 +130,7 @@ func editedFields(field string, from, to any) (all []leaf) {
 		}
 		return all
 	}
-	both := maps.Clone(old)
-	maps.Copy(both, now)
-	for _, key := range slices.Sorted(maps.Keys(both)) {
+	for _, key := range jsonobj.KeysOfEither(old, now) {
 		all = append(all, editedFields(field+"."+key, old[key], now[key])...)
 	}
 	return all
@@ -220,7 +218,8 @@ func (j *judge) shortenedLists(m *manifest, places []ValuePlace) (all []state.Di
 	for _, list := range listsOf("spec", m.final["spec"], func(spec any) any { return spec }) {
 		last := len(list.items) - 1
 		landed := landedItems(list.field, m.final, places)
-		if len(landed) != 1 || landed[0] != 0 && landed[0] != last {
+		onlyOneEndLands := slices.Equal(landed, []int{0}) || slices.Equal(landed, []int{last})
+		if !onlyOneEndLands {
 			continue
 		}
 		reversed, manifest := slices.Clone(list.items), maps.Clone(m.final)

@@ -25,9 +25,8 @@ type manifest struct {
 	// object with a status. Its events stay in the folded timeline, unless they cancel out.
 	fixed   bool
 	deleted bool
-	at      time.Duration // when it is first applied
-	step    int           // the step that does so
-	edits   []int         // the steps that change it
+	step    int   // the step that first applies it
+	edits   []int // the steps that change it
 }
 
 // A deletion is the user's deletion of one of the user's objects.
@@ -128,7 +127,7 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 	switch e := do.(type) {
 	case *event.Apply:
 		if keep.object == nil && h.ledger.Find(ref, step) == nil && ref.Name != "" {
-			keep.object = &manifest{ref: ref, initial: e.Object.Content, final: e.Object.Content, at: at, step: step}
+			keep.object = &manifest{ref: ref, initial: e.Object.Content, final: e.Object.Content, step: step}
 			h.manifests[ref], h.kept = keep.object, append(h.kept, keep)
 			return
 		}
@@ -141,7 +140,8 @@ func (h *userHistory) add(do event.Action, at time.Duration, step int) {
 		} else if ref.Kind == "Pod" {
 			h.disturb(ref, step, false)
 		} else {
-			h.scripted = h.scripted || ref.Kind != "Node" && !h.statusLasts(ref, step)
+			isTransient := ref.Kind != "Node" && !h.statusLasts(ref, step)
+			h.scripted = h.scripted || isTransient
 			h.kept = append(h.kept, keptEvent{at: at, do: do})
 		}
 	case *event.Delete:
@@ -284,7 +284,10 @@ func (h *userHistory) deleteNamespace(namespace engine.Ref, at time.Duration, st
 	h.namespaces = append(h.namespaces, namespace.Name)
 	for _, ref := range slices.SortedFunc(maps.Keys(h.manifests), state.CompareRefs) {
 		o := h.ledger.Find(ref, step)
-		if ref.Namespace == namespace.Name && o != nil && (o.Deleted != state.Never || o.Terminating()) {
+		if ref.Namespace != namespace.Name || o == nil {
+			continue
+		}
+		if o.Deleted != state.Never || o.Terminating() {
 			h.deleteManifest(h.manifests[ref], &event.Delete{Kind: ref.Kind, Name: ref.Key()}, at, step)
 		}
 	}

@@ -16,7 +16,10 @@ import (
 
 // isImmutable reports whether Kubernetes forbids the update that would remove a difference from the state end.
 func (j *judge) isImmutable(d state.Diff, end state.Snapshot) bool {
-	if d.Field == "" || !isRestricted(d.Object.Kind, d.Field) && !jsonobj.Bool(d.FoundObject.Content(), "immutable") {
+	if d.Field == "" {
+		return false
+	}
+	if !isRestricted(d.Object.Kind, d.Field) && !jsonobj.Bool(d.FoundObject.Content(), "immutable") {
 		return false
 	}
 	if d.Object.Kind == "PersistentVolumeClaim" && d.Field == "spec.resources.requests.storage" && !isExpandable(d.FoundObject.Content(), end) {

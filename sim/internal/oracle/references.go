@@ -90,16 +90,8 @@ func digest(s *story.Scenario, second bool) [sha256.Size]byte {
 }
 
 func withoutPositions(value any) any {
-	switch v := value.(type) {
-	case map[string]any:
-		delete(v, "Pos")
-		for _, inner := range v {
-			withoutPositions(inner)
-		}
-	case []any:
-		for _, inner := range v {
-			withoutPositions(inner)
-		}
+	for object := range jsonobj.Objects(value) {
+		delete(object, "Pos")
 	}
 	return value
 }

@@ -4,8 +4,10 @@
 // a file that the user has edited from one that is only outdated. A helper belongs here if another program could use it
 // unchanged.
 //
+//   - abridge shortens lists for messages.
 //   - compat checks that what a release published keeps working.
 //   - diskcache manages vmreplay's cache folder, and the temporary folder of a command.
+//   - filelock locks files and folders against other processes.
 //   - frozen remembers what has been computed from an OpenAPI schema.
 //   - generated keeps a file up to date until the user edits it.
 //   - goparse parses Go source, which may be written for a newer Go than the one that has built the program.

@@ -81,10 +81,11 @@ func (p *Program) valueIn(w World) any {
 	if err != nil {
 		return nil
 	}
-	return decoded(value)
+	return decoded(value, ref.Val.Value)
 }
 
-func decoded(value ref.Val) any {
+// decoded converts a CEL value to decoded JSON. scalar converts what is no map, no list and not null.
+func decoded(value ref.Val, scalar func(ref.Val) any) any {
 	switch v := value.(type) {
 	case types.Null:
 		return nil
@@ -92,15 +93,15 @@ func decoded(value ref.Val) any {
 		fields := map[string]any{}
 		for keys := v.Iterator(); keys.HasNext() == types.True; {
 			key := keys.Next()
-			fields[fmt.Sprint(key.Value())] = decoded(v.Get(key))
+			fields[fmt.Sprint(key.Value())] = decoded(v.Get(key), scalar)
 		}
 		return fields
 	case traits.Lister:
 		list := []any{}
 		for items := v.Iterator(); items.HasNext() == types.True; {
-			list = append(list, decoded(items.Next()))
+			list = append(list, decoded(items.Next(), scalar))
 		}
 		return list
 	}
-	return value.Value()
+	return scalar(value)
 }

@@ -83,7 +83,7 @@ func Expand(template any, variables map[string]any) (any, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", source, err)
 		}
-		return templateValue(value), nil
+		return decoded(value, templateScalar), nil
 	})
 }
 
@@ -164,26 +164,11 @@ func closingBrace(source string) int {
 	return -1
 }
 
-// templateValue converts a CEL value to decoded JSON. Timestamps and durations become strings.
-func templateValue(value ref.Val) any {
-	switch v := value.(type) {
-	case types.Null:
-		return nil
+// templateScalar converts a CEL value to a value of JSON. Timestamps and durations become strings.
+func templateScalar(value ref.Val) any {
+	switch value.(type) {
 	case types.Bool, types.Int, types.Uint, types.Double, types.String:
-		return v.Value()
-	case traits.Mapper:
-		fields := map[string]any{}
-		for keys := v.Iterator(); keys.HasNext() == types.True; {
-			key := keys.Next()
-			fields[fmt.Sprint(key.Value())] = templateValue(v.Get(key))
-		}
-		return fields
-	case traits.Lister:
-		list := []any{}
-		for items := v.Iterator(); items.HasNext() == types.True; {
-			list = append(list, templateValue(items.Next()))
-		}
-		return list
+		return value.Value()
 	}
 	return fmt.Sprint(value.ConvertToType(types.StringType).Value())
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 // roomForBuild is the free disk space that the cache tries to leave for a build.
@@ -146,11 +147,11 @@ func (c *BuildCache) createOnce(path string, create func(path string) error) (ma
 		return false, err
 	}
 	defer end()
-	unlock, err := c.lock(filepath.Base(path))
+	lock, err := filelock.Open(c.Path(filepath.Base(path)+".lock"), os.O_CREATE|os.O_RDWR, 0o644, filelock.Exclusive)
 	if err != nil {
 		return false, err
 	}
-	defer unlock()
+	defer lock.Close()
 	err = c.hold(path)
 	if err == nil {
 		return false, nil
@@ -164,19 +165,6 @@ func (c *BuildCache) createOnce(path string, create func(path string) error) (ma
 		return false, err
 	}
 	return true, os.Rename(fresh, path)
-}
-
-// lock takes a named lock that is shared between processes. The caller holds the build files.
-func (c *BuildCache) lock(what string) (unlock func(), err error) {
-	f, err := os.OpenFile(c.Path(what+".lock"), os.O_CREATE|os.O_RDWR, 0o644)
-	if err != nil {
-		return nil, err
-	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX); err != nil {
-		f.Close()
-		return nil, fmt.Errorf("lock %s: %w", f.Name(), err)
-	}
-	return func() { f.Close() }, nil
 }
 
 // File stores content and returns its path. The path depends only on name and content, so that Go's

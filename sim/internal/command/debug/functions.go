@@ -50,8 +50,9 @@ func (m *codeMap) functionOf(frame string) string {
 	at := parsePosition(frame)
 	for f, p := range m.positions {
 		declared, enclosed := at.Function == p.Function, strings.HasPrefix(at.Function, p.Function+".")
+		isOtherFunction := !declared && !enclosed
 		switch line := m.positions[best].Line; {
-		case p.File != at.File || p.Line > at.Line || !declared && !enclosed:
+		case p.File != at.File || p.Line > at.Line || isOtherFunction:
 		case best == "", declared && p.Line < line, enclosed && p.Line > line:
 			best = f
 		}

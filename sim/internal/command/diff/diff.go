@@ -128,7 +128,8 @@ func (c *WorkingChange) Run(ctx context.Context, scenarios []string) (*diff.Diff
 // compareWritten compares the scenarios, which no time limit ends.
 func (c *WorkingChange) compareWritten(ctx context.Context, scenarios []string) (*comparison, error) {
 	written, err := c.newComparison(ctx)
-	if err == nil && c.unusable == nil && (len(scenarios) > 0 || c.Tree != nil) {
+	mayHaveScenarios := len(scenarios) > 0 || c.Tree != nil
+	if err == nil && c.unusable == nil && mayHaveScenarios {
 		err = written.run(ctx, scenarios)
 	}
 	if _, isBuild := errors.AsType[*tree.BuildError](err); isBuild || errors.Is(err, errOnBase) {

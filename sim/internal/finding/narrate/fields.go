@@ -2,12 +2,12 @@ package narrate
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // ChangedFields names the first few fields that an update has changed. It returns "" for a create or a delete.
@@ -57,9 +57,7 @@ func visitChangedFields(c engine.Change, visit func(path string, before, after a
 		switch {
 		case path == ".metadata.resourceVersion" || path == ".metadata.generation" || path == ".metadata.managedFields":
 		case wasMapOrAbsent && isMapOrAbsent:
-			keys := slices.AppendSeq(slices.Collect(maps.Keys(old)), maps.Keys(now))
-			slices.Sort(keys)
-			for _, key := range slices.Compact(keys) {
+			for _, key := range jsonobj.KeysOfEither(old, now) {
 				walk(path+"."+key, old[key], now[key])
 			}
 		case len(items) > 0 && len(items) == len(oldItems):

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 )
 
 // actor names a process in a sentence.
@@ -102,7 +103,7 @@ const maxItems = 3
 // enumerate joins the first names of a list: "a, b, c and 2 more".
 func enumerate(names []string) string {
 	if len(names) > maxItems+1 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxItems], ", "), len(names)-maxItems)
+		return abridge.Join(names, ", ", maxItems)
 	}
 	if last := len(names) - 1; last > 0 {
 		return strings.Join(names[:last], ", ") + " and " + names[last]

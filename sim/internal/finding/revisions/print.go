@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -97,11 +98,7 @@ func (l life) comments() string {
 		if w.Type != engine.Modified {
 			continue
 		}
-		fields := timeline.Fields(w.Change)
-		if more := len(fields) - maxFields; more > 0 {
-			fields = append(fields[:maxFields], fmt.Sprintf("and %d more", more))
-		}
-		for _, field := range fields {
+		for _, field := range abridge.Lines(timeline.Fields(w.Change), maxFields) {
 			b.WriteString(comment(2, field))
 		}
 	}

@@ -137,7 +137,9 @@ func (v *surveyor) windowsOf(r *run.Result, starts []time.Duration) (before orac
 	for i := range run.Notes {
 		n := &run.Notes[i]
 		if text, w := s.observer().loggedError(n), at(n.At); text != "" && !s.creation.Errors[text] {
-			if late := (n.At-starts[0])%interval > interval/3; late || w.effect == "" && !continuesAfter(run, s.Processes, i, interval/3) {
+			isLate := (n.At-starts[0])%interval > interval/3
+			isWholeReaction := !isLate && w.effect == "" && !continuesAfter(run, s.Processes, i, interval/3)
+			if isLate || isWholeReaction {
 				w.troubled, w.cause = true, text
 			}
 		}
@@ -188,9 +190,13 @@ func (ob observer) observeSteps(w *window, steps []engine.Step) {
 		if !slices.Contains(ob.target.Processes, step.Point.Process) {
 			continue
 		}
-		w.broke = w.broke || step.Denial != nil && !ob.creation.denied[step.Point.Verb+" "+step.Point.Kind]
+		isNewDenial := step.Denial != nil && !ob.creation.denied[step.Point.Verb+" "+step.Point.Kind]
+		w.broke = w.broke || isNewDenial
 		for _, c := range step.Changes {
-			if ob.isOwnKind(c.Ref.Kind) || c.After != nil && check.Heartbeat(c.Ref, c.After.Content()) {
+			if ob.isOwnKind(c.Ref.Kind) {
+				continue
+			}
+			if c.After != nil && check.Heartbeat(c.Ref, c.After.Content()) {
 				continue
 			}
 			object := child{c.Ref.Kind, state.Role(c.Ref.Key())}

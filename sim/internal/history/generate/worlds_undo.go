@@ -161,13 +161,16 @@ func isRemovable(o *state.Object) bool {
 // withdraw queues the histories in which a supply that has led from one world to another is deleted, if the operator can do
 // without the supply. Such an object may be what holds the operator up, as a lock does.
 func (v *visitor) withdraw(from, w world, need action.Offer, supply action.SuppliedObject) {
-	if !need.IsList && !need.MayBeOwn || !v.corpus.works(from) || !isRemovable(v.corpus.endOf(w).Holding(supply.Manifest)) {
+	isRequired := !need.IsList && !need.MayBeOwn
+	if isRequired || !v.corpus.works(from) || !isRemovable(v.corpus.endOf(w).Holding(supply.Manifest)) {
 		return
 	}
 	deletion := action.DeleteInput{Input: action.Input{Manifest: supply.Manifest}}
 	v.notice(action.UndoneInputs, w.Then(deletion), nil)
 	// An operator that waits for the object may rightly keep what it has made of it.
-	if end := v.corpus.endOf(from); end.Healthy() && (end.SaysReady() || len(end.Children()) > 0) {
+	end := v.corpus.endOf(from)
+	hasActed := end.SaysReady() || len(end.Children()) > 0
+	if end.Healthy() && hasActed {
 		v.roundTrip(from.Then(action.Arrive{Supply: supply}, deletion))
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -91,7 +92,8 @@ func (ch *Chooser) newModeChoice(samples []*discover.Sample) *modeChoice {
 		}
 		a := ch.Attempts[sample]
 		c.samples, c.known[sample] = append(c.samples, sample), a.branches()
-		if a.Steps > 0 && (c.scout == nil || a.Reached > ch.Attempts[c.scout].Reached) {
+		reachesMost := c.scout == nil || a.Reached > ch.Attempts[c.scout].Reached
+		if a.Steps > 0 && reachesMost {
 			c.scout = sample
 		}
 	}
@@ -127,7 +129,8 @@ func (c *modeChoice) samplesIn(m *discover.Mode) (all []*discover.Sample, _ erro
 	scoutDiffers := c.differs(c.scout, &first)
 	for _, sample := range c.samples {
 		a, newlyRead := first, !diagnose.RequestsKind(sample, byDefault.trace) && diagnose.RequestsKind(sample, first.trace)
-		if !scoutDiffers && !newlyRead || c.chooser.Scope.Interrupted() {
+		mayDiffer := scoutDiffers || newlyRead
+		if !mayDiffer || c.chooser.Scope.Interrupted() {
 			continue
 		}
 		if sample != c.scout {
@@ -164,7 +167,10 @@ func (c *modeChoice) differs(sample *discover.Sample, a *Attempt) bool {
 
 // holdsBack reports whether a mode keeps the operator from acting or from creating objects, as a dry run does.
 func holdsBack(sample *discover.Sample, byDefault, inMode *engine.Trace) bool {
-	return diagnose.Acts(sample, byDefault) && !diagnose.Acts(sample, inMode) || createsObjects(byDefault) && !createsObjects(inMode)
+	if diagnose.Acts(sample, byDefault) && !diagnose.Acts(sample, inMode) {
+		return true
+	}
+	return createsObjects(byDefault) && !createsObjects(inMode)
 }
 
 // createsObjects reports whether the operator creates an object after the user's first action.
@@ -194,7 +200,8 @@ func isOtherCode(r *run.Result, known map[int]bool) bool {
 		}
 		seen[b.Number] = true
 	}
-	return fresh >= minNewBranches && (4*fresh >= all || fresh >= manyNewBranches)
+	isLargePart := 4*fresh >= all || fresh >= manyNewBranches
+	return fresh >= minNewBranches && isLargePart
 }
 
 func (ch *Chooser) guessMode(m *discover.Mode, samples []*discover.Sample) {
@@ -230,12 +237,9 @@ const maxUntried = 5
 
 func (ch *Chooser) notifyUntried(modes []discover.Mode) {
 	var names []string
-	for _, m := range modes[:min(len(modes), maxUntried)] {
+	for _, m := range modes {
 		names = append(names, m.Switch)
 	}
-	text := strings.Join(names, ", ")
-	if more := len(modes) - len(names); more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
+	text := abridge.Join(names, ", ", maxUntried)
 	ch.Log.Notifyf(render.Skipped, "the switches %s, which got no run; to search with one, pass it after \"--\" or set it in %s", text, ch.Subject.ProjectPath())
 }

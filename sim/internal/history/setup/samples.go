@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 )
 
 // A Chooser finds the inputs with which the operator gets furthest: the sample of each kind, the objects that come with
@@ -120,7 +121,8 @@ func (ch *Chooser) firstAttempt(t *loop.T, sample *discover.Sample) (Attempt, er
 		ch.Log.Notify(render.Warning, fmt.Sprintf("the guesses in %s are not enough for the %s, so others are tried; vmreplay init stores them", ch.Subject.GuessesPath(), sample.GetKind()), a.Shortfall()...)
 	}
 	a, err = b.complete(a)
-	if err == nil && (a.Stage == guess.Rejected || a.invalid != nil) && sample.Mode == nil {
+	isRefused := a.Stage == guess.Rejected || a.invalid != nil
+	if err == nil && isRefused && sample.Mode == nil {
 		a, err = b.tryOtherSamples(a, func(a *Attempt) bool { return a.Stage == guess.Admitted })
 	}
 	if err == nil {
@@ -188,7 +190,10 @@ func (b bench) tryOtherSamples(first Attempt, enough func(*Attempt) bool) (Attem
 		b.chooser.Subject.Operator.ProposeNames(sample, strings.Join(said, "\n"), first.Stage == guess.Admitted && first.State == coverage.Idle)
 	}
 	best := first
-	for !enough(&best) && !b.chooser.Scope.Interrupted() && sample.Next() && (best.Stage != guess.Admitted || l.Affords(best.paidSteps(), 0)) {
+	for !enough(&best) && !b.chooser.Scope.Interrupted() && sample.Next() {
+		if best.Stage == guess.Admitted && !l.Affords(best.paidSteps(), 0) {
+			break
+		}
 		next, err := b.chooser.attempt(b.task, b.scenario)
 		if err != nil {
 			return best, err
@@ -242,16 +247,13 @@ const maxDropped = 6
 // search has run its course, and no guess has contradicted the others.
 func (ch *Chooser) reportDropped(best *Attempt) {
 	l := ch.ledgerOf(&best.Sample)
-	if best.Ready() || len(l.Dropped) == 0 || !l.Exhausted && !l.Harmful && best.Stage == guess.Admitted || ch.Scope.Interrupted() {
+	hasRunItsCourse := !l.Exhausted && !l.Harmful && best.Stage == guess.Admitted
+	if best.Ready() || len(l.Dropped) == 0 || hasRunItsCourse || ch.Scope.Interrupted() {
 		return
 	}
 	text := fmt.Sprintf("guesses that get the %s no further, in %s", best.Sample.GetKind(), render.Plural(l.Probes, "run"))
 	if l.Exhausted {
 		text += ", which is the limit"
 	}
-	lines := slices.Clone(l.Dropped[:min(len(l.Dropped), maxDropped)])
-	if more := len(l.Dropped) - len(lines); more > 0 {
-		lines = append(lines, fmt.Sprintf("and %d more", more))
-	}
-	ch.Log.Notify(render.Skipped, text, lines...)
+	ch.Log.Notify(render.Skipped, text, abridge.Lines(l.Dropped, maxDropped)...)
 }

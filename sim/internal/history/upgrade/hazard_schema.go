@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -58,7 +59,9 @@ func (c *schemaComparison) compare(path string, from, to map[string]any) {
 	if len(from) == 0 || len(to) == 0 {
 		return
 	}
-	if was, is := jsonobj.String(from, "type"), jsonobj.String(to, "type"); was != is && was != "" && is != "" && (was != "integer" || is != "number") {
+	was, is := jsonobj.String(from, "type"), jsonobj.String(to, "type")
+	isWidened := was == "integer" && is == "number"
+	if was != is && was != "" && is != "" && !isWidened {
 		c.reject(path, fmt.Sprintf("%s has the type %s instead of %s", path, is, was))
 		return
 	}
@@ -89,14 +92,14 @@ func (c *schemaComparison) hazards() (all []Hazard) {
 	byLength := func(a, b string) int { return strings.Count(a, ".") - strings.Count(b, ".") }
 	if len(c.rejected) > 0 {
 		slices.SortStableFunc(c.reasons, byLength)
-		all = append(all, Rejection(c.kind, slices.MinFunc(c.rejected, byLength), abridge(c.reasons)...))
+		all = append(all, Rejection(c.kind, slices.MinFunc(c.rejected, byLength), abridge.Lines(c.reasons, maxEffects)...))
 	}
 	if slices.SortStableFunc(c.pruned, byLength); len(c.pruned) > 0 {
 		all = append(all, Hazard{
 			Type: Pruned, Object: engine.Ref{Kind: c.kind}, Field: c.pruned[0], Rank: consequence.DataLoss,
 			Title:  fmt.Sprintf("The new CRD drops %s from stored %s objects", c.pruned[0], c.kind),
 			Effect: []string{"the API server hides the value at once, and erases it at the next write"},
-			Cause:  []string{"the schema no longer has " + strings.Join(abridge(c.pruned), ", ")},
+			Cause:  []string{"the schema no longer has " + strings.Join(abridge.Lines(c.pruned, maxEffects), ", ")},
 		})
 	}
 	return all
@@ -109,12 +112,4 @@ func Rejection(kind, field string, reasons ...string) Hazard {
 		Title:  fmt.Sprintf("The new CRD rejects %s objects that are valid today", kind),
 		Effect: []string{"their manifests can no longer be created, and changes of their spec may be refused"}, Cause: reasons,
 	}
-}
-
-// abridge replaces the end of a long list with its length.
-func abridge(items []string) []string {
-	if len(items) <= maxEffects {
-		return items
-	}
-	return append(slices.Clone(items[:maxEffects]), fmt.Sprintf("and %d more", len(items)-maxEffects))
 }

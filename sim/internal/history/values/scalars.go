@@ -24,14 +24,16 @@ func (g *generator) scalars(s *site) []any {
 	if !s.present {
 		current = n.def
 	}
+	isInPorts := func() bool { return named(s.parent.name, "ports") && !s.parent.isItem() }
+	isPort := func() bool { return named(s.name, portNames) || isInPorts() }
 	switch {
 	case n.typ == "boolean":
 		return []any{true, false}
-	case n.quantity || n.typ == "string" && isQuantity(s.name, asString(current)):
+	case n.quantity, n.typ == "string" && isQuantity(s.name, asString(current)):
 		return quantities(s.name, asString(current))
 	case n.typ == "integer" && named(s.parent.name, "*nodePort *nodePorts"):
 		return []any{firstNodePort + g.names.uniquePort(s, 0)%nodePorts, firstNodePort + g.names.uniquePort(s, 1)%nodePorts}
-	case n.typ != "string" && (named(s.name, portNames) || named(s.parent.name, "ports") && !s.parent.isItem()):
+	case n.typ != "string" && isPort():
 		return append([]any{g.names.uniquePort(s, 0), g.names.uniquePort(s, 1), g.names.uniquePort(s, 2)}, numbers(n, s.name, nil)...)
 	case n.intOrString && named(s.name, "*unavailable *available *surge"):
 		return []any{int64(1), "50%", int64(2)}
@@ -56,13 +58,18 @@ func numbers(n *node, name string, current any) (all []any) {
 	if named(name, "*seconds *timeout *interval *period *percent *percentage *utilization *weight") {
 		tries = []float64{30, 60, 2, 3, 1}
 	}
-	if now, ok := jsonobj.AsNumber(current); ok && (measure || now < maxCount) {
+	now, isNumber := jsonobj.AsNumber(current)
+	mayGrow := measure || now < maxCount
+	if isNumber && mayGrow {
 		tries = append([]float64{now + step, now + 2*step}, tries...)
 	}
 	for _, v := range append(tries, low, low+step, low+2*step, high, high-step) {
 		v = math.Ceil(v/step) * step
-		tooMany := v > maxCount && !measure && (v > low+2*step || named(name, countNames) && v > 4*maxCount)
-		if v >= low && v <= high && v != 0 && math.Abs(v) < 1<<53 && !tooMany && (v > 0 || high <= 0) {
+		isHugeCount := named(name, countNames) && v > 4*maxCount
+		isAvoidable := v > low+2*step || isHugeCount
+		tooMany := v > maxCount && !measure && isAvoidable
+		hasUsualSign := v > 0 || high <= 0
+		if v >= low && v <= high && v != 0 && math.Abs(v) < 1<<53 && !tooMany && hasUsualSign {
 			all = append(all, jsonobj.Clone(v))
 		}
 	}
@@ -78,7 +85,8 @@ func numbers(n *node, name string, current any) (all []any) {
 var sizeWithUnit = regexp.MustCompile(`^\d+(\.\d+)?([KMGT]i|[MGT])$`)
 
 func isQuantity(name, current string) bool {
-	return sizeWithUnit.MatchString(current) || current == "" && named(name, "*memory *storage *storageSize *volumeSize *diskSize *sizeLimit size cpu")
+	isUnsetSize := current == "" && named(name, "*memory *storage *storageSize *volumeSize *diskSize *sizeLimit size cpu")
+	return isUnsetSize || sizeWithUnit.MatchString(current)
 }
 
 // quantities returns larger quantities than the current one, because volumes cannot shrink.
@@ -101,7 +109,8 @@ var lastNumber = regexp.MustCompile(`^(.*?)(\d{1,9})(\D*)$`)
 // nextVersion increments a version or the tag of an image. It returns "" for other fields.
 func nextVersion(name, current string) string {
 	isImage := named(name, imageNames)
-	if current == "" || !isImage && !named(name, "*version *tag") || named(name, "api*") || strings.Contains(current, "@") {
+	isVersioned := isImage || named(name, "*version *tag")
+	if current == "" || !isVersioned || named(name, "api*") || strings.Contains(current, "@") {
 		return ""
 	}
 	repository, tag := "", current

@@ -12,10 +12,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 // Open unpacks a bundle in the user's cache, unless it is there already, and checks that this machine can run its
@@ -159,12 +159,12 @@ func (a *archive) install() (release func(), _ error) {
 	if err := os.MkdirAll(parent, 0o755); err != nil {
 		return nil, err
 	}
-	done, err := lock(parent, syscall.LOCK_EX)
+	done, err := lock(parent, filelock.Exclusive)
 	if err != nil {
 		return nil, err
 	}
 	defer done()
-	if release, err = lock(a.Root, syscall.LOCK_SH); err == nil {
+	if release, err = lock(a.Root, filelock.Shared); err == nil {
 		if a.isUnpacked() {
 			now := time.Now()
 			_ = os.Chtimes(a.Root, now, now) // it only decides what is trimmed first
@@ -185,16 +185,16 @@ func (a *archive) install() (release func(), _ error) {
 			return nil, err
 		}
 	}
-	return lock(a.Root, syscall.LOCK_SH)
+	return lock(a.Root, filelock.Shared)
 }
 
 // lock locks a folder, if its file system can.
-func lock(dir string, how int) (unlock func(), _ error) {
+func lock(dir string, mode filelock.LockMode) (unlock func(), _ error) {
 	f, err := os.Open(dir)
 	if err != nil {
 		return nil, err
 	}
-	_ = syscall.Flock(int(f.Fd()), how)
+	_ = filelock.Lock(f, mode)
 	return func() { f.Close() }, nil
 }
 

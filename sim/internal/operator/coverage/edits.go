@@ -76,7 +76,8 @@ func (p *Codebase) DeclaredFunctions() []*Callable {
 // package, unless it is an init function, of which a package can have several.
 func (p *Codebase) Counterpart(of *Callable) *Callable {
 	for _, f := range p.DeclaredFunctions() {
-		if f.Name == of.Name && f.Package == of.Package && (f.Name != "init" || f.File == of.File) {
+		isOtherInit := f.Name == "init" && f.File != of.File
+		if f.Name == of.Name && f.Package == of.Package && !isOtherInit {
 			return f
 		}
 	}
@@ -145,7 +146,9 @@ func (m *mapper) editOf(n *node, isEdited bool) PatchedBlock {
 		}
 		line := source.Line(syntax.Pos())
 		_, isLiteral := syntax.(*ast.BasicLit) // a raw string may have several lines
-		if isEdited && (m.Touches(n.file.Path, line, line) || isLiteral && m.touches(n.file.Path, syntax)) {
+		isLineEdited := isEdited && m.Touches(n.file.Path, line, line)
+		isLiteralEdited := isEdited && isLiteral && m.touches(n.file.Path, syntax)
+		if isLineEdited || isLiteralEdited {
 			e.Lines = append(e.Lines, line)
 			return
 		}

@@ -39,7 +39,9 @@ func (t *TargetLine) Forks(ran BlockSet) (all []Fork) {
 		f := Fork{Next: w.next.id, Distance: w.length, target: t}
 		if w.next.parent != nil {
 			g, isOrdinary := guardOf(w.next, ran)
-			f.guard, f.NeedsError = g, g.at != nil && !isOrdinary || g.handlesWrongType(t.program)
+			handlesError := g.at != nil && !isOrdinary
+			f.guard = g
+			f.NeedsError = handlesError || g.handlesWrongType(t.program)
 		}
 		all = append(all, f)
 	}

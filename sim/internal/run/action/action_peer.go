@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // CreatePeer is the user's creation of another object of the same kind, on which EditPeer and DeletePeer then act. The
@@ -43,11 +44,11 @@ func OrdinaryChanges(s *Subject) (all []delta.FieldChange) {
 			continue
 		}
 		c := f.Values[0]
-		if !isOrdinary(c) {
+		if !isOrdinary(c) || len(c.Objects)+len(c.With) > 0 {
 			continue
 		}
 		more := append(slices.Clone(all), c)
-		if len(c.Objects)+len(c.With) == 0 && (s.Valid == nil || s.Valid(delta.Apply(s.Manifest, more...), s.Manifest) == nil) {
+		if s.Valid == nil || s.Valid(delta.Apply(s.Manifest, more...), s.Manifest) == nil {
 			all = more
 		}
 	}
@@ -87,7 +88,9 @@ func (p CreatePeer) perform(s *Script) {
 		Second{Taken: p.Taken}.rename(manifest["spec"])
 		s.say("peer", "the user creates a second %s%s", s.target.Kind(), with)
 	}
-	s.Unusable = s.Unusable || s.target.Valid != nil && s.target.Valid(manifest, nil) != nil
+	if !s.Unusable && s.target.Valid != nil {
+		s.Unusable = s.target.Valid(manifest, nil) != nil
+	}
 	s.peer = manifest
 	s.emit("peer", event{"apply": manifest})
 }
@@ -105,17 +108,11 @@ func (s *Script) addNamespace(own string) {
 
 // moveNamespace replaces a namespace, in place, in all fields that name one.
 func moveNamespace(value any, from string) {
-	switch v := value.(type) {
-	case map[string]any:
-		for key, inner := range v {
+	for object := range jsonobj.Objects(value) {
+		for key, inner := range object {
 			if inner == from && strings.HasSuffix(strings.ToLower(key), "namespace") {
-				v[key] = peerNamespace
+				object[key] = peerNamespace
 			}
-			moveNamespace(inner, from)
-		}
-	case []any:
-		for _, item := range v {
-			moveNamespace(item, from)
 		}
 	}
 }

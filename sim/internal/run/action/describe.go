@@ -2,10 +2,8 @@ package action
 
 import (
 	"fmt"
-	"maps"
 	"reflect"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
@@ -34,9 +32,7 @@ func changedFields(path string, from, to any) (all []fieldChange) {
 		}
 		return []fieldChange{{path, from, to}}
 	}
-	keys := maps.Clone(a)
-	maps.Copy(keys, b)
-	for _, key := range slices.Sorted(maps.Keys(keys)) {
+	for _, key := range jsonobj.KeysOfEither(a, b) {
 		sub := strings.TrimPrefix(path+"."+key, ".")
 		if strings.ContainsAny(key, "./") {
 			sub = fmt.Sprintf("%s[%q]", path, key)
@@ -52,7 +48,8 @@ func (c fieldChange) removes() bool {
 		after, _ := c.to.([]any)
 		return len(after) < len(before)
 	}
-	return c.from != nil && (c.to == nil || reflect.ValueOf(c.to).IsZero())
+	isEmpty := c.to == nil || reflect.ValueOf(c.to).IsZero()
+	return c.from != nil && isEmpty
 }
 
 // describeEdit says what the user does to get from one manifest to the other.

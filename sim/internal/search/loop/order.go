@@ -71,7 +71,10 @@ func analysisShare(others float64) float64 { return max(shares[Analysis], others
 
 // competes reports whether a class takes part in the division, if has tells which classes have cases.
 func competes(class Class, has func(Class) bool) bool {
-	return has(class) && (class != Histories || !has(Fields) && !has(Actions))
+	if class == Histories {
+		return has(class) && !has(Fields) && !has(Actions)
+	}
+	return has(class)
 }
 
 // historyPlaces lists the histories without faults, from the likeliest to find a bug for its cost to the least likely. An

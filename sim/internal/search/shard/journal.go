@@ -9,7 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"syscall"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 // A ShardJournal is the journal of a running shard. It is safe for concurrent use.
@@ -46,7 +47,7 @@ var errBusy = errors.New("another process is running")
 
 func (j *ShardJournal) resume(f *os.File, h *Header) (err error) {
 	// Other errors mean that the file system has no locks.
-	if errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
+	if err := filelock.Lock(f, filelock.TryExclusive); errors.Is(err, filelock.ErrHeld) {
 		return fmt.Errorf("%s: %w shard %d/%d: give each its own number", f.Name(), errBusy, h.Index, h.Count)
 	}
 	if j.file, err = scan(f); err != nil {

@@ -60,7 +60,8 @@ func NeedsTiming(result func(loop.Case) *run.Result, c loop.Case, s *run.Story, 
 			r := result(other)
 			if r.Status != run.Judged || slices.ContainsFunc(r.Failed(), func(failed string) bool {
 				// A loop may fail another check at another pace. A panic or an exit keeps any check from being evaluated.
-				return failed == name || isLoop && IsUnrest(r.Story, failed) || failed == check.NoPanic || failed == check.NoExit
+				isSameLoop := isLoop && IsUnrest(r.Story, failed)
+				return failed == name || isSameLoop || failed == check.NoPanic || failed == check.NoExit
 			}) {
 				return false
 			}

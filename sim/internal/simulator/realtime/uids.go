@@ -9,6 +9,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // givenUIDs maps the UIDs that a scenario gives its objects to those that the server has issued instead. With a given
@@ -17,17 +18,10 @@ type givenUIDs map[string]string
 
 // replaceIn replaces the given UIDs in the references below a value, and reports whether it has found any.
 func (uids givenUIDs) replaceIn(value any) (found bool) {
-	switch v := value.(type) {
-	case []any:
-		for _, item := range v {
-			found = uids.replaceIn(item) || found
-		}
-	case map[string]any:
-		if given, _ := v["uid"].(string); uids[given] != "" {
-			v["uid"], found = uids[given], true
-		}
-		for _, inner := range v {
-			found = uids.replaceIn(inner) || found
+	for object := range jsonobj.Objects(value) {
+		if given, _ := object["uid"].(string); uids[given] != "" {
+			object["uid"] = uids[given]
+			found = true
 		}
 	}
 	return found

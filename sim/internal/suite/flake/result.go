@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -295,8 +296,5 @@ func briefGist(message string) string {
 // few shortens a list for the screen.
 func few(lines []string) []string {
 	const limit = 5
-	if len(lines) <= limit {
-		return lines
-	}
-	return append(slices.Clone(lines[:limit]), fmt.Sprintf("and %d more", len(lines)-limit))
+	return abridge.Lines(lines, limit)
 }

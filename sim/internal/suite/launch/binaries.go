@@ -7,12 +7,12 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"syscall"
 
 	"golang.org/x/mod/module"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 // binariesFolder returns a folder of vmreplay's cache for go test -o, or "" if the binaries cannot be kept. The go command
@@ -49,13 +49,13 @@ func lockBinaries(name string) (dir string, release func()) {
 		return "", nil
 	}
 	// Another command must not replace a binary that this one is about to start.
-	lock, err := os.Create(filepath.Join(dir, "lock"))
+	lock, err := filelock.Open(filepath.Join(dir, "lock"), os.O_CREATE|os.O_RDWR, 0o666, filelock.TryExclusive)
 	release = func() {
 		_ = diskcache.Enforce() // the next command tries again
 		lock.Close()
 		held.Close()
 	}
-	if err != nil || syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {
+	if err != nil {
 		release()
 		return "", nil
 	}

@@ -3,7 +3,6 @@ package probes
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A fieldChange is a new value of one field. A value is empty if the field is absent.
@@ -37,9 +37,7 @@ func changedFields(w suite.RecordedWrite) (changes []fieldChange) {
 	after := map[string]string{}
 	flatten("", w.Before.Content(), before)
 	flatten("", w.After.Content(), after)
-	paths := slices.Concat(slices.Collect(maps.Keys(before)), slices.Collect(maps.Keys(after)))
-	slices.Sort(paths)
-	for _, path := range slices.Compact(paths) {
+	for _, path := range jsonobj.KeysOfEither(before, after) {
 		if before[path] != after[path] {
 			changes = append(changes, fieldChange{path, before[path], after[path]})
 		}

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 // Hold records a use of an entry, and keeps every process from trimming it until the result is closed or
@@ -18,9 +20,11 @@ func Hold(path string) (io.Closer, error) {
 	if err != nil {
 		return nil, err
 	}
-	_ = flock(f, syscall.LOCK_SH) // on a file system without locks, the entry is still usable
+	_ = filelock.Lock(f, filelock.Shared) // on a file system without locks, the entry is still usable
 	held, err := f.Stat()
-	if current, gone := os.Stat(path); err == nil && (gone != nil || !os.SameFile(held, current)) {
+	current, gone := os.Stat(path)
+	isCurrent := gone == nil && os.SameFile(held, current)
+	if err == nil && !isCurrent {
 		err = &fs.PathError{Op: "hold", Path: path, Err: fs.ErrNotExist} // it was trimmed before the lock was granted
 	}
 	if err != nil {
@@ -32,10 +36,7 @@ func Hold(path string) (io.Closer, error) {
 	return f, nil
 }
 
-// errHeld means that a process holds an entry.
-var errHeld = errors.New("in use")
-
-// remove removes an entry, unless a process holds it or its folder.
+// remove removes an entry. The error is filelock.ErrHeld if a process holds the entry or its folder.
 func (e entry) remove() error {
 	for _, path := range []string{filepath.Dir(e.path), e.path} {
 		f, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
@@ -43,17 +44,9 @@ func (e entry) remove() error {
 			continue // no process can hold it either
 		}
 		defer f.Close()
-		if errors.Is(flock(f, syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
-			return errHeld
-		}
-	}
-	return os.RemoveAll(e.path)
-}
-
-func flock(f *os.File, how int) error {
-	for {
-		if err := syscall.Flock(int(f.Fd()), how); !errors.Is(err, syscall.EINTR) {
+		if err := filelock.Lock(f, filelock.TryExclusive); errors.Is(err, filelock.ErrHeld) {
 			return err
 		}
 	}
+	return os.RemoveAll(e.path)
 }

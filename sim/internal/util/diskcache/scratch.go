@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 const (
@@ -46,7 +48,7 @@ func EnterScratch() *Scratch {
 			return nil
 		}
 		lock, err := lockFolder(dir)
-		if errors.Is(err, syscall.EWOULDBLOCK) || errors.Is(err, fs.ErrNotExist) {
+		if errors.Is(err, filelock.ErrHeld) || errors.Is(err, fs.ErrNotExist) {
 			continue
 		} else if err != nil { // the file system has no locks
 			_ = os.Remove(dir)
@@ -61,14 +63,11 @@ func EnterScratch() *Scratch {
 
 // lockFolder locks a folder without waiting. It fails if the folder is locked, or was removed meanwhile.
 func lockFolder(dir string) (*os.File, error) {
-	lock, err := os.OpenFile(dir, os.O_RDONLY|syscall.O_DIRECTORY|syscall.O_NOFOLLOW, 0)
+	lock, err := filelock.Open(dir, os.O_RDONLY|syscall.O_DIRECTORY|syscall.O_NOFOLLOW, 0, filelock.TryExclusive)
 	if err != nil {
 		return nil, err
 	}
-	if err = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err == nil {
-		_, err = os.Lstat(dir)
-	}
-	if err != nil {
+	if _, err := os.Lstat(dir); err != nil {
 		lock.Close()
 		return nil, err
 	}

@@ -5,8 +5,9 @@ import (
 	"errors"
 	"os"
 	"slices"
-	"syscall"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 // maxIdle is how long an unused entry stays, even within the limit.
@@ -30,7 +31,7 @@ func (c *Cache) Trim(limit Size) (Trimmed, error) {
 func (c *Cache) trim(limitFor func(total Size) Size) (t Trimmed, err error) {
 	if dir, err := os.Open(c.Dir); err == nil {
 		defer dir.Close()
-		_ = flock(dir, syscall.LOCK_EX) // two processes would each remove the whole excess
+		_ = filelock.Lock(dir, filelock.Exclusive) // two processes would each remove the whole excess
 	}
 	var all []entry
 	for _, p := range c.parts {
@@ -50,7 +51,7 @@ func (c *Cache) trim(limitFor func(total Size) Size) (t Trimmed, err error) {
 		case problem == nil:
 			t.Removed.add(e)
 			t.Left -= e.size
-		case errors.Is(problem, errHeld):
+		case errors.Is(problem, filelock.ErrHeld):
 			t.InUse.add(e)
 		default:
 			err = cmp.Or(err, problem)

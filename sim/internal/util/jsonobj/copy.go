@@ -1,8 +1,10 @@
 package jsonobj
 
 import (
+	"iter"
 	"maps"
 	"math"
+	"slices"
 )
 
 // AsNumber returns a value as a float64, and whether the value is a number.
@@ -72,4 +74,22 @@ func Texts(value any) (all []string) {
 		}
 	}
 	return all
+}
+
+// Objects yields the objects at any depth of a value, each before its own fields and otherwise in no particular order.
+// The caller may change the object that it is given.
+func Objects(value any) iter.Seq[map[string]any] {
+	return func(yield func(map[string]any) bool) {
+		for open := []any{value}; len(open) > 0; open = open[1:] {
+			switch v := open[0].(type) {
+			case map[string]any:
+				if !yield(v) {
+					return
+				}
+				open = slices.AppendSeq(open, maps.Values(v))
+			case []any:
+				open = append(open, v...)
+			}
+		}
+	}
 }

@@ -30,7 +30,10 @@ func PartsHelp(left, right any) bool {
 		text, _ := v.(string)
 		return strings.Contains(text, "\n") || utf8.RuneCountInString(Format(v)) > maxShort
 	}
-	return fmt.Sprintf("%T", left) == fmt.Sprintf("%T", right) && (isLong(left) || isLong(right))
+	if fmt.Sprintf("%T", left) != fmt.Sprintf("%T", right) {
+		return false
+	}
+	return isLong(left) || isLong(right)
 }
 
 // Format formats a value as JSON on one line, without escapes for HTML.
@@ -83,10 +86,15 @@ func show(value any) string {
 	return Format(value)
 }
 
-func mapParts(path string, left, right map[string]any) (all []DifferingPart) {
+// KeysOfEither returns the keys that at least one of two maps has, sorted.
+func KeysOfEither[V any](left, right map[string]V) []string {
 	keys := slices.AppendSeq(slices.Collect(maps.Keys(left)), maps.Keys(right))
 	slices.Sort(keys)
-	for _, key := range slices.Compact(keys) {
+	return slices.Compact(keys)
+}
+
+func mapParts(path string, left, right map[string]any) (all []DifferingPart) {
+	for _, key := range KeysOfEither(left, right) {
 		step := "." + key
 		if quoted := strconv.Quote(key); strings.ContainsAny(quoted, `./ \`) {
 			step = "[" + quoted + "]"

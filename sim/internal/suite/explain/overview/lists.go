@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
 )
 
 const (
@@ -66,7 +67,7 @@ func enumerate(items []string) string {
 	last := len(items) - 1
 	switch {
 	case len(items) > maxListed:
-		return fmt.Sprintf("%s and %d more", strings.Join(items[:maxListed], ", "), len(items)-maxListed)
+		return abridge.Join(items, ", ", maxListed)
 	case last > 0:
 		return strings.Join(items[:last], ", ") + " and " + items[last]
 	}

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 // envSession holds the folder of the session.
@@ -69,7 +69,7 @@ func (s *TestSession) Create() (end func(), err error) {
 	}
 	err = cmp.Or(
 		json.NewEncoder(settings).Encode(s),
-		syscall.Flock(int(settings.Fd()), syscall.LOCK_EX),
+		filelock.Lock(settings, filelock.Exclusive),
 		os.WriteFile(s.Path(intactFile), nil, 0o600),
 	)
 	for _, folder := range []RecordFolder{GoTests, Runs, OrdinaryRuns, Suites, ReplayBuilds} {
@@ -92,7 +92,7 @@ func Join(ctx context.Context) (*TestSession, context.Context, error) {
 	go func() {
 		defer cancel()
 		defer settings.Close()
-		_ = syscall.Flock(int(settings.Fd()), syscall.LOCK_SH) // create has shown that the file can be locked
+		_ = filelock.Lock(settings, filelock.Shared) // create has shown that the file can be locked
 	}()
 	return s, ctx, nil
 }
