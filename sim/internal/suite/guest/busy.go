@@ -21,6 +21,9 @@ const (
 	// the test's timeout.
 	doublingPoints = 5_000_000
 	maxDoublings   = 10
+	// A probe waits for many minutes, which an endless loop would fill with at least as much real time. So after
+	// maxPointsInProbe without a rest, work stops the clock, and the watchdog ends the run unless the work ends first.
+	maxPointsInProbe = 500_000
 )
 
 // A workload is the work that all goroutines of a suite have done since they last rested.
@@ -66,15 +69,15 @@ func (w *workload) add(points int, now time.Duration) time.Duration {
 }
 
 func (w *workload) costOfPoint() time.Duration {
-	switch {
-	case w.points < doublingPoints:
-		return pointCost
-	case w.shortcuts.take(wire.CostlierCPU):
-		return pointCost << min(w.points/doublingPoints, maxDoublings)
-	case w.isInProbe:
-		// A probe waits for many minutes, which an endless loop would fill with as much real time. So the work now stops the
-		// clock, as any computation does, and the watchdog ends the run unless the work ends first.
+	if w.isInProbe && w.points >= maxPointsInProbe {
 		return 0
 	}
-	return pointCost
+	if w.points < doublingPoints {
+		return pointCost
+	}
+	mayDouble := w.shortcuts.take(wire.CostlierCPU)
+	if !mayDouble {
+		return pointCost
+	}
+	return pointCost << min(w.points/doublingPoints, maxDoublings)
 }

@@ -82,9 +82,9 @@ func TestWorkBecomesCostlierOnlyWithShortcuts(t *testing.T) {
 
 func TestEndlessWorkStopsTheClockOfAProbe(t *testing.T) {
 	w := &workload{shortcuts: testShortcuts(false), isInProbe: true}
-	now := w.add(doublingPoints-1, 0)
-	expectEqual(t, "first sleep", now, (doublingPoints-1)*pointCost-freeWork)
-	expectEqual(t, "further sleep", w.add(doublingPoints, now), 0)
+	now := w.add(maxPointsInProbe-1, 0)
+	expectEqual(t, "first sleep", now, (maxPointsInProbe-1)*pointCost-freeWork)
+	expectEqual(t, "further sleep", w.add(maxPointsInProbe, now), 0)
 }
 
 func TestWorkAfterARestIsFree(t *testing.T) {
