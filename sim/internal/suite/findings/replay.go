@@ -72,6 +72,10 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 			l.note(NoteNoVerdict, result, "%s may still fail: %s, so look for a loop that never waits", id, attempts(r))
 			return
 		}
+		if r.StuckBy != "" {
+			l.note(NoteNoVerdict, result, "the replay of %s got stuck: %s", id, r.StuckBy)
+			return
+		}
 		l.note(NoteNoVerdict, result, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, ReplayCommand(id))
 	case nearby.Absent:
 		l.note(NoteUntested, result, "%s", absence(s, f, r))

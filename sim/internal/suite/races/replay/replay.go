@@ -36,6 +36,8 @@ type Replayed struct {
 	Violation *races.Race
 	// NotProbed says why the probe of the schedule has tested nothing, for the outcome Untested.
 	NotProbed string
+	// StuckBy explains why the run of the saved schedule has no verdict, for the outcome Inconclusive. It may be empty.
+	StuckBy string
 	// NeedsDetector reports that the race is a data race, and that the binary was built without -race.
 	NeedsDetector bool
 }
@@ -72,6 +74,7 @@ func (s *replayer) replay(t *loop.T, race *races.Race) Replayed {
 		}
 	}
 	if !races.IsConclusive(result, race.Schedule) {
+		r.StuckBy = result.Detail
 		return r
 	}
 	if _, isIncomplete := notRun(race.Schedule, result); !isIncomplete {
