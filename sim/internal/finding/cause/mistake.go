@@ -92,6 +92,7 @@ func Diagnose(f TracedFailure) Diagnosis {
 	q := &inquiry{TracedFailure: f, analyzer: New(cmp.Or(f.Passing, f.Run), nil), violation: violationOf(f.Run.Violations, f.Check.Name)}
 	if f.Blamed != nil {
 		q.analyzer.underTest = f.Blamed.underTest
+		q.analyzer.neglectedObject = f.Blamed.neglectedObject
 	}
 	var passing *engine.Trace
 	if f.Passing != nil {
