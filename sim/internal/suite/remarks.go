@@ -78,11 +78,15 @@ func Subjects(remarks []wire.Remark, kind wire.RemarkKind) (subjects []string) {
 // Such a suite is repeated only when the user asks for that, and none of its runs ends before its clean-up.
 func (r *SuiteResult) StartedPrograms() bool { return Subjects(r.Remarks, wire.StartedProgram) != nil }
 
+// DescribePrograms returns the clause that names the programs of StartedPrograms.
+func (r *SuiteResult) DescribePrograms() string {
+	return "the suite starts programs (" + strings.Join(Subjects(r.Remarks, wire.StartedProgram), ", ") + ")"
+}
+
 // WhyNotRepeated returns the clause that explains StartedPrograms to the user, or "" if the suite has started none.
 func (r *SuiteResult) WhyNotRepeated() string {
 	if !r.StartedPrograms() {
 		return ""
 	}
-	programs := strings.Join(Subjects(r.Remarks, wire.StartedProgram), ", ")
-	return "the run was not repeated, because the suite starts programs (" + programs + "), which may have effects outside the simulation"
+	return "the run was not repeated, because " + r.DescribePrograms() + ", which may have effects outside the simulation"
 }

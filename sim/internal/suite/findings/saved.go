@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -92,8 +93,8 @@ func (l *SuiteCollector) leavesOut(ctx context.Context, s *suite.BuiltSuite, sch
 		plan.Faults = nil
 		c := s.Case(s.Seed, plan)
 		c.Args = args
-		r, err := l.Judging.Runner(ctx, c)
-		if err != nil {
+		r, err := analysis.RunOnce(ctx, s, l.Judging.Runner, c)
+		if err != nil || r == nil {
 			return false, err
 		}
 		// A failure may have made the suite skip a test that is selected.

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -19,27 +20,26 @@ func (l *SuiteCollector) noteSavedDate(ctx context.Context, f *racefile.RaceFile
 	schedule := r.Race.Schedule
 	failsWithoutCause := r.Outcome == nearby.Fails && len(schedule.Faults()) == 0 && schedule.Probe == nil
 	mayBeDate := failsWithoutCause || r.Outcome == nearby.FailsAnyway || r.Outcome == nearby.Inconclusive
-	isInterrupted := ctx.Err() != nil
-	if !mayBeDate || l.Built.Start.Equal(f.Start) || isInterrupted {
-		return nil //nolint:nilerr // after an interrupt, the replay keeps its result and only lacks this note
+	if !mayBeDate || l.Built.Start.Equal(f.Start) {
+		return nil
 	}
 	schedule = schedule.WithoutFaults()
 	schedule.Probe = nil
 	runAt := func(date time.Time) (*suite.SuiteResult, error) {
 		s := l.suiteFor(f)
 		s.Start = date
-		return l.Judging.Runner(ctx, s.Case(schedule.Seed, schedule.Plan()))
+		return analysis.RunOnce(ctx, s, l.Judging.Runner, s.Case(schedule.Seed, schedule.Plan()))
 	}
 	passes := func(result *suite.SuiteResult) bool {
 		test := result.Test(schedule.Last().Name)
 		return test != nil && test.State == wire.Passed && test.Failure == nil
 	}
 	then, err := runAt(f.Start)
-	if err != nil || !then.HasVerdict() || passes(then) {
+	if err != nil || then == nil || !then.HasVerdict() || passes(then) {
 		return err
 	}
 	now, err := runAt(l.Built.Start)
-	if err != nil || !passes(now) {
+	if err != nil || now == nil || !passes(now) {
 		return err
 	}
 	l.note(NoteSaved, verdict.Passed, "the test of %s fails at the saved date %s, and passes at %s: if it needs a later date, as for a renewed certificate, change the date in %s",

@@ -48,6 +48,12 @@ func NewRunner(s *suite.BuiltSuite, run suite.CaseRunner) *SuiteRunner {
 	return &SuiteRunner{Suite: s, run: run, runnerState: &runnerState{}}
 }
 
+// RunOnce makes one run for a caller that is no task of a loop. The result is nil if ctx has ended.
+func RunOnce(ctx context.Context, s *suite.BuiltSuite, run suite.CaseRunner, c suite.Invocation) (r *suite.SuiteResult, err error) {
+	err = (&loop.Loop{Jobs: 1}).Do(ctx, func(t *loop.T) { r = NewRunner(s, run).One(t, c) })
+	return r, err
+}
+
 // Through returns a runner with the same bound and the same counts, whose runs go through a wrapper.
 func (s *SuiteRunner) Through(wrap func(suite.CaseRunner) suite.CaseRunner) *SuiteRunner {
 	return &SuiteRunner{Suite: s.Suite, run: wrap(s.run), runnerState: s.runnerState}

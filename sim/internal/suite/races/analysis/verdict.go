@@ -73,6 +73,12 @@ func (a *FailureAnalysis) BlameHaste(patient *suite.TestRun, evidence string, wa
 	return v
 }
 
+// BlameLostWakeUp returns the verdict for a wrong state that another reconcile repairs. stays is the evidence that waiting does not.
+func BlameLostWakeUp(stays string) ControlVerdict {
+	const isRepaired = "the test passes if every key is enqueued again, so nothing makes the controller look again: neither a watch nor a returned error"
+	return ControlVerdict{Class: races.ControllerBug, IsOfState: true, LosesWakeUp: true, Evidence: []string{stays, isRepaired}}
+}
+
 // BlameTest returns the verdict for a race of the test. racing is the test's operation that races, or nil.
 func (a *FailureAnalysis) BlameTest(racing *suite.Operation, passing *suite.TestRun, evidence ...string) ControlVerdict {
 	return ControlVerdict{Class: races.TestRace, Evidence: evidence, TestOperation: racing, RacingWrite: recorded.RacingWriteOf(racing, a.Failing, passing)}

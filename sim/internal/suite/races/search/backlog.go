@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -279,8 +278,8 @@ func (s *suiteSearch) add(a *analysis.FailureAnalysis, race *races.Race) {
 	if a.IsCutShort && race.Class == races.Undecided { // the remaining runs may decide the class
 		race.IsUnfinished = true
 	}
-	if programs := suite.Subjects(a.Result.Remarks, wire.StartedProgram); programs != nil {
-		race.Evidence = append(race.Evidence, "a replay may differ, because the suite starts real programs: "+strings.Join(programs, ", "))
+	if a.Result.StartedPrograms() {
+		race.Evidence = append(race.Evidence, "a replay may differ, because "+a.Result.DescribePrograms())
 	}
 	judged := a.Result
 	shrink.ShortenDelays(a)

@@ -101,9 +101,9 @@ func controlLasting(a *analysis.FailureAnalysis, patient races.Schedule, passing
 	stuck := a.StoryIn(a.Run(patient))
 	quiet := recorded.QuietSince(stuck)
 	wrong := recorded.StateDifference(stuck, passing)
-	stays := []string{fmt.Sprintf("the state is still wrong %v after the fault", recorded.Rounded(stuck.End-quiet))}
+	stays := fmt.Sprintf("the state is still wrong %v after the fault", recorded.Rounded(stuck.End-quiet))
 	if wrong != "" {
-		stays[0] += ": " + wrong
+		stays += ": " + wrong
 	}
 	if stuck.End-quiet < planning.UsualDelay {
 		return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{"no control run could make the test wait before it fails"}}
@@ -113,26 +113,24 @@ func controlLasting(a *analysis.FailureAnalysis, patient races.Schedule, passing
 	}
 	resynced := a.Resynced(patient, (quiet+stuck.End)/2, wire.ResyncControllerRuntime)
 	if a.GetsFurther(resynced) {
-		return analysis.ControlVerdict{Class: races.ControllerBug, LosesWakeUp: true, Evidence: append(stays, losesWakeUp)}
+		return analysis.BlameLostWakeUp(stays)
 	}
 	if hasOtherQueues(stuck) {
 		resynced = a.Resynced(patient, (quiet+stuck.End)/2, wire.ResyncAllQueues)
 	}
 	if !a.GetsFurther(resynced) {
-		return controlWrites(a, patient, passing, append(stays, describeResync(a, resynced)))
+		return controlWrites(a, patient, passing, []string{stays, describeResync(a, resynced)})
 	}
-	v := controlWrites(a, patient, passing, stays)
+	v := controlWrites(a, patient, passing, []string{stays})
 	if v.Class == races.TestRace {
 		return v
 	}
-	bug := analysis.ControlVerdict{Class: races.ControllerBug, LosesWakeUp: true, Evidence: []string{stays[0], losesWakeUp}}
+	bug := analysis.BlameLostWakeUp(stays)
 	if !a.Schedule.HasErrors() { // released IDs do not depend on other queues; with an error, v would have been no finding
 		bug.ForID = &v
 	}
 	return bug
 }
-
-const losesWakeUp = "the test passes if every key is enqueued again, so nothing makes the controller look again: neither a watch nor a returned error"
 
 // hasOtherQueues reports whether a failing run has a work queue that does not belong to controller-runtime.
 func hasOtherQueues(t *suite.TestRun) bool {

@@ -167,11 +167,12 @@ func stallsOnlyTest(stalls []wire.AppliedStall) bool {
 func judgeLastingStall(a *analysis.FailureAnalysis, stalls []wire.AppliedStall, over, limit time.Duration) analysis.ControlVerdict {
 	var evidence []string
 	if limit > 0 && a.Failing.End > over {
-		evidence = append(evidence, fmt.Sprintf("the test times out after %v, and also fails with a longer time limit", limit))
+		timesOut := fmt.Sprintf("the test times out after %v, and also fails with a longer time limit", limit)
+		evidence = append(evidence, timesOut)
 		if len(a.Failing.Operations) > 0 {
 			resynced := a.Resynced(a.Schedule, (over+a.Failing.End)/2, wire.ResyncControllerRuntime)
 			if a.GetsFurther(resynced) && !stallsOnlyTest(stalls) {
-				return analysis.ControlVerdict{Class: races.ControllerBug, IsOfState: true, LosesWakeUp: true, Evidence: append(evidence, "the test passes if every key is enqueued again, so nothing makes the controller look again")}
+				return analysis.BlameLostWakeUp(timesOut)
 			}
 		}
 	}
