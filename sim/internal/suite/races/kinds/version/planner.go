@@ -41,18 +41,20 @@ type versionPlanner struct {
 
 // Add implements planning.Planner.
 func (p *versionPlanner) Add(test *suite.TestRun, _ *suite.SuiteResult) (trials int, canVary bool) {
-	for _, faults := range trialsOf(test) {
-		hasRoom := p.plannedUnlikely+len(faults) <= unlikelyDigits
-		switch {
-		case p.source.isNamedByTest(test):
+	if p.source.isNamedByTest(test) {
+		for _, faults := range trialsOf(test) {
 			p.likely = append(p.likely, trial{test.Name, faults})
-		case hasRoom && p.source.isNamedInPackages(test):
+			trials++
+		}
+		return trials, trials > 0
+	}
+	for _, faults := range trialsAt(writesOf(test)) {
+		hasRoom := p.plannedUnlikely+len(faults) <= unlikelyDigits
+		if hasRoom && p.source.isNamedInPackages(test) {
 			p.unlikely = append(p.unlikely, trial{test.Name, faults})
 			p.plannedUnlikely += len(faults)
-		default:
-			continue
+			trials++
 		}
-		trials++
 	}
 	return trials, trials > 0
 }
@@ -105,21 +107,40 @@ func (p *versionPlanner) deal() map[string]fault.Schedule {
 	return dealt
 }
 
-// trialsOf returns the trials of a test that has passed. A test reads a version, makes a write or waits for the controllers'
-// reaction to one, and reads the version again. So the faults precede the test's writes, and the first reaction to each.
-func trialsOf(test *suite.TestRun) (trials []fault.Schedule) {
-	var faults fault.Schedule
+// trialsOf returns all trials of a test that has passed. The later ones spare the test's own writes, because two faults in a row
+// can hide each other: the test's write gets the version 101 and the reaction 1001, but nine writes later "1010" exceeds "101".
+func trialsOf(test *suite.TestRun) []fault.Schedule {
+	writes := writesOf(test)
+	reactions := recorded.Filter(writes, func(o *suite.Operation) bool { return !o.ByTest() })
+	if len(reactions) == len(writes) {
+		return trialsAt(writes)
+	}
+	return slices.Concat(trialsAt(writes), trialsAt(reactions))
+}
+
+// writesOf returns the writes before which the version may gain a digit. A test reads a version, makes a write or waits for
+// the controllers' reaction to one, and reads the version again. So these are the test's writes, and the first reaction to each.
+func writesOf(test *suite.TestRun) (writes []*suite.Operation) {
 	followsTest := false
 	for i, o := range recorded.Filter(test.Operations, recorded.ChangesState) {
 		isFirstCreate := i == 0 && o.Changes[0].Type == engine.Added // the test has seen no version of that object
 		isWanted := o.ByTest() || followsTest
 		if isWanted && !isFirstCreate {
-			faults = append(faults, suite.DigitBefore(o.Point.String()))
+			writes = append(writes, o)
 		}
 		followsTest = o.ByTest()
 	}
-	if len(faults) > writesPerTest {
-		faults = slices.Delete(faults, writesPerTest/2, len(faults)-writesPerTest/2)
+	if len(writes) > writesPerTest {
+		writes = slices.Delete(writes, writesPerTest/2, len(writes)-writesPerTest/2)
+	}
+	return writes
+}
+
+// trialsAt returns the trials that together put a fault before each of some writes.
+func trialsAt(writes []*suite.Operation) []fault.Schedule {
+	var faults fault.Schedule
+	for _, o := range writes {
+		faults = append(faults, suite.DigitBefore(o.Point.String()))
 	}
 	return slices.Collect(slices.Chunk(faults, digitsPerRound))
 }

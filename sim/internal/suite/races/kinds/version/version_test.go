@@ -34,8 +34,11 @@ func testWith(name string, operations ...*suite.Operation) *suite.TestRun {
 func TestDigitsPrecedeTheWritesOfATestAndTheFirstReactions(t *testing.T) {
 	test := testWith("edits", write(wire.ActorTest, "create", 1), write(wire.ActorController, "update", 1), write(wire.ActorController, "update", 2),
 		write(wire.ActorTest, "patch", 1))
-	want := []fault.Schedule{{suite.DigitBefore("controller: update Pod #1"), suite.DigitBefore("test: patch Pod #1")}}
+	beforeReaction := suite.DigitBefore("controller: update Pod #1")
+	want := []fault.Schedule{{beforeReaction, suite.DigitBefore("test: patch Pod #1")}, {beforeReaction}}
 	racestest.ExpectEqual(t, "trials", trialsOf(test), want)
+	test.Operations = test.Operations[:3]
+	racestest.ExpectEqual(t, "trials without a later write of the test", trialsOf(test), []fault.Schedule{{beforeReaction}})
 }
 
 func TestTheSourceDecidesWhichTestsGetDigits(t *testing.T) {
