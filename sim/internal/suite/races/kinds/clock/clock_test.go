@@ -17,7 +17,7 @@ func TestClockTrialsBeginWithTheTestsOwnReadings(t *testing.T) {
 	adjacent.MayRepeat = true
 	test := racestest.ReadingTest("TestA", racestest.ReadingAt("code.go", 1, 0), adjacent, racestest.ReadingAt("code.go", 9, time.Minute), racestest.ReadingAt("a_test.go", 1, 5*time.Millisecond))
 	created := []engine.Change{{Type: engine.Added}}
-	test.Operations = []*suite.Operation{{Point: engine.Point{Verb: "create"}, At: 3 * time.Millisecond, Changes: created}}
+	test.Operations = []*suite.Operation{{Point: engine.Point{Verb: "create"}, Origin: &wire.Origin{}, At: 3 * time.Millisecond, Changes: created}}
 	var got []string
 	for _, trial := range clockTrialsOf(test, map[wire.StackLine]bool{}) {
 		f := trial.schedule()[0]
@@ -32,6 +32,21 @@ func TestClockTrialsBeginWithTheTestsOwnReadings(t *testing.T) {
 		"clock: second ends after reading in code.go #9, 1m0.002s",
 		"clock: day ends after reading in code.go #1, 2ms",
 	})
+}
+
+func TestASecondFirstEndsBetweenTwoCreatesOfOneKind(t *testing.T) {
+	test := &suite.TestRun{}
+	for i, kind := range []string{"Namespace", "Secret", "Service", "Role", "Pod", "Pod", "Job", "Lease", "Node"} {
+		test.Operations = append(test.Operations, &suite.Operation{
+			Point: engine.Point{Process: wire.ActorTest, Verb: "create", Kind: kind}, Origin: &wire.Origin{Actor: wire.ActorTest},
+			At: time.Duration(i+1) * 10 * time.Millisecond, Changes: []engine.Change{{Type: engine.Added}},
+		})
+	}
+	var leads []string
+	for _, trial := range stampBoundaries(test) {
+		leads = append(leads, trial.faults[0].Length.String())
+	}
+	racestest.ExpectEqual(t, "leads", leads, []string{"50.5ms", "10.5ms", "20.5ms", "30.5ms", "70.5ms", "80.5ms", "90.5ms"})
 }
 
 func TestTheLeadOfABoundaryIsNoDelay(t *testing.T) {

@@ -32,7 +32,7 @@ const (
 	boundaryMargin = time.Millisecond
 	// coarseResolution is that of the clock on macOS.
 	coarseResolution = time.Microsecond
-	// maxStamps is how many of a test's first creates and deletes get a boundary, and how many of its last.
+	// maxStamps is how many of a test's first creates and deletes get a boundary, how many of its last, and how many tiedCreates.
 	maxStamps = 3
 	// maxEqualReadings is how many readings one trial makes equal to their predecessors. Shrinking that many takes about five runs.
 	maxEqualReadings = 8
@@ -105,16 +105,34 @@ func stampBoundaries(test *suite.TestRun) (all []clockTrial) {
 		isStamped := o.Point.Verb == "create" || o.Point.Verb == "delete"
 		return isStamped && recorded.ChangesState(o)
 	})
+	tied := tiedCreates(stamps)
 	stamps = slices.CompactFunc(stamps, func(a, b *suite.Operation) bool { return a.At == b.At })
 	if len(stamps) > 2*maxStamps {
 		stamps = slices.Delete(stamps, maxStamps, len(stamps)-maxStamps)
 	}
-	for _, o := range stamps {
+	stamps = slices.DeleteFunc(stamps, func(o *suite.Operation) bool { return slices.Contains(tied, o) })
+	for _, o := range slices.Concat(tied, stamps) {
 		point := wire.ClockPoint{Event: wire.SecondEnds, Reading: wire.TestStart}
 		lead := (o.At - test.Start + boundaryMargin/2).Round(time.Microsecond)
 		all = append(all, clockTrial{faults: []wire.ClockFault{{ClockPoint: point, Length: lead}}, rank: rankStamps})
 	}
 	return all
+}
+
+// tiedCreates returns the first of the test's creates that another of the same kind follows within a second. Such objects
+// usually get the same timestamp, on which the test or an order by age may depend.
+func tiedCreates(stamps []*suite.Operation) (tied []*suite.Operation) {
+	creates := recorded.Filter(stamps, func(o *suite.Operation) bool { return o.Point.Verb == "create" && o.ByTest() })
+	for i, o := range creates {
+		isTiedWith := func(later *suite.Operation) bool {
+			gap := later.At - o.At
+			return later.Point.Kind == o.Point.Kind && gap > 0 && gap < time.Second
+		}
+		if len(tied) < maxStamps && slices.ContainsFunc(creates[i+1:], isTiedWith) {
+			tied = append(tied, o)
+		}
+	}
+	return tied
 }
 
 func (t clockTrial) endsDay() bool { return t.faults[0].Event == wire.DayEnds }
