@@ -30,6 +30,22 @@ func TestFaultsWithDifferentNamesMoveTogether(t *testing.T) {
 	}
 }
 
+func TestEventsAreLateEarlyOnlyForATestThatReadsThem(t *testing.T) {
+	operation := func(actor, verb, kind string) *suite.Operation {
+		return &suite.Operation{Point: engine.Point{Process: actor, Verb: verb, Kind: kind, N: 1}, Origin: &wire.Origin{Actor: actor}}
+	}
+	status := operation(wire.ActorController, "update", "Order")
+	event := operation(wire.ActorController, "create", "Event")
+	delaysOnlyEvents := func(one trial) bool {
+		return one.rank == rankBroad && one.rule(event).Delay > 0 && one.rule(status).Delay == 0
+	}
+	for readKind, want := range map[string]bool{"Event": true, "Order": false} {
+		test := &suite.TestRun{Operations: []*suite.Operation{status, event, operation(wire.ActorTest, "list", readKind)}}
+		got := slices.ContainsFunc(surveyOf(test, false).trials(), delaysOnlyEvents)
+		racestest.ExpectEqual(t, "a broad trial after a read of "+readKind, got, want)
+	}
+}
+
 func TestPlacesThatOtherSpecsHaveCoveredComeLast(t *testing.T) {
 	all := &RequestPlanner{uses: map[string]int{"broad": 1, "covered": 1}}
 	s := &plannedTest{untried: []trial{{place: "covered", rank: rankPlace}, {place: "new", rank: rankSecond}, {place: "broad", rank: rankBroad}}}

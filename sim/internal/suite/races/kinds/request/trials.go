@@ -26,7 +26,7 @@ type trial struct {
 
 // The ranks of trials.
 const (
-	rankBroad  = iota // all operations of one side, one watch, the first attempt at each line that writes, or a conflict with the test
+	rankBroad  = iota // all operations of one side, the Events, one watch, the first attempt at each line that writes, or a conflict with the test
 	rankPlace         // all operations of one name
 	rankSecond        // another type of fault at a place that has had one
 )
@@ -69,6 +69,7 @@ func (s *survey) trials() (all []trial) {
 		}
 	}
 	s.varySpeeds(add)
+	s.delayRecorder(add)
 	s.failWrites(add)
 	s.delayEach(add)
 	s.reverseWrites(add)
@@ -92,6 +93,16 @@ func (s *survey) varySpeeds(add addTrial) {
 	}
 	if s.has(recorded.IsTestUpdate) && s.has(recorded.IsControllerWrite) { // a controller writes between the test's read and its update
 		add(rankBroad, "late updates of the test", recorded.Late(recorded.IsTestUpdate, s.Long), recorded.Late(recorded.IsControllerWrite, s.Short))
+	}
+}
+
+// delayRecorder delays only the Events, if the test reads any. A recorder writes them in the background, so an Event may
+// come well after the status that it announces.
+func (s *survey) delayRecorder(add addTrial) {
+	readsEvents := func(o *suite.Operation) bool { return recorded.IsTestRead(o) && o.Point.Kind == "Event" }
+	recordsEvent := func(o *suite.Operation) bool { return recorded.IsControllerWrite(o) && o.Point.Kind == "Event" }
+	if s.has(readsEvents) && s.has(recordsEvent) {
+		add(rankBroad, "slow recorder", recorded.Late(recordsEvent, s.Long))
 	}
 }
 
