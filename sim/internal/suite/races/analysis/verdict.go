@@ -64,7 +64,7 @@ func (a *FailureAnalysis) BlameHaste(patient *suite.TestRun, evidence string, wa
 		v.Class = races.Undecided
 		v.EndsRight = true
 		v.Evidence = append(v.Evidence, fmt.Sprintf("the test has already waited %v after the fault, so the controller may be too slow to recover", waited))
-	case polled > 0 && waited > wait:
+	case polled > 0 && waited > wait && recorded.EndsPollInTime(patient, a.Failing):
 		v.Evidence = []string{fmt.Sprintf("the test passes if it waits %v after its last write, although its poll of %v does not help: "+
 			"a step between the two comes too early, such as a direct call of Reconcile", wait, recorded.Rounded(polled))}
 	case polled > 0:

@@ -13,18 +13,23 @@ import (
 
 // doubtLastingState takes two schedules with the same pause. The test fails in patient, and plain has no fault.
 func doubtLastingState(a *analysis.FailureAnalysis, patient, plain races.Schedule) (_ analysis.ControlVerdict, ok bool) {
-	stuck := a.TestIn(a.Run(patient))
+	failing := a.Run(patient)
+	stuck := a.TestIn(failing)
+	story := a.StoryIn(failing)
 	passing := a.Run(plain)
 	if !a.GetsFurther(a.TestIn(passing)) {
 		passing = a.Run(a.Plain(a.Schedule))
 	}
-	if !recorded.SeesDifference(a.StoryIn(a.Run(patient)), a.StoryIn(passing)) {
+	if !recorded.SeesDifference(story, a.StoryIn(passing)) {
 		return undecided("the objects that the test reads end as in a passing run, apart from the order of named items such as conditions, so no run shows a wrong state"), true
 	}
 	if key, isRetrying := recorded.RetryingKey(stuck); isRetrying {
 		return undecided("the state is wrong while "+key.Describe(stuck.End), "the API server accepts that controller's writes, so it may be waiting for something that envtest lacks"), true
 	}
-	if a.Suite().Fakes.HasObjects || !recorded.CreatesWorkload(a.StoryIn(a.Run(patient)).Operations) {
+	if a.Suite().Fakes.HasObjects || !recorded.CreatesWorkload(story.Operations) {
+		return analysis.ControlVerdict{}, false
+	}
+	if recorded.HasLostUpdate(story, a.StoryIn(passing)) { // the events of a pod may bring the field back, but the state was not waiting for them
 		return analysis.ControlVerdict{}, false
 	}
 	return doubtWithoutPods(a, patient, plain)

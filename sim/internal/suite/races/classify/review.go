@@ -112,7 +112,8 @@ func doubtRest(a *analysis.FailureAnalysis, s races.Schedule) (_ analysis.Contro
 	if queue, isStopped := recorded.StoppedEarly(stuck); isStopped {
 		return undecided(recorded.ControllerNamed(queue) + " stops before it has reconciled all its keys, so no control run shows that the state stays wrong"), true
 	}
-	if key, isPolling := recorded.PollingKey(stuck); isPolling {
+	passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
+	if key, isPolling := recorded.PollingKey(stuck, passing); isPolling {
 		return undecided("the state is wrong while "+key.Describe(stuck.End), "that controller keeps polling, so it may be waiting for something that envtest lacks"), true
 	}
 	keys := recorded.PendingKeys(stuck)
@@ -174,7 +175,11 @@ func recoversLate(pending, cure string) analysis.ControlVerdict {
 func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule, losesWakeUp bool) (_ analysis.ControlVerdict, ok bool) {
 	stuck := a.StoryIn(a.Run(patient))
 	settled := a.StoryIn(a.Run(plain))
-	if a.FailsAgain(settled) && recorded.WaitsInFull(a.TestIn(a.Run(plain)), a.Failing) {
+	// An Eventually may poll several assertions. A run that fails a later one has met the expectation under review.
+	isRejectedToo := func(t *suite.TestRun) bool {
+		return a.FailsAgain(t) && !recorded.PollsFurther(t.Failure, stuck.Failure)
+	}
+	if isRejectedToo(settled) && recorded.WaitsInFull(a.TestIn(a.Run(plain)), a.Failing) {
 		if !recorded.EndAlike(stuck, settled) {
 			return undecided(analysis.ExpectsTransient, "the cluster ends in another state with the fault, but the test accepts neither"), !losesWakeUp
 		}
@@ -188,7 +193,7 @@ func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule
 	if at := middleOfPause(settled); at > 0 {
 		r := a.RunChanged(plain, analysis.Resyncing(at, wire.ResyncControllerRuntime))
 		keepsBlame := losesWakeUp && !recorded.EndAlike(stuck, a.StoryIn(r))
-		if a.FailsAgain(a.TestIn(r)) && !keepsBlame {
+		if isRejectedToo(a.TestIn(r)) && !keepsBlame {
 			return undecided("without any fault, one more reconcile fails the test too, so the test may expect a state that does not last"), true
 		}
 	}

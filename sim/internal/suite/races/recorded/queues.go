@@ -63,8 +63,21 @@ func PendingKeys(t *suite.TestRun) (keys []UnfinishedKey) {
 
 // PollingKey returns a key of the test that its controller has requeued again and again since the fault, without any error.
 // Such a controller is not at rest: it may be waiting for an actor that envtest lacks, such as the program in a pod.
-func PollingKey(t *suite.TestRun) (_ UnfinishedKey, ok bool) {
-	return repeatingKey(t, func(k UnfinishedKey) bool { return !k.IsRetry })
+// The poll of a bystander does not count.
+func PollingKey(failing, passing *suite.TestRun) (_ UnfinishedKey, ok bool) {
+	return repeatingKey(failing, func(k UnfinishedKey) bool { return !k.IsRetry && !isBystander(k.queue, failing, passing) })
+}
+
+// isBystander reports whether the controller of a queue writes only kinds that end as in a passing run, while another kind
+// does not. A controller that writes nothing is no bystander, because it may only be waiting to do so.
+func isBystander(queue string, failing, passing *suite.TestRun) bool {
+	own := withSortedItems(objectsAfter(failing.Operations))
+	usual := withSortedItems(objectsAfter(counterpart(failing, passing)))
+	writes := Filter(slices.Concat(failing.Operations, passing.Operations), func(o *suite.Operation) bool {
+		return o.IsWrite() && strings.HasPrefix(o.Worker, queue+" ")
+	})
+	endsAlike := func(w *suite.Operation) bool { return differenceOfKind(w.Object.Kind, own, usual) == "" }
+	return len(writes) > 0 && HoldsForAll(writes, endsAlike) && differenceOf(own, usual, "") != ""
 }
 
 // RetryingKey returns a key of the test whose reconciles keep returning errors, although the API server rejects none of their

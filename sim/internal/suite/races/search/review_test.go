@@ -1,6 +1,7 @@
 package search
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -141,6 +142,30 @@ func TestATransientStateIsNoBugOfTheController(t *testing.T) {
 	r := newModel(t, modelSpec{"spec", transient}).search(Options{Budget: ampleBudget})
 	if len(r.Races) > 0 || len(r.Excused) != 1 {
 		t.Errorf("want only an excused failure, got %+v", r)
+	}
+}
+
+// The test polls several assertions. After a failed write it stops at line 10 for good. Without a fault, one more reconcile fails it too.
+func TestOnlyTheFailedAssertionOfAPollCanBeTransient(t *testing.T) {
+	stoppingAt := func(lineAfterResync int) func(*play) {
+		return func(p *play) {
+			write, _ := p.request(wire.ActorController, "create", "Service", "tryService", p.order())
+			line := 10
+			if write.Status == http.StatusOK && p.plan.ResyncAt > 0 {
+				write = &suite.Operation{Object: write.Object}
+				line = lineAfterResync
+			}
+			p.expect(write, 5*time.Second)
+			if p.Failure != nil {
+				p.Failure.Message = fmt.Sprintf("Timed out after 5s.\nThe function passed to Eventually failed at /src/model.go:%d with:\nExpected", line)
+				p.Failure.Queues = []wire.QueueState{{Name: "orders", OfControllerRuntime: true}}
+				p.Failure.ResyncedKeys = 1
+			}
+		}
+	}
+	for line, want := range map[int]races.RaceClass{9: races.Undecided, 10: races.Undecided, 11: races.ControllerBug} {
+		race := newModel(t, modelSpec{"spec", stoppingAt(line)}).onlyRace()
+		racestest.ExpectEqual(t, fmt.Sprint("the class if a reconcile fails line ", line), race.Class, want)
 	}
 }
 
