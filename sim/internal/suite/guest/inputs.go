@@ -1,7 +1,9 @@
 package guest
 
 import (
+	"cmp"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -38,6 +40,8 @@ var setTestLogger func(*inputLog)
 type inputLog struct {
 	path       string
 	descriptor int
+	// tempDirs holds the temporary folder, with and without the links on its path.
+	tempDirs []string
 
 	// The lock is for callers from outside the bubble, whose reads count too.
 	lock    sync.Mutex
@@ -54,6 +58,8 @@ func recordInputs(path string) {
 		return
 	}
 	l := &inputLog{path: path, descriptor: descriptor}
+	realTempDir, _ := filepath.EvalSymlinks(os.TempDir()) // a missing folder has no links in it
+	l.tempDirs = []string{filepath.Clean(os.TempDir()), cmp.Or(realTempDir, os.TempDir())}
 	l.add(wire.OwnFolder, os.TempDir())
 	setTestLogger(l)
 	getenvHook = func(name string) { l.add(wire.ReadsVariable, name) }
@@ -116,7 +122,45 @@ func (l *inputLog) addFile(kind wire.InputKind, name string) {
 		}
 		name = here + "/" + name // without Clean, because ".." may follow a link
 	}
-	l.add(kind, name)
+	l.add(kind, followTemporaryLinks(name, l.tempDirs))
+}
+
+// maxLinks ends a cycle of links, as Linux does.
+const maxLinks = 40
+
+// followTemporaryLinks returns the path to which a path in a temporary folder leads. The host cannot find that out after the
+// run, because the tests have removed their links by then.
+func followTemporaryLinks(name string, tempDirs []string) string {
+	for range maxLinks {
+		if !slices.ContainsFunc(tempDirs, func(dir string) bool { return strings.HasPrefix(name, dir+"/") }) {
+			break
+		}
+		next, hasLink := followFirstLink(name)
+		if !hasLink {
+			break
+		}
+		name = next
+	}
+	return name
+}
+
+// followFirstLink replaces the first link on an absolute path with its target.
+func followFirstLink(name string) (_ string, hasLink bool) {
+	var buffer [4096]byte
+	parts := strings.Split(name, "/")
+	for i := 2; i <= len(parts); i++ {
+		link := strings.Join(parts[:i], "/")
+		size, err := syscall.Readlink(link, buffer[:])
+		if err != nil {
+			continue
+		}
+		target := string(buffer[:size])
+		if !filepath.IsAbs(target) {
+			target = filepath.Join(filepath.Dir(link), target)
+		}
+		return target + name[len(link):], true
+	}
+	return name, false
 }
 
 func (l *inputLog) add(kind wire.InputKind, name string) {

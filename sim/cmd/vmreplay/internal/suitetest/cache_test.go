@@ -145,6 +145,20 @@ func TestOnlyASuiteThatWouldRepeatIsCached(t *testing.T) {
 	inShell("go test ./flaky").expectCached(0, exitOK)
 }
 
+func TestAFileCountsBehindALinkInTheTemporaryFolder(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{"links": `
+		here, _ := os.Getwd()
+		link := t.TempDir() + "/link"
+		os.Symlink(here+"/../linked", link)
+		if text, _ := os.ReadFile(link + "/state"); string(text) != "well" { t.Fatal(string(text)) }`})
+	write(t, dir, map[string]string{"linked/state": "well"})
+	for cached := range 2 {
+		vmreplayTest(t, dir, "--simulate", "./links").expectCached(cached, exitOK)
+	}
+	write(t, dir, map[string]string{"linked/state": "sick"})
+	vmreplayTest(t, dir, "--simulate", "./links").expectCached(0, exitFailed)
+}
+
 func TestASuiteThatChangesAFolderIsNotCached(t *testing.T) {
 	hostname, _ := os.Hostname()
 	dir := moduleWithTests(t, map[string]string{"changes": `
