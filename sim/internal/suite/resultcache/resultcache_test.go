@@ -29,9 +29,19 @@ func newProject(t *testing.T) project {
 	p.write("other/a.yaml", "two")
 	os.Symlink("crds", p.path("link"))
 	os.Symlink("crds/a.yaml", p.path("a-link.yaml"))
-	time.Sleep(30 * time.Millisecond) // no call can set a change time back
-	p.began = time.Now()
+	for written := fileClock(t); p.began.Sub(written) < 30*time.Millisecond; p.began = fileClock(t) { // no call can set a change time back
+		time.Sleep(10 * time.Millisecond)
+	}
 	return p
+}
+
+// fileClock returns the time that a new file gets. On a busy machine it lags behind time.Now by more than a test takes.
+func fileClock(t *testing.T) time.Time {
+	info, err := os.Stat(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return info.ModTime()
 }
 
 func (p project) path(name string) string { return filepath.Join(p.dir, name) }
