@@ -25,8 +25,8 @@ import (
 const mergeHelp = `merge gives the verdict of a sharded test run or search. It needs every shard of the same run.
 
 For "vmreplay test --shard i/n --out DIR", pass the folders. merge checks that every test ran
-in exactly one shard, and exits as one vmreplay test would have. It needs no checkout, and
-only --report and --quiet apply.
+in exactly one shard, and exits as one vmreplay test would have, provided that the tests do not
+affect each other. It needs no checkout, and only --report and --quiet apply.
 
 For "vmreplay try --shard i/n --out DIR", pass the folders. merge repeats the search with the
 results that the shards have recorded, shrinks the failures, and ends as one try would have.
