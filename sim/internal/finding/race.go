@@ -74,7 +74,7 @@ func (f *Finding) completeRace(view *render.Description) {
 	view.Details = slices.Concat(strings.Split(f.Message, "\n"), f.Why)
 	f.Race.addOtherTests(view)
 	if lines := f.Race.AlsoFailsAt; len(lines) > 0 {
-		view.Effect = append(slices.Clone(view.Effect), "the same cause fails "+joinPlaces(lines))
+		view.Effect = append(slices.Clone(view.Effect), "the same cause probably fails "+joinPlaces(lines))
 	}
 }
 

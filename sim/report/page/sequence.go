@@ -41,6 +41,8 @@ type message struct {
 	From, To    string
 	Left, Right int
 	Leftward    bool
+	// IsOutermost reports a mark on the last of several lanes, whose label stands on its left.
+	IsOutermost bool
 	// Actor is the process, if the lane stands for several.
 	Actor, Text, Outcome string
 	Failed               bool
@@ -132,6 +134,7 @@ func (d *sequence) place(operators []string) {
 		m := &d.Messages[i]
 		from, to := slices.Index(d.Lanes, m.From), slices.Index(d.Lanes, m.To)
 		m.Left, m.Right, m.Leftward = min(from, to), max(from, to), to < from
+		m.IsOutermost = m.Left > 0 && m.Left == len(d.Lanes)-1
 	}
 }
 

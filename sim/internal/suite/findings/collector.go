@@ -103,7 +103,7 @@ func (l *SuiteCollector) addRace(r *races.Race) {
 	}
 	f.Race.IsAdvice = r.Schedule.Probe != nil && f.File == "" && l.fileOf(r.ID) == nil
 	if r.IsUnfinished && err == nil {
-		f.Notes = append(f.Notes, "the replay finishes the analysis")
+		f.Notes = append(f.Notes, "the replay finishes the analysis, which may correct the cause and the class")
 	}
 	if accepted := l.acceptedIDs(); r.IsUnfinished && len(accepted) > 0 && !slices.Contains(accepted, r.ID) {
 		finding.DoubtNovelty(f)

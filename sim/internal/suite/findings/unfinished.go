@@ -77,7 +77,7 @@ func (l *SuiteCollector) replace(unfinished *racefile.RaceFile, race *races.Race
 	}
 	f.Path = path
 	if race.ID != id {
-		l.note(NoteSaved, verdict.Passed, "the analysis of %s is finished, and its finding has the ID %s", id, race.ID)
+		l.note(NoteSaved, verdict.Passed, "the analysis of %s is finished, and its finding has the ID %s in vmreplay's cache", id, race.ID)
 	}
 	return f
 }

@@ -31,7 +31,7 @@ func TestAnAssertionAfterAWaitIsARaceOfTheTest(t *testing.T) {
 func TestSpecsWithOneStaleCacheAreOneFinding(t *testing.T) {
 	search := func(jobs string) string {
 		out, _ := vmreplayTest(t, suiteFixture, lookalikeSuite, "-run=Specs", "-ginkgo.label-filter=stale", "--budget=4", "--jobs", jobs).expect(exitFailed,
-			`race of the test`, `the same cause fails\s+testdata/lookalikes/reads_test.go:\d+,\s+\d+`, `1 new finding, 0 known`)
+			`race of the test`, `the same cause probably fails\s+testdata/lookalikes/reads_test.go:\d+,\s+\d+`, `1 new finding, 0 known`)
 		return out
 	}
 	first := search("1")

@@ -69,6 +69,8 @@ func (a *FailureAnalysis) BlameHaste(patient *suite.TestRun, evidence string, wa
 			"a step between the two comes too early, such as a direct call of Reconcile", wait, recorded.Rounded(polled))}
 	case polled > 0:
 		v.Evidence = append(v.Evidence, fmt.Sprintf("it already polls there for %v, so that limit may be too short", recorded.Rounded(polled)))
+	default:
+		v.Evidence = append(v.Evidence, "a sleep only hides that, so wait for the state that the test asserts")
 	}
 	return v
 }
