@@ -100,6 +100,9 @@ expect: [{name: one-part, never: 'configmaps().filter(c, has(c.metadata.ownerRef
 			t.Errorf("want every scenario to refuse a sleep of %s, got\n%s", sleep, out)
 		}
 	}
+	if out := expect(t, prove, exitFailed, "add --report html=FILE"); strings.Contains(out, "vmreplay show") {
+		t.Errorf("want no command that shows only the passing schedule, got\n%s", out)
+	}
 	r.write("cmd/widgets.go", strings.Replace(base, `o.mistake == "stale" || `, "", 1))
 	if first, again := expect(t, prove, exitOK, "with delays of up to 2m55s"), expect(t, prove, exitOK); again != first {
 		t.Errorf("two proofs differ:\n%s\n%s", first, again)

@@ -9,6 +9,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
+// waitsForFirstBuild completes the announcement of a build that has to wait.
+const waitsForFirstBuild = "waits for another vmreplay command, which is making the first build of this module"
+
 // lockFirstBuild makes the first builds of a module follow each other. The ginkgo command starts several at once, and each
 // would compile the packages that they share.
 func lockFirstBuild(b *Builder) (unlock func(), _ error) {
@@ -17,6 +20,8 @@ func lockFirstBuild(b *Builder) (unlock func(), _ error) {
 	if err != nil {
 		return nil, err
 	}
+	cancel := b.progress.announceIfSlow(waitsForFirstBuild)
+	defer cancel()
 	for !b.Go.IsCanceled() {
 		err := filelock.Lock(lock, filelock.TryExclusive)
 		if !errors.Is(err, filelock.ErrHeld) { // without the lock, a build only takes longer

@@ -45,6 +45,8 @@ type InitSetup struct {
 	HasSuites bool
 	// Variables are those that the module's Makefile gives to its tests.
 	Variables discover.TestVariables
+	// Targets are those of the Makefile that may create files for the tests.
+	Targets []string
 	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
 	// findings, which fail even if the baseline accepts them.
 	Scenarios string
@@ -100,6 +102,7 @@ func suitesSetup(ctx context.Context, dir, module string) *InitSetup {
 		Search:    strings.Replace(test, " --strict", " --for 5m", 1),
 		HasSuites: len(suites) > 0,
 		Variables: discover.TestVariablesOf(module),
+		Targets:   discover.TargetsBeforeTests(module),
 		Dir:       run.SeenFrom(root, dir),
 		Go:        goRelease(module),
 		Version:   ownVersion(),

@@ -87,6 +87,17 @@ func TestWorkflowHasTheVariablesOfTheMakefile(t *testing.T) {
 	}
 }
 
+func TestWorkflowCreatesTheFilesOfTheSuitesFirst(t *testing.T) {
+	s := &InitSetup{Test: "vmreplay test ./...", Dir: "op", Targets: []string{"crds", "charts"}}
+	steps := workflowSteps(t, s)
+	if before := steps[len(steps)-3]; before.Run != "make crds charts" || before.Dir != "op" {
+		t.Errorf("want the targets in the step before the suites, got %+v", before)
+	}
+	if got := s.Instructions(); !strings.Contains(got, "  make crds charts\n  vmreplay test ./...\n") {
+		t.Errorf("want the targets before the tests in\n%s", got)
+	}
+}
+
 func TestWorkflowRunsOnTheDefaultBranch(t *testing.T) {
 	dir := t.TempDir()
 	unknown := defaultBranches(t.Context(), dir)

@@ -136,6 +136,9 @@ func (f *Finding) lasts() string {
 	if heals.Way == "" {
 		return ""
 	}
+	if heals.Way == consequence.ByItself { // a check may also accept that the work has been given up
+		return "the state " + heals.String() + ", as far as the check can tell"
+	}
 	return "the state " + heals.String()
 }
 

@@ -153,6 +153,11 @@ func (c *WorkingChange) proveScenarios(ctx context.Context, proof *Proof, args [
 		if of.Cast != "" {
 			t.Remarks = append(t.Remarks, of.Cast)
 		}
+		isSavedFinding := of.Scenario.Grace > 0
+		if both.head.FailsNearby() && !isSavedFinding { // show would run only the schedule as it is written, which passes
+			t.Replay = ""
+			t.Remarks = append(t.Remarks, "for every step of that similar schedule, add --report html=FILE to this command")
+		}
 		t.Outcome = both.outcome()
 		if colours, hasAdvice := coloursOf[t.Outcome]; hasAdvice && replay.IgnoresInput(both.head) {
 			t.Message = colours + ", but the simulation ignores a part of the scenario. Resolve the warning below first"

@@ -55,7 +55,7 @@ func (c *Copy) Gaps() (all []string) {
 		all = append(all, fmt.Sprintf("the submodules %s in %s: git submodule update --init fetches them", strings.Join(c.Missing, ", "), c.Revision))
 	}
 	if len(c.absent) > 0 {
-		all = append(all, fmt.Sprintf("%s in %s, which git lacks and the sparse checkout leaves out of the working tree too", someOf(c.absent), c.Revision))
+		all = append(all, fmt.Sprintf("%s in %s, which git lacks and the sparse checkout leaves out of the working tree too; that matters only if the build or a test reads such a file", someOf(c.absent), c.Revision))
 	}
 	if len(c.Unfiltered) > 0 {
 		all = append(all, fmt.Sprintf("the filtered content of %s in %s: vmreplay runs no git filter; for Git LFS, git lfs fetch --all downloads it",

@@ -100,6 +100,7 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 		}
 		if r.Outcome == nearby.FailsNearby {
 			found.Notes = append(found.Notes, DescribeNearby(r)+l.unlessSaving("; --replay with --save keeps it"))
+			found.Notes = append(found.Notes, "the cause and the evidence are those of the saved schedule, so search again for those of this one")
 		}
 		if quoted := found.Account.Source; quoted != nil && r.Violation == nil && f.HasCauseMoved() {
 			quoted.Lines, found.Notes = nil, append(found.Notes, render.OutdatedSource)
