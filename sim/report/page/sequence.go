@@ -1,8 +1,6 @@
 package page
 
 import (
-	"fmt"
-	"maps"
 	"math"
 	"path"
 	"reflect"
@@ -13,6 +11,8 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
@@ -114,7 +114,9 @@ func newSequence(s *selection) *sequence {
 		}
 	}
 	if latest >= 0 && !d.IsTest {
-		if m := &d.Messages[latest]; m.Remark == "" && (m.Sort == sortEvent || m.Failed) && s.silentAfter(m.Step) {
+		m := &d.Messages[latest]
+		needsReaction := m.Sort == sortEvent || m.Failed
+		if m.Remark == "" && needsReaction && s.silentAfter(m.Step) {
 			m.Remark = "no request of the operator follows"
 		}
 	}
@@ -196,7 +198,8 @@ func newMessage(s *selection, i int, own string) message {
 	case step.Kind == "" && len(step.Changes) == 0 && own == laneUser:
 		m.To = own
 	}
-	if step.Failed || m.Sort == sortRequest && m.To != own {
+	isRequestToOther := m.Sort == sortRequest && m.To != own
+	if step.Failed || isRequestToOther {
 		m.Outcome = step.Outcome
 	}
 	if len(step.Changes) > 0 {
@@ -263,24 +266,20 @@ func changedFields(r *record.Record, c record.Change) string {
 		return ""
 	}
 	all := fieldChanges("", before, after)
-	if more := len(all) - maxFields; more > 0 {
-		all = append(all[:maxFields], fmt.Sprintf("and %d more", more))
-	}
-	return strings.Join(all, ", ")
+	return strings.Join(abridge.Lines(all, maxFields), ", ")
 }
 
 func fieldChanges(field string, before, after any) (all []string) {
 	old, wasMap := before.(map[string]any)
 	now, isMap := after.(map[string]any)
+	gainsFields := before == nil && len(now) > 0
 	switch {
 	case reflect.DeepEqual(before, after) || slices.Contains(bookkeeping, field):
 		return nil
 	case after == nil:
 		return []string{"removes " + field}
-	case isMap && (wasMap || before == nil && len(now) > 0):
-		keys := slices.AppendSeq(slices.Collect(maps.Keys(old)), maps.Keys(now))
-		slices.Sort(keys)
-		for _, key := range slices.Compact(keys) {
+	case isMap && wasMap, gainsFields:
+		for _, key := range jsonobj.KeysOfEither(old, now) {
 			all = append(all, fieldChanges(strings.TrimPrefix(field+"."+key, "."), old[key], now[key])...)
 		}
 		return all

@@ -6,9 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"maps"
 	"reflect"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,6 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -261,13 +260,10 @@ func compare(path string, before, after any, out *[]string) {
 	}
 	a, aMap := before.(map[string]any)
 	b, bMap := after.(map[string]any)
-	if (aMap || before == nil) && (bMap || after == nil) && (len(a) > 0 || len(b) > 0) {
-		keys := maps.Clone(a)
-		if keys == nil {
-			keys = map[string]any{}
-		}
-		maps.Copy(keys, b)
-		for _, k := range slices.Sorted(maps.Keys(keys)) {
+	wasMapOrAbsent := aMap || before == nil
+	isMapOrAbsent := bMap || after == nil
+	if wasMapOrAbsent && isMapOrAbsent && len(a)+len(b) > 0 {
+		for _, k := range jsonobj.KeysOfEither(a, b) {
 			compare(join(path, k), a[k], b[k], out)
 		}
 		return

@@ -7,10 +7,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
 )
 
 // variablePrefix begins the variables that lead the hosts to their slots.
@@ -120,15 +120,7 @@ func Forget(dir string) {
 
 // lockFolder keeps other commands from a slot, and package diskcache from trimming it. It does not wait.
 func lockFolder(path string) (*os.File, error) {
-	folder, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	if err := syscall.Flock(int(folder.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
-		folder.Close()
-		return nil, err
-	}
-	return folder, nil
+	return filelock.Open(path, os.O_RDONLY, 0, filelock.TryExclusive)
 }
 
 func empty(folder string) error {
