@@ -23,7 +23,8 @@ type Read struct {
 	Found bool
 	// Direct reports that the program's own code made the read, and not a library.
 	Direct bool
-	// Callers is as in Arrival. It is set for a read that found nothing, and with Options.Callers for all.
+	// Callers are the stack frames in the program's own code, innermost first. They are set for a read that found nothing,
+	// and with Options.Callers for all.
 	Callers []string
 }
 

@@ -46,9 +46,9 @@ type scope struct {
 	earlierStarts int
 	// beganAt is a timerTime.
 	beganAt int64
-	// isParallel is as in wire.SyncSummary.
+	// isParallel reports that the test, or one around it, has called Parallel.
 	isParallel bool
-	// waits and queued are as in wire.TestProgress.
+	// waits summarizes the test's calls of Eventually, and queued is how long a parallel test has waited for other tests.
 	waits  wire.Waits
 	queued time.Duration
 	// sync is nil unless the run observes the goroutines of this test.

@@ -27,7 +27,7 @@ var divideHook func(textsAndPlaces [][2]string, groups []uint, isSelected []bool
 type divider struct {
 	*wire.BinaryShare
 	host *host
-	// shared is as in wire.TestDivision.
+	// shared names the Go tests that run in every shard, because each shard needs them to run its specs.
 	shared []string
 	// isWatching reports that hasSpecs stands only for the declarations since the start of the first test.
 	isWatching bool

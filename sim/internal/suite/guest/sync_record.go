@@ -23,7 +23,7 @@ type syncRecord struct {
 	byID    map[int]*placeUse // by the ID of the place
 	uses    []*placeUse
 	latest  []visit
-	// extensions is as in wire.StallPlan.
+	// extensions lengthens the timers of some places, which makes the test of a control run more patient.
 	extensions map[string]time.Duration
 	// conflicts is nil unless the run is a survey. clock is nil unless it is a survey, or the test has faults of the clock.
 	conflicts *conflicts

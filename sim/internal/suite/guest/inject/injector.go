@@ -63,7 +63,7 @@ func (in *Injector) Observe(p wire.TestProgress) {
 	}
 }
 
-// Fail takes a failure of a test, which gets no further faults. name is as wire.GuestEvent.Test.
+// Fail takes a failure of a test, which gets no further faults. name, if set, is that of the Go test that fails.
 func (in *Injector) Fail(name string, f *wire.FailedAssertion) {
 	in.mu.Lock()
 	defer in.mu.Unlock()

@@ -29,7 +29,7 @@ type probeState struct {
 	stopped *naming.TestScope[testData]
 }
 
-// Stop takes a stop of any test, and returns when that test may go on. The field Test is as wire.GuestEvent.Test.
+// Stop takes a stop of any test, and returns when that test may go on. The field Test, if set, names the Go test.
 func (in *Injector) Stop(stop wire.ProbeStop, queues Queues) {
 	isFinal, isPaced := in.arrive(stop)
 	s := &script{Injector: in, queues: queues}

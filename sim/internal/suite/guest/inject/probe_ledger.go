@@ -149,7 +149,7 @@ func (l *ledger) sinceLastChange() time.Duration {
 	return time.Since(l.lastChange)
 }
 
-// chooseTarget is as world.Inventory.Target.
+// chooseTarget returns the object that a probe means. It must agree with world.Inventory.Target.
 func (l *ledger) chooseTarget(t wire.ProbeTarget) (_ object, isFound bool) {
 	ofKind := l.where(func(o object) bool { return o.kind == t.Kind && o.mayBeDeleted() })
 	if len(ofKind) == 0 {

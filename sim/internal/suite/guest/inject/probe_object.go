@@ -13,7 +13,7 @@ import (
 // An object is what a probe knows about one object, from its creation to its removal.
 type object struct {
 	address
-	// number is as in wire.ProbeTarget. It is 0 for an object of the suite's set-up.
+	// number counts the objects of the kind that were created during the tests, from 1. It is 0 for one of the suite's set-up.
 	number  int
 	creator string
 	// first is the object as it was created, and last as it was read last.
@@ -90,7 +90,7 @@ func (o object) isTerminating() bool { return !o.isGone && o.last.Metadata.Delet
 
 func (o object) exists() bool { return !o.isGone && !o.isTerminating() }
 
-// mayBeDeleted is as world.TrackedObject.MayBeDeleted.
+// mayBeDeleted reports whether a probe may delete the object. It must agree with world.TrackedObject.MayBeDeleted.
 func (o object) mayBeDeleted() bool {
 	return o.number > 0 && o.exists() && o.kind != "Namespace" && o.kind != "CustomResourceDefinition"
 }

@@ -40,7 +40,7 @@ type TestScope[T any] struct {
 	hasEnded bool
 }
 
-// NewTracker returns a TestTracker in which no test has begun. parallel is as in wire.SearchSettings.
+// NewTracker returns a TestTracker in which no test has begun. parallel is the value of -test.parallel, or 0 for the default.
 func NewTracker[T any](parallel int) *TestTracker[T] {
 	return &TestTracker[T]{
 		unfinished: map[wire.Test]*TestScope[T]{},

@@ -40,7 +40,7 @@ type HungTest struct {
 type GoroutinePlace struct {
 	// Goroutine is 0 for the goroutine of the test. The others are numbered within their Deadlock.
 	Goroutine int
-	// Site is the innermost line outside the standard library, if there is one. Stack is as in Origin.
+	// Site is the innermost line outside the standard library, if there is one. Stack holds the frames in the user's module.
 	Site  StackLine
 	Stack []StackLine `json:",omitempty"`
 }

@@ -11,11 +11,11 @@ const (
 
 // Real holds the settings of a run on real envtest.
 type Real struct {
-	// Tests is as in SearchSettings, and Defaults as in BinarySettings.
+	// Tests names the only tests that run, unless it is nil. Defaults are values for flags that the arguments may override.
 	Tests    []string
 	Defaults map[string]string
 	Faults   []Fault
-	// Parallel is as in SearchSettings.
+	// Parallel is the value of -test.parallel, or 0 for the default.
 	Parallel int
 	// Kinds maps resources such as "deployments.apps" to their kinds in points. Requests for other resources get no fault.
 	Kinds map[string]string

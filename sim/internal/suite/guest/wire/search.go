@@ -110,7 +110,7 @@ func (f StackLine) InTestFile() bool { return strings.HasSuffix(f.File, "_test.g
 // A FailedAssertion is a failed assertion, or a panic that Ginkgo has recovered.
 type FailedAssertion struct {
 	Message string
-	// Place is the line that the suite's output names. Stack is as in Origin.
+	// Place is the line that the suite's output names. Stack holds the frames in the user's module, innermost first.
 	Place StackLine
 	Stack []StackLine
 	// DataRace is set if the failure is a report of the race detector.

@@ -79,12 +79,12 @@ type StallNoise struct {
 // A SyncPlace is a line at which goroutines synchronize, with the lines of the user's module that lead there.
 type SyncPlace struct {
 	Verb SyncVerb
-	// Name is as in SyncPoint.
+	// Name is the verb and the functions, such as "lock in Queue.Get from Controller.work".
 	Name string
 	// Site is the innermost line outside the standard library. IsOwn reports that the line is in the user's module.
 	Site  StackLine
 	IsOwn bool `json:",omitempty"`
-	// Stack is as in Origin.
+	// Stack holds the frames in the user's module, innermost first.
 	Stack []StackLine `json:",omitempty"`
 	// Line is the line that the place counts as. That is the innermost line of Stack, or else the innermost one in
 	// client-go or controller-runtime, or else Site. A lock of a metrics library thus counts as the call that counts something.
@@ -122,7 +122,7 @@ type SurveyedPlace struct {
 
 // A StallSpot is one visit of a SurveyedPlace.
 type StallSpot struct {
-	// N is as in SyncPoint.
+	// N counts the operations with the place's name since the test has begun, from 1.
 	N  int
 	At time.Duration
 	// Goroutine numbers the goroutines of the test.

@@ -41,11 +41,11 @@ type BinarySettings struct {
 	InputLog string
 	// Unset lists the variables that only this process is meant to have, and not the programs that it starts.
 	Unset []string
-	// MapOrderPerInstant is as in suite.Options.
+	// MapOrderPerInstant makes a map keep its order until virtual time advances, instead of drawing one for each loop.
 	MapOrderPerInstant bool
 	// SampleFile, if set, is a file to which the binary appends what it spends its real time on: see SampleFormat.
 	SampleFile string
-	// NoFastPaths is as in suite.Options.
+	// NoFastPaths makes rsa.GenerateKey search for primes, and go-openapi copy schemas through JSON, as older saved races need.
 	NoFastPaths bool
 	// Seed is the seed of the run.
 	Seed uint64
