@@ -152,10 +152,6 @@ func (p *Player) setReference(r *run.Result, faults fault.Schedule) {
 func (p *Player) PlayOne(s fault.Schedule) *ScheduleOutcome {
 	r := p.runWarm(s)
 	o := p.outcome(r)
-	if o.Red && p.catchesUp(r, s) {
-		o.Red = false
-		o.Cause = cause.Cause{}
-	}
 	if len(s) == 1 && r.Status == run.Judged && !o.Red { // only single faults that pass are later combined into pairs
 		o.Lacks = p.missingSteps(r.Trace)
 	}
