@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -69,14 +70,18 @@ func toyLog(t *testing.T) *requestlog.RequestLog {
 	return log
 }
 
+// replayOnAnotherServer runs in virtual time. A replay waits only milliseconds for unexpected events, so in real time a busy
+// machine could hide one.
 func replayOnAnotherServer(t *testing.T, log *requestlog.RequestLog, limit int) *replayReport {
-	s, _ := simenvtest.NewServer(nil, apiserver.Options{Seed: 2, Clock: wallClock{time.Now()}})
-	if _, err := s.Create(map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "other"}}); err != nil {
-		t.Fatal(err)
-	}
-	reference := referenceServer{host: "http://localhost", as: func(string, []string) http.RoundTripper { return asAdmin(s.Transport()) }}
 	report := newReplayReport()
-	newLogReplay(t, "toy", reference, newRecordedWebhooks(nil, newIssuedValues(nil)), report).run(log, limit)
+	synctest.Test(t, func(t *testing.T) {
+		s, _ := simenvtest.NewServer(nil, apiserver.Options{Seed: 2, Clock: wallClock{time.Now()}})
+		if _, err := s.Create(map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "other"}}); err != nil {
+			t.Fatal(err)
+		}
+		reference := referenceServer{host: "http://localhost", as: func(string, []string) http.RoundTripper { return asAdmin(s.Transport()) }}
+		newLogReplay(t, "toy", reference, newRecordedWebhooks(nil, newIssuedValues(nil)), report).run(log, limit)
+	})
 	return report
 }
 
