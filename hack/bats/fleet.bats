@@ -15,23 +15,16 @@ setup() {
   assert_exit 0
 }
 
-@test "a search plays the controller of a foreign child, and says what it has varied" {
-  vmreplay try --kind Campaign --budget 1 --histories 60 --upgrade-from none --verbose -- --mistake=failed-restarts
-  assert_exit 1
-  assert_line --regexp '^done +1 new finding,'
-  assert_output --partial 'the controller of the Task default/main reports it as Failed'
-  assert_output --partial 'Task default/main: deleted, status: Completed, status: Failed'
-  assert_output --regexp 'Deployment default/selected-1: [a-z, ]*supplied'
-}
+# The correct fleet gets the whole search. Most mistakes need no fault, so their searches have only histories.
+whole=(--budget 30)
+histories=(--budget 1 --histories 60)
 
-search=(--kind Campaign --budget 30 --upgrade-from none)
-
-# finds_once MISTAKE TEXT expects that the mistake fails its own scenario, and that a search has exactly one finding, with
-# the text in the output. The text may span a wrapped line.
+# finds_once MISTAKE TEXT [FLAG...] expects that the mistake fails its own scenario, and that a search has exactly one finding,
+# with the text in the output. The text may span a wrapped line. The flags replace the size of the search.
 finds_once() {
   vmreplay run "scenarios/$1.yaml" --trees test/trees.yaml --tree "$1"
   assert_exit 1
-  vmreplay try "${search[@]}" -- "--mistake=$1"
+  vmreplay try --kind Campaign --upgrade-from none "${histories[@]}" "${@:3}" -- "--mistake=$1"
   assert_exit 1
   assert_line --regexp '^done +1 new finding,'
   output=$(tr -s ' \n' ' ' <<<"$output")
@@ -39,17 +32,23 @@ finds_once() {
 }
 
 @test "a search finds nothing in the correct fleet" {
-  vmreplay try "${search[@]}"
+  vmreplay try --kind Campaign --upgrade-from none "${whole[@]}"
   assert_exit 0
 }
 
+@test "fleet: failed-restarts, for which a search plays the controller of a foreign child and says what it has varied" {
+  finds_once failed-restarts 'runs again after its Task is deleted' --verbose
+  assert_output --partial 'the controller of the Task default/main reports it as Failed'
+  assert_output --partial 'Task default/main: deleted, status: Completed, status: Failed'
+  assert_output --regexp 'Deployment default/selected-1: [a-z, ]*supplied'
+}
+
 @test "fleet: second-finalizer" { finds_once second-finalizer 'is changed again after the operator has removed its finalizer'; }
-@test "fleet: failed-restarts" { finds_once failed-restarts 'runs again after its Task is deleted'; }
 @test "fleet: node-gone" { finds_once node-gone 'another client deletes the Node'; }
-@test "fleet: lost-original" { finds_once lost-original 'ends with the wrong spec.replicas'; }
+@test "fleet: lost-original" { finds_once lost-original 'ends with the wrong spec.replicas' "${whole[@]}"; }
 @test "fleet: profile-dropped" { finds_once profile-dropped 'does not reach DaemonSet main-collector'; }
 @test "fleet: dependency-scaled-down" { finds_once dependency-scaled-down 'another client sets spec.replicas to 0 in the Relay'; }
-@test "fleet: degraded-sticks" { finds_once degraded-sticks 'the server rejects the marked request to patch Campaign status'; }
+@test "fleet: degraded-sticks" { finds_once degraded-sticks 'the server rejects the marked request to patch Campaign status' "${whole[@]}"; }
 @test "fleet: invalid-update" { finds_once invalid-update 'update of Task main as invalid'; }
 @test "fleet: digest-omits-field" { finds_once digest-omits-field 'ConfigMap main-trust is not updated'; }
 @test "fleet: labels-unwatched" { finds_once labels-unwatched 'metadata.labels.tier'; }

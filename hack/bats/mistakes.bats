@@ -124,8 +124,9 @@ has_id() {
   assert_equal "$(cut -d' ' -f2 <<<"$found")" $'(*operator).reconcile\n(*operator).reconcile'
 }
 
-# mistake FIXTURE NAME TEXT expects exactly one finding in a search with all histories, and the text in its output.
-mistake() { in_fixture "$1" finds_once "$3" --budget 10 -- "--mistake=$2"; }
+# mistake FIXTURE NAME TEXT [BUDGET] expects exactly one finding in a search with all histories, and the text in its output.
+# Only a mistake that needs a fault has a budget.
+mistake() { in_fixture "$1" finds_once "$3" --budget "${4:-1}" --histories 50 -- "--mistake=$2"; }
 
 @test "cache: no mistake" { in_fixture cache finds_nothing --budget 30; }
 @test "cache: ignored-field" { mistake cache ignored-field 'The field spec.maxClients of the Cache has no effect'; }
@@ -138,20 +139,20 @@ mistake() { in_fixture "$1" finds_once "$3" --budget 10 -- "--mistake=$2"; }
 @test "cache: ready-lies" { mistake cache ready-lies 'stays ready although none of its pods is'; }
 @test "cache: failed-job-blocks" { mistake cache failed-job-blocks 'The schedule ends after Job'; }
 @test "cache: masked-annotation" { mistake cache masked-annotation 'ServiceAccount main-server keeps an old value'; }
-@test "cache: owner-lost" { mistake cache owner-lost 'never gets its metadata.ownerReferences'; }
+@test "cache: owner-lost" { mistake cache owner-lost 'never gets its metadata.ownerReferences' 10; }
 
 @test "gateway: no mistake" { in_fixture gateway finds_nothing --budget 10; }
 @test "gateway: shared-binding" { mistake gateway shared-binding 'ClusterRoleBinding proxies is'; }
 @test "gateway: frozen-count" { mistake gateway frozen-count 'reports a wrong number of ready pods'; }
 @test "gateway: strict-bounds" { mistake gateway strict-bounds 'whose spec.minConnections equals spec.maxConnections is admitted'; }
 @test "gateway: defaulted-zero" { mistake gateway defaulted-zero 'spec.drainSeconds: 0 becomes 30'; }
-@test "gateway: fixed-retry" { mistake gateway fixed-retry 'without back-off'; }
-@test "gateway: dropped-key" { mistake gateway dropped-key 'the reconcile ends without an error or a requeue'; }
+@test "gateway: fixed-retry" { mistake gateway fixed-retry 'without back-off' 10; }
+@test "gateway: dropped-key" { mistake gateway dropped-key 'the reconcile ends without an error or a requeue' 10; }
 
 @test "a search finds the operator although its folder is named like a tool" {
   copy_fixture gateway
   mkdir tools
   cp -r cmd tools/gateways
   sed -i 's/For(&Gateway{}).Owns(&appsv1.Deployment{})/For(\&corev1.Secret{})/' cmd/gateways.go
-  finds_once 'tools/gateways/gateways.go' --budget 10 -- --mistake=defaulted-zero
+  finds_once 'tools/gateways/gateways.go' --budget 1 --histories 50 -- --mistake=defaulted-zero
 }

@@ -8,13 +8,23 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
+// modulesPerNight is the number of generated modules, of 20 packages each, that one night compares.
+const modulesPerNight = 5
+
+// firstSeedOfToday gives every night other modules. The name of a failing subtest has the seed for -first.
+func firstSeedOfToday() uint64 {
+	day := time.Since(time.Unix(0, 0)) / (24 * time.Hour)
+	return uint64(day) * modulesPerNight
+}
+
 var (
-	firstSeed   = flag.Uint64("first", 100, "the seed of the night's first module")
-	moduleCount = flag.Uint64("modules", 25, "the number of the night's modules")
+	firstSeed   = flag.Uint64("first", firstSeedOfToday(), "the seed of the night's first module")
+	moduleCount = flag.Uint64("modules", modulesPerNight, "the number of the night's modules")
 	keptFolder  = flag.String("keep", "", "an absolute folder that keeps the generated modules")
 )
 
@@ -60,7 +70,7 @@ func TestAFewPackagesAgreeWithStockGo(t *testing.T) {
 
 func TestManyPackagesAgreeWithStockGo(t *testing.T) {
 	if !night.Enabled() {
-		t.Skip("nightly: links a thousand test binaries")
+		t.Skip("nightly: links hundreds of test binaries")
 	}
 	for i := range *moduleCount {
 		compareModule(t, *firstSeed+i, 20)
