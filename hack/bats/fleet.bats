@@ -16,11 +16,11 @@ setup() {
 }
 
 # The correct fleet gets the whole search. Most mistakes need no fault, so their searches have only histories.
-whole=(--budget 30)
+whole=(--budget 30 --histories 150)
 histories=(--budget 1 --histories 60)
 
 # finds_once MISTAKE TEXT [FLAG...] expects that the mistake fails its own scenario, and that a search has exactly one finding,
-# with the text in the output. The text may span a wrapped line. The flags replace the size of the search.
+# with the text in the output. The text may span a wrapped line. The flags enlarge the search.
 finds_once() {
   vmreplay run "scenarios/$1.yaml" --trees test/trees.yaml --tree "$1"
   assert_exit 1
@@ -51,9 +51,9 @@ finds_once() {
 @test "fleet: degraded-sticks" { finds_once degraded-sticks 'the server rejects the marked request to patch Campaign status' "${whole[@]}"; }
 @test "fleet: invalid-update" { finds_once invalid-update 'update of Task main as invalid'; }
 @test "fleet: digest-omits-field" { finds_once digest-omits-field 'ConfigMap main-trust is not updated'; }
-@test "fleet: labels-unwatched" { finds_once labels-unwatched 'metadata.labels.tier'; }
-@test "fleet: namespace-unwatched" { finds_once namespace-unwatched 'in the Namespace default'; }
-@test "fleet: conflict-final" { finds_once conflict-final 'exists, under another owner'; }
-@test "fleet: first-campaign" { finds_once first-campaign 'the user creates a second Campaign'; }
-@test "fleet: no-ports" { finds_once no-ports 'sets spec.ports to [] in the Relay'; }
-@test "fleet: token-unwatched" { finds_once token-unwatched 'reports it as ready with results'; }
+@test "fleet: labels-unwatched" { finds_once labels-unwatched 'metadata.labels.tier' --histories 150; }
+@test "fleet: namespace-unwatched" { finds_once namespace-unwatched 'in the Namespace default' --histories 150; }
+@test "fleet: conflict-final" { finds_once conflict-final 'exists, under another owner' --histories 150; }
+@test "fleet: first-campaign" { finds_once first-campaign 'the user creates a second Campaign' --histories 150; }
+@test "fleet: no-ports" { finds_once no-ports 'sets spec.ports to [] in the Relay' --histories 150; }
+@test "fleet: token-unwatched" { finds_once token-unwatched 'reports it as ready with results' --histories 150; }
