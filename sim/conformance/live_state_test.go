@@ -137,9 +137,10 @@ func (a *liveAPI) shiftTimes(content map[string]any) (map[string]any, error) {
 // scenarioKinds returns the kinds whose objects are deleted between scenarios. Of other kinds, the
 // API server has objects of its own.
 func scenarioKinds() realtime.Kinds {
+	builtinKinds := []string{"Pod", "Node", "ControllerRevision", "PodDisruptionBudget", "Lease", "PersistentVolume", "PersistentVolumeClaim"}
 	k := realtime.Kinds{}
 	for _, r := range packs.Simulator().Resources() {
-		builtin := slices.Contains([]string{"Pod", "Node", "ControllerRevision", "PodDisruptionBudget", "Lease"}, r.Kind)
+		builtin := slices.Contains(builtinKinds, r.Kind)
 		if builtin || r.Internal || strings.Contains(r.Group, ".") && !strings.HasSuffix(r.Group, ".k8s.io") {
 			k[cmp.Or(r.Key, r.Kind)] = r
 		}
