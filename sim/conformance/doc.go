@@ -67,6 +67,8 @@
 //   - Events are matched object by object, so the order between two objects is not compared.
 //   - If a suite restarts its API server, or starts several on one etcd, all requests go to one real server with the
 //     flags of the first.
+//   - Requests are sent in the order of their responses. If a slow conversion webhook delays the response of a write until
+//     after its watch event, that event is reported as missing on one server and as extra on the other.
 //
 // # Scenarios
 //

@@ -31,6 +31,8 @@ type realFixture struct {
 	failing, alone []string
 	// leftOut has the reason for each test that cannot run.
 	leftOut map[string]string
+	// verdictOnly has the reason for each test whose requests cannot be sent to a real server one at a time.
+	verdictOnly map[string]string
 }
 
 var realFixtures = []realFixture{
@@ -54,6 +56,11 @@ var realFixtures = []realFixture{
 		folder: "testdata/parity", env: []string{"PARITY_ASSETS=" + scratchFolder}, sample: "WatchResumes|TraceSees|RootLists|MetricsAndOpenID|VersionIsRemoved|ConversionWebhook|ApplyConverts|StopTimesOut",
 		alone:   []string{"TestGleakSeesNoLeakInFreshProcess"},
 		leftOut: map[string]string{"TestServiceNameWithLeadingDigitIsInvalid": "it needs Kubernetes 1.35 or earlier"},
+		verdictOnly: map[string]string{
+			"TestRestartTakesNewFlags":         "a log has the flags of only the first start",
+			"TestTwoServersShareOneEtcd":       "a log has the flags of only the first server",
+			"TestConversionWebhookMayTakeTime": "a log has a request when it ends, and so after the event of a slowly converted write",
+		},
 	},
 	{folder: "testdata/probes"},
 	{folder: "testdata/races", env: []string{"FIXED=all"}},

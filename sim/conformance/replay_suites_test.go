@@ -85,7 +85,7 @@ func recordFixtures(t *testing.T) string {
 			continue
 		}
 		tests := slices.DeleteFunc(f.selected(t, true), func(name string) bool {
-			return slices.Contains(f.failing, name) || slices.Contains(f.alone, name)
+			return slices.Contains(f.failing, name) || slices.Contains(f.alone, name) || f.verdictOnly[name] != ""
 		})
 		if len(tests) == 0 {
 			continue
