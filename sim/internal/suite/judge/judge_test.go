@@ -138,6 +138,12 @@ func TestTheVerdictOfTheCommandAsAWhole(t *testing.T) {
 	inOneModule := passingCommand("./a").Records
 	inOneModule.Commands[0].Filter = []string{"-run=Typo"}
 	inOneModule.Commands = append(inOneModule.Commands, emptyFilter.Commands...)
+	noSpec := passingCommand("./a").Records
+	noSpec.Runs[0].Args = suite.Args{"-ginkgo.focus=Typo"}
+	noSpec.Runs[0].Counts.SelectedSpecs = 0
+	listed := passingCommand("./a").Records
+	listed.Runs[0] = noSpec.Runs[0]
+	listed.Runs[0].ListsTests = true
 	killedBuild := &session.SessionRecords{Commands: []session.GoTestRecord{{HasEnded: true, Broken: true}}}
 	passed := passingCommand("./a").Records
 	unobserved := passingCommand("./a").Records
@@ -157,6 +163,8 @@ func TestTheVerdictOfTheCommandAsAWhole(t *testing.T) {
 		"a filter selects nothing":    {FinishedCommand{Records: emptyFilter}, 2, "-run=Typo"},
 		"one of two filters is stale": {FinishedCommand{Records: stale}, 2, "-run=Typo"},
 		"one of two modules has it":   {FinishedCommand{Records: inOneModule}, 0, ""},
+		"a focus selects nothing":     {FinishedCommand{Records: noSpec}, 2, "-ginkgo.focus=Typo"},
+		"a list ignores the focus":    {FinishedCommand{Records: listed}, 0, ""},
 		"an interrupt":                {FinishedCommand{Records: passed, Interrupted: true}, 3, "interrupted"},
 		"an interrupt kills a build":  {FinishedCommand{Records: killedBuild, Interrupted: true}, 3, "interrupted"},
 	} {

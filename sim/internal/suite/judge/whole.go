@@ -52,7 +52,9 @@ func (c *FinishedCommand) Facts() RunFacts {
 	}
 	for i := range r.Runs {
 		run := &r.Runs[i]
-		f.SpecFilters = withUse(f.SpecFilters, run.SpecFilters(), run.MaySelectSpecs())
+		if !run.ListsTests { // -list starts no suite, so Ginkgo has not applied its filters
+			f.SpecFilters = withUse(f.SpecFilters, run.SpecFilters(), run.MaySelectSpecs())
+		}
 		f.HidesSpecs = f.HidesSpecs || run.HidesSpecs()
 		f.PassesSimulatedTest = f.PassesSimulatedTest || passesATest(run)
 	}

@@ -96,11 +96,15 @@ func (c *commandLine) add(d dice, f testFlag, mustBeCacheable bool) {
 		name = "test." + name
 	}
 	name = pick(d, "-", "-", "--") + name
+	on, off := "=1", "=0"
+	if f.name == "v" && place == &c.binary { // unlike go test, a test binary rejects a digit for this flag
+		on, off = "=true", "=false"
+	}
 	switch {
 	case value == "true":
-		*place = append(*place, name+pick(d, "", "=true", "=1"))
+		*place = append(*place, name+pick(d, "", "=true", on))
 	case value == "false":
-		*place = append(*place, name+pick(d, "=false", "=0"))
+		*place = append(*place, name+pick(d, "=false", off))
 	case d.oneIn(2):
 		*place = append(*place, name, value)
 	default:
