@@ -165,7 +165,8 @@ func (r *SessionRecords) EmptySpecFilter() []string {
 		maySelectSpecs := func(other SuiteRecord) bool {
 			return other.MaySelectSpecs() && slices.Equal(other.SpecFilters(), filter)
 		}
-		if filter != nil && !slices.ContainsFunc(r.Runs, maySelectSpecs) {
+		isApplied := filter != nil && !run.ListsTests
+		if isApplied && !slices.ContainsFunc(r.Runs, maySelectSpecs) {
 			return filter
 		}
 	}
