@@ -15,7 +15,8 @@ setup() {
   assert_exit 0
 }
 
-# The correct fleet gets the whole search. Most mistakes need no fault, so their searches have only histories.
+# The correct fleet, the mistakes that need a fault, and node-gone from the fixture's README get the whole search. Only those tests
+# show that faults do not split a mistake into two findings. The others have only histories, and 150 if theirs comes late.
 whole=(--budget 30 --histories 150)
 histories=(--budget 1 --histories 60)
 
@@ -44,7 +45,7 @@ finds_once() {
 }
 
 @test "fleet: second-finalizer" { finds_once second-finalizer 'is changed again after the operator has removed its finalizer'; }
-@test "fleet: node-gone" { finds_once node-gone 'another client deletes the Node'; }
+@test "fleet: node-gone" { finds_once node-gone 'another client deletes the Node' "${whole[@]}"; }
 @test "fleet: lost-original" { finds_once lost-original 'ends with the wrong spec.replicas' "${whole[@]}"; }
 @test "fleet: profile-dropped" { finds_once profile-dropped 'does not reach DaemonSet main-collector'; }
 @test "fleet: dependency-scaled-down" { finds_once dependency-scaled-down 'another client sets spec.replicas to 0 in the Relay'; }

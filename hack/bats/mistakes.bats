@@ -125,7 +125,8 @@ has_id() {
 }
 
 # mistake FIXTURE NAME TEXT [BUDGET] expects exactly one finding in a search with all histories, and the text in its output.
-# Only a mistake that needs a fault has a budget.
+# The default budget tries next to no faults. So only the tests with a larger one show that faults do not split a mistake into two
+# findings: those of the mistakes that need a fault, and that of ready-lies from the fixture's README.
 mistake() { in_fixture "$1" finds_once "$3" --budget "${4:-1}" --histories 50 -- "--mistake=$2"; }
 
 @test "cache: no mistake" { in_fixture cache finds_nothing --budget 30; }
@@ -136,7 +137,7 @@ mistake() { in_fixture "$1" finds_once "$3" --budget "${4:-1}" --histories 50 --
 @test "cache: other-namespace" { mistake cache other-namespace 'PersistentVolumeClaim data-main-0 is changed because of'; }
 @test "cache: claim-not-grown" { mistake cache claim-not-grown 'PersistentVolumeClaim data-main-0 does not grow'; }
 @test "cache: duplicate-condition" { mistake cache duplicate-condition 'lists the condition Ready more than once'; }
-@test "cache: ready-lies" { mistake cache ready-lies 'stays ready although none of its pods is'; }
+@test "cache: ready-lies" { mistake cache ready-lies 'stays ready although none of its pods is' 10; }
 @test "cache: failed-job-blocks" { mistake cache failed-job-blocks 'The schedule ends after Job'; }
 @test "cache: masked-annotation" { mistake cache masked-annotation 'ServiceAccount main-server keeps an old value'; }
 @test "cache: owner-lost" { mistake cache owner-lost 'never gets its metadata.ownerReferences' 10; }

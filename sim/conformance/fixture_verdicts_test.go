@@ -136,7 +136,7 @@ func TestEachFixtureWithEnvtestHasItsRealVerdicts(t *testing.T) {
 	}
 	for _, f := range realFixtures {
 		tests, _ := readFixture(t, filepath.Join(suiteFixture, f.folder))
-		for _, name := range slices.Concat(f.failing, f.alone, slices.Sorted(maps.Keys(f.leftOut))) {
+		for _, name := range slices.Concat(f.failing, f.alone, slices.Sorted(maps.Keys(f.leftOut)), slices.Sorted(maps.Keys(f.verdictOnly))) {
 			if !slices.Contains(tests, name) {
 				t.Errorf("%s has no %s: remove that name from realFixtures", f.folder, name)
 			}

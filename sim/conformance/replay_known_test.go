@@ -24,12 +24,12 @@ var suiteDifferences = []suiteDifference{
 	{"services default/kubernetes", ".targetPort", "", "the Service kubernetes has the port 6443 instead of the server's own"},
 	{"services default/kubernetes", ".fieldsV1", "f:ipFamilyPolicy", "no manager owns the ipFamilyPolicy of the Service kubernetes"},
 	{"namespaces", ".fieldsV1", `"f:generateName"`, "the comparison sends a namespace's generated name, so that the creator owns the label with that name"},
-	{"deviceclasses.resource.k8s.io", "", "could not find the requested resource", unservedVersionReason},
+	{"deviceclasses.resource.k8s.io", "", "code: 404, kind: Status", unservedVersionReason},
 	{"deviceclasses.resource.k8s.io", "header.Content-Type", "application/json", unservedVersionReason},
 	{"deviceclasses.resource.k8s.io", "header.Warning", "deprecated in v1.36+", "a real server that emulates an earlier version still warns of the deprecations of its own"},
 }
 
-const unservedVersionReason = "the 404 for a disabled version of a served group is plain text instead of a Status; client-go reports both as NotFound"
+const unservedVersionReason = "the simulated 404 for a disabled version of a served group is plain text instead of a Status; client-go reports both as NotFound"
 
 // olderServerDifferences apply if the real server is of an earlier release than the libraries of the simulated one.
 var olderServerDifferences = []suiteDifference{

@@ -8,7 +8,10 @@
 //   - run every test that stock go test runs in a passing package;
 //   - count only tests that have run and passed. Each test writes its own name to a log, which is the evidence.
 //
-// To repeat one module and keep its files, or to run more of them:
+// The night's seeds depend on the date, and the name of each subtest has its seed. To repeat one module, or to run more of them:
 //
-//	VMREPLAY_NIGHT=1 go test ./sim/cmd/vmreplay/internal/stocktest -run Many -first 107 -modules 1 -keep "$PWD/out/generated"
+//	VMREPLAY_NIGHT=1 go test ./sim/cmd/vmreplay/internal/stocktest -run Many -first 107 -modules 1
+//
+// With -keep and an absolute folder, the modules stay there. Otherwise the module of an even seed is below /dev/shm, which the
+// result cache treats differently, so keep such a module below /dev/shm too.
 package stocktest
