@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/search"
 )
 
@@ -87,7 +88,7 @@ func meterLine(name string, p search.Progress, took, limit time.Duration) string
 	}
 	counts := ""
 	if p.Of > 0 { // a guided search counts only its runs
-		counts = fmt.Sprintf("%d of %d points, %d failed, %d findings, ", p.Points, p.Of, p.Red, p.Causes)
+		counts = fmt.Sprintf("%d of %d points, %d failed, %s, ", p.Points, p.Of, p.Red, render.Plural(p.Causes, "finding"))
 	}
 	return fmt.Sprintf("%s %s %s: %d schedules, %.0f/s, %s%s left", name, bar(share), p.Phase, p.Done, rate(p.Done, took), counts, max(left, 0).Round(time.Second))
 }
