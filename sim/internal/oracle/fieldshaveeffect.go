@@ -79,7 +79,7 @@ func (j *judge) ignoredFields(m *manifest, places []ValuePlace) (all []state.Dif
 	}
 	o, before := j.end.Objects[m.ref], j.ledger.Before(m.edits[0])
 	// The server drops a field that the CRD lacks, and fills in a default.
-	fields := editedFields("spec", before.Content(m.ref)["spec"], o.Content()["spec"])
+	fields := editedFields(before.Content(m.ref), o.Content())
 	if len(fields) == 0 {
 		return nil, ""
 	}
@@ -120,18 +120,11 @@ func (j *judge) life(m *manifest, first, other map[string]any, withEdit bool) Ju
 	return j.Recorded(s)
 }
 
-// editedFields returns the outermost fields in which two values differ, with their new values.
-func editedFields(field string, from, to any) (all []leaf) {
-	old, wasMap := from.(map[string]any)
-	now, isMap := to.(map[string]any)
-	if !wasMap || !isMap {
-		if !jsonobj.Equal(from, to) {
-			all = append(all, leaf{field, to})
-		}
-		return all
-	}
-	for _, key := range jsonobj.KeysOfEither(old, now) {
-		all = append(all, editedFields(field+"."+key, old[key], now[key])...)
+// editedFields returns the outermost fields in which the specs of two objects differ, with their new values.
+func editedFields(from, to map[string]any) (all []leaf) {
+	specs := delta.ValuePair{Path: delta.PathOf("spec"), Before: from["spec"], After: to["spec"]}
+	for _, d := range specs.Split(delta.ValuePair.HasMaps) {
+		all = append(all, leaf{d.Path.Dotted(), d.After})
 	}
 	return all
 }

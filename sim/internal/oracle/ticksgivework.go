@@ -29,7 +29,7 @@ const givesNoWork state.Change = "gives-no-work"
 // keeps creating objects without that edit. The edit must leave the schedule and all switches as they are.
 func (j *judge) idleSchedules() (all []state.Diff, _ run.Reason) {
 	for _, m := range j.specs() {
-		edited := editedFields("spec", m.initial["spec"], m.final["spec"])
+		edited := editedFields(m.initial, m.final)
 		isNumber := func(l leaf) bool { n, is := l.value.(int64); return is && n > 0 }
 		if !state.HasSchedule(m.final) || len(edited) == 0 || slices.ContainsFunc(edited, func(l leaf) bool { return !isNumber(l) }) {
 			continue

@@ -3,7 +3,6 @@ package page
 import (
 	"math"
 	"path"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,8 +10,8 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
@@ -253,9 +252,6 @@ const (
 	maxShownValue = 40
 )
 
-// bookkeeping lists the fields that the API server changes as a side effect.
-var bookkeeping = []string{"metadata.managedFields", "metadata.resourceVersion", "metadata.generation", "metadata.deletionGracePeriodSeconds"}
-
 // changedFields describes the fields that a write changes. It returns "" for a creation or a deletion.
 func changedFields(r *record.Record, c record.Change) string {
 	if c.Type != engine.Modified || c.Before < 0 || c.After < 0 {
@@ -265,27 +261,28 @@ func changedFields(r *record.Record, c record.Change) string {
 	if utiljson.Unmarshal(r.Blobs[c.Before], &before) != nil || utiljson.Unmarshal(r.Blobs[c.After], &after) != nil {
 		return ""
 	}
-	all := fieldChanges("", before, after)
+	isEntered := func(d delta.ValuePair) bool {
+		gainsFields := d.Before == nil && d.HasFields()
+		return d.HasMaps() || gainsFields
+	}
+	var all []string
+	whole := delta.ValuePair{Before: before, After: after}
+	for _, d := range whole.Split(isEntered) {
+		isSideEffect := d.IsBookkeeping() || d.Path.Dotted() == "metadata.deletionGracePeriodSeconds"
+		if !isSideEffect {
+			all = append(all, describeField(d))
+		}
+	}
 	return strings.Join(abridge.Lines(all, maxFields), ", ")
 }
 
-func fieldChanges(field string, before, after any) (all []string) {
-	old, wasMap := before.(map[string]any)
-	now, isMap := after.(map[string]any)
-	gainsFields := before == nil && len(now) > 0
-	switch {
-	case reflect.DeepEqual(before, after) || slices.Contains(bookkeeping, field):
-		return nil
-	case after == nil:
-		return []string{"removes " + field}
-	case isMap && wasMap, gainsFields:
-		for _, key := range jsonobj.KeysOfEither(old, now) {
-			all = append(all, fieldChanges(strings.TrimPrefix(field+"."+key, "."), old[key], now[key])...)
-		}
-		return all
+func describeField(d delta.ValuePair) string {
+	field := d.Path.Dotted()
+	if d.After == nil {
+		return "removes " + field
 	}
-	if text, err := utiljson.Marshal(after); err == nil && len(text) <= maxShownValue {
-		return []string{field + " = " + string(text)}
+	if text, err := utiljson.Marshal(d.After); err == nil && len(text) <= maxShownValue {
+		return field + " = " + string(text)
 	}
-	return []string{"sets " + field}
+	return "sets " + field
 }

@@ -6,15 +6,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -222,13 +222,6 @@ func noteText(n *engine.Note) string {
 	return strings.TrimSpace(fmt.Sprintf("%s queue %s: %s %s %s", n.Process, n.Source, n.Op, n.Key, text))
 }
 
-// masked lists the fields that are not shown because they change with almost every write.
-var masked = map[string]bool{
-	"metadata.resourceVersion": true,
-	"metadata.generation":      true,
-	"metadata.managedFields":   true,
-}
-
 // maxValueLength is the length of the longest value that is printed in full.
 const maxValueLength = 60
 
@@ -249,45 +242,30 @@ func Fields(c engine.Change) []string {
 	var secrets secretdata.Hider
 	before := secrets.Content(c.Ref, c.Before)
 	after := secrets.Content(c.Ref, c.After)
+	isEntered := func(d delta.ValuePair) bool {
+		hasMaps := d.HasMapsOrNothing() && d.HasFields()
+		return hasMaps || d.HasListsOfOneLength()
+	}
 	var out []string
-	compare("", before, after, &out)
+	whole := delta.ValuePair{Before: before, After: after}
+	for _, d := range whole.Split(isEntered) {
+		if !d.IsBookkeeping() {
+			old, now := clipBoth(value(d.Before), value(d.After))
+			out = append(out, fmt.Sprintf("%s: %s -> %s", fieldName(d.Path), old, now))
+		}
+	}
 	return out
 }
 
-func compare(path string, before, after any, out *[]string) {
-	if masked[path] || reflect.DeepEqual(before, after) {
-		return
-	}
-	a, aMap := before.(map[string]any)
-	b, bMap := after.(map[string]any)
-	wasMapOrAbsent := aMap || before == nil
-	isMapOrAbsent := bMap || after == nil
-	if wasMapOrAbsent && isMapOrAbsent && len(a)+len(b) > 0 {
-		for _, k := range jsonobj.KeysOfEither(a, b) {
-			compare(join(path, k), a[k], b[k], out)
+// fieldName quotes the keys that could be taken for paths, as in metadata.labels."example.com/tier".
+func fieldName(path delta.Path) string {
+	quoted := slices.Clone(path)
+	for i, segment := range quoted {
+		if strings.ContainsAny(segment.Key, "./") {
+			quoted[i].Key = strconv.Quote(segment.Key)
 		}
-		return
 	}
-	x, xList := before.([]any)
-	y, yList := after.([]any)
-	if xList && yList && len(x) == len(y) {
-		for i := range x {
-			compare(path+"["+strconv.Itoa(i)+"]", x[i], y[i], out)
-		}
-		return
-	}
-	old, now := clipBoth(value(before), value(after))
-	*out = append(*out, fmt.Sprintf("%s: %s -> %s", path, old, now))
-}
-
-func join(path, key string) string {
-	if strings.ContainsAny(key, "./") {
-		key = strconv.Quote(key)
-	}
-	if path == "" {
-		return key
-	}
-	return path + "." + key
+	return quoted.Dotted()
 }
 
 func value(v any) string {

@@ -7,7 +7,7 @@ import (
 	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 )
 
 // ChangedFields names the first few fields that an update has changed. It returns "" for a create or a delete.
@@ -46,27 +46,11 @@ func visitChangedFields(c engine.Change, visit func(path string, before, after a
 	if c.Before == nil || c.After == nil {
 		return
 	}
-	var walk func(path string, before, after any)
-	walk = func(path string, before, after any) {
-		old, wasMap := before.(map[string]any)
-		now, isMap := after.(map[string]any)
-		wasMapOrAbsent := wasMap || before == nil
-		isMapOrAbsent := isMap || after == nil
-		oldItems, _ := before.([]any)
-		items, _ := after.([]any)
-		switch {
-		case path == ".metadata.resourceVersion" || path == ".metadata.generation" || path == ".metadata.managedFields":
-		case wasMapOrAbsent && isMapOrAbsent:
-			for _, key := range jsonobj.KeysOfEither(old, now) {
-				walk(path+"."+key, old[key], now[key])
-			}
-		case len(items) > 0 && len(items) == len(oldItems):
-			for i := range items {
-				walk(fmt.Sprintf("%s[%d]", path, i), oldItems[i], items[i])
-			}
-		case fmt.Sprint(before) != fmt.Sprint(after):
-			visit(path[1:], before, after)
+	isEntered := func(d delta.ValuePair) bool { return d.HasMapsOrNothing() || d.HasListsOfOneLength() }
+	whole := delta.ValuePair{Before: c.Before.Content(), After: c.After.Content()}
+	for _, d := range whole.Split(isEntered) {
+		if !d.IsBookkeeping() && fmt.Sprint(d.Before) != fmt.Sprint(d.After) {
+			visit(d.Path.Dotted(), d.Before, d.After)
 		}
 	}
-	walk("", c.Before.Content(), c.After.Content())
 }

@@ -30,7 +30,7 @@ func (c ChangeInput) perform(s *Script) { c.lead(s, Changed) }
 // lead performs the change, which leads to the given state.
 func (c ChangeInput) lead(s *Script, state InputState) {
 	in, edited := c.Input, delta.Apply(c.Input.Manifest, c.Changes...)
-	changes := changedFields("", in.Manifest, edited)
+	changes := changedFields(in.Manifest, edited)
 	if s.Unusable = s.Unusable || len(changes) == 0; !s.exists() {
 		return
 	}

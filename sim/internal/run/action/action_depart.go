@@ -40,7 +40,7 @@ func (u Undo) perform(s *Script) {
 	s.inputs[u.Input.String()] = original
 	s.emit(UndoEvent, patchOf(original, delta.MergePatch(current, original)))
 	s.vary(original, Undone)
-	s.say("undo", "another client %s in the %s", describeEdit(changedFields("", current, original)), u.Input)
+	s.say("undo", "another client %s in the %s", describeEdit(changedFields(current, original)), u.Input)
 }
 
 // Recover is like SetStatus for a status that undoes the previous one.

@@ -19,7 +19,7 @@ func (e Edit) perform(s *Script) {
 
 // change patches the object, so that it has the given manifest.
 func (s *Script) change(eventName, name string, next map[string]any) {
-	changes := changedFields("", s.current, next)
+	changes := changedFields(s.current, next)
 	if len(changes) == 0 || s.target.Valid != nil && s.target.Valid(next, s.current) != nil {
 		s.Unusable = true
 		return
@@ -27,5 +27,5 @@ func (s *Script) change(eventName, name string, next map[string]any) {
 	s.emit(eventName, patchOf(s.current, delta.MergePatch(s.current, next)))
 	s.say(name, "the user %s", describeEdit(changes))
 	s.current = next
-	s.Removal = !slices.ContainsFunc(changes, func(c fieldChange) bool { return !c.removes() })
+	s.Removal = !slices.ContainsFunc(changes, func(c delta.ValuePair) bool { return !removes(c) })
 }

@@ -124,7 +124,7 @@ func (e EditPeer) perform(s *Script) {
 		return
 	}
 	s.emit("peer-changed", patchOf(s.peer, delta.MergePatch(s.peer, next)))
-	s.say("edit", "in that %s, the user %s", s.target.Kind(), describeEdit(changedFields("", s.peer, next)))
+	s.say("edit", "in that %s, the user %s", s.target.Kind(), describeEdit(changedFields(s.peer, next)))
 	s.peer = next
 }
 

@@ -16,83 +16,58 @@ const (
 	maxValue  = 80
 )
 
-// A fieldChange is one difference between two manifests.
-type fieldChange struct {
-	path     string
-	from, to any // nil if the field is absent
+// changedFields returns the outermost fields in which two manifests differ.
+func changedFields(from, to map[string]any) []delta.ValuePair {
+	return delta.ValuePair{Before: from, After: to}.Split(delta.ValuePair.HasMaps)
 }
 
-// changedFields returns the outermost fields in which two values differ.
-func changedFields(path string, from, to any) (all []fieldChange) {
-	a, isMap := from.(map[string]any)
-	b, bothMaps := to.(map[string]any)
-	if !isMap || !bothMaps {
-		if reflect.DeepEqual(from, to) {
-			return nil
-		}
-		return []fieldChange{{path, from, to}}
-	}
-	for _, key := range jsonobj.KeysOfEither(a, b) {
-		sub := strings.TrimPrefix(path+"."+key, ".")
-		if strings.ContainsAny(key, "./") {
-			sub = fmt.Sprintf("%s[%q]", path, key)
-		}
-		all = append(all, changedFields(sub, a[key], b[key])...)
-	}
-	return all
-}
-
-// removes reports whether the change deletes or empties the field, or shortens its list.
-func (c fieldChange) removes() bool {
-	if before, isList := c.from.([]any); isList {
-		after, _ := c.to.([]any)
+// removes reports whether a change deletes or empties its field, or shortens its list.
+func removes(c delta.ValuePair) bool {
+	if before, isList := c.Before.([]any); isList {
+		after, _ := c.After.([]any)
 		return len(after) < len(before)
 	}
-	isEmpty := c.to == nil || reflect.ValueOf(c.to).IsZero()
-	return c.from != nil && isEmpty
+	isEmpty := c.After == nil || reflect.ValueOf(c.After).IsZero()
+	return c.Before != nil && isEmpty
 }
 
 // describeEdit says what the user does to get from one manifest to the other.
-func describeEdit(changes []fieldChange) string {
-	return list(changes, func(c fieldChange) string {
+func describeEdit(changes []delta.ValuePair) string {
+	return list(changes, func(c delta.ValuePair) string {
 		switch {
-		case c.to == nil:
-			return "removes " + c.path
-		case c.from == nil:
-			return fmt.Sprintf("sets %s to %s", c.path, brief(c.to))
+		case c.After == nil:
+			return "removes " + c.Path.String()
+		case c.Before == nil:
+			return fmt.Sprintf("sets %s to %s", c.Path, brief(c.After))
 		}
-		return fmt.Sprintf("changes %s from %s to %s", c.path, brief(c.from), brief(c.to))
+		return fmt.Sprintf("changes %s from %s to %s", c.Path, brief(c.Before), brief(c.After))
 	})
 }
 
 // describeInitial says how an object differs from the sample.
 func describeInitial(sample, object map[string]any) string {
-	return list(changedFields("", sample, object), func(c fieldChange) string {
-		if c.to == nil {
-			return "without " + c.path
+	return list(changedFields(sample, object), func(c delta.ValuePair) string {
+		if c.After == nil {
+			return "without " + c.Path.String()
 		}
-		return fmt.Sprintf("with %s: %s", c.path, brief(c.to))
+		return fmt.Sprintf("with %s: %s", c.Path, brief(c.After))
 	})
 }
 
 // narrow replaces each change inside a long list with the changes of its items. Otherwise the abbreviation of a list
 // of containers, for example, would end before the field that differs.
-func narrow(changes []fieldChange) (all []fieldChange) {
+func narrow(changes []delta.ValuePair) (all []delta.ValuePair) {
+	hasLongLists := func(c delta.ValuePair) bool {
+		return c.HasListsOfOneLength() && max(len(brief(c.Before)), len(brief(c.After))) > maxValue
+	}
+	isEntered := func(c delta.ValuePair) bool { return c.HasMaps() || hasLongLists(c) }
 	for _, c := range changes {
-		before, _ := c.from.([]any)
-		after, _ := c.to.([]any)
-		if len(before) == 0 || len(before) != len(after) || max(len(brief(before)), len(brief(after))) <= maxValue {
-			all = append(all, c)
-			continue
-		}
-		for i := range before {
-			all = append(all, narrow(changedFields(fmt.Sprintf("%s[%d]", c.path, i), before[i], after[i]))...)
-		}
+		all = append(all, c.Split(isEntered)...)
 	}
 	return all
 }
 
-func list(changes []fieldChange, describe func(fieldChange) string) string {
+func list(changes []delta.ValuePair, describe func(delta.ValuePair) string) string {
 	changes = narrow(changes)
 	var parts []string
 	for _, c := range changes[:min(len(changes), maxListed)] {

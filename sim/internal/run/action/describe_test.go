@@ -13,7 +13,7 @@ func TestAnEditInsideALongListNamesTheField(t *testing.T) {
 		strings.Repeat("x", maxValue): `changes containers[0].limits.cpu from "1" to "2"`,
 		"x":                           `changes containers from [{"image":"x","limits":{"cpu":"1"}}] to [{"image":"x","limits":{"cpu":"2"}}]`,
 	} {
-		if got := describeEdit(changedFields("", spec(image, "1"), spec(image, "2"))); got != want {
+		if got := describeEdit(changedFields(spec(image, "1"), spec(image, "2"))); got != want {
 			t.Errorf("want %s, got %s", want, got)
 		}
 	}

@@ -33,12 +33,19 @@ func (p Path) Index(i int) Path { return append(slices.Clip(p), Segment{Index: i
 
 // String returns text such as spec.containers[0].env or metadata.annotations["a/b"].
 func (p Path) String() string {
+	return p.format(func(key string) bool { return key == "" || strings.ContainsFunc(key, needsQuotes) })
+}
+
+// Dotted is like String, but quotes no key, as in metadata.annotations.a/b.
+func (p Path) Dotted() string { return p.format(func(string) bool { return false }) }
+
+func (p Path) format(isQuoted func(key string) bool) string {
 	var b strings.Builder
 	for i, s := range p {
 		switch {
 		case s.Item:
 			fmt.Fprintf(&b, "[%d]", s.Index)
-		case s.Key == "" || strings.ContainsFunc(s.Key, needsQuotes):
+		case isQuoted(s.Key):
 			fmt.Fprintf(&b, "[%q]", s.Key)
 		case i > 0:
 			b.WriteString("." + s.Key)
