@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/cluster/scheduler"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -21,7 +22,8 @@ func (p *scenarioRun) findLaggingWatch(t *testing.T, theirs outcome) string {
 	t.Helper()
 	for _, lag := range lags {
 		for _, watch := range p.watches() {
-			if len(outcomeDifferences(theirs, p.outcomeWithLag(t, watch, lag))) == 0 {
+			ours := p.outcomeAtRealEnd(p.runWithLag(t, watch, lag), theirs.failed)
+			if len(outcomeDifferences(theirs, ours)) == 0 {
 				return fmt.Sprintf("%s sees each %s %s late", watch.Process, watch.Kind, lag)
 			}
 		}
@@ -29,14 +31,27 @@ func (p *scenarioRun) findLaggingWatch(t *testing.T, theirs outcome) string {
 	return ""
 }
 
-// outcomeWithLag returns the simulated outcome with one lagging watch. It copies the scenario,
-// which other runs share.
-func (p *scenarioRun) outcomeWithLag(t *testing.T, watch story.InformerClock, lag time.Duration) outcome {
+// outcomeAtRealEnd returns the outcome of a simulated run at the time when the real run is stopped.
+//
+// The real run ends soon after the last write of the run without faults, and a lag can cause much later writes. For example,
+// a pod that is deleted before the scheduler has seen it waits for the next pass of the pod garbage collector. The checks of
+// such a run have seen writes that the real checks could not see, so the outcome gets the real failures instead.
+func (p *scenarioRun) outcomeAtRealEnd(r *sim.Result, realFailures []string) outcome {
+	isLateWrite := func(s engine.Step) bool { return s.At > p.length && len(s.Changes) > 0 }
+	late := slices.IndexFunc(r.Trace.Steps, isLateWrite)
+	if late < 0 {
+		return outcomeOf(r)
+	}
+	return outcomeAfter(r.Trace.Given, r.Trace.Steps[:late], realFailures)
+}
+
+// runWithLag makes the simulated run with one lagging watch. It copies the scenario, which other runs share.
+func (p *scenarioRun) runWithLag(t *testing.T, watch story.InformerClock, lag time.Duration) *sim.Result {
 	t.Helper()
 	late, spec := *p.scenario, *p.scenario.Scenario
 	watch.Lag = &lag
 	spec.Informers, late.Scenario = []story.InformerClock{watch}, &spec
-	return outcomeOf(sim.Run(t, &late, p.variant, sim.Options{Seed: 1}))
+	return sim.Run(t, &late, p.variant, sim.Options{Seed: 1})
 }
 
 // watches returns the watches that delivered an event in the simulated run.
@@ -73,7 +88,8 @@ func (p *scenarioRun) compareLive(t *testing.T, live func() (outcome, error)) (f
 // TestCompareLive checks that a real run may differ only by a lagging watch, and only once.
 func TestCompareLive(t *testing.T) {
 	p := namedRun(t, "kube-ovn/restart-in-target-ready/none")
-	simulated, raced := outcomeOf(p.simulated), p.outcomeWithLag(t, story.InformerClock{Process: "kube-ovn-controller", Kind: "Pod"}, 50*time.Millisecond)
+	simulated := outcomeOf(p.simulated)
+	raced := outcomeOf(p.runWithLag(t, story.InformerClock{Process: "kube-ovn-controller", Kind: "Pod"}, 50*time.Millisecond))
 	unknown := raced
 	unknown.failed = []string{"options-hold"}
 	for _, c := range []struct {
@@ -96,5 +112,22 @@ func TestCompareLive(t *testing.T) {
 				t.Errorf("want the scenario unchanged for the next real run, found %v in it", p.scenario.Informers)
 			}
 		})
+	}
+}
+
+func TestALagExplainsARealRunThatEndsBeforeItsLastWrites(t *testing.T) {
+	const pod = "Pod default/virt-launcher-vm-#2"
+	p := namedRun(t, "kube-ovn/target-pod-deleted-in-scheduling/wake")
+	raced := p.runWithLag(t, story.InformerClock{Process: scheduler.ProcessName, Kind: "Pod"}, 100*time.Millisecond)
+	stopped := p.outcomeAtRealEnd(raced, []string{"migration-ends"})
+	if phases := stopped.phases[pod]; !slices.Equal(phases, []string{"Pending"}) {
+		t.Fatalf("want the unbound pod to be still pending when the real run ends, found the phases %v", phases)
+	}
+	if p.findLaggingWatch(t, stopped) == "" {
+		t.Error("want a lagging watch to explain the stopped run, found none")
+	}
+	delete(stopped.objects, pod)
+	if found := p.findLaggingWatch(t, stopped); found != "" {
+		t.Errorf("want no explanation for a pending pod that does not exist, found that %s", found)
 	}
 }

@@ -24,12 +24,17 @@ type outcome struct {
 
 // outcomeOf computes the outcome from the changes in a run's trace.
 func outcomeOf(r *sim.Result) outcome {
-	changes := slices.Clone(r.Trace.Given)
-	for i := range r.Trace.Steps {
-		changes = append(changes, r.Trace.Steps[i].Changes...)
+	return outcomeAfter(r.Trace.Given, r.Trace.Steps, r.Failed())
+}
+
+// outcomeAfter returns the outcome of the given steps, which may be only the first ones of their run.
+func outcomeAfter(given []engine.Change, steps []engine.Step, failed []string) outcome {
+	changes := slices.Clone(given)
+	for i := range steps {
+		changes = append(changes, steps[i].Changes...)
 	}
 	n := namesIn(changes)
-	o := outcome{failed: r.Failed(), phases: map[string][]string{}, objects: map[string]any{}}
+	o := outcome{failed: failed, phases: map[string][]string{}, objects: map[string]any{}}
 	for _, c := range changes {
 		id := n.of(c.Ref)
 		if c.After == nil {
