@@ -81,9 +81,16 @@ func (r *Repository) checkOut(ctx context.Context, rev Revision, entries []entry
 	if err != nil {
 		return nil, err
 	}
+	// Git changes into the working tree after it has listed its packs, so relative paths of packs would lead nowhere.
+	// In a partial clone, git would then report a file that it has as missing.
+	gitDir, err := inRepository.line("rev-parse", "--absolute-git-dir")
+	if err != nil {
+		return nil, err
+	}
+	// A split index would be written to the repository, and a sparse checkout would leave files out.
+	options := []string{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false", "--git-dir=" + gitDir, "--work-tree=" + dir}
 	inCopy := runner(func(args ...string) *exec.Cmd {
-		// A split index would be written to the repository, and a sparse checkout would leave files out.
-		cmd := inRepository(slices.Concat([]string{"-c", "core.splitIndex=false", "-c", "core.sparseCheckout=false", "--work-tree=" + dir}, args)...)
+		cmd := inRepository(slices.Concat(options, args)...)
 		cmd.Env = append(cmd.Env, "GIT_INDEX_FILE="+filepath.Join(temp, "index"))
 		return cmd
 	})

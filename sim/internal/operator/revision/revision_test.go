@@ -17,6 +17,8 @@ import (
 func git(t *testing.T, dir string, args ...string) string {
 	t.Helper()
 	settings := []string{"-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "commit.gpgsign=false", "-c", "protocol.file.allow=always"}
+	// A command such as fetch --refetch starts git gc. The tests wait for gc, so that they always see the packs that it leaves.
+	settings = append(settings, "-c", "gc.autoDetach=false")
 	cmd := exec.CommandContext(t.Context(), "git", append(settings, args...)...)
 	cmd.Dir = dir
 	out, err := cmd.CombinedOutput()
