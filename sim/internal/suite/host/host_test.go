@@ -121,6 +121,22 @@ func TestOnlyAPassThatWouldRepeatIsCached(t *testing.T) {
 	}
 }
 
+func TestAFailureOutsideTheCacheRemovesEarlierResults(t *testing.T) {
+	p := newCachedPackage(t)
+	p.run("-v", unchanged)
+	if !p.isCached("-v") {
+		t.Fatal("want a cached result before the failure")
+	}
+	cache, _ := openCache(suite.Args{"-test.count=1"}) // go test passes no test log if it caches nothing
+	record := &session.SuiteRecord{HasEnded: true}
+	record.Dir = p.dir
+	record.ExitCode = 1
+	cache.update(&session.TestSession{}, "suite.test", record)
+	if p.isCached("-v") {
+		t.Error("want no cached result after the failure")
+	}
+}
+
 func TestAnEditOfWhatVmreplayReadsForASuiteRemovesItsResult(t *testing.T) {
 	for _, file := range []string{"go.mod", "testdata/vmreplay/aaaaaaaa.yaml"} {
 		t.Run(file, func(t *testing.T) {

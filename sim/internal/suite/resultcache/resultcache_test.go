@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
-// A project is a folder with the files crds/a.yaml and other/a.yaml, which are older than any run.
+// A project is a folder with the files crds/a.yaml, other/a.yaml and other/deep/a.yaml, which are older than any run.
 type project struct {
 	*testing.T
 	dir, testLog string
@@ -25,8 +25,9 @@ func newProject(t *testing.T) project {
 	p := project{T: t, dir: t.TempDir(), testLog: filepath.Join(t.TempDir(), "testlog.txt")}
 	os.Mkdir(p.path("crds"), 0o700)
 	p.write("crds/a.yaml", "one")
-	os.Mkdir(p.path("other"), 0o700)
+	os.MkdirAll(p.path("other/deep"), 0o700)
 	p.write("other/a.yaml", "two")
+	p.write("other/deep/a.yaml", "one")
 	os.Symlink("crds", p.path("link"))
 	os.Symlink("crds/a.yaml", p.path("a-link.yaml"))
 	for written := fileClock(t); p.began.Sub(written) < 30*time.Millisecond; p.began = fileClock(t) { // no call can set a change time back
@@ -102,6 +103,7 @@ func TestWhichChangesOfAFileCount(t *testing.T) {
 		"creation":                  {wire.StatsFile, "crds/b.yaml", add, true},
 		"entry of an opened folder": {wire.OpensFile, "crds", add, true},
 		"entry below a Root":        {wire.OpensRoot, ".", add, true},
+		"content deep in a Root":    {wire.OpensRoot, ".", func(p project) { p.write("other/deep/a.yaml", "two") }, true},
 		"entry beside a Root":       {wire.OpensRoot, "other", add, false},
 		"content in a linked Root":  {wire.OpensRoot, "link", func(p project) { p.write(file, "two") }, true},
 		"entry after Stat":          {wire.StatsFile, "crds", add, false},
