@@ -1,50 +1,52 @@
 package scenarios_test
 
 import (
+	"flag"
+	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
+	"testing"
 
 	. "github.com/onsi/gomega"
+
+	"github.com/vmreplay/vmreplay/sim"
 )
 
-// releasedHashes returns the hashes that the releases have recorded, by "PATH VARIANT" and then by the folder of the
-// release. A correction replaces the recorded hash. The tests of sim/internal/util/compat check the form of the files.
-func releasedHashes(g Gomega) map[string]map[string]string {
-	files, err := filepath.Glob("../fixtures/releases/*/hashes.txt")
-	g.Expect(files, err).NotTo(BeEmpty())
-	hashes := map[string]map[string]string{}
-	for _, file := range files {
-		release := filepath.Dir(file)
-		add := func(run, hash string) {
-			if hashes[run] == nil {
-				hashes[run] = map[string]string{}
-			}
-			hashes[run][release] = hash
-		}
-		for path, variants := range listing(g, file) {
-			for entry := range strings.FieldsSeq(variants) {
-				variant, hash, _ := strings.Cut(entry, "=")
-				add(path+" "+variant, hash)
-			}
-		}
-		for run, correction := range listing(g, filepath.Join(release, "corrections.txt")) {
-			hash, _, _ := strings.Cut(correction, " ")
-			add(run, hash)
+// hashesFile has a line for each scenario: its path, a tab, and VARIANT=HASH for each variant. Hashes are not promised to
+// users. The file shows which runs a change of the simulation affects.
+const hashesFile = "testdata/hashes.txt"
+
+var update = flag.Bool("update", false, "rewrite "+hashesFile)
+
+// recordedHashes returns the hashes of hashesFile by runName. With -update, it first writes the file.
+func recordedHashes(g Gomega, t *testing.T) map[string]string {
+	if *update {
+		g.Expect(os.WriteFile(hashesFile, []byte(currentHashes(t)), 0o644)).To(Succeed())
+	}
+	text, err := os.ReadFile(hashesFile)
+	g.Expect(err).NotTo(HaveOccurred())
+	hashes := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		path, variants, _ := strings.Cut(line, "\t")
+		for entry := range strings.FieldsSeq(variants) {
+			variant, hash, _ := strings.Cut(entry, "=")
+			hashes[path+" "+variant] = hash
 		}
 	}
 	return hashes
 }
 
-// listing maps the text before the tab of each line of a file to the text after it.
-func listing(g Gomega, file string) map[string]string {
-	text, err := os.ReadFile(file)
-	g.Expect(err).NotTo(HaveOccurred())
-	items := map[string]string{}
-	for line := range strings.SplitSeq(string(text), "\n") {
-		if name, value, ok := strings.Cut(line, "\t"); ok && !strings.HasPrefix(line, "#") {
-			items[name] = value
+// currentHashes runs every scenario under every variant, and returns the content of hashesFile.
+func currentHashes(t *testing.T) string {
+	var text strings.Builder
+	for _, scenario := range builtIn() {
+		var entries []string
+		for _, variant := range scenario.Variants() {
+			entries = append(entries, variant+"="+hashOf(runOnce(t, scenario, variant)))
 		}
+		fmt.Fprintf(&text, "%s\t%s\n", scenario.Pos.File, strings.Join(entries, " "))
 	}
-	return items
+	return text.String()
 }
+
+func hashOf(r *sim.Result) string { return fmt.Sprintf("%016x", r.Trace.Hash) }

@@ -40,24 +40,24 @@ func TestScenarios(t *testing.T) {
 	RunSpecs(t, "scenarios")
 }
 
-// Every scenario must give its expected verdict under every variant, and the hash that each release has recorded.
+// Every scenario must give its expected verdict and its recorded hash under every variant.
 // Of the variants that have the same run, one is checked here, and TestVariantsWithTheSameRun checks the others.
 // Select scenarios by label: --label-filter='kube-ovn && !slow'.
 var _ = Describe("built-in scenarios", func() {
-	released := releasedHashes(Default)
-	lost := maps.Clone(released)
+	recorded := recordedHashes(Default, bubble)
+	lost := maps.Clone(recorded)
 	for i, scenario := range builtIn() {
 		for _, variant := range scenario.Variants() {
 			delete(lost, runName(scenario, variant))
 		}
 		Describe(scenario.Pos.File, Label(labels(scenario)...), func() {
-			distinct, _ := splitVariants(scenario, i, released)
+			distinct, _ := splitVariants(scenario, i, recorded)
 			for _, variant := range distinct {
-				It("variant "+variant, func() { checkRun(Default, bubble, scenario, variant, released[runName(scenario, variant)]) })
+				It("variant "+variant, func() { checkRun(Default, bubble, scenario, variant, recorded[runName(scenario, variant)]) })
 			}
 		})
 	}
-	It("include all released runs", func() { Expect(lost).To(BeEmpty()) })
+	It("include all recorded runs", func() { Expect(lost).To(BeEmpty()) })
 })
 
 func TestVariantsWithTheSameRun(t *testing.T) {
@@ -65,12 +65,12 @@ func TestVariantsWithTheSameRun(t *testing.T) {
 		t.Skip("nightly: TestScenarios makes each distinct run under one variant")
 	}
 	useOneThread(t)
-	released := releasedHashes(NewWithT(t))
+	recorded := recordedHashes(NewWithT(t), t)
 	for i, scenario := range builtIn() {
-		_, repeating := splitVariants(scenario, i, released)
+		_, repeating := splitVariants(scenario, i, recorded)
 		for _, variant := range repeating {
 			name := runName(scenario, variant)
-			t.Run(name, func(t *testing.T) { checkRun(NewWithT(t), t, scenario, variant, released[name]) })
+			t.Run(name, func(t *testing.T) { checkRun(NewWithT(t), t, scenario, variant, recorded[name]) })
 		}
 	}
 }
@@ -78,34 +78,33 @@ func TestVariantsWithTheSameRun(t *testing.T) {
 func runName(s *sim.Story, variant string) string { return s.Pos.File + " " + variant }
 
 // splitVariants returns one variant for each distinct run of the scenario with an index, and the other variants. Two
-// variants have the same run if their released hashes and expected verdicts are equal. Each scenario begins with
+// variants have the same run if their recorded hashes and expected verdicts are equal. Each scenario begins with
 // another variant, so that all variants have their turn.
-func splitVariants(s *sim.Story, index int, released map[string]map[string]string) (distinct, repeating []string) {
+func splitVariants(s *sim.Story, index int, recorded map[string]string) (distinct, repeating []string) {
 	variants, seen := s.Variants(), map[string]bool{}
 	for i := range variants {
 		variant := variants[(index+i)%len(variants)]
-		hashes := released[runName(s, variant)]
-		if run := fmt.Sprint(hashes, s.Expected(variant)); seen[run] && len(hashes) > 0 {
+		run := fmt.Sprint(recorded[runName(s, variant)], s.Expected(variant))
+		if seen[run] {
 			repeating = append(repeating, variant)
 		} else {
-			distinct, seen[run] = append(distinct, variant), true
+			distinct = append(distinct, variant)
 		}
+		seen[run] = true
 	}
 	return distinct, repeating
 }
 
-// checkRun checks the verdict of a run, and compares its hash with those of the releases.
-func checkRun(g Gomega, t *testing.T, scenario *sim.Story, variant string, hashes map[string]string) {
-	run := sim.Judge
-	if len(hashes) > 0 {
-		run = sim.Run // the hash shows that the run repeats
-	}
-	r := run(t, scenario, variant, sim.Options{Seed: 1})
+// checkRun checks the verdict of a run. The recorded hash shows that the run repeats.
+func checkRun(g Gomega, t *testing.T, scenario *sim.Story, variant, recorded string) {
+	r := runOnce(t, scenario, variant)
 	g.Expect(r.Surprise()).To(BeEmpty(), "%s\n%s", explain(r), replay(scenario, variant))
-	for release, hash := range hashes {
-		g.Expect(fmt.Sprintf("%016x", r.Trace.Hash)).To(Equal(hash),
-			"the hash differs from that of %s; see docs/contributing/compatibility.md\n%s", release, replay(scenario, variant))
-	}
+	g.Expect(hashOf(r)).To(Equal(recorded),
+		"the run differs from that of %s; if that is intended, run go test ./scenarios -update\n%s", hashesFile, replay(scenario, variant))
+}
+
+func runOnce(t *testing.T, scenario *sim.Story, variant string) *sim.Result {
+	return sim.Run(t, scenario, variant, sim.Options{Seed: 1})
 }
 
 func builtIn() []*sim.Story {

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Records a release for the compatibility tests: its files, run hashes, Go API and commands. The release's
+# Records the files that a release writes, for the compatibility tests. The release's
 # own code writes all results, and runs every step of a test script as it is recorded.
 # docs/contributing/compatibility.md#recording-a-release has the whole procedure. Needs git, jq and unzip.
 # usage: hack/release/record.sh BINARY CHECKOUT OUT [PART...]
-# A PART is the NAME of a function record_NAME, below or in the folder parts. The default is all of
+# A PART is the NAME of a function record_NAME in the folder parts. The default is all of
 # them, but a release needs only the scripts whose formats it has added or changed.
 set -euo pipefail
 if [[ $# -lt 3 ]]; then
@@ -137,26 +137,6 @@ repository() {
   both git init --quiet --object-format=sha1 --initial-branch=main
   both git add .
   both git commit --quiet --message first
-}
-
-# One line for each built-in scenario, with the hash of each variant.
-record_hashes() {
-  cd "$work"
-  vmreplay run --format json | jq -r '.results | group_by(.path)[] |
-    .[0].path + "\t" + (map(.variant + "=" + .hash) | join(" "))' >"$out/hashes.txt"
-  cat >"$out/corrections.txt" <<'END'
-# Runs whose hash differs from hashes.txt because a model of the cluster was corrected.
-# Each line has the scenario's path, a space and the variant; then a tab, the new hash, a space
-# and the correction.
-END
-}
-
-record_api() {
-  go -C "$checkout" run -ldflags='-s -w' ./sim/internal/util/compat/listapi >"$out/api.txt"
-}
-
-record_commands() {
-  go -C "$checkout" test -vet=off -ldflags='-s -w' ./sim/cmd/vmreplay -run '^TestReleasedCommands$' -record-commands "$out/commands.txt" >&2
 }
 
 for file in "$(dirname "${BASH_SOURCE[0]}")"/parts/*.sh; do

@@ -26,30 +26,27 @@ func TestReleasedFiles(t *testing.T) {
 	if !testing.Short() {
 		downloadSuiteModules(t)
 	}
-	eachRelease(t, "hashes.txt", func(t *testing.T, listing string) {
-		scripts, _ := filepath.Glob(filepath.Join(filepath.Dir(listing), "*.txtar"))
-		if len(scripts) == 0 {
-			t.Fatalf("expected txtar files next to %s, found none", listing)
-		}
-		release := filepath.Base(filepath.Dir(listing))
-		var quick, slow []string
-		for _, script := range scripts {
-			if name := strings.TrimSuffix(filepath.Base(script), ".txtar"); fewerRuns[release][name] != nil || name == "diff" {
-				slow = append(slow, script)
-			} else {
-				quick = append(quick, script)
-			}
-		}
-		run(t, release, quick)
-		if len(slow) > 0 {
-			t.Run("with many runs", func(t *testing.T) {
-				if !night.Enabled() {
-					t.Skip("nightly: TestReleasedFilesWithFewerRuns and TestComparisonKeepsItsReleasedJSON cover the same formats")
+	for release, scripts := range releasedScripts(t) {
+		t.Run(release, func(t *testing.T) {
+			var quick, slow []string
+			for _, script := range scripts {
+				if name := strings.TrimSuffix(filepath.Base(script), ".txtar"); fewerRuns[release][name] != nil || name == "diff" {
+					slow = append(slow, script)
+				} else {
+					quick = append(quick, script)
 				}
-				run(t, release, slow)
-			})
-		}
-	})
+			}
+			run(t, release, quick)
+			if len(slow) > 0 {
+				t.Run("with many runs", func(t *testing.T) {
+					if !night.Enabled() {
+						t.Skip("nightly: TestReleasedFilesWithFewerRuns and TestComparisonKeepsItsReleasedJSON cover the same formats")
+					}
+					run(t, release, slow)
+				})
+			}
+		})
+	}
 }
 
 // downloadSuiteModules fetches the modules that the recorded suites import, because scripts have no module proxy.

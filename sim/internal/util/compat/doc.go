@@ -1,11 +1,7 @@
-// Package compat checks that what a release published keeps working: its exported Go API,
-// its commands and flags, the files that it wrote, and the hashes of its built-in scenarios.
-// It also checks that the API gains only reviewed names, because the next release makes them permanent.
+// Package compat checks that the files which a release wrote keep their meaning.
 //
-// Each release has a directory under fixtures/releases with text listings and a corpus. The
-// tests of this package compare the checkout with all of them; the commands and flags are
-// compared by a test of sim/cmd/vmreplay. docs/contributing/compatibility.md describes the checks,
-// and docs/contributing/compatibility.md#making-a-release how to record a new release.
+// Each release has a folder under fixtures/releases, with test scripts that hold such files.
+// docs/contributing/compatibility.md describes the promise, and how to record a new release.
 //
 // # Moving to a newer Kubernetes
 //
@@ -16,7 +12,7 @@
 //   - oldestMinor is newestMinor - 3. With the code of 1.38, Parse would refuse 1.34, and with it every race that was saved
 //     on that version.
 //   - The zero Version is the newest, and scenarios, try and serve have no other. Their server would change, and with it
-//     released run hashes.
+//     the runs of saved findings.
 //   - Emulation sets the versioned gates and the version for CEL and admission, and hides kinds that were introduced later.
 //     A 1.37 suite would still get what 1.38 has changed without a gate.
 //
@@ -35,9 +31,9 @@
 //     after it has locked the gate. For 1.34 on the code of 1.38, these are gates that 1.35 has locked. Compare the gates of
 //     both releases, and their kinds: servedIn hides later kinds, and cannot bring back a deleted one.
 //  5. Compare with real servers. Run the conformance tests against 1.38, and sim/conformance/emulation_test.go against 1.34
-//     and 1.37. Restore each old behaviour that a released hash or saved race depends on, in sim/apiserver and by
+//     and 1.37. Restore each old behaviour that a saved finding depends on, in sim/apiserver and by
 //     emulation.Current(). Add each other difference to "What emulation cannot undo" in docs/reference/cluster.md.
-//  6. Run the compatibility tests with no new line in corrections.txt. A newer Kubernetes is no correction of a model.
+//  6. Run the tests of this package, and those of the built-in scenarios, without changing what they expect.
 //
 // Each later release repeats steps 3 to 6, so the range only grows, and the oldest versions become less exact. A value is
 // never refused, and never silently means another version. One choice does change: a suite whose binaries or go.mod name

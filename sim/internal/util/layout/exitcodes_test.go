@@ -18,7 +18,6 @@ import (
 var otherProcesses = []string{
 	"lockstep/", "internal/suite/guest/", // compiled into users' programs
 	"internal/simulator/realtime/sandbox_supervisor_linux.go", // process 1 of a sandbox
-	"internal/util/compat/listapi/",
 }
 
 // exitCallers lists, for each function that ends the process or makes an exit code without a record, the files and folders of
