@@ -384,3 +384,38 @@ END
   cd ..
   finish ./*.sed has-part.yaml ./*.json
 }
+
+# The pack takes the fixture launchers for a fork of KubeVirt. The scenario passes only with that program.
+record_real() {
+  begin real
+  enter kubevirt
+  cp -r "$checkout/fixtures/examples/launchers/." .
+  line "checkout fixtures/examples/launchers"
+  leave
+  mkdir project
+  printf '%s\n' 'apiVersion: vmreplay/v1alpha1' 'kind: Project' 'real: {kubevirt: ../kubevirt}' >project/vmreplay.yaml
+  cat >project/vm-runs.yaml <<'END'
+apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: vm-runs}
+given: {fakes: [virt-controller]}
+timeline:
+  - name: created
+    at: 1s
+    apply:
+      apiVersion: kubevirt.io/v1
+      kind: VirtualMachine
+      metadata: {namespace: default, name: vm}
+      spec: {runStrategy: Always, template: {spec: {domain: {devices: {}, resources: {requests: {memory: 1Gi}}}}}}
+until: 30s
+expect:
+  - {name: runs, eventually: 'vm("default/vm").?status.?printableStatus.orValue("") == "Running"', within: 10s, of: created}
+END
+  line "cd project"
+  cd project
+  line "# The key real replaces the fake with the checkout's program."
+  step 0 run vm-runs.yaml
+  step 1 run vm-runs.yaml --real none
+  cd ..
+  finish project
+}

@@ -320,3 +320,61 @@ END
   step 2 merge passed/1-of-2.tests.json
   finish passed failed
 }
+
+# The saved faults let the resource version gain a digit, for a test and for a controller that compare versions as text.
+record_versions() {
+  begin versions
+  cp -r "$checkout"/fixtures/examples/suite/{go.mod,go.sum,testdata/earlier} .
+  line "checkout fixtures/examples/suite"
+  exits 1 vmreplay test ./earlier -run 'Version|Echo' --budget 24 --jobs 1 "$fixed_date" --save >&2
+  line "# Saved faults of versions fail a plain run under their IDs."
+  step 1 test ./earlier -vet=off "$fixed_date"
+  prints_saved earlier
+  finish earlier
+}
+
+# The search needs a failure that many seeds have. The replay then gets one that no other key and order have.
+record_fast_paths() {
+  local drawn
+  begin fast_paths
+  mkdir keys
+  printf '%s\n' 'module example.com/keys' 'go 1.25' >go.mod
+  cat >keys/keys_test.go <<'END'
+package keys
+
+import (
+	"crypto/rand"
+	"crypto/rsa"
+	"fmt"
+	"os"
+	"regexp"
+	"testing"
+)
+
+// The test fails only with the order of a map, the key and the later random bytes that FAILING_DRAW matches.
+func TestDraws(t *testing.T) {
+	text := "draw-"
+	letters := map[string]bool{}
+	for _, letter := range "abcdefghijkl" {
+		letters[string(letter)] = true
+	}
+	for letter := range letters {
+		text += letter
+	}
+	key, err := rsa.GenerateKey(rand.Reader, 2048)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text += fmt.Sprintf("-%x-%s", key.N.Bytes()[:8], rand.Text())
+	if regexp.MustCompile(os.Getenv("FAILING_DRAW")).MatchString(text) {
+		t.Error(text)
+	}
+}
+END
+  FAILING_DRAW='draw-[a-c]' exits 1 vmreplay test ./keys --budget 30 --jobs 1 "$fixed_date" --save >&2
+  drawn=$(grep -ohE 'draw-[a-l]{12}-[0-9a-f]{16}-[A-Z2-7]{26}' keys/testdata/vmreplay/* | sort -u)
+  variable "FAILING_DRAW=$drawn"
+  line "# A finding with fastPaths: used replays with the same key, and with the same random bytes after it."
+  step 1 run "$(saved_id keys)"
+  finish .
+}
