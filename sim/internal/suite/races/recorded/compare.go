@@ -3,6 +3,7 @@ package recorded
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
@@ -116,14 +117,21 @@ func OmittedWrite(failing, passing *suite.TestRun) *suite.Operation {
 	})
 }
 
-// edits returns the objects of a write, and the values that it has set.
+// edits returns the objects of a write, the values that it has set, and the fields that it has removed from an object that stays.
 func edits(w *suite.Operation) (all []string) {
 	for _, c := range w.Changes {
 		all = append(all, state.Role(c.Ref.Name))
 		before := fieldsOf(c.Before)
-		for path, value := range fieldsOf(c.After) {
-			if before[path] != value {
+		after := fieldsOf(c.After)
+		for path, value := range after {
+			if old, existed := before[path]; !existed || old != value {
 				all = append(all, path+"="+value)
+			}
+		}
+		isDeleted := len(after) == 0
+		for path := range before {
+			if _, remains := after[path]; !remains && !isDeleted {
+				all = append(all, path+" removed")
 			}
 		}
 	}
@@ -131,11 +139,18 @@ func edits(w *suite.Operation) (all []string) {
 	return all
 }
 
-// fieldsOf returns the fields of an object without what differs between any two runs. r may be nil.
+// fieldsOf returns the fields of an object without what differs between any two runs. r may be nil. Keys such as web-x7k2p and
+// web-9fj4d become one path, which has all their values in sorted order.
 func fieldsOf(r engine.Revision) map[string]string {
-	fields := map[string]string{}
+	values := map[string][]string{}
 	for path, value := range state.FieldsByIndex(r) {
-		fields[state.Blur(path)] = state.Blur(value)
+		path = state.Blur(path)
+		values[path] = append(values[path], state.Blur(value))
+	}
+	fields := map[string]string{}
+	for path, all := range values {
+		slices.Sort(all)
+		fields[path] = strings.Join(all, ", ")
 	}
 	return fields
 }

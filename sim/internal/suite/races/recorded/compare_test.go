@@ -1,6 +1,8 @@
 package recorded
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -56,4 +58,31 @@ func TestHowTheWritesOfATestDiffer(t *testing.T) {
 		racestest.ExpectEqual(t, writes+": has another write", OtherWrite(runOfWrites(writes), runOfWrites(usual)) != nil, want.isOther)
 		racestest.ExpectEqual(t, writes+": overtakes the controller", OvertakingWrite(runOfWrites(writes), runOfWrites(usual)) != nil, want.overtakes)
 	}
+}
+
+// A labelledObject is a revision that has only labels.
+type labelledObject struct {
+	racestest.ModelObject
+	labels map[string]any
+}
+
+func (o labelledObject) Content() map[string]any {
+	return map[string]any{"metadata": map[string]any{"labels": o.labels}}
+}
+
+func TestKeysThatBlurToOnePathKeepAllValues(t *testing.T) {
+	object := labelledObject{labels: map[string]any{"web-x7k2p": "red", "web-9fj4d": "blue", "web-b7k2p": "green"}}
+	for range 20 { // for several orders of the map
+		racestest.ExpectEqual(t, "values", slices.Collect(maps.Values(fieldsOf(object))), []string{"blue, green, red"})
+	}
+}
+
+func TestAWriteThatOnlyRemovesAFieldIsAChange(t *testing.T) {
+	before := labelledObject{labels: map[string]any{"app": "web", "stale": "yes"}}
+	after := labelledObject{labels: map[string]any{"app": "web"}}
+	write := func(after engine.Revision) *suite.Operation {
+		return &suite.Operation{Changes: []engine.Change{{Before: before, After: after}}}
+	}
+	racestest.ExpectEqual(t, "a removal", changesMoreThanTimes(write(after)), true)
+	racestest.ExpectEqual(t, "no change", changesMoreThanTimes(write(before)), false)
 }
