@@ -112,6 +112,9 @@ func (s *PlainSummary) trace() string {
 	trace := fnv.New32a()
 	for _, r := range s.Records.Runs {
 		fmt.Fprintln(trace, r.Hash)
+		if r.Traced != nil { // two suites may have equal runs
+			fmt.Fprintln(trace, r.Traced.Module.Path, r.Traced.Package())
+		}
 	}
 	return fmt.Sprintf("%08x", trace.Sum32())
 }
