@@ -65,6 +65,8 @@ type identity struct {
 	Commit string `json:"commit,omitempty"`
 	// Sources holds a hash of the Go files of each module, by its path.
 	Sources map[string]string `json:"sources"`
+	// Fixtures is a hash of the uncommitted files. It is "" outside a git repository, and in the files of earlier releases.
+	Fixtures string `json:"fixtures,omitempty"`
 }
 
 // totals count the simulated tests.

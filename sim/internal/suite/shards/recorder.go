@@ -47,6 +47,9 @@ func Begin(ctx context.Context, o Options, scope packages.ShardScope, command []
 	}
 	module := suite.ModuleOf(userfile.RealPath(workDir))
 	r.Sources[module.Path] = source.Digest(module.Dir)
+	if r.Commit != "" {
+		r.Fixtures = digestFixtures(ctx, module.Dir)
+	}
 	if _, err := r.write(r.out); err != nil {
 		return nil, fmt.Errorf("--out: %w", err)
 	}

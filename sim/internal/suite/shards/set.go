@@ -58,6 +58,10 @@ func (r *record) accepts(other *record) error {
 			properties = append(properties, property{"Go files of " + module + " with the hash", r.Sources[module], found, sameCode})
 		}
 	}
+	if r.Fixtures != "" && other.Fixtures != "" {
+		const sameFiles = "start each shard with the same edited files and the same testdata; git status lists them"
+		properties = append(properties, property{"uncommitted files with the hash", r.Fixtures, other.Fixtures, sameFiles})
+	}
 	for _, p := range properties {
 		if p.expected != p.found {
 			return fmt.Errorf("expected %s %q, found %q: %s", p.name, p.expected, p.found, p.advice)
