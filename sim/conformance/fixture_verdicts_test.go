@@ -42,7 +42,9 @@ var realFixtures = []realFixture{
 		leftOut: map[string]string{"TestSettingsOfMakefile": "it needs the build tag of the fixture's Makefile, and uses no server"},
 	},
 	{folder: "testdata/blame", leftOut: map[string]string{"TestMapFunction": "it has a race, which a real server decides at random"}},
+	{folder: "testdata/crashes", env: []string{"FIXED=all"}},
 	{folder: "testdata/dataraces"},
+	{folder: "testdata/droppederror"},
 	{
 		folder: "testdata/earlier", env: []string{"FIXED=all"},
 		leftOut: map[string]string{"TestVersionStaysNear": "a real server's own writes decide it at random"},
@@ -65,6 +67,7 @@ var realFixtures = []realFixture{
 	{folder: "testdata/probes"},
 	{folder: "testdata/races", env: []string{"FIXED=all"}},
 	{folder: "testdata/scale", env: []string{"SPECS=10", "OBJECTS=10"}},
+	{folder: "testdata/shardhides", failing: []string{"TestSecond"}},
 	{folder: "testdata/stamps", args: []string{"-ginkgo.skip=the object before"}}, // that spec has a race, which the real clock decides
 	{
 		folder: "testdata/troubles", sample: "JobThatCycles",

@@ -40,12 +40,12 @@ stalls and orders that make them fail, and runs no other package. If the package
 suite, it simulates them. Every run also replays the findings that --save has kept.
 See docs/guides/test.md.
 
-With --shard and --out, it runs one part of the packages and specs, for one job of a CI
-matrix. vmreplay merge gives the verdict of all parts. See docs/guides/ci.md.
+With --shard and --out, it runs one part of the packages, for one job of a CI matrix.
+vmreplay merge gives the verdict of all parts. See docs/guides/ci.md.
 
 Exit codes: 0 the tests passed, 1 one failed or a finding is not accepted, 2 a package does
 not build or a filter selects nothing, 3 no verdict because a suite got stuck, was
-interrupted, or needs a longer search.`,
+interrupted or needs a longer search, or because a saved finding has tested nothing.`,
 		Example: `  vmreplay test ./...
   vmreplay test ./internal/controller -v -ginkgo.focus='scales up'
   vmreplay test --fakes cluster ./test/integration
@@ -88,7 +88,7 @@ interrupted, or needs a longer search.`,
 	f.DurationVar(&o.Stuck, "stuck", launch.DefaultStuck, "how long a suite may compute without waiting before it counts as a busy loop")
 	f.BoolVar(&o.Simulate, "simulate", false, "also simulate the packages that do not use envtest, which then have no network")
 	f.BoolVar(&o.OnlySuites, "suites", false, "run only the simulated packages, and count the others, such as end-to-end tests")
-	f.BoolVar(&flags.strict, "strict", false, "fail if no test runs in the simulation, or if a saved finding cannot be replayed")
+	f.BoolVar(&flags.strict, "strict", false, "fail if no test runs in the simulation, or if any saved finding cannot be replayed, even an accepted one")
 	a.addSuiteFlags(c, &flags)
 	return c
 }

@@ -37,22 +37,23 @@ type suiteFlags struct {
 	session               explore.Session
 	shard, replay, format string
 	save, strict          bool
-	// out and undivided are for the shards of a plain run.
-	out       string
-	undivided []string
+	// out, divide and undivided are for the shards of a plain run.
+	out               string
+	divide, undivided []string
 }
 
 func (a *app) addSuiteFlags(c *cobra.Command, s *suiteFlags) {
 	f := c.Flags()
-	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build")
+	f.DurationVar(&s.limits.For, "for", 0, "search the selected tests for races for this time, which all suites share and which starts after the build; the analysis of a failure may take 30s or a quarter longer")
 	f.IntVar(&s.limits.Budget, "budget", 0, "search with this many schedules for each suite; a schedule runs each selected test once")
-	f.BoolVar(&s.limits.ProbesFirst, "probes", false, "run the probes of a search first; with --for, they otherwise get only the time that the planned faults leave")
+	f.BoolVar(&s.limits.Probes, "probes", false, "add probes to a search, which look for missing watches and stuck deletions; their findings are advice")
 	f.IntVar(&s.session.Jobs, "jobs", runtime.NumCPU(), "the number of parallel runs of a search or a replay")
 	f.StringVar(&s.shard, "shard", "", "run the i-th of n parts of the tests, or of a --budget, as `i/n`; vmreplay merge joins the folders of --out, or a search's --format json")
 	f.StringVar(&s.out, "out", "", "the `folder` in which a shard of a plain run records its results for vmreplay merge")
-	f.StringSliceVar(&s.undivided, "undivided", nil, "keep each of these `suites` in one shard, because its tests depend on each other: ./internal/controller,./test/...")
+	f.StringSliceVar(&s.divide, "divide", nil, "divide the tests of these `suites` among the shards, because they do not affect each other: ./internal/controller,./test/...")
+	f.StringSliceVar(&s.undivided, "undivided", nil, "keep these `suites` whole, and divide the others, or those of --divide")
 	f.StringVar(&s.replay, "replay", "", "replay the finding with this `ID` or file, with the suite's own output")
-	f.BoolVar(&s.save, "save", false, "write the findings to "+racefile.Folder+" in their packages, where every later run replays them")
+	f.BoolVar(&s.save, "save", false, "write the findings to "+racefile.Folder+" in their packages, where every later run replays them; that of a probe needs --replay")
 	f.BoolVar(&a.verbose, "verbose", false, "print whole messages, call stacks and known findings, and all of the suite's output in a replay")
 	f.Func("fail-on", "exit with 1 only for a new finding of this `class`: controller, or its synonym code (default: any)", func(class string) error {
 		switch {
@@ -87,7 +88,7 @@ func (s *suiteFlags) check(f *pflag.FlagSet) error {
 	reject(s.replay == "", "expected the ID or the file of a finding, found nothing", "replay")
 	reject(s.replay != "", "--replay runs one finding with its own settings: leave out one of the two flags", "for", "budget", "shard", "seed", "fakes", "kubernetes", "update-baseline")
 	reject(s.searches() && s.limits.Budget == 0, "shards divide a fixed search, so give them a --budget", "shard")
-	reject(!s.dividesTests(f), "expected --shard I/N, without a search, because only the shard of a plain run takes this flag; put a flag of the tests after -args", "out", "undivided")
+	reject(!s.dividesTests(f), "expected --shard I/N, without a search, because only the shard of a plain run takes this flag; put a flag of the tests after -args", "out", "divide", "undivided")
 	reject(!s.searches() && s.replay == "", "expected a search with this flag, found none: add --for or --budget", "save", "format", "update-baseline")
 	reject(!s.searches(), "expected a search with this flag, found none: add --for or --budget", "probes")
 	if err == nil && f.Changed("shard") && s.searches() {

@@ -43,16 +43,28 @@ func (s *suiteFlags) prepareShard(f *pflag.FlagSet, o *gotest.Options) (err erro
 	case g.HasAny("c") || g.RunsNoTest() || launch.IsOtherGoCommand(o.Command):
 		return errors.New("--shard: expected tests to divide, found a command that runs none: leave out the flag")
 	}
-	for _, pattern := range s.undivided {
-		if folder := strings.TrimSuffix(pattern, "/..."); !userfile.Exists(folder) {
-			return fmt.Errorf("--undivided: expected a folder such as ./internal/controller or ./test/..., found %q", pattern)
-		}
-		o.Shard.Undivided = append(o.Shard.Undivided, userfile.Absolute(pattern))
+	if o.Shard.Divided, err = absolutePatterns("--divide", s.divide); err != nil {
+		return err
 	}
+	if o.Shard.Undivided, err = absolutePatterns("--undivided", s.undivided); err != nil {
+		return err
+	}
+	o.DivideFlag = s.divide
 	o.UndividedFlag = s.undivided
 	version := fmt.Sprintf("%s %s/%s", versions()[0], runtime.GOOS, runtime.GOARCH)
 	o.ShardFile = shards.Options{Out: s.out, Version: version, Flags: s.commonFlags(f)}
 	return nil
+}
+
+// absolutePatterns checks the value of a flag that names folders.
+func absolutePatterns(flag string, patterns []string) (absolute []string, _ error) {
+	for _, pattern := range patterns {
+		if folder := strings.TrimSuffix(pattern, "/..."); !userfile.Exists(folder) {
+			return nil, fmt.Errorf("%s: expected a folder such as ./internal/controller or ./test/..., found %q", flag, pattern)
+		}
+		absolute = append(absolute, userfile.Absolute(pattern))
+	}
+	return absolute, nil
 }
 
 // commonFlags returns the flags that all shards must share, apart from those with their default values.

@@ -17,8 +17,10 @@ type Known struct {
 	ID string `json:"id"`
 	// Scenario restricts the entry to one scenario. If it is empty, the entry holds for all.
 	Scenario string `json:"scenario"`
-	Reason   string `json:"reason"`
-	Owner    string `json:"owner"`
+	// Test, if set, is the test that the finding of a suite fails. It tells apart the races at equal lines of two specs.
+	Test   string `json:"test,omitempty"`
+	Reason string `json:"reason"`
+	Owner  string `json:"owner"`
 	// Budget and Depth are the settings of a search that finds this finding. If a smaller search
 	// misses the finding, that does not show that it is fixed.
 	Budget int `json:"budget"`
@@ -87,6 +89,7 @@ func (k *Known) read(r *syntax.Reader, seen map[[2]string]syntax.Pos) syntax.Map
 	return syntax.Mapping{What: "the cause", At: &at, Fields: syntax.Fields{
 		id.Needed(),
 		r.Text("scenario", "the scenario for which the entry holds; without it, all", &k.Scenario),
+		r.AnyText("test", "the test that fails, which the entry follows if another spec gains or loses an equal line", &k.Test),
 		r.Int("budget", "the budget of a search that finds it; a smaller search does not call it gone", &k.Budget, 1),
 		r.Int("depth", "the depth of that search", &k.Depth, 1),
 		r.Name("reason", "why it is accepted", &k.Reason, filled(blankReason, "why it is accepted")).Needed(),

@@ -133,6 +133,9 @@ func newEntries(existing []Known, reports []*Report, scope BaselineScope) (added
 			if scope == PerScenario || namesCheckOnly(f) {
 				k.Scenario = r.Scenario
 			}
+			if f.Race != nil && f.Race.Alias != "" {
+				k.Test = f.Race.Test
+			}
 			added = append(added, k)
 		}
 	}
@@ -145,6 +148,10 @@ func node(k Known) *yaml.Node {
 	yamledit.Field(n, "id").Style = yaml.DoubleQuotedStyle
 	if k.Scenario != "" {
 		yamledit.Set(n, "scenario", k.Scenario, "")
+	}
+	if k.Test != "" {
+		yamledit.Set(n, "test", k.Test, "")
+		yamledit.Field(n, "test").Style = yaml.DoubleQuotedStyle
 	}
 	yamledit.Set(n, "reason", k.Reason, "")
 	yamledit.Set(n, "budget", k.Budget, "")

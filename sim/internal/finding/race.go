@@ -21,6 +21,8 @@ type RaceDetails struct {
 	FailsAt string `json:"failsAt,omitempty"`
 	// OtherTests fail for the same cause.
 	OtherTests []string `json:"otherTests,omitempty"`
+	// Alias, if set, is the ID that the finding has once another spec gains or loses a line that equals the blamed one.
+	Alias string `json:"alias,omitempty"`
 	// AlsoFailsAt holds the other lines that have failed for the same cause, if the race has Culprits.
 	AlsoFailsAt []string `json:"alsoFailsAt,omitempty"`
 	// Culprits name what a fix would change, such as a variable. People see races with a common culprit as one finding.

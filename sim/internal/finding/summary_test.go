@@ -16,11 +16,11 @@ import (
 func reviewed() []*Report {
 	r := &Report{
 		Scenario: "web", Path: "scenarios/web.yaml", Module: "my op", Variant: "none", Seed: 1, Budget: 40, Depth: 2, Bound: DefaultBound.String(),
-		Schedules: PhaseCounts{Singles: 40}, Gone: []Known{{"c", "web", "slow", "bob", 40, 2}},
+		Schedules: PhaseCounts{Singles: 40}, Gone: []Known{{"c", "web", "", "slow", "bob", 40, 2}},
 	}
 	r.Coverage.NeverJudged = []string{"ends"}
 	r.Findings = []Finding{
-		{ID: "a", Cause: cause.Cause{Check: "is-served"}, Known: &Known{"a", "web", "harmless", "ann", 40, 2}},
+		{ID: "a", Cause: cause.Cause{Check: "is-served"}, Known: &Known{"a", "web", "", "harmless", "ann", 40, 2}},
 		{ID: "b", Runs: 3, Cause: cause.Cause{Check: "one-child"}, Story: []string{"it is late"}, Why: []string{"It does this."}, Code: cause.Suspects{{What: "In the code", At: []string{"ctl/page.go:88 (*R).make", "ctl/page.go:40 (*R).Reconcile"}}}},
 	}
 	return []*Report{r}
@@ -112,7 +112,7 @@ func TestStoryOfNoVerdict(t *testing.T) {
 
 func TestSummaryOfHostileNames(t *testing.T) {
 	const evil = "`\n# <img> [a](b) \x1b"
-	k := Known{evil, evil, evil, evil, 0, 0}
+	k := Known{evil, evil, evil, evil, evil, 0, 0}
 	var b strings.Builder
 	err := Summary(&b, []*Report{{Scenario: evil, Gone: []Known{k}, Findings: []Finding{{ID: evil, Story: []string{evil}}, {Known: &k}}}})
 	if s, _, _ := strings.Cut(b.String(), "\n### "); err != nil || strings.Count(s, "\n") != 4 || strings.Count(s, "`") != 6 || strings.ContainsAny(s, "<\x1b") || strings.Contains(s, "](") {

@@ -214,8 +214,8 @@ type SearchSummary struct {
 
 // A BaselineEntry is an entry of a baseline file. Its fields are those of search.Known.
 type BaselineEntry struct {
-	ID, Scenario, Reason, Owner string
-	Budget, Depth               int
+	ID, Scenario, Test, Reason, Owner string
+	Budget, Depth                     int
 }
 
 // Label returns the entry's reason, and its owner if it has one.

@@ -16,7 +16,7 @@
 //
 // No new run starts after the limit, with these exceptions:
 //
-//   - The analysis of a failure may exceed the limit by 5 %, or by two seconds if that is more.
+//   - The analysis of a failure may exceed the limit by 5 %, or by two seconds if that is more. Under test, it gets the Overtime.
 //   - Choosing the samples gets ten seconds however short the limit is, and so does the upgrade test of diff.
 //   - try always replays the user's saved findings and scenarios, because a skipped regression test would appear to pass.
 //

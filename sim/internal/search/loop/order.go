@@ -43,8 +43,6 @@ const (
 	Upgrades
 	// Histories are all further planned histories.
 	Histories
-	// Probes stop the tests of a suite, and go one step further.
-	Probes
 	// Filler is work that never runs out, such as random chains of actions.
 	Filler
 	classes
@@ -60,7 +58,6 @@ var shares = [classes]float64{
 	Faults:    6,  // 40 % beside Histories alone
 	Upgrades:  8,  // a few long runs, which must end within the time limit
 	Histories: 9,  // only once Fields and Actions have no case: see competes
-	Probes:    6,  // as much as the rounds of a suite, which are Faults: the planned probes are few, and end early
 	Filler:    1,  // any planned work is likelier to find a bug
 }
 
@@ -152,10 +149,8 @@ var (
 	FamiliarSuspect = Order{Class: Analysis, Priority: 1}
 	// SuiteRound runs a suite with faults. The Turn is the suite's cost so far, so that a slow suite starves no other.
 	SuiteRound = Order{Class: Faults}
-	// WantedProbe is a planned probe if the user has asked for those first.
-	WantedProbe = Order{Class: First}
 	// NovelProbe is a probe that tests what no earlier one does. The Turn is the suite's cost so far.
-	NovelProbe = Order{Class: Probes}
+	NovelProbe = Order{Class: First}
 	// FurtherProbe is a probe that only has another test.
 	FurtherProbe = Order{Class: Filler, Priority: 1}
 	// UnprovokedSuspect is the analysis of a test that fails without faults, which is seldom a race.

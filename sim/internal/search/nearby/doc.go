@@ -17,7 +17,8 @@
 //   - The binary that only its replay needs cannot be built, as for a data race without cgo.
 //   - The binary reports no specs, as when vmreplay cannot edit its version of Ginkgo.
 //
-// A finding whose test the filters leave out fails nothing.
+// An untested finding gives no verdict, unless it is accepted or was saved with build tags that the command lacks. A finding
+// whose test the filters leave out fails nothing.
 //
 // # Similar schedules of a scenario
 //

@@ -63,8 +63,8 @@ func TestTheVerdictOfAReplay(t *testing.T) {
 	policies := []ReplayPolicy{{}, {Strict: true}, {Accepted: true}, {Strict: true, Accepted: true}}
 	for status, want := range map[ReplayStatus][]verdict.ItemResult{
 		Inconclusive: {unfinished, unfinished, unfinished, unfinished},
-		Absent:       {passed, failed, passed, failed},
-		Untested:     {passed, failed, passed, failed},
+		Absent:       {unfinished, failed, passed, failed},
+		Untested:     {unfinished, failed, passed, failed},
 		FailsAnyway:  {failed, failed, passed, passed},
 		Fails:        {failed, failed, passed, passed},
 		FailsNearby:  {failed, failed, passed, passed},

@@ -25,14 +25,16 @@ const (
 
 // A ReplayPolicy holds what the user has said about a saved finding.
 type ReplayPolicy struct {
-	// Strict demands that the finding is tested.
+	// Strict makes it a failure if the finding is not tested.
 	Strict bool
 	// Accepted reports that the finding's file or a baseline accepts its failure.
 	Accepted bool
+	// NeedsOtherTags reports that the finding was saved with build tags that the command lacks, so another command answers for it.
+	NeedsOtherTags bool
 }
 
-// Result returns the verdict of a replay. A finding that could not be tested passes unless the policy is strict, and the
-// command has to name it in its headline.
+// Result returns the verdict of a replay. A finding that could not be tested has no verdict, unless even its failure would
+// pass.
 func (s ReplayStatus) Result(p ReplayPolicy) verdict.ItemResult {
 	switch s {
 	case Passes:
@@ -40,10 +42,20 @@ func (s ReplayStatus) Result(p ReplayPolicy) verdict.ItemResult {
 	case Fails, FailsNearby, FailsAnyway:
 		return passedIf(p.Accepted)
 	case Absent, Untested:
-		return passedIf(!p.Strict)
+		return p.resultOfUntested()
 	default:
 		return verdict.Unfinished
 	}
+}
+
+func (p ReplayPolicy) resultOfUntested() verdict.ItemResult {
+	switch {
+	case p.Strict:
+		return verdict.Failed
+	case p.Accepted || p.NeedsOtherTags:
+		return verdict.Passed
+	}
+	return verdict.Unfinished
 }
 
 func passedIf(isTolerated bool) verdict.ItemResult {

@@ -87,14 +87,16 @@ func (l *SuiteCollector) noteExcuse(f races.Failed) {
 
 // addRace enters and stores a race that the search has found.
 func (l *SuiteCollector) addRace(r *races.Race) {
+	r = l.underSavedID(r)
 	f, file := Finding(l.Built, r), racefile.Of(l.Built, r)
 	f.Race.Culprits = r.Culprits
 	cached, err := file.Cache()
-	switch i := slices.IndexFunc(l.report.Findings, func(known finding.Finding) bool { return known.ID == r.ID }); {
+	i := slices.IndexFunc(l.report.Findings, func(known finding.Finding) bool { return known.ID == r.ID })
+	switch {
 	case i >= 0: // its saved schedule fails too, so the file stays
 		f.File, f.Notes = l.report.Findings[i].File, append(f.Notes, "saved in "+l.report.Findings[i].File)
 		l.report.Findings = slices.Delete(l.report.Findings, i, i+1)
-	case l.Judging.Save:
+	case l.Judging.Save && races.IsOfFailingTest(r): // a probe only asks a question, so the user saves it by its ID
 		f.File = l.save(file)
 	case err != nil:
 		f.Replay, f.Notes = l.report.Suite.Command, append(f.Notes, "no command will know the ID, because the cache cannot be written: "+err.Error())
@@ -102,13 +104,22 @@ func (l *SuiteCollector) addRace(r *races.Race) {
 		f.Replay = ReplayCommand(cached)
 	}
 	f.Race.IsAdvice = r.Schedule.Probe != nil && f.File == "" && l.fileOf(r.ID) == nil
-	if r.IsUnfinished && err == nil {
-		f.Notes = append(f.Notes, "the replay finishes the analysis, which may correct the cause and the class")
-	}
-	if accepted := l.acceptedIDs(); r.IsUnfinished && len(accepted) > 0 && !slices.Contains(accepted, r.ID) {
-		finding.DoubtNovelty(f)
+	if r.IsUnfinished && i < 0 {
+		l.doubtUnfinished(f)
 	}
 	l.add(f, failingRun{l.Built, r})
+}
+
+// underSavedID returns a race with the ID of its saved file, if that file has one of the race's other IDs.
+func (l *SuiteCollector) underSavedID(r *races.Race) *races.Race {
+	i := slices.IndexFunc(l.kept, func(f *racefile.RaceFile) bool { return r.HasID(f.Race.ID, f.Race.Test.Name) })
+	if i < 0 || l.fileOf(r.ID) != nil {
+		return r
+	}
+	saved := *r
+	saved.ID = l.kept[i].Race.ID
+	saved.OtherIDs = races.OtherIDs{Former: r.ID, Alias: r.OtherIDs.Alias}
+	return &saved
 }
 
 // addAdvice enters finished advice as a finding that fails nothing. No test objects to it, so it is never saved.

@@ -59,6 +59,10 @@ func Finding(s *suite.BuiltSuite, r *races.Race) *finding.Finding {
 	f.Race = &finding.RaceDetails{
 		Class: string(r.Class), Test: r.Test.Name, OtherTests: slices.Sorted(slices.Values(r.Also)), BadLuck: r.Schedule.BadLuck().Seconds(), YAML: racefile.Of(s, r).Text(),
 	}
+	f.Race.Alias = r.OtherIDs.Alias
+	if former := r.OtherIDs.Former; former != "" {
+		f.FormerIDs = append(f.FormerIDs, former)
+	}
 	f.Race.Rule = string(r.Verdict.Rule)
 	if label := r.ClassText(); label != r.Class.Text() {
 		f.Race.Label = label

@@ -79,6 +79,8 @@ func TestTheExitCodeOfASearch(t *testing.T) {
 	bug := []*races.Race{newRace("aaaaaaaa", races.ControllerBug)}
 	testRace := []*races.Race{newRace("bbbbbbbb", races.TestRace)}
 	probed := []*races.Race{newProbeFinding("cccccccc")}
+	unfinished := []*races.Race{newRace("dddddddd", races.Undecided)}
+	unfinished[0].IsUnfinished = true
 	failed := []races.Failed{{Test: wire.Test{Name: "rings"}}}
 	afterError := []races.Failed{{NeedsError: true}}
 	onlyBugs := Judging{FailOn: finding.ControllerBugLevel}
@@ -88,24 +90,31 @@ func TestTheExitCodeOfASearch(t *testing.T) {
 		found   races.SuiteReport
 		want    int
 	}{
-		"nothing fails":                          {Judging{}, races.SuiteReport{Rounds: 2}, 0},
-		"no schedule has finished":               {Judging{}, races.SuiteReport{}, 3},
-		"a schedule got stuck":                   {Judging{}, races.SuiteReport{Rounds: 2, Stuck: 1}, 3},
-		"the suite could not be searched":        {Judging{}, races.SuiteReport{Rounds: 2, NoVerdict: "it spins"}, 3},
-		"a new finding":                          {Judging{}, races.SuiteReport{Rounds: 2, Races: testRace}, 1},
-		"a finding outweighs a stuck schedule":   {Judging{}, races.SuiteReport{Rounds: 2, Stuck: 1, Races: bug}, 1},
-		"a known finding":                        {knowsBug, races.SuiteReport{Rounds: 2, Races: bug}, 0},
-		"a baseline accepts only its own ID":     {knowsBug, races.SuiteReport{Rounds: 2, Races: testRace}, 1},
-		"--fail-on lets a test's race pass":      {onlyBugs, races.SuiteReport{Rounds: 2, Races: testRace}, 0},
-		"--fail-on fails a bug":                  {onlyBugs, races.SuiteReport{Rounds: 2, Races: bug}, 1},
-		"--update-baseline accepts a finding":    {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Races: bug}, 0},
-		"--update-baseline accepts nothing else": {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Broken: failed}, 1},
-		"an unsettled failure":                   {Judging{}, races.SuiteReport{Rounds: 2, Unsettled: failed}, 3},
-		"an unsettled failure after an error":    {Judging{}, races.SuiteReport{Rounds: 2, Unsettled: afterError}, 0},
-		"a failure that does not repeat":         {Judging{}, races.SuiteReport{Rounds: 2, Unrepeatable: failed}, 3},
-		"an excused failure":                     {Judging{}, races.SuiteReport{Rounds: 2, Excused: failed}, 0},
-		"a probe's finding is advice":            {onlyBugs, races.SuiteReport{Rounds: 2, Races: probed}, 0},
-		"a probe's finding fails once saved":     {Judging{Save: true}, races.SuiteReport{Rounds: 2, Races: probed}, 1},
+		"nothing fails":                           {Judging{}, races.SuiteReport{Rounds: 2}, 0},
+		"no schedule has finished":                {Judging{}, races.SuiteReport{}, 3},
+		"a schedule got stuck":                    {Judging{}, races.SuiteReport{Rounds: 2, Stuck: 1}, 3},
+		"the suite could not be searched":         {Judging{}, races.SuiteReport{Rounds: 2, NoVerdict: "it spins"}, 3},
+		"a new finding":                           {Judging{}, races.SuiteReport{Rounds: 2, Races: testRace}, 1},
+		"a finding outweighs a stuck schedule":    {Judging{}, races.SuiteReport{Rounds: 2, Stuck: 1, Races: bug}, 1},
+		"a known finding":                         {knowsBug, races.SuiteReport{Rounds: 2, Races: bug}, 0},
+		"a baseline accepts only its own ID":      {knowsBug, races.SuiteReport{Rounds: 2, Races: testRace}, 1},
+		"--fail-on lets a test's race pass":       {onlyBugs, races.SuiteReport{Rounds: 2, Races: testRace}, 0},
+		"--fail-on fails a bug":                   {onlyBugs, races.SuiteReport{Rounds: 2, Races: bug}, 1},
+		"--update-baseline accepts a finding":     {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Races: bug}, 0},
+		"--update-baseline accepts nothing else":  {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Broken: failed}, 1},
+		"an unsettled failure":                    {Judging{}, races.SuiteReport{Rounds: 2, Unsettled: failed}, 3},
+		"an unsettled failure after an error":     {Judging{}, races.SuiteReport{Rounds: 2, Unsettled: afterError}, 3},
+		"one that does not repeat after an error": {Judging{}, races.SuiteReport{Rounds: 2, Unrepeatable: afterError}, 3},
+		"an unfinished analysis":                  {Judging{}, races.SuiteReport{Rounds: 2, Races: unfinished}, 3},
+		"an unfinished analysis and a baseline":   {knowsBug, races.SuiteReport{Rounds: 2, Races: unfinished}, 3},
+		"an unfinished analysis with a known ID":  {Judging{Baseline: []finding.Known{{ID: "dddddddd"}}}, races.SuiteReport{Rounds: 2, Races: unfinished}, 3},
+		"an unfinished analysis and --fail-on":    {onlyBugs, races.SuiteReport{Rounds: 2, Races: unfinished}, 3},
+		"an unfinished analysis and an update":    {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Races: unfinished}, 3},
+		"a spec that needs a second attempt":      {Judging{}, races.SuiteReport{Rounds: 2, Retried: failed}, 3},
+		"a failure that does not repeat":          {Judging{}, races.SuiteReport{Rounds: 2, Unrepeatable: failed}, 3},
+		"an excused failure":                      {Judging{}, races.SuiteReport{Rounds: 2, Excused: failed}, 0},
+		"a probe's finding is advice":             {onlyBugs, races.SuiteReport{Rounds: 2, Races: probed}, 0},
+		"a search saves no probe's finding":       {Judging{Save: true}, races.SuiteReport{Rounds: 2, Races: probed}, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if out := searched(t, c.judging, c.found); out.Verdict.Code().Int() != c.want {
@@ -124,8 +133,8 @@ func TestTheExitCodeOfAReplay(t *testing.T) {
 		{nearby.Fails, 1, 1},
 		{nearby.FailsNearby, 1, 1},
 		{nearby.FailsAnyway, 1, 1},
-		{nearby.Absent, 0, 1},
-		{nearby.Untested, 0, 1},
+		{nearby.Absent, 3, 1},
+		{nearby.Untested, 3, 1},
 		{nearby.Inconclusive, 3, 3},
 	} {
 		for isStrict, want := range map[bool]int{false: c.want, true: c.wantStrict} {
@@ -159,5 +168,53 @@ func TestOnlyASearchWithoutAGapCallsABaselineEntryGone(t *testing.T) {
 				t.Errorf("the entry is gone: want %v, got %+v", c.isGone, gone)
 			}
 		})
+	}
+}
+
+func TestOnlyOtherTagsExcuseAnAbsentTest(t *testing.T) {
+	for want, flags := range map[int][]string{0: {"-tags=slow"}, 3: nil} {
+		l := collectorIn(newModule(t), "till", &Judging{})
+		f := racefile.Of(l.Built, newRace("aaaaaaaa", races.TestRace))
+		f.BuildFlags = flags
+		l.AddReplayed(l.Built, f, replay.Replayed{Outcome: nearby.Absent, Race: &f.Race})
+		if got := Conclude(t.Context(), l.Judging, []*SuiteCollector{l}).Verdict.Code().Int(); got != want {
+			t.Errorf("saved with %q: want exit code %d, got %d", flags, want, got)
+		}
+	}
+}
+
+// The accepted race had the ID aaaaaaaa, until a spec with an equal line was added above it.
+func TestAcceptanceStaysWithItsSpec(t *testing.T) {
+	accepted := newRace("bbbbbbbb", races.TestRace)
+	accepted.OtherIDs = races.OtherIDs{Former: "11111111", Alias: "aaaaaaaa"}
+	added := newRace("cccccccc", races.TestRace)
+	added.OtherIDs = races.OtherIDs{Former: "aaaaaaaa", Alias: "aaaaaaaa"}
+
+	original := newRace("aaaaaaaa", races.TestRace)
+	original.Test = accepted.Test
+	original.OtherIDs.Alias = accepted.ID
+	path := filepath.Join(t.TempDir(), "known.yaml")
+	first := searched(t, Judging{}, races.SuiteReport{Rounds: 2, Races: []*races.Race{original}})
+	if _, err := finding.UpdateBaseline(path, first.Reports, first.BaselineScope); err != nil {
+		t.Fatal(err)
+	}
+	baseline, err := finding.ReadBaseline(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for race, want := range map[*races.Race]int{accepted: 0, added: 1} {
+		found := races.SuiteReport{Rounds: 2, Races: []*races.Race{race}}
+		if got := searched(t, Judging{Baseline: baseline}, found).Verdict.Code().Int(); got != want {
+			t.Errorf("%s with a baseline: want exit code %d, got %d", race.ID, want, got)
+		}
+		l := collectorIn(newModule(t), "till", &Judging{})
+		l.kept = []*racefile.RaceFile{{Race: *original, Accepted: "for now"}}
+		if got := Conclude(t.Context(), l.Judging, []*SuiteCollector{addSearch(l, found)}).Verdict.Code().Int(); got != want {
+			t.Errorf("%s with a saved file: want exit code %d, got %d", race.ID, want, got)
+		}
+	}
+	released := Judging{Baseline: []finding.Known{{ID: accepted.OtherIDs.Former}}}
+	if out := searched(t, released, races.SuiteReport{Rounds: 2, Races: []*races.Race{accepted}}); !out.Verdict.Passed() {
+		t.Errorf("want the entry of an earlier release to hold, got %+v", out.Verdict.Objections())
 	}
 }

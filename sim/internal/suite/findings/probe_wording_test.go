@@ -7,21 +7,32 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
 // probeStates are the three states of a probe's finding.
 var probeStates = map[string]Judging{
 	"advice": {},
-	"saved":  {Save: true},
+	"saved":  {},
 	"known":  {Baseline: []finding.Known{{ID: "aaaaaaaa"}}},
 }
 
+// searchedInState returns the outcome of a search whose probe has found a race in one of the probeStates.
+func searchedInState(t *testing.T, state string, race *races.Race) *SearchOutcome {
+	j := probeStates[state]
+	l := collectorIn(newModule(t), "till", &j)
+	if state == "saved" {
+		l.kept = []*racefile.RaceFile{racefile.Of(l.Built, race)}
+	}
+	return Conclude(t.Context(), &j, []*SuiteCollector{addSearch(l, races.SuiteReport{Rounds: 2, Races: []*races.Race{race}})})
+}
+
 func TestTheFindingOfAProbeIsAQuestionInEveryText(t *testing.T) {
-	for state, j := range probeStates {
+	for state := range probeStates {
 		t.Run(state, func(t *testing.T) {
 			race := newProbeFinding("aaaaaaaa", ignoresError)
-			out := searched(t, j, races.SuiteReport{Rounds: 2, Races: []*races.Race{race}})
+			out := searchedInState(t, state, race)
 			var markdown, sarif strings.Builder
 			if err := out.Summary.WriteMarkdown(&markdown); err != nil {
 				t.Fatal(err)
@@ -57,8 +68,8 @@ func TestTheReportOfAProbeKeepsItsClassAndTitle(t *testing.T) {
 }
 
 func TestOnlyAnUnsavedAndUnknownProbeIsAdvice(t *testing.T) {
-	for state, j := range probeStates {
-		out := searched(t, j, races.SuiteReport{Rounds: 2, Races: []*races.Race{newProbeFinding("aaaaaaaa", ignoresError)}})
+	for state := range probeStates {
+		out := searchedInState(t, state, newProbeFinding("aaaaaaaa", ignoresError))
 		want := state == "advice"
 		for view, got := range map[string]bool{
 			"count": render.CountAdvice(out.Summary) == 1,

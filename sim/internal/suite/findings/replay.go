@@ -65,7 +65,9 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 		return
 	}
 	id := f.Race.ID
-	result := r.Outcome.Result(l.policyFor(id))
+	policy := l.policyFor(id)
+	policy.NeedsOtherTags = r.Outcome == nearby.Absent && needsOtherTags(f, s)
+	result := r.Outcome.Result(policy)
 	switch r.Outcome {
 	case nearby.Inconclusive:
 		if r.WithoutVerdict > 0 {
@@ -80,11 +82,7 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 	case nearby.Absent:
 		l.note(NoteUntested, result, "%s", absence(s, f, r))
 	case nearby.Untested:
-		if r.NotProbed != "" {
-			l.note(NoteUntested, result, "%s has tested nothing: %s; search again, and delete %s if the search finds nothing", id, r.NotProbed, userfile.Relative(f.Path))
-			return
-		}
-		l.note(NoteUntested, result, "%s has tested nothing: %s; then delete %s", id, attempts(r), userfile.Relative(f.Path))
+		l.note(NoteUntested, result, "%s has tested nothing: %s; %s", id, cmp.Or(r.NotProbed, attempts(r)), remedyForUntested(f))
 	case nearby.FailsAnyway:
 		l.noteFailure(NoteBroken, result, races.Failed{Test: r.Race.Test, Failure: *r.Failure}, " in the replay of "+id+", even without its faults")
 	case nearby.Passes:
@@ -107,6 +105,18 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 		}
 		l.add(found, failingRun{s, race})
 	}
+}
+
+// remedyForUntested is for a finding whose fault has nothing left to act on, as after a fix that removes the faulted request.
+func remedyForUntested(f *racefile.RaceFile) string {
+	search := "search its test again"
+	if f.Race.Schedule.Probe != nil {
+		search += " with --probes"
+	}
+	if !f.IsSaved() {
+		return search
+	}
+	return "if your fix has removed what the finding needs, delete " + userfile.Relative(f.Path) + ", and " + search
 }
 
 func (l *SuiteCollector) policyFor(id string) nearby.ReplayPolicy {

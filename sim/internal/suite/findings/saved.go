@@ -127,19 +127,30 @@ func NoteOutsideSuites(s *session.TestSession, all []*SuiteCollector, left packa
 			return err
 		}
 		reason := "has no tests in this build: pass their -tags, move the file to their package, or delete it"
-		if i := slices.IndexFunc(left.Tagged, func(f packages.TaggedFile) bool { return f.Dir == dir }); i >= 0 {
-			reason = "needs -tags " + left.Tagged[i].Tags
+		tagged := slices.IndexFunc(left.Tagged, func(f packages.TaggedFile) bool { return f.Dir == dir })
+		if tagged >= 0 {
+			reason = "needs -tags " + left.Tagged[tagged].Tags + ": pass them, or add them to the buildFlags of that file if another command does"
 		} else if packages.MatchesAny(s.Scope.RealEnvtest, dir) {
 			reason = "is listed under realEnvtest in vmreplay.yaml: remove it there, or delete the file"
 		} else if slices.Contains(left.BuiltForReplays, dir) {
 			reason = "could not be built for the replay: see above"
 		}
 		for _, f := range files {
-			result := nearby.Absent.Result(all[0].policyFor(f.Race.ID))
+			policy := all[0].policyFor(f.Race.ID)
+			policy.Accepted = policy.Accepted || f.Accepted != ""
+			policy.NeedsOtherTags = tagged >= 0 && hasTags(f)
+			result := nearby.Absent.Result(policy)
 			all[0].note(NoteUntested, result, "%s was not replayed, because its package %s", userfile.Relative(f.Path), reason)
 		}
 	}
 	return nil
+}
+
+func hasTags(f *racefile.RaceFile) bool { return !goargs.HaveSameTests(f.BuildFlags, nil) }
+
+// needsOtherTags reports whether a finding was saved with other build tags than those of a suite.
+func needsOtherTags(f *racefile.RaceFile, s *suite.BuiltSuite) bool {
+	return hasTags(f) && !goargs.HaveSameTests(f.BuildFlags, s.BuildFlags)
 }
 
 // absence says why a finding was not replayed, and what to do.
@@ -158,7 +169,7 @@ func absence(s *suite.BuiltSuite, f *racefile.RaceFile, r replay.Replayed) strin
 		reason = "is skipped: let it run, or delete " + file
 	case missing.Reason == replay.Unfocused:
 		reason = "is left out while other specs have the focus: " + RemoveFocus
-	case !goargs.HaveSameTests(f.BuildFlags, nil) && !goargs.HaveSameTests(f.BuildFlags, s.BuildFlags):
+	case needsOtherTags(f, s):
 		reason = "is not in this build: " + file + " was found with " + strings.Join(f.BuildFlags, " ")
 	case missing.Reason == replay.NoSpecs:
 		reason = "is a spec, and the suite reports none: let the specs run, or delete " + file

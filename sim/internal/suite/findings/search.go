@@ -20,8 +20,8 @@ type Limits struct {
 	For time.Duration
 	// Budget is the number of rounds for each suite, or 0. Shard, from 1 to Shards, selects a part of them; both are 0 for all.
 	Budget, Shard, Shards int
-	// ProbesFirst runs the planned probes before the planned trials.
-	ProbesFirst bool
+	// Probes adds the probes to the search.
+	Probes bool
 }
 
 // rounds returns how many rounds of the budget belong to the shard.
@@ -104,17 +104,17 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 		l.noteFailure(NoteBroken, verdict.Failed, f, remark)
 	}
 	for _, f := range found.Retried {
-		l.noteFailure(NoteExcused, verdict.Passed, f, " without any fault but passes at a later attempt, and was not searched")
+		l.noteFailure(NoteNoVerdict, verdict.Unfinished, f, " without any fault and passes only at a later attempt, so it was not searched; fix it, or leave it out with -ginkgo.skip")
 	}
 	if n := len(found.Retried); n > 0 {
 		l.note(NoteNotRun, verdict.Passed, "%s whose first attempt fails in %s", render.Plural(n, "spec"), r.Path)
 	}
 	for _, f := range found.Unsettled {
-		l.noteFailure(NoteUnsettled, resultOfUnexplained(f), f, afterError(f)+", but the search ended before it had analysed that")
+		l.noteFailure(NoteUnsettled, verdict.Unfinished, f, afterError(f)+", but the search ended before it had analysed that")
 		l.offerReplay(f.Race, "finishes the analysis")
 	}
 	for _, f := range found.Unrepeatable {
-		l.noteFailure(NoteUnrepeatable, resultOfUnexplained(f), f, afterError(f)+", but not when its schedule is repeated")
+		l.noteFailure(NoteUnrepeatable, verdict.Unfinished, f, afterError(f)+", but not when its schedule is repeated")
 	}
 	for _, f := range found.Excused {
 		l.noteExcuse(f)
@@ -130,15 +130,6 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	for _, race := range found.Races {
 		l.addRace(race)
 	}
-}
-
-// resultOfUnexplained returns the result of a failure that is no finding yet. Most tests that fail only after an injected
-// error count their calls, which is no mistake.
-func resultOfUnexplained(f races.Failed) verdict.ItemResult {
-	if f.NeedsError {
-		return verdict.Passed
-	}
-	return verdict.Unfinished
 }
 
 // HasTrials reports whether a search had anything to vary.

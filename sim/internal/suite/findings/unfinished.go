@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
@@ -31,6 +32,15 @@ func (l *SuiteCollector) offerReplay(race *races.Race, purpose string) {
 	}
 	n.ID = race.ID
 	n.Text += "; " + ReplayCommand(race.ID) + " " + purpose
+}
+
+// doubtUnfinished leaves the search without a verdict on a finding whose analysis was cut short. The rest of the analysis may
+// change the ID and the class, on which the baseline and --fail-on depend, or may excuse the failure.
+func (l *SuiteCollector) doubtUnfinished(f *finding.Finding) {
+	f.Doubt = "more time for its analysis, which may correct the cause and the class"
+	f.Remedy = "its replay finishes the analysis"
+	l.note(NoteUnsettled, verdict.Unfinished, "the search ended before it had finished the analysis of %s; %s does that", f.ID, f.Replay)
+	l.report.Suite.Notes[len(l.report.Suite.Notes)-1].ID = f.ID
 }
 
 // finish completes the analysis of a finding if need be, and stores the result. It returns the finding to replay, or nil

@@ -26,9 +26,9 @@ type Options struct {
 	findings.Judging
 	// FakesFlag is the value of --fakes, for the line that says how to repeat the run.
 	FakesFlag []string
-	// ShardFile and UndividedFlag, the value of --undivided, matter only to a shard.
-	ShardFile     shards.Options
-	UndividedFlag []string
+	// ShardFile and the values of --divide and --undivided matter only to a shard.
+	ShardFile                 shards.Options
+	DivideFlag, UndividedFlag []string
 }
 
 // Run runs the tests, prints the summary and replays the saved findings. It returns the verdict, and the runs for o.Files.

@@ -58,6 +58,6 @@ func TestSavedFindingsOutsideSuitesAreCounted(t *testing.T) {
 	saved := racefile.Of(s, race).Text()
 	const file = racefile.Folder + "/aaaaaaaa.yaml"
 	moduletest.Enter(t, map[string]string{"unit/p_test.go": moduletest.PlainFile, "gone/" + file: saved, "tagged/" + file: saved, "tagged/p_test.go": moduletest.Tagged("slow", moduletest.SuiteFile)})
-	expectRun(t, "./...", false, 0, `has no tests in this build.* needs -tags slow.* 2 saved findings could not be replayed`)
+	expectRun(t, "./...", false, 3, `has no tests in this build.* needs -tags slow.* 2 saved findings could not be replayed`)
 	expectRun(t, "./unit", false, 0, `1 package of other tests$`)
 }

@@ -65,7 +65,7 @@ func Search(ctx context.Context, o Options, l findings.Limits) (*summary.SearchT
 	}
 	took := time.Since(began)
 	for i, r := range searched {
-		all[i].AddSearch(r, l, ctx.Err() != nil, func(budget int) string { return o.searchCommand(budget, l.ProbesFirst) })
+		all[i].AddSearch(r, l, ctx.Err() != nil, func(budget int) string { return o.searchCommand(budget, l.Probes) })
 		sayYields(&o, r)
 		all[i].RecordDuration(took, l)
 	}
@@ -119,14 +119,14 @@ func Merge(ctx context.Context, j findings.Judging, reports []*finding.Report) (
 
 func searchFor(ctx context.Context, o *Options, l findings.Limits, built []*suite.BuiltSuite) ([]*races.SuiteReport, error) {
 	console.Say(o.Stderr, "searching "+render.Plural(len(built), "suite"))
-	ctx, release := stop.After(ctx, l.For)
+	ctx, release := stop.WithOvertime(ctx, l.For)
 	defer release()
 	began := time.Now()
 	announce := func(s *suite.BuiltSuite, r *races.Race) {
 		_ = racefile.Remember(s, r) // the ID works at once; the collector tries again and reports an error
 		console.Say(o.Stderr, fmt.Sprintf("%.0fs: %s", time.Since(began).Seconds(), findings.Announcement(r)))
 	}
-	return search.Run(ctx, built, search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, ProbesFirst: l.ProbesFirst, Found: announce})
+	return search.Run(ctx, built, search.Options{Run: o.Runner, Jobs: o.Jobs, Budget: l.Budget, Shard: l.Shard, Shards: l.Shards, Probes: l.Probes, Found: announce})
 }
 
 func selectsTests(r *races.SuiteReport) bool {
@@ -138,9 +138,9 @@ func selectsTests(r *races.SuiteReport) bool {
 }
 
 // searchCommand returns the command that repeats a search with a budget.
-func (o *Options) searchCommand(budget int, probesFirst bool) string {
+func (o *Options) searchCommand(budget int, withProbes bool) string {
 	command := fmt.Sprintf("vmreplay test --budget %d %s", budget, o.repeatFlags())
-	if probesFirst {
+	if withProbes {
 		command += " --probes"
 	}
 	if o.Command != nil {

@@ -36,6 +36,9 @@ func (o *Options) shardFlags() string {
 		return ""
 	}
 	flags := fmt.Sprintf(" --shard %d/%d --out %s", o.Shard.Index, o.Shard.Count, report.Quote(o.ShardFile.Out))
+	for _, pattern := range o.DivideFlag {
+		flags += " --divide " + report.Quote(pattern)
+	}
 	for _, pattern := range o.UndividedFlag {
 		flags += " --undivided " + report.Quote(pattern)
 	}

@@ -45,6 +45,9 @@ func read(fsys fs.FS, name string) (*RaceFile, error) {
 		return nil, err
 	}
 	f.Race.Test.Name = f.Race.Schedule.Last().Name
+	if f.Race.Advice == releasedCrashAdvice {
+		f.Race.Advice = ""
+	}
 	for i, side := range f.Race.Sides {
 		if side.Point != "" && side.Test == "" {
 			f.Race.Sides[i].Test = f.Race.Test.Name
@@ -52,6 +55,9 @@ func read(fsys fs.FS, name string) (*RaceFile, error) {
 	}
 	return f, nil
 }
+
+// releasedCrashAdvice marks a crash after an injected error in the files of earlier releases. That crash is a finding.
+const releasedCrashAdvice = "crash"
 
 // A reader declares the fields of a file.
 type reader struct{ in *syntax.Reader }
@@ -157,7 +163,7 @@ func (r reader) observed(race *races.Race, causeText *string) syntax.Mapping {
 		r.in.Bool("unfinished", "the search ended before the analysis did", &race.IsUnfinished),
 		r.in.Bool("timeout", "the failure needs an operation that is slower than the test's limit", &race.IsTimeout),
 		r.seed("searchSeed", &race.SearchSeed),
-		r.in.OneOf("advice", "the controller's conduct, if no test objects to it", &race.Advice, races.AdviceKinds...),
+		r.in.OneOf("advice", "the controller's conduct, if no test objects to it", &race.Advice, append([]string{releasedCrashAdvice}, races.AdviceKinds...)...),
 		r.in.AnyText("otherSpecs", "digests of the names of the suite's other specs", (*string)(&race.OtherSpecs)),
 	}}
 }

@@ -43,6 +43,11 @@ func IdentifyDataRace(s *suite.BuiltSuite, race *wire.DataRace) string {
 	return ids.OfMistake("suite data race", "", strings.Join(texts, "\n"))
 }
 
+// IdentifyCrash digests the line at which a controller dies. Baselines have that ID from releases that called the crash advice.
+func IdentifyCrash(s *suite.BuiltSuite, line wire.StackLine) string {
+	return ids.OfMistake("suite advice", line.File, "crash "+TextOf(s, line))
+}
+
 // A BlamedCode is the code that a fix would change. Races with the same blame are one.
 type BlamedCode struct {
 	// Lines are innermost first.
@@ -78,24 +83,59 @@ func BlameInTest(stack []wire.StackLine) BlamedCode {
 	return b
 }
 
+// OtherIDs are the IDs under which a baseline or a saved file may know a race. If the blamed line is in a spec, the ID digests
+// the name of that spec only while another spec of the file has an equal line.
+type OtherIDs struct {
+	// Former, if set, is the ID of earlier releases, which counted the equal lines of the whole file, and gave a crash no place.
+	Former string
+	// Alias is the ID that the race has once another spec gains an equal line, or once no other spec has one.
+	Alias string
+}
+
+// HasID reports whether an ID that was stored for a failure of some test names the race. A race at an equal line of another
+// spec may have the same OtherIDs, so those count only for that test.
+func (r *Race) HasID(id, test string) bool {
+	failsTest := r.Test.Name == test || slices.Contains(r.Also, test)
+	isOtherID := id == r.OtherIDs.Former || id == r.OtherIDs.Alias
+	if failsTest && isOtherID {
+		return true
+	}
+	return id == r.ID
+}
+
 // Identify returns the ID of a race. It digests the text of lines and not their numbers, so it survives edits elsewhere.
-func Identify(s *suite.BuiltSuite, r *Race, b BlamedCode) string {
-	class, what := "suite race", b.helper
+func Identify(s *suite.BuiltSuite, r *Race, b BlamedCode) (id string, others OtherIDs) {
+	class := "suite race"
 	if b.IsController {
 		class = "suite bug"
-	}
-	if b.Lines[0].File == "" {
-		what = s.Package() + " " + r.Test.Name
-	} else if what == "" {
-		for _, f := range b.Lines {
-			what += TextOf(s, f) + "\n"
-		}
 	}
 	file := b.Lines[0].File
 	if filepath.IsAbs(file) { // the folder of a library differs between machines
 		file = filepath.Base(file)
 	}
-	return ids.OfMistake(class, file, what+b.Detail)
+	digest := func(what string) string { return ids.OfMistake(class, file, what+b.Detail) }
+	if b.Lines[0].File == "" {
+		return digest(s.Package() + " " + r.Test.Name), OtherIDs{}
+	}
+	if b.helper != "" {
+		return digest(b.helper), OtherIDs{}
+	}
+	var inFile, inSpec, withSpec string
+	isInSeveralSpecs := false
+	for _, f := range b.Lines {
+		line := locateInSpec(s, f)
+		inFile += TextOf(s, f) + "\n"
+		inSpec += line.text + "\n"
+		withSpec += line.spec + line.text + "\n"
+		isInSeveralSpecs = isInSeveralSpecs || line.isInOtherSpec
+	}
+	switch {
+	case isInSeveralSpecs:
+		return digest(withSpec), OtherIDs{Former: digest(inFile), Alias: digest(inSpec)}
+	case withSpec != inSpec:
+		return digest(inSpec), OtherIDs{Alias: digest(withSpec)}
+	}
+	return digest(inSpec), OtherIDs{}
 }
 
 // TextOf returns a line, and how many equal lines precede it in its file.

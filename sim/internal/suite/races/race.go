@@ -86,8 +86,10 @@ func IsOfFailingTest(r *Race) bool { return r.Schedule.Probe == nil }
 
 // A Race is one cause of failing tests, with its smallest schedule. Its files are relative to the suite's module.
 type Race struct {
-	ID    string
-	Class RaceClass
+	ID string
+	// OtherIDs is empty for a race that was read from a file.
+	OtherIDs OtherIDs
+	Class    RaceClass
 	// Test fails with Failure under Schedule.
 	Test     wire.Test
 	Failure  wire.FailedAssertion

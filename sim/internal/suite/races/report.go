@@ -27,15 +27,10 @@ const (
 	HotLoop        = "hot loop"
 	NoBackOff      = "no back-off"
 	RecoveredPanic = "recovered panic"
-	// Crash is advice only after an injected error. Any other crash is a finding.
-	Crash = "crash"
 )
 
 // AdviceKinds lists the values of Race.Advice, which are stored in files.
-var AdviceKinds = []string{HotLoop, NoBackOff, RecoveredPanic, Crash}
-
-// IsPanic reports whether a kind of advice is about a panic.
-func IsPanic(kind string) bool { return kind == RecoveredPanic || kind == Crash }
+var AdviceKinds = []string{HotLoop, NoBackOff, RecoveredPanic}
 
 // ProbeCounts say how far a search has come with its probes.
 type ProbeCounts struct {
@@ -103,7 +98,7 @@ type AbandonedRuns struct {
 type Failed struct {
 	Test    wire.Test
 	Failure wire.FailedAssertion
-	// NeedsError reports that the run had a failed request, so that the failure is more likely to be excused than not.
+	// NeedsError reports that the run had a failed request.
 	NeedsError bool
 	Reason     string
 	// Race, if set, lets Finish analyse an unsettled failure. Its ID is provisional.

@@ -101,7 +101,7 @@ func (m *MergedRun) requireEachPieceOnce() {
 	advice := ""
 	if m.Verdict.Passed() { // otherwise a shard has probably ended early
 		advice = "; the shards may declare different tests, so give them the same variables, and the same --date if a name has the time; " +
-			"if one Go test declares specs for another, pass the package to --undivided"
+			"if one Go test declares specs for another, keep the package whole, as --undivided does"
 	}
 	m.require("every test runs", verdict.NotStarted, "in no shard", missed, advice)
 	m.require("no test runs twice", verdict.Unreliable, "in several shards", repeated, advice)

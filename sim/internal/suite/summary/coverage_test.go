@@ -89,7 +89,7 @@ func TestTheNextStepFollowsWhatIsLeft(t *testing.T) {
 		})
 	}
 	onlyProbes := races.SuiteReport{Rounds: 4, Trials: ofRequests(1, 1), Probes: races.ProbeCounts{Planned: 3}}
-	expectText(t, concluded(t, collected(t, onlyProbes, findings.Limits{For: time.Minute}, false, time.Minute)), "not tried 3 probes next .* --probes$")
+	expectText(t, concluded(t, collected(t, onlyProbes, findings.Limits{For: time.Minute}, false, time.Minute)), "not tried 3 probes next .* a longer --for$")
 }
 
 func TestAnInterruptedSearchSaysSo(t *testing.T) {

@@ -18,7 +18,7 @@ func (out *SearchText) headline() string {
 		clauses = out.somethingFound()
 	}
 	if untested := out.notes(findings.NoteUntested); untested != nil {
-		clauses = append(clauses, render.Plural(len(untested), "saved finding")+" could not be replayed, which fails --strict")
+		clauses = append(clauses, render.Plural(len(untested), "saved finding")+" could not be replayed")
 	}
 	if out.Summary.Stopped != "" {
 		clauses = append(clauses, "the search was stopped early")

@@ -59,6 +59,8 @@ func (out *SearchText) nextWithoutFinding() string {
 		return findings.ReplayCommand(unsettledID) + " finishes the analysis of a failure"
 	case out.notes(findings.NoteNoVerdict) != nil:
 		return `remove the reason for "no verdict" above, and run the same command again`
+	case out.notes(findings.NoteUntested) != nil && !out.Verdict.Passed():
+		return `let the saved finding under "untested" run, or delete its file`
 	case out.Judging.AcceptsAll && len(out.Summary.Findings) > 0:
 		return "commit the baseline, and search without --update-baseline from now on"
 	case advice >= 0 && !out.canBeSaved(out.Summary.Findings[advice]):
@@ -72,7 +74,7 @@ func (out *SearchText) nextWithoutFinding() string {
 	case out.Coverage().IsPartial():
 		return out.Coverage().Advice()
 	case out.totals().probesLeft > 0:
-		return "to run the remaining probes, run the same command with --probes"
+		return "to run the remaining probes, run the same command with a longer --for"
 	}
 	return "to try other random faults, run the same command with another --seed"
 }

@@ -52,7 +52,7 @@ func (m *module) shardedMode() mode {
 		commands: func(args []string, report string) (commands [][]string) {
 			os.RemoveAll(out)
 			for i := range count {
-				commands = append(commands, append(vmreplayTest(fmt.Sprintf("--shard=%d/%d", i+1, count), "--out="+out), args...))
+				commands = append(commands, append(vmreplayTest(fmt.Sprintf("--shard=%d/%d", i+1, count), "--out="+out, "--divide=./..."), args...))
 			}
 			return append(commands, []string{binary, "merge", report, out})
 		},

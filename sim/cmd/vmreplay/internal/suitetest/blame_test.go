@@ -27,14 +27,14 @@ func TestBlameFollowsTheEvidence(t *testing.T) {
 	}
 }
 
-func TestAPanicAfterAnErrorHasACauseAndFailsNothing(t *testing.T) {
-	search := func(test string) finding.Finding {
-		r := vmreplayTest(t, suiteFixture, blameSuite, "-run="+test, "--budget=16").searched(exitOK)
+func TestOnlyARecoveredPanicFailsNothing(t *testing.T) {
+	search := func(test string, code int) finding.Finding {
+		r := vmreplayTest(t, suiteFixture, blameSuite, "-run="+test, "--budget=16").searched(code)
 		return expectPlanted(t, r, "panic: controller")["panic"]
 	}
-	recovered := search("RecoveredPanic")
-	if diff := cmp.Diff(recovered.Account, search("RecoveredPanic").Account); diff != "" {
+	recovered := search("RecoveredPanic", exitOK)
+	if diff := cmp.Diff(recovered.Account, search("RecoveredPanic", exitOK).Account); diff != "" {
 		t.Errorf("two searches differ:\n%s", diff)
 	}
-	vmreplayTest(t, suiteFixture, "--replay", search("Crash").ID).expect(exitOK, `a controller crashes with`, `500\s+Internal`)
+	vmreplayTest(t, suiteFixture, "--replay", search("Crash", exitFailed).ID).expect(exitFailed, `a controller crashes with`, `500\s+Internal`)
 }

@@ -34,7 +34,7 @@ func TestShardsLoseNoSpecThatATestDeclares(t *testing.T) {
 	merge := func(variables ...string) testRun {
 		out := t.TempDir()
 		for _, shard := range []string{"1/2", "2/2"} {
-			_ = prebuilt(t, suiteFixture, declaredSpecs, "--shard="+shard, "--out="+out).with(variables...).Run() // merge has the verdict
+			_ = prebuilt(t, suiteFixture, declaredSpecs, "--divide=./...", "--shard="+shard, "--out="+out).with(variables...).Run() // merge has the verdict
 		}
 		return vmreplay(t, out, "merge", ".")
 	}
@@ -64,7 +64,7 @@ func TestASavedFindingIsReplayedOrNamed(t *testing.T) {
 	moved := filepath.Join(dir, "ordinary/testdata/old")
 	os.Rename(saved, moved)
 	const note = `ordinary/testdata/.*\.yaml\s+was\s+not\s+replayed`
-	plain("--strict=false").expect(exitOK, note, `^vmreplay: passed\n\z`)
+	plain("--strict=false").expect(exitInconclusive, note, `^vmreplay: no verdict`)
 	os.Mkdir(saved, 0o777)
 	os.Rename(moved, filepath.Join(saved, "old"))
 	plain("--strict").expect(exitFailed, note)

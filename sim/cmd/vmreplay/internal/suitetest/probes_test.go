@@ -22,8 +22,23 @@ func lineOfMistake(t *testing.T, file, mistake string) string {
 	return fmt.Sprintf(`testdata/probes/%s:%d\b`, file, i+1)
 }
 
+// saveProbes writes the findings of a search that prints JSON, which is quicker than a replay of each with --save.
+func saveProbes(t *testing.T, dir string, search testRun, patterns ...string) {
+	out, _ := search.expect(exitOK, patterns...)
+	for _, f := range reportIn(t, out).Findings {
+		write(t, dir, map[string]string{filepath.Join(probesPackage, "testdata/vmreplay", f.ID+".yaml"): f.Race.YAML})
+	}
+}
+
+func TestProbesRunOnlyOnRequest(t *testing.T) {
+	text, _ := prebuilt(t, suiteFixture, probesPackage, "--budget=6", "-test.run=TestTenants", "-ginkgo.focus=gets an address$").expect(exitOK)
+	if strings.Contains(text, "probe") {
+		t.Errorf("want no probe, got\n%s", text)
+	}
+}
+
 func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
-	text, _ := vmreplayTest(t, suiteFixture, probesBudget, probesPackage).expect(exitOK,
+	text, _ := vmreplayTest(t, suiteFixture, "--probes", probesBudget, probesPackage).expect(exitOK,
 		`a deleted Service does not come back`, lineOfMistake(t, "tenants.go", "child"),
 		`nothing wakes the controller when a ConfigMap is changed`, lineOfMistake(t, "tenants.go", "wake"),
 		`nothing wakes the controller when a Secret is changed`, lineOfMistake(t, "mirror.go", "queue"),
@@ -32,14 +47,14 @@ func TestProbesFindEachPlantedMistakeAsAdvice(t *testing.T) {
 		`the controller panics after a LimitRange is deleted`, lineOfMistake(t, "tenants.go", "panic"),
 		`6 as advice`)
 	expectReleasedIDs(t, "probes", text)
-	again, _ := vmreplayTest(t, suiteFixture, probesBudget, "--jobs=1", probesPackage).expect(exitOK)
+	again, _ := vmreplayTest(t, suiteFixture, "--probes", probesBudget, "--jobs=1", probesPackage).expect(exitOK)
 	if again != text {
 		t.Errorf("two searches differ:\n%s%s", text, again)
 	}
 }
 
 func TestProbesAreSilentAboutCorrectControllers(t *testing.T) {
-	text, _ := vmreplayTest(t, suiteFixture, probesBudget, "--verbose", probesPackage).with("FIXED=all").expect(exitOK, `^probed +\S+ ran [1-9]\d* of \d+ probes`)
+	text, _ := vmreplayTest(t, suiteFixture, "--probes", probesBudget, "--verbose", probesPackage).with("FIXED=all").expect(exitOK, `^probed +\S+ ran [1-9]\d* of \d+ probes`)
 	if strings.Contains(text, "advice") {
 		t.Errorf("want no advice, got\n%s", text)
 	}
@@ -51,9 +66,12 @@ func TestTheFindingOfAProbeIsSavedOrSilenced(t *testing.T) {
 		t.Fatal(err)
 	}
 	search := func(args ...string) testRun {
-		return vmreplayTest(t, dir, append(args, "--budget=6", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets an address$")...)
+		return vmreplayTest(t, dir, append(args, "--probes", "--budget=6", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets an address$")...)
 	}
-	text, _ := search().expect(exitOK, `1 as advice`)
+	text, _ := search("--save").expect(exitOK, `1 as advice`)
+	if _, err := os.Stat(filepath.Join(dir, probesPackage, "testdata")); err == nil {
+		t.Errorf("want a search to save no probe, got\n%s", text)
+	}
 	id := regexp.MustCompile(`--replay (\w+)`).FindStringSubmatch(text)[1]
 	vmreplay(t, dir, "show", id).expect(exitFailed, `Service shop-own is deleted`, `probe: unwatched child`,
 		`is that intended\? +found by a probe`, `Replay +vmreplay test --replay `+id)
@@ -74,7 +92,7 @@ func TestASavedProbeFollowsItsObjectWhenTheTestCreatesAnotherFirst(t *testing.T)
 	if err := os.CopyFS(dir, os.DirFS(suiteFixture)); err != nil {
 		t.Fatal(err)
 	}
-	vmreplayTest(t, dir, "--budget=6", "--save", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets an address$").expect(exitFailed)
+	saveProbes(t, dir, vmreplayTest(t, dir, "--probes", "--budget=6", "--format=json", probesPackage, "-run=TestTenants", "-ginkgo.focus=gets an address$"))
 
 	path := filepath.Join(dir, probesPackage, "tenants_test.go")
 	const spec = `It("gets an address", func() {`
@@ -122,7 +140,8 @@ func TestASavedProbeRejectsAWrongFix(t *testing.T) {
 	write(t, dir, map[string]string{filepath.Join(probesPackage, "date_test.go"): `package probes
 import ("os"; "time"; . "github.com/onsi/ginkgo/v2")
 var _ = BeforeEach(func() { if os.Getenv("WRONG") == "date" && time.Now().Month() < time.June { Fail("not yet valid") } })`})
-	prebuilt(t, dir, probesPackage, probesBudget, "--save", "-test.run=TestTenants").with("FIXED=child,wake,namesake").expect(exitFailed, `LimitRange is deleted`, `never finishes`)
+	search := prebuilt(t, dir, probesPackage, "--probes", probesBudget, "--format=json", "-test.run=TestTenants").with("FIXED=child,wake,namesake")
+	saveProbes(t, dir, search, `LimitRange is deleted`, `never finishes`)
 
 	replay := func(wrong string, flags ...string) testRun {
 		return prebuilt(t, dir, probesPackage, append(flags, "--strict", "-test.run=TestTenants")...).with("FIXED=all", "WRONG="+wrong)

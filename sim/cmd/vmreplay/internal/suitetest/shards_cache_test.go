@@ -22,7 +22,7 @@ func TestAShardGetsOnlyItsOwnResultFromTheCache(t *testing.T) {
 	filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error { return os.Chtimes(path, past, past) })
 	out := t.TempDir()
 	shard := func(index int, packages string, patterns ...string) {
-		vmreplayTest(t, dir, "--simulate", fmt.Sprintf("--shard=%d/2", index), "--out="+out, "-v", packages).withCache().expect(exitOK, patterns...)
+		vmreplayTest(t, dir, "--simulate", fmt.Sprintf("--shard=%d/2", index), "--out="+out, "--divide=./...", "-v", packages).withCache().expect(exitOK, patterns...)
 	}
 	vmreplayTest(t, dir, "--simulate", "-v", "./small").withCache().expect(exitOK, `2 passed`)
 	for index := 1; index <= 2; index++ {

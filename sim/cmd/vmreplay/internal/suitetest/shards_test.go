@@ -10,13 +10,13 @@ import (
 	"testing"
 )
 
-// runShards runs some shards with their expected exit codes, and returns their folder and the standard output of each.
+// runShards runs some shards that divide all suites, with their expected exit codes, and returns their folder and the standard output of each.
 func runShards(t *testing.T, codes []int, command func(flags ...string) testRun) (out string, outputs []string) {
 	t.Helper()
 	out = t.TempDir()
 	for i, code := range codes {
 		shard := fmt.Sprintf("%d/%d", i+1, len(codes))
-		stdout, stderr := command("--shard="+shard, "--out="+out).expect(code, `^vmreplay: shard `+shard+`: `)
+		stdout, stderr := command("--shard="+shard, "--out="+out, "--divide=./...").expect(code, `^vmreplay: shard `+shard+`: `)
 		if strings.Contains(stderr, "never started") {
 			t.Errorf("shard %s misses the tests of another:\n%s", shard, stderr)
 		}
@@ -82,7 +82,7 @@ func TestShardsRunEachPackageAndTestOnce(t *testing.T) {
 
 	// Another checkout makes the same division, so its shard replaces that of the first.
 	failing := 1 + slices.IndexFunc(outputs, func(output string) bool { return strings.Contains(output, "ran b2") })
-	again, _ := vmreplayTest(t, moduleForShards(t), fmt.Sprintf("--shard=%d/2", failing), "--out="+out, "-v", "./...").with("FAILS=b2").expect(exitFailed)
+	again, _ := vmreplayTest(t, moduleForShards(t), fmt.Sprintf("--shard=%d/2", failing), "--out="+out, "--divide=./...", "-v", "./...").with("FAILS=b2").expect(exitFailed)
 	if namesThatRan(again) != namesThatRan(outputs[failing-1]) {
 		t.Errorf("two runs of a shard differ:\n%s%s", outputs[failing-1], again)
 	}
@@ -143,7 +143,7 @@ func TestShardsReplayASavedFindingOnce(t *testing.T) {
 	for _, mode := range []string{"--simulate", "--suites"} {
 		out := t.TempDir()
 		for _, shard := range []string{"1/2", "2/2"} {
-			_ = vmreplayTest(t, dir, mode, "--shard="+shard, "--out="+out, "./ordinary", "-run=HopesForTheWorker|OnlyComputes").Run() // merge has the verdict
+			_ = vmreplayTest(t, dir, mode, "--divide=./...", "--shard="+shard, "--out="+out, "./ordinary", "-run=HopesForTheWorker|OnlyComputes").Run() // merge has the verdict
 		}
 		text, _ := vmreplay(t, out, "merge", ".").expect(exitFailed, `the run has failed`)
 		if n := strings.Count(text, "(shard "); n != 1 || strings.Contains(text, "expected every test") {

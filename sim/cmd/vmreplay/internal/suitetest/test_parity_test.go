@@ -21,7 +21,7 @@ func TestTestHasTheVerdictsOfGoTest(t *testing.T) {
 	if first, second := run(), run(); first != second {
 		t.Errorf("two runs differ:\n%s%s", first, second)
 	}
-	prebuilt(t, suiteFixture, parity, "-test.run=FlakeAttempts|DialerCuts", "--budget=1").expect(exitOK, `^tried .* on Kubernetes 1.34`)
+	prebuilt(t, suiteFixture, parity, "-test.run=FlakeAttempts|DialerCuts", "--budget=1").expect(exitInconclusive, `only\s+at\s+a\s+later\s+attempt`, `^tried .* on Kubernetes 1.34`)
 }
 
 func TestTestNamesWhatTheSimulationLacks(t *testing.T) {

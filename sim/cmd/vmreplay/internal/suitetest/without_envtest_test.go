@@ -89,7 +89,7 @@ func TestASavedDataRaceGetsItsOwnBuild(t *testing.T) {
 	for _, flag := range []string{"--simulate", "--suites"} {
 		vmreplayTest(t, dir, flag, "./ordinary").with("CGO_ENABLED=1").expect(exitFailed, `data race`, `1 finding failed again`)
 	}
-	vmreplayTest(t, dir, "--suites", "./ordinary").with("CGO_ENABLED=0").expect(exitOK, `-race requires cgo`, `1 saved finding could not be replayed`)
+	vmreplayTest(t, dir, "--suites", "./ordinary").with("CGO_ENABLED=0").expect(exitInconclusive, `-race requires cgo`, `1 saved finding could not be replayed`)
 	_, message := vmreplayTest(t, dir, "--simulate", "-race", "./ordinary").with("CGO_ENABLED=0").expect(exitBadInput, `-race requires cgo`)
 	expectNoWordOfClusters(t, message)
 }

@@ -15,8 +15,21 @@ import (
 type ShardScope struct {
 	// Index counts from 1 to Count.
 	Index, Count int
-	// Undivided holds the absolute patterns of the suites that must run in one shard.
-	Undivided []string `json:",omitempty"`
+	// Divided holds the absolute patterns of the suites whose tests may run in different shards, and Undivided the exceptions.
+	// Undivided alone stands for all other suites.
+	Divided, Undivided []string `json:",omitempty"`
+}
+
+// MayDivide reports whether the user has asked to divide the suite in a folder. Otherwise the suite stays whole, because a test
+// may pass or fail through what an earlier one has left behind.
+func (s ShardScope) MayDivide(dir string) bool {
+	if MatchesAny(s.Undivided, dir) {
+		return false
+	}
+	if len(s.Divided) == 0 {
+		return len(s.Undivided) > 0
+	}
+	return MatchesAny(s.Divided, dir)
 }
 
 // IsShard reports whether the command takes only a part.
@@ -32,7 +45,7 @@ type Placement struct {
 	IsDivided bool
 }
 
-// smallPart decides which suites stay whole: those with at most 1/smallPart of a shard's test code. Each shard of a divided
+// smallPart decides which suites stay whole in any case: those with at most 1/smallPart of a shard's test code. Each shard of a divided
 // suite links and sets it up again, which outweighs the better balance for a small one.
 const smallPart = 8
 
@@ -40,7 +53,7 @@ const smallPart = 8
 // size of the test files. Broken packages get no place, so that every shard reports them.
 //
 // A package keeps its place from an earlier command, because only the shard with a failure makes the command that reruns it.
-// onlyCompiles divides every suite, since ginkgo compiles one package at a time, which says nothing about its relative size.
+// With onlyCompiles every suite counts as large, since ginkgo compiles one package at a time, which says nothing about its relative size.
 func (s ShardScope) Place(all []GoListEntry, selected PackageSelection, earlier []Placement, onlyCompiles bool) (placed []Placement) {
 	weigh := func(importPaths []string) (list []weighedPackage) {
 		for _, l := range all {
@@ -64,7 +77,7 @@ func (s ShardScope) Place(all []GoListEntry, selected PackageSelection, earlier 
 	var whole, divided []weighedPackage
 	for _, p := range suites {
 		isLarge := onlyCompiles || p.weight*smallPart*s.Count > total
-		p.IsDivided = isLarge && !MatchesAny(s.Undivided, p.Dir)
+		p.IsDivided = isLarge && s.MayDivide(p.Dir)
 		if p.IsDivided {
 			divided = append(divided, p)
 		} else {

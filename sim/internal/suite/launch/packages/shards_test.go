@@ -66,3 +66,28 @@ func TestOther(t *T) { server.start(); _ = "RunSpecs" }`)
 		t.Errorf("found the runners %s", got)
 	}
 }
+
+func TestASuiteIsDividedOnlyOnRequest(t *testing.T) {
+	root, all, s := packagesOfSizes(t)
+	huge := []string{filepath.Join(root, "huge")}
+	for _, c := range []struct {
+		divided, undivided []string
+		want               string
+	}{
+		{nil, nil, ""},
+		{huge, nil, "huge"},
+		{nil, huge, "chained"},
+		{[]string{root + "/..."}, nil, "chained huge"},
+		{[]string{root + "/..."}, huge, "chained"},
+	} {
+		var got []string
+		for _, p := range (ShardScope{Index: 1, Count: 2, Divided: c.divided, Undivided: c.undivided}).Place(all, s, nil, false) {
+			if p.IsDivided {
+				got = append(got, p.ImportPath)
+			}
+		}
+		if strings.Join(got, " ") != c.want {
+			t.Errorf("--divide %v --undivided %v: expected to divide %q, found %q", c.divided, c.undivided, c.want, got)
+		}
+	}
+}

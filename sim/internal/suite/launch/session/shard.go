@@ -88,7 +88,7 @@ func (s *TestSession) ReplaysFindingsOf(dir string) bool {
 }
 
 // ShareOf returns the part of a test binary that is about to run in the working directory, or nil if all its tests run.
-// A binary that no command of the session has built is divided, because every shard starts it.
+// Every shard starts a binary that no command of the session has built. If that suite stays whole, one shard gets all its tests.
 func (s *TestSession) ShareOf(binary string, args suite.Args) (*wire.BinaryShare, error) {
 	if !s.Shard.IsShard() || args.Value("test.list") != "" { // a script may use the list
 		return nil, nil
@@ -106,10 +106,21 @@ func (s *TestSession) ShareOf(binary string, args suite.Args) (*wire.BinaryShare
 		return nil, nil
 	case i >= 0:
 		dir = placed[i].Dir
-	case packages.MatchesAny(s.Shard.Undivided, userfile.Absolute(dir)):
-		return nil, fmt.Errorf("--undivided: expected the command to compile the tests of %s, found a binary that was built before: let the command build it", importPath)
 	}
 	share := &wire.BinaryShare{Index: s.Shard.Index, Count: s.Shard.Count, Package: importPath, Runners: packages.SpecRunners(dir)}
+	if i < 0 && !s.Shard.MayDivide(userfile.Absolute(dir)) {
+		keepWhole(share)
+	}
 	share.HidesIdleness = os.Getenv(EnvInvocation) == "" // go test does not mind
 	return share, nil
+}
+
+// keepWhole makes a binary's tests one part, and gives that part to one of the shards. The others get a part that does not exist.
+func keepWhole(share *wire.BinaryShare) {
+	isOwner := wire.Deal(share.Package, []int{1}, share.Count)[0] == share.Index
+	share.Count = 1
+	share.Index = 2
+	if isOwner {
+		share.Index = 1
+	}
 }

@@ -28,6 +28,8 @@ type FailureAnalysis struct {
 	NeededShortcuts []wire.Shortcut
 	// IsCutShort reports that the end of the search has prevented a run.
 	IsCutShort bool
+	// StuckRuns counts the runs that have had no verdict.
+	StuckRuns int
 }
 
 // A smallestFailure is the smallest schedule that is known to fail.
@@ -71,7 +73,7 @@ func NewKnowledge(goal *races.ReportedFailure) *SuiteKnowledge {
 
 // New returns the analysis of a failure that has not been shrunk.
 func New(t *loop.T, runner *SuiteRunner, knowledge *SuiteKnowledge, found *SeenFailure) *FailureAnalysis {
-	return &FailureAnalysis{task: t, runner: runner, Knowledge: knowledge, Seen: found, known: map[runKey]*suite.SuiteResult{}}
+	return &FailureAnalysis{task: t, runner: runner.withOvertime(), Knowledge: knowledge, Seen: found, known: map[runKey]*suite.SuiteResult{}}
 }
 
 // OfSchedule returns the analysis of a schedule that needs no shrinking. r is the run of that schedule.
@@ -96,6 +98,9 @@ func (a *FailureAnalysis) RunChanged(s races.Schedule, change func(*suite.Invoca
 	if !stop.Hurried(a.task.Context()) {
 		if r := a.runner.One(a.task, c); r != nil {
 			a.tookShortcut = a.tookShortcut || r.Shortcuts != nil
+			if !r.HasVerdict() {
+				a.StuckRuns++
+			}
 			return r
 		}
 	}

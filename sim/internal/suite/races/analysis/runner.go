@@ -20,6 +20,8 @@ import (
 type SuiteRunner struct {
 	Suite *suite.BuiltSuite
 	run   suite.CaseRunner
+	// hasOvertime is set for the runner of a FailureAnalysis: see stop.WithOvertime.
+	hasOvertime bool
 	*runnerState
 }
 
@@ -59,6 +61,12 @@ func (s *SuiteRunner) Through(wrap func(suite.CaseRunner) suite.CaseRunner) *Sui
 	return &SuiteRunner{Suite: s.Suite, run: wrap(s.run), runnerState: s.runnerState}
 }
 
+func (s *SuiteRunner) withOvertime() *SuiteRunner {
+	extended := *s
+	extended.hasOvertime = true
+	return &extended
+}
+
 // BoundBy lets the later runs do a few times the work of one that has had a verdict. Until the first call, runs have only
 // the bound that package execute gives each single test.
 func (s *SuiteRunner) BoundBy(reference *suite.SuiteResult) {
@@ -89,10 +97,14 @@ func (s *SuiteRunner) boundedCase(t *loop.T, c suite.Invocation, maxWork int) lo
 	if c.Plan.Until == "" {
 		c.Plan.Skipped = s.Fatal
 	}
+	limit := t.Context()
+	if !s.hasOvertime {
+		limit = stop.WithoutOvertime(limit)
+	}
 	return loop.Case{World: loop.FixedWorld(func(loop.Case) loop.CaseResult {
 		ctx, cancel := context.WithCancel(context.WithoutCancel(t.Context()))
 		defer cancel()
-		defer stop.OnAbort(t.Context(), cancel)()
+		defer stop.OnAbort(limit, cancel)()
 		r, err := s.run(ctx, c)
 		if err != nil || r.Ending == suite.Interrupted {
 			return loop.Skipped(err)

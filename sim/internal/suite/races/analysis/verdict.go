@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
 )
@@ -25,6 +26,8 @@ type ControlVerdict struct {
 	IsOfState bool
 	// LosesWakeUp reports that the test passes if every key is enqueued again.
 	LosesWakeUp bool
+	// FatalLine, if set, is where the code under test ends the process.
+	FatalLine wire.StackLine
 	// ForID, if set, is the verdict that this one corrects. The ID digests that one, because baselines have that ID.
 	ForID *ControlVerdict
 }

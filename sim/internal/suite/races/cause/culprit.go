@@ -15,7 +15,7 @@ func FindCulprit(a *analysis.FailureAnalysis, r *races.Race) {
 		r.Culprits = racingVariables(a.Suite(), r.Failure.DataRace)
 		return
 	}
-	if races.IsPanic(r.Advice) {
+	if r.Advice == races.RecoveredPanic {
 		explainPanic(a, r)
 	}
 	if len(r.Waits) > 0 || r.Advice != "" { // a deadlock and advice already name their lines
@@ -39,7 +39,7 @@ func FindCulprit(a *analysis.FailureAnalysis, r *races.Race) {
 
 // explanations are tried in this order. Each reports whether it has found the culprit.
 var explanations = []func(*analysis.FailureAnalysis, *races.Race) bool{
-	explainInterference, explainPanic, explainStaleRead, explainMapLoop, explainLeftover, explainRetries, explainEarlyRead, explainHandlerRead,
+	explainInterference, explainPanic, explainExit, explainStaleRead, explainMapLoop, explainLeftover, explainRetries, explainEarlyRead, explainHandlerRead,
 }
 
 // withdrawGuess removes a cause that is merely the first of several faults, of which most may be needless.

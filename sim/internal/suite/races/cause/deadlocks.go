@@ -25,7 +25,7 @@ func explainDeadlock(a *analysis.FailureAnalysis, r *races.Race, d *wire.Deadloc
 	if len(a.Stalls()) > 0 {
 		kinds.Of(a.Schedule).Explain(a, r, analysis.ControlVerdict{}) // for the operations whose order leads to the deadlock
 	}
-	r.ID = races.Identify(a.Suite(), r, BlameForDeadlock(d))
+	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, BlameForDeadlock(d))
 	r.Cause = r.Failure.Place
 	for _, p := range recorded.CausesOf(d) {
 		if len(p.Stack) > 0 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
@@ -32,6 +33,18 @@ func explainPanic(a *analysis.FailureAnalysis, r *races.Race) bool {
 	r.Sides = append(a.SidesOf(trigger), races.RaceSide{Text: describePanic(p), Stack: p.Stack})
 	r.Cause = p.Stack[0]
 	r.Culprits = []string{"panic at " + r.Cause.String()}
+	return true
+}
+
+// explainExit reports whether the code under test calls os.Exit. That line then stays the cause.
+func explainExit(a *analysis.FailureAnalysis, r *races.Race) bool {
+	line, isFatal := recorded.FatalLine(a.Result, a.Suite().Module)
+	if !isFatal || a.Result.Ending != suite.Exited {
+		return false
+	}
+	faulted := recorded.Last(a.Operations(), recorded.HasFault)
+	r.Sides = append(a.SidesOf(faulted), races.RaceSide{Text: "a controller exits", Stack: []wire.StackLine{line}})
+	r.Culprits = []string{"exit at " + line.String()}
 	return true
 }
 

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -24,7 +25,18 @@ func RaceOf(a *analysis.FailureAnalysis, v analysis.ControlVerdict) *races.Race 
 		kinds.Of(a.Schedule).Explain(a, r, v)
 	}
 	if v.ForID != nil {
-		r.ID = RaceOf(a, *v.ForID).ID
+		uncorrected := RaceOf(a, *v.ForID)
+		r.ID = uncorrected.ID
+		r.OtherIDs = uncorrected.OtherIDs
+	}
+	if v.FatalLine.File != "" { // all ways to one crash are one finding
+		former := ""
+		if v.ForID != nil {
+			former = cmp.Or(r.OtherIDs.Former, r.ID)
+		}
+		r.OtherIDs = races.OtherIDs{Former: former}
+		r.ID = races.IdentifyCrash(a.Suite(), v.FatalLine)
+		r.Cause = v.FatalLine
 	}
 	return r
 }

@@ -45,6 +45,6 @@ func TimeoutOf(a *analysis.FailureAnalysis) *races.Race {
 	} else {
 		r.Evidence = append(r.Evidence, "it does not fail in this way with a shorter delay, so its limit is too short for a slow machine, or the operation is really that slow")
 	}
-	r.ID = races.Identify(a.Suite(), r, races.BlamedCode{Lines: []wire.StackLine{f.Place}, Detail: "timeout"})
+	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, races.BlamedCode{Lines: []wire.StackLine{f.Place}, Detail: "timeout"})
 	return r
 }

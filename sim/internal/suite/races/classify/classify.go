@@ -15,7 +15,7 @@ func Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	if isDeadlock {
 		return deadlock
 	}
-	return kinds.Of(a.Schedule).Judge(a)
+	return blamePanic(a, kinds.Of(a.Schedule).Judge(a))
 }
 
 // VerdictSoFar judges a failure whose analysis was cut short. A conflict on the test's own write needs no control run.

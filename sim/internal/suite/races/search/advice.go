@@ -12,11 +12,7 @@ import (
 
 // noteAdvice adds the new advice of a round to the report, and returns that advice.
 func noteAdvice(s *suiteSearch, of planning.SearchRound, r *suite.SuiteResult) (added []races.ControllerAdvice) {
-	endsAfterError := slices.ContainsFunc(r.EndedBy, func(t *suite.TestRun) bool { return slices.ContainsFunc(t.Faults, suite.IsError) })
 	for _, c := range symptom.AdviceOf(r, s.Suite.Module) {
-		if c.Kind == races.Crash && !endsAfterError {
-			continue
-		}
 		if slices.ContainsFunc(s.Advice, func(known races.ControllerAdvice) bool { return known.Kind == c.Kind && known.Place == c.Place }) {
 			continue
 		}

@@ -13,7 +13,7 @@ import (
 // analysePanics starts an analysis for each panic among some advice, which the run r has shown under faults.
 func analysePanics(t *loop.T, s *suiteSearch, advice []races.ControllerAdvice, r *suite.SuiteResult) {
 	for _, c := range advice {
-		if !races.IsPanic(c.Kind) || c.Race == nil || s.options.Goal != nil {
+		if c.Kind != races.RecoveredPanic || c.Race == nil || s.options.Goal != nil {
 			continue
 		}
 		alone := c.Race.Schedule.WithEntries(recorded.EntriesFor(testsAtPanic(r, c), r))
@@ -50,17 +50,4 @@ func analysePanic(t *loop.T, s *suiteSearch, race *races.Race, alone races.Sched
 		own.Races[0].First = race.First
 		*race = *own.Races[0]
 	}
-}
-
-// listPanicsOnce removes the advice on a crash that is a race, and the excuse of a crash that is advice.
-func listPanicsOnce(r *races.SuiteReport) {
-	r.Advice = slices.DeleteFunc(r.Advice, func(c races.ControllerAdvice) bool {
-		return c.Kind == races.Crash && slices.ContainsFunc(r.Races, func(race *races.Race) bool { return race.Failure.Place.String() == c.Place.String() })
-	})
-	r.Excused = slices.DeleteFunc(r.Excused, func(f races.Failed) bool {
-		isOfSameCrash := func(c races.ControllerAdvice) bool {
-			return c.Kind == races.Crash && c.Place.String() == f.Failure.Place.String()
-		}
-		return f.Failure.IsCrash && slices.ContainsFunc(r.Advice, isOfSameCrash)
-	})
 }

@@ -150,8 +150,6 @@ func (s *suiteSearch) analysisFor(t *loop.T, found *suspect) *analysis.FailureAn
 	return analysis.New(t, s.runner, s.knowledge, &found.SeenFailure)
 }
 
-const passesLater = "a later attempt passes; -ginkgo.flake-attempts=1 allows none"
-
 // settle analyses a suspect, and adds the outcome to the report.
 func (s *suiteSearch) settle(t *loop.T, found *suspect) {
 	switch {
@@ -207,28 +205,33 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 	if places := recorded.FaultPlaces(a.Failing); places != nil && !found.isRejected {
 		s.triggers = append(s.triggers, places)
 	}
-	if a.Schedule.HasErrors() && !found.isRejected {
+	if a.Schedule.HasErrors() && !found.isRejected && !recorded.EndsAbruptly(a.Result) {
 		if bug := cause.RaceOf(a, analysis.ControlVerdict{Class: races.ControllerBug}); s.hasBug(bug.ID) { // the line has been judged
 			s.add(a, bug)
 			return
 		}
 	}
+	stuckWhileShrinking := a.StuckRuns
 	v := classify.Review(a, classify.Judge(a))
-	isForgiven := found.passesLater() && !s.meetsGoal(found)
+	lacksControlRun := a.StuckRuns > stuckWhileShrinking && !v.ClearsController()
 	mayRepeatKnownRace := slices.ContainsFunc(s.Races, races.IsOfFailingTest) && !s.meetsGoal(found)
-	needsWholeAnalysis := a.Schedule.HasErrors() || isForgiven || mayRepeatKnownRace
+	needsWholeAnalysis := a.Schedule.HasErrors() || mayRepeatKnownRace
 	switch {
 	case a.IsCutShort && needsWholeAnalysis:
 		s.interrupted = append(s.interrupted, found)
 		return
 	case a.IsCutShort:
 		v = classify.VerdictSoFar(a)
+	case v.Excuse != "" && lacksControlRun && s.options.Goal == nil:
+		s.denyVerdict("%q fails at %s, and a control run that might have excused the failure got stuck: look for a loop that never waits",
+			a.Failing.Name, races.SiteOf(a.Failing.Test, a.Failing.Failure))
+		return
 	case v.Excuse != "":
 		s.Excused = races.WithFailed(s.Excused, races.FailedOf(a.Failing, v.Excuse))
 		return
-	case isForgiven && v.Class != races.ControllerBug: // repeating a spec does not repair a controller
-		s.Excused = races.WithFailed(s.Excused, races.FailedOf(a.Failing, passesLater))
-		return
+	}
+	if found.passesLater() {
+		v.Evidence = append(v.Evidence, "FlakeAttempts hides this failure, because a later attempt passes")
 	}
 	s.add(a, cause.RaceOf(a, v))
 	if s.meetsGoal(found) {

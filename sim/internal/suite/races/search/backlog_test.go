@@ -42,7 +42,7 @@ func TestALineIsListedOnce(t *testing.T) {
 		Excused:      []races.Failed{failed("e", 1, false), failed("f", 3, true), failed("g", 3, false)},
 	}
 	listOnce(&r)
-	racestest.ExpectEqual(t, "entries", testsOf(slices.Concat(r.Unsettled, r.Unrepeatable, r.Excused)), []string{"b", "d", "f"})
+	racestest.ExpectEqual(t, "entries", testsOf(slices.Concat(r.Unsettled, r.Unrepeatable, r.Excused)), []string{"a", "c", "f"})
 }
 
 func TestFinishGivesWhatAWholeSearchFinds(t *testing.T) {

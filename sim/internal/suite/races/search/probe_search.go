@@ -16,9 +16,9 @@ import (
 
 // A prober is the task that runs the probes of one suite.
 //
-// Probes find less than the planned trials, so a search for some time begins them only when all suites have had those trials.
-// A search with a budget runs them beside the rounds. Either way they cost at most as much as the rounds, by estimates from
-// the reference run. Options.ProbesFirst lifts both limits for the planned probes.
+// The novel probes run first. Further ones find less than the planned trials, so a search for some time begins them only when
+// all suites have had those trials, and a search with a budget runs them beside the rounds. Either way they cost at most as
+// much as the rounds, by estimates from the reference run.
 type prober struct {
 	search *suiteSearch
 	// left holds the probes that have not been dealt.
@@ -94,25 +94,19 @@ func (p *prober) run(t *loop.T) {
 	}
 }
 
-// isAskedFor reports whether the user wants the next probe before the planned trials.
-func (p *prober) isAskedFor() bool { return p.search.options.ProbesFirst && p.left[0].isNovel }
-
 // nextPlace returns the place of the next probe in the loop's queue.
 func (p *prober) nextPlace() loop.Order {
-	switch {
-	case p.isAskedFor():
-		return loop.WantedProbe
-	case p.left[0].isNovel:
+	if p.left[0].isNovel {
 		return loop.NovelProbe
 	}
 	return loop.FurtherProbe
 }
 
-// isDue reports whether the next probe may run. Even a probe that the user has asked for waits for one round, without which the
+// isDue reports whether the next probe may run. Even a novel probe waits for one round, without which the
 // search would have no verdict, and for the analysis of that round's failures.
 func (p *prober) isDue() bool {
 	s := p.search
-	if p.isAskedFor() {
+	if p.left[0].isNovel {
 		hasRound := s.Rounds > 0 || s.hasEnded
 		return hasRound && !s.isBehind()
 	}
@@ -128,7 +122,7 @@ func (p *prober) canAfford() bool {
 	if rounds == 0 {
 		rounds = max(p.search.Rounds, 1)
 	}
-	return p.isAskedFor() || p.dealtCost < rounds*p.roundCost
+	return p.left[0].isNovel || p.dealtCost < rounds*p.roundCost
 }
 
 // deal takes the next probes of one sort, and returns those of this shard.

@@ -7,11 +7,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
 )
 
-func TestProbesWaitForThePlannedTrialsOfAllSuites(t *testing.T) {
+func TestFurtherProbesWaitForThePlannedTrialsOfAllSuites(t *testing.T) {
 	own := searchAfter(readingAndWritingTest("TestA"))
 	other := searchAfter(readingAndWritingTest("TestB"))
 	own.allSuites = []*suiteSearch{own, other}
-	p := &prober{search: own, roundCost: 1, left: []numberedProbe{{isNovel: true}}}
+	p := &prober{search: own, roundCost: 1, left: []numberedProbe{{}}}
 	runAllTrials := func(s *suiteSearch) {
 		for !s.hasRunAllTrials() {
 			s.rounds.next()
@@ -27,16 +27,18 @@ func TestProbesWaitForThePlannedTrialsOfAllSuites(t *testing.T) {
 	racestest.ExpectEqual(t, "due during an analysis", p.isDue(), false)
 }
 
-func TestABudgetOrTheFlagLetsProbesBeginEarly(t *testing.T) {
-	for want, o := range map[loop.Order]Options{loop.NovelProbe: {Budget: 1}, loop.WantedProbe: {ProbesFirst: true}} {
+func TestNovelProbesAndThoseOfABudgetBeginEarly(t *testing.T) {
+	for want, isNovel := range map[loop.Order]bool{loop.NovelProbe: true, loop.FurtherProbe: false} {
 		s := searchAfter(readingAndWritingTest("TestA"))
-		s.options = o
+		if !isNovel {
+			s.options.Budget = 1
+		}
 		s.allSuites = []*suiteSearch{s}
 		s.Rounds = 1
-		p := &prober{search: s, roundCost: 1, left: []numberedProbe{{isNovel: true}}}
+		p := &prober{search: s, roundCost: 1, left: []numberedProbe{{isNovel: isNovel}}}
 		racestest.ExpectEqual(t, "due", p.isDue(), true)
 		racestest.ExpectEqual(t, "place", p.nextPlace(), want)
 		p.dealtCost = 2
-		racestest.ExpectEqual(t, "due beyond the cost of the rounds", p.isDue(), o.ProbesFirst)
+		racestest.ExpectEqual(t, "due beyond the cost of the rounds", p.isDue(), isNovel)
 	}
 }

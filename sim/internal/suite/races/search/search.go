@@ -25,8 +25,8 @@ type Options struct {
 	Budget int
 	// Shard, from 1 to Shards, selects a part of the rounds. Both are 0 for all rounds.
 	Shard, Shards int
-	// ProbesFirst runs the planned probes before the planned trials. Without it and without a budget, they come after those.
-	ProbesFirst bool
+	// Probes adds the probes. The planned ones run before the planned trials.
+	Probes bool
 	// Goal, if set, replaces the filters of the suite.
 	Goal *races.ReportedFailure
 	// Found, if set, is called for each new race.
@@ -189,7 +189,9 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 		return s.rounds.IsSearched(g.TestName())
 	}
 	checkUnits(t, s)
-	spawnProbes(t, s, r)
+	if s.options.Probes {
+		spawnProbes(t, s, r)
+	}
 	return len(s.rounds.Tests) > 0
 }
 
@@ -302,6 +304,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 	r = recorded.WithFailedAttempts(r)
 	followsFailure, dealt := of.IsRest, len(of.Covers)
 	var lastFailure wire.StackLine
+	hasSuspect := false
 	for _, test := range r.Tests {
 		failsUnvaried := test.Failure != nil && s.isUnvaried[test.Name] // as after a stall in its parent
 		if !s.rounds.IsSearched(test.Name) && !failsUnvaried {
@@ -320,9 +323,13 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 			found := newSuspect(of, r, test, followsFailure)
 			found.earlierFailure = lastFailure
 			s.file(t, found)
+			hasSuspect = true
 			followsFailure = true
 			lastFailure = test.Failure.Place
 		}
+	}
+	if !hasSuspect {
+		s.noteFailureOutsideTests(of, r)
 	}
 	if left := len(of.Covers); left > 0 && left < dealt {
 		s.awaitAnalysts(t)
@@ -352,7 +359,6 @@ func (s *suiteSearch) conclude() *races.SuiteReport {
 	s.Unrepeatable = slices.DeleteFunc(s.Unrepeatable, isExplained)
 	s.Excused = slices.DeleteFunc(s.Excused, isExplained)
 	slices.SortFunc(s.Races, races.Compare)
-	listPanicsOnce(&s.SuiteReport)
 	s.accountForMissing()
 	if s.options.Goal == nil { // another failure at the same line must not displace the reported one
 		listOnce(&s.SuiteReport)

@@ -261,6 +261,6 @@ func TestSpecsThatPassAtALaterAttempt(t *testing.T) {
 		return []int{len(r.Broken), len(r.Retried), min(len(r.Excused), 1), len(r.Races)}
 	}
 	racestest.ExpectEqual(t, "a spec that always needs a retry", search(brokenSpec), []int{0, 1, 0, 0})
-	racestest.ExpectEqual(t, "a race of the test", search(hastySpec), []int{0, 0, 1, 0})
+	racestest.ExpectEqual(t, "a race of the test", search(hastySpec), []int{0, 0, 0, 1})
 	racestest.ExpectEqual(t, "a bug of the controller", search(swallowingController), []int{0, 0, 0, 1})
 }

@@ -58,9 +58,6 @@ func newSuspect(of planning.SearchRound, r *suite.SuiteResult, test *suite.TestR
 	if d := recorded.DecisiveDeadlock(test.Failure, s.Schedule); d != nil && d.Shape != wire.NoLock { // several may end in one wait
 		s.symptom += fmt.Sprint(cause.BlameForDeadlock(d).Lines)
 	}
-	if s.passesLater() { // its excuse does not hold for a spec that has only one attempt
-		s.symptom += " retried"
-	}
 	s.culprits = cause.EvidentCulprits(test)
 	s.places, test.Operations = recorded.FaultPlaces(test), nil // the analysis makes runs of its own
 	return s

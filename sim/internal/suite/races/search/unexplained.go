@@ -5,7 +5,10 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
 )
 
 // This file lists the failures that no race explains at the end of a search.
@@ -16,12 +19,8 @@ func listUnsettled(s *suiteSearch) {
 	s.waiting = withoutRepeats(s, s.waiting)
 	due := slices.DeleteFunc(slices.Clone(s.waiting), func(left *suspect) bool { return !s.deservesAnalysis(left) })
 	for _, left := range slices.Concat(s.interrupted, due) {
-		switch {
-		case s.meetsGoal(left):
-		case left.passesLater():
-			s.Excused = races.WithFailed(s.Excused, races.FailedOf(left.Test, passesLater))
-			continue
-		case left.FollowsFailure && !s.isOpen(left): // such failures of this line have their excuse
+		hasExcuse := left.FollowsFailure && !s.isOpen(left) // as the other such failures of its line
+		if hasExcuse && !s.meetsGoal(left) {
 			continue
 		}
 		f := races.FailedOf(left.Test, "")
@@ -48,20 +47,39 @@ func withoutRepeats(s *suiteSearch, all []*suspect) (others []*suspect) {
 // excuse of one schedule says nothing about another.
 func listOnce(r *races.SuiteReport) {
 	isListed := map[string]bool{}
-	take := func(from []races.Failed, withErrors bool) (taken []races.Failed) {
+	take := func(from []races.Failed) (taken []races.Failed) {
 		for _, f := range from {
 			site := races.SiteOf(f.Test, &f.Failure)
-			isWanted := withErrors || !f.NeedsError
-			if !isListed[site] && isWanted {
+			if !isListed[site] {
 				isListed[site] = true
 				taken = append(taken, f)
 			}
 		}
 		return taken
 	}
-	unsettled := take(r.Unsettled, false)
-	unrepeatable := take(r.Unrepeatable, false)
-	r.Unsettled = slices.Concat(unsettled, take(r.Unsettled, true))
-	r.Unrepeatable = slices.Concat(unrepeatable, take(r.Unrepeatable, true))
-	r.Excused = take(r.Excused, true)
+	r.Unsettled = take(r.Unsettled)
+	r.Unrepeatable = take(r.Unrepeatable)
+	r.Excused = take(r.Excused)
+}
+
+// denyVerdict records a failure that no analysis can explain. A search for a reported failure is not about that one.
+func (s *suiteSearch) denyVerdict(format string, args ...any) {
+	if s.NoVerdict == "" && s.options.Goal == nil {
+		s.NoVerdict = fmt.Sprintf(format, args...)
+	}
+}
+
+// noteFailureOutsideTests accounts for a round that has failed or crashed, although none of the searched tests has failed.
+// A failed assertion of the set-up or the clean-up has its own entry, and so has a data race.
+func (s *suiteSearch) noteFailureOutsideTests(of planning.SearchRound, r *suite.SuiteResult) {
+	if !r.HasVerdict() || r.ExitCode == 0 || len(s.Broken) > 0 {
+		return
+	}
+	hasFailure := func(test *suite.TestRun) bool { return test.Failure != nil }
+	isListed := len(r.DataRaces) > 0 || slices.ContainsFunc(r.Tests, hasFailure)
+	if line, isOfController := recorded.FatalLine(r, s.Suite.Module); isOfController {
+		s.denyVerdict("in schedule %d, the code at %s ends the process outside the searched tests, where no analysis is possible: check how that line handles late and failed requests", of.Number, line)
+	} else if !isListed {
+		s.denyVerdict("schedule %d fails outside the tests with exit code %d, where no analysis is possible: check what TestMain demands after m.Run, such as that no goroutine is left", of.Number, r.ExitCode)
+	}
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
 )
 
 // AdviceOf returns the advice of one run, without races.
@@ -31,11 +30,6 @@ func AdviceOf(r *suite.SuiteResult, m suite.Module) (all []races.ControllerAdvic
 	}
 	for _, p := range r.Panics {
 		add(races.RecoveredPanic, p.Place, fmt.Sprintf("a controller recovers from the panic %q", p.Value))
-	}
-	for _, p := range recorded.PanicsOf(r) {
-		if !p.IsRecovered {
-			add(races.Crash, p.Stack[0].String(), fmt.Sprintf("a controller crashes with %q", p.Value))
-		}
 	}
 	return all
 }
@@ -75,9 +69,6 @@ func seekingAdvice(run suite.CaseRunner, s *suite.BuiltSuite, race *races.Race) 
 		r, err := run(ctx, withCleanUp(c))
 		if err != nil {
 			return nil, err
-		}
-		if race.Advice == races.Crash { // the test fails by itself
-			return r, nil
 		}
 		test := r.Test(c.Plan.Until)
 		if failure := AdviceIn(r, s, race); failure != nil && test != nil && test.State != wire.Skipped {

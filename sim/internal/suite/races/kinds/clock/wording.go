@@ -38,7 +38,7 @@ func DescribeFault(f wire.AppliedClockFault) string {
 // assertion, so the assertion identifies the race.
 func explainClock(a *analysis.FailureAnalysis, r *races.Race) {
 	failure := a.Failing.Failure
-	r.ID = races.Identify(a.Suite(), r, races.BlamedCode{Lines: []wire.StackLine{failure.Place}, Detail: wire.ClockProcess})
+	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, races.BlamedCode{Lines: []wire.StackLine{failure.Place}, Detail: wire.ClockProcess})
 	f, test := lastClockFault(a)
 	r.Cause = failure.Place
 	if reading := cmp.Or(readingOfTest(f), f.Before); reading != nil {

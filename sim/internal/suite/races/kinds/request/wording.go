@@ -63,7 +63,7 @@ func explainRequests(a *analysis.FailureAnalysis, r *races.Race, v analysis.Cont
 		blamed = races.BlamedCode{Lines: suite.LineAndCaller(omitted.Stack), IsController: true}
 		r.Evidence = append(r.Evidence, "only in a passing run, "+recorded.SideOf(all, omitted).String())
 	}
-	r.ID = races.Identify(a.Suite(), r, blamed)
+	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, blamed)
 }
 
 // needsOtherBlame reports whether the blame for a faulted operation has no line, or puts a controller's bug in the test.

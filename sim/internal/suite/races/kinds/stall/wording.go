@@ -32,7 +32,7 @@ func explainStalls(a *analysis.FailureAnalysis, r *races.Race) {
 	f := a.Failing.Failure
 	blamed := races.BlamedCode{Lines: []wire.StackLine{f.Place}}
 	r.Cause = f.Place
-	r.ID = races.Identify(a.Suite(), r, blamed)
+	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, blamed)
 
 	stalls := a.Stalls()
 	stall := stalls[len(stalls)-1]

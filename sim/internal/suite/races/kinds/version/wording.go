@@ -53,5 +53,5 @@ func (VersionKind) Explain(a *analysis.FailureAnalysis, r *races.Race, v analysi
 		r.Sides = append(r.Sides, races.FailedAssertion(r))
 	}
 	r.Cause = blamed.Lines[0]
-	r.ID = races.Identify(a.Suite(), r, blamed)
+	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, blamed)
 }

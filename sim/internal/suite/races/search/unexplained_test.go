@@ -1,0 +1,89 @@
+package search
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
+)
+
+// searchUntilFailure returns the report of a search whose time ends during its first failing round. Each later run takes some time.
+func searchUntilFailure(t *testing.T, perRun time.Duration) (r *races.SuiteReport) {
+	m := newModel(t, modelSpec{"spec", swallowingController})
+	synctest.Test(t, func(t *testing.T) {
+		const limit = time.Minute
+		ctx, release := stop.WithOvertime(t.Context(), limit)
+		defer release()
+		began := time.Now()
+		reports, err := Run(ctx, []*suite.BuiltSuite{m.BuiltSuite}, Options{Jobs: 1, Run: func(abort context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+			result, err := m.run(abort, c)
+			var takes time.Duration
+			if ctx.Err() != nil {
+				takes = perRun
+			} else if result.ExitCode != 0 {
+				takes = limit + time.Second
+			}
+			select {
+			case <-time.After(takes):
+				return result, err
+			case <-abort.Done():
+				return &suite.SuiteResult{Ending: suite.Interrupted}, nil
+			}
+		}})
+		if took := time.Since(began); err != nil || took > limit+stop.Overtime(limit)+stop.Grace(limit+stop.Overtime(limit)) {
+			t.Errorf("the search has taken %v, with the error %v", took, err)
+		}
+		r = reports[0]
+	})
+	return r
+}
+
+func TestAFailureGetsABoundedTimeForItsAnalysis(t *testing.T) {
+	if r := searchUntilFailure(t, time.Second); len(r.Races) != 1 || r.Races[0].Class != races.ControllerBug || r.Races[0].IsUnfinished {
+		t.Errorf("want the analysis to finish after the time limit, got %+v", r)
+	}
+	if r := searchUntilFailure(t, time.Hour); len(r.Unsettled) != 1 || len(r.Races)+len(r.Excused) > 0 {
+		t.Errorf("want an unsettled failure, got %+v", r)
+	}
+}
+
+func TestAFailureOutsideTheTestsLeavesNoVerdict(t *testing.T) {
+	for want, end := range map[string]suite.SuiteResult{
+		"fails outside the tests with exit code 1":  {ExitCode: 1},
+		"the code at manager.go:7 ends the process": {ExitCode: 1, Ending: suite.Exited, Places: []string{"manager.go:7"}},
+	} {
+		m := newModel(t, modelSpec{"spec", soundSpec})
+		r := m.search(Options{Budget: ampleBudget, Run: func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+			result, err := m.run(ctx, c)
+			if slices.ContainsFunc(result.Tests[0].Faults, suite.IsError) {
+				result.ExitCode = end.ExitCode
+				result.Ending = end.Ending
+				result.Places = end.Places
+			}
+			return result, err
+		}})
+		if !strings.Contains(r.NoVerdict, want) {
+			t.Errorf("want no verdict because of %q, got %q", want, r.NoVerdict)
+		}
+	}
+}
+
+func TestAStuckControlRunExcusesNothing(t *testing.T) {
+	m := newModel(t, modelSpec{"spec", swallowingController})
+	r := m.search(Options{Budget: ampleBudget, Run: func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		isControlRun := c.Plan.Until != "" && !slices.ContainsFunc(c.Plan.Faults["spec"], suite.IsError)
+		if isControlRun {
+			return &suite.SuiteResult{Ending: suite.Abandoned}, nil
+		}
+		return m.run(ctx, c)
+	}})
+	racestest.ExpectEqual(t, "excuses", len(r.Excused), 0)
+	racestest.ExpectEqual(t, "has no verdict", strings.Contains(r.NoVerdict, "got stuck"), true)
+}
