@@ -118,7 +118,7 @@ var programs = map[string]func(emit func(...any)){
 	},
 	"numbers": func(emit func(...any)) {
 		emit(rand.Int(), old.Int(), crand.Text(), maphash.String(maphash.MakeSeed(), "x"))
-		key, err := rsa.GenerateKey(crand.Reader, 2048) // a precomputed key
+		key, err := rsa.GenerateKey(crand.Reader, 1024)
 		if err == nil {
 			err = key.Validate()
 		}

@@ -45,6 +45,8 @@ var Patches = []*patch.Patch{
 	podProcess,
 	podFiles,
 	fileChanges,
+	fileTimes,
+	certificateDates,
 	profilers,
 	rsaKeys,
 	jsonCache,

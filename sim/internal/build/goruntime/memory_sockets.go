@@ -39,6 +39,7 @@ var memorySockets = &patch.Patch{
 			}`),
 		patch.Func("net/tcpsock.go", "TCPConn.SyscallConn").Prepend(`
 			if c.ok() && c.fd.conn != nil {
+				c.fd.pfd.NeedsDescriptor("SyscallConn")
 				return nil, syscall.EINVAL
 			}`),
 		patch.Func("net/fd_unix.go", "netFD.accept").Prepend(`
@@ -103,6 +104,12 @@ var memorySockets = &patch.Patch{
 			if fd.InMemory {
 				return nil
 			}`),
+		// These operations fail without a descriptor.
+		patch.Func("internal/poll/fd_unix.go", "FD.Dup").Prepend(`fd.NeedsDescriptor("File")`),
+		patch.Func("internal/poll/fd_posix.go", "FD.RawControl").Prepend(`fd.NeedsDescriptor("SyscallConn")`),
+		patch.Func("internal/poll/fd_unix.go", "FD.RawRead").Prepend(`fd.NeedsDescriptor("SyscallConn")`),
+		patch.Func("internal/poll/fd_unix.go", "FD.RawWrite").Prepend(`fd.NeedsDescriptor("SyscallConn")`),
+		patch.Func("internal/poll/fd_poll_runtime.go", "setDeadlineImpl").Prepend(`fd.NeedsDescriptor("SetDeadline of a listener")`),
 		patch.Func("net/rawconn.go", "rawConn.Control").Prepend(`
 			if c.ok() && c.fd.pfd.InMemory && c.fd.sotype == syscall.SOCK_DGRAM {
 				return c.fd.podControl(f)

@@ -18,7 +18,7 @@ var nameLookups = &patch.Patch{
 		// Lookups of anything but addresses find no records.
 		patch.Func("net/dnsclient_unix.go", "Resolver.lookup").Prepend(`
 			if vmreplayLookup != nil {
-				return dnsmessage.Parser{}, "", newDNSError(errNoSuchHost, name, "")
+				return dnsmessage.Parser{}, "", noRecords(name)
 			}`),
 		// These two lookups may use the C library's resolver.
 		patch.Func("net/lookup_unix.go", "Resolver.lookupCNAME").Prepend(`

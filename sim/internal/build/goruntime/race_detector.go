@@ -44,7 +44,7 @@ var raceDetector = &patch.Patch{
 		patch.Func("runtime/race.go", "raceSymbolizeCode").Prepend(`hasNewRace = true`),
 		patch.Func("runtime/proc.go", "goexit1").Prepend(`announceRace()`),
 		patch.Func("runtime/panic.go", "gopanic").Prepend(`announceRace()`),
-		patch.Func("runtime/race.go", "race_Errors").Prepend(`
+		patch.Func("runtime/race.go", "RaceErrors").Prepend(`
 			if vmreplayOnRace != nil {
 				return 0
 			}`),

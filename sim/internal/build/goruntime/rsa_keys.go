@@ -4,12 +4,14 @@ import "github.com/vmreplay/vmreplay/sim/internal/build/patch"
 
 var rsaKeys = &patch.Patch{
 	Name:      "rsa-keys",
-	Purpose:   "returns precomputed RSA keys, because many operators generate certificates when they start",
+	Purpose:   "makes RSA keys from known primes, because many operators generate certificates when they start",
 	Necessity: patch.SavesTime,
 	Edits: []patch.SourceEdit{
 		patch.Func("crypto/rsa/rsa.go", "GenerateKey").Prepend(`
-			if key := precomputedKey(random, bits); key != nil {
-				return key, nil
+			if vmreplayKey != nil {
+				if key := vmreplayKey(random, bits); key != nil {
+					return key, nil
+				}
 			}`),
 	},
 	Adds: added("crypto/rsa/vmreplay.go"),

@@ -24,7 +24,7 @@ var seededRandomness = &patch.Patch{
 		linkToProgramRand("math/rand/v2/rand.go"),
 		linkToProgramRand("os/tempfile.go"),
 		patch.Func("crypto/internal/sysrand/rand.go", "Read").Prepend(`
-			if bubbleRandBytes(b) {
+			if isSeeded() && bubbleRandBytes(b) {
 				return
 			}`),
 
