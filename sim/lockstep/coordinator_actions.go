@@ -115,7 +115,7 @@ func (c *coordinator) assignPeer(process string, role Role, mode string) error {
 	// The child may exit before it answers, and handleExit then needs the name of the process.
 	c.peers, c.peerOf[process] = append(c.peers, s), s
 	// Each peer gets its own seed; otherwise their backoff jitter would be identical.
-	b := &begin{At: c.now, Stuck: c.options.Stuck, Seed: c.options.Seed + s.number<<32, Chances: c.options.Chances, Callers: c.options.Callers}
+	b := &begin{At: c.now, Stuck: c.options.Stuck, Seed: c.options.Seed + s.number<<peerSeedShift, Chances: c.options.Chances, Callers: c.options.Callers}
 	return c.exchangeAll([]*peer{s}, func(*peer) *frame { return &frame{Begin: b} })
 }
 

@@ -17,6 +17,9 @@ const (
 	Goroutines        // which goroutine runs first
 )
 
+// peerSeedShift is the bit position at which the number of a child process is added to its seed.
+const peerSeedShift = 32
+
 // seedRun is provided by the patched runtime and is nil without it.
 //
 //go:linkname seedRun runtime.vmreplaySeed

@@ -117,6 +117,7 @@ type run struct {
 	fakes     fakeCalls
 	timer     *time.Timer
 	jitter    *jitterSource // nil if the programs use the global source
+	keys      KeyPool
 
 	never       chan struct{} // created outside the bubble, so blocking on it stops virtual time
 	hung        chan string   // the watchdog's diagnosis

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
 )
 
-//go:embed guest/*.go guest/inject/*.go guest/naming/*.go guest/rsakeys/*.go guest/wire/*.go
+//go:embed guest/*.go guest/inject/*.go guest/naming/*.go guest/wire/*.go
 var guestSource embed.FS
 
 // guestEntry makes the patched runtime call guest.Main. It uses names that only a suite's copy of lockstep has,

@@ -5,9 +5,10 @@ import (
 	"crypto/rsa"
 	"io"
 	"math/rand/v2"
+	"slices"
 	_ "unsafe" // for go:linkname
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/rsakeys"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // rsaKeyHook returns the result of rsa.GenerateKey, or nil to let that function search for primes.
@@ -21,25 +22,40 @@ var copiesSchemas bool
 // installFastPaths implements wire.BinarySettings.NoFastPaths.
 func installFastPaths(areOff bool) {
 	if areOff {
-		rsaKeyHook = func(io.Reader, int) *rsa.PrivateKey { return nil } // without a hook, the few keys of scenarios would repeat
+		rsaKeyHook = func(io.Reader, int) *rsa.PrivateKey { return nil } // with lockstep's hook, the suite would get the keys of scenarios
 		return
 	}
 	copiesSchemas = true
 	installKeyPool()
 }
 
+// pooledSizes are the sizes in bits for which lockstep knows primes.
+var pooledSizes = []int{2048, 3072, 4096}
+
 func installKeyPool() {
 	systemReader := cryptorand.Reader
-	var keys rsakeys.KeyPool
+	var pools map[int]*lockstep.KeyPool
 	rsaKeyHook = func(random io.Reader, bits int) *rsa.PrivateKey {
 		// A test with a reader of its own may expect that reader's error, or the same key twice.
 		hasOwnReader := random != systemReader || cryptorand.Reader != systemReader
 		if hasOwnReader || goroutine() == 0 {
 			return nil
 		}
+		if drawHook != nil && !drawHook() {
+			return nil
+		}
 		choice := rand.Uint64()
 		enterSimulator()
 		defer leaveSimulator()
-		return keys.Take(bits, choice)
+		if !slices.Contains(pooledSizes, bits) {
+			return nil
+		}
+		if pools == nil {
+			pools = map[int]*lockstep.KeyPool{}
+		}
+		if pools[bits] == nil {
+			pools[bits] = &lockstep.KeyPool{}
+		}
+		return pools[bits].Take(bits, choice)
 	}
 }

@@ -1,4 +1,4 @@
-package rsakeys
+package lockstep
 
 import (
 	"crypto"
@@ -11,13 +11,13 @@ import (
 
 func TestEachOffsetGivesAUsablePrime(t *testing.T) {
 	two := big.NewInt(2)
-	for bits := range offsets {
+	for bits := range primeOffsets {
 		for index := range primeCount {
-			p := prime(bits, index)
+			p := knownPrime(bits, index)
 			if new(big.Int).Exp(two, p, p).Cmp(two) != 0 { // Fermat's test, which is reliable for numbers from a hash
 				t.Errorf("%d bits, index %d: the number is composite", bits, index)
 			}
-			if new(big.Int).Mod(p, big.NewInt(exponent)).Int64() == 1 {
+			if new(big.Int).Mod(p, big.NewInt(rsaExponent)).Int64() == 1 {
 				t.Errorf("%d bits, index %d: the exponent has no inverse", bits, index)
 			}
 		}
@@ -48,25 +48,30 @@ func TestKeysAreValidAndFollowTheChoice(t *testing.T) {
 	}
 }
 
-func TestNoPairIsTakenTwice(t *testing.T) {
-	var used usedPairs
-	pairs := map[[2]int]bool{}
-	primes := map[int]bool{}
-	for n := range uint64(primeCount * (primeCount - 1) / 2) {
-		first, second, found := used.take(n / 3 * 7919) // each choice comes three times
-		pair := [2]int{min(first, second), max(first, second)}
-		if !found || first == second || pairs[pair] {
-			t.Fatalf("key %d: expected a new pair, found %v (%t)", n, pair, found)
+func TestNoPrimeIsTakenTwice(t *testing.T) {
+	for name, take := range map[string]func(*KeyPool, uint64) *rsa.PrivateKey{
+		"suite":    func(p *KeyPool, choice uint64) *rsa.PrivateKey { return p.Take(2048, choice) },
+		"scenario": func(p *KeyPool, choice uint64) *rsa.PrivateKey { return p.takeForProcess(5, 2048, choice) },
+	} {
+		var pool KeyPool
+		primes := map[string]bool{}
+		for n := range uint64(primeCount / 2) {
+			for _, p := range take(&pool, n/3*7919).Primes { // each choice comes three times
+				primes[p.String()] = true
+			}
 		}
-		sharesPrime := primes[first] || primes[second]
-		if sharesPrime && n < primeCount/2 {
-			t.Fatalf("key %d shares a prime with an earlier key", n)
+		if len(primes) != primeCount || take(&pool, 0) != nil {
+			t.Errorf("%s: expected %d primes and then an empty pool, found %d primes", name, primeCount, len(primes))
 		}
-		pairs[pair] = true
-		primes[first] = true
-		primes[second] = true
 	}
-	if _, _, found := used.take(0); found {
-		t.Error("expected that the pool is empty")
+}
+
+func TestARestartedProcessGetsOtherKeys(t *testing.T) {
+	keys := map[string]bool{}
+	for process := range uint64(primeCount / 2) {
+		keys[new(KeyPool).takeForProcess(process, 2048, 7).N.String()] = true
+	}
+	if len(keys) != primeCount/2 || new(KeyPool).takeForProcess(primeCount/2, 2048, 7) != nil {
+		t.Errorf("expected %d different keys and none for a further process, found %d", primeCount/2, len(keys))
 	}
 }

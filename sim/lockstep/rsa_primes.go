@@ -1,4 +1,4 @@
-package rsakeys
+package lockstep
 
 import (
 	"crypto/sha256"
@@ -6,11 +6,11 @@ import (
 	"math/big"
 )
 
-// primeCount is the number of primes for each size of key. Their pairs give 32,640 keys.
+// primeCount is the number of primes for each size of key.
 const primeCount = 256
 
-// prime returns one of the primes for keys of a size in bits.
-func prime(bits, index int) *big.Int {
+// knownPrime returns one of the primes for keys of a size in bits.
+func knownPrime(bits, index int) *big.Int {
 	var start []byte
 	for len(start)*8 < bits/2 {
 		block := sha256.Sum256(fmt.Appendf(nil, "%d %d %d", bits, index, len(start)))
@@ -18,12 +18,12 @@ func prime(bits, index int) *big.Int {
 	}
 	start[0] |= 0b1100_0000 // the product of two such numbers has all its bits
 	n := new(big.Int).SetBytes(start)
-	return n.Add(n, big.NewInt(int64(offsets[bits][index])))
+	return n.Add(n, big.NewInt(int64(primeOffsets[bits][index])))
 }
 
-// offsets has, by the size of the key, the distance from each start to the next prime p for which the exponent does not
+// primeOffsets has, by the size of the key, the distance from each start to the next prime p for which rsaExponent does not
 // divide p-1. Saved findings may depend on these keys, so the table must not change.
-var offsets = map[int]*[primeCount]uint16{
+var primeOffsets = map[int]*[primeCount]uint16{
 	2048: {
 		164, 492, 256, 469, 542, 412, 462, 176, 322, 532, 1173, 306, 247, 83, 956, 1329, 431, 93, 694, 145,
 		800, 280, 178, 505, 30, 1098, 108, 2023, 620, 1594, 294, 641, 119, 1693, 1186, 675, 496, 1028, 156, 502,
