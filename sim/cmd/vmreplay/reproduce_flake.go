@@ -131,6 +131,7 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 		screen, write = a.out, func(io.Writer, *explore.SessionResult) error { return nil }
 	}
 	f.Test.Seed, f.Test.Start, f.Test.Stuck = s.Seed, start, launch.DefaultStuck
+	f.Test.StartsToday = o.date == "today"
 	f.Search = suitesearch.Options{Run: execute.Simulate(a.t), Jobs: s.Jobs, Budget: s.Options.Budget}
 	f.Command, f.For, f.NeedsRuns, f.OnProgress = o.Command, s.For, c.Flags().Changed("report"), a.pulse.report
 	f.OnSection = func(section render.Section) {

@@ -21,7 +21,9 @@ type Options struct {
 	Parallel int
 	// Start is the time that the clocks show when a test binary starts.
 	Start time.Time
-	Fakes Fakes
+	// StartsToday reports that the user has not chosen Start, so that it may follow a certificate that was made today.
+	StartsToday bool
+	Fakes       Fakes
 	// Kubernetes is the version of every API server. If it has no source, each server has the version that the suite asks envtest for.
 	Kubernetes kubeversion.VersionChoice
 	// NoCluster reports that the binary does not link envtest, so that it has no API server.
@@ -47,6 +49,9 @@ type Invocation struct {
 	HasWorkingCluster bool
 	// InputLog, if set, names a new file for the variables and files that the binary reads.
 	InputLog string
+	// Originals and HasRealRandomness are those of wire.MachineSettings.
+	Originals         string
+	HasRealRandomness bool
 	// SampleFile, if set, is a file to which the binary appends what it spends its real time on. Only a first run writes it.
 	SampleFile string
 	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
@@ -89,6 +94,11 @@ func (c *Invocation) ProcessSeed() uint64 {
 		return c.Seed + uint64(p.Index)<<48
 	}
 	return c.Seed
+}
+
+// Machine returns wire.BinarySettings.Machine.
+func (c *Invocation) Machine() wire.MachineSettings {
+	return wire.MachineSettings{StartsToday: c.StartsToday, Originals: c.Originals, HasRealRandomness: c.HasRealRandomness}
 }
 
 // KeepsTrace reports whether the run records the steps of its clusters.

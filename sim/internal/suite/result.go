@@ -46,9 +46,8 @@ type SuiteResult struct {
 	Containers []wire.Test `json:",omitempty"`
 	// Skips holds the tests that have skipped themselves, or that Ginkgo has left out.
 	Skips []wire.Test `json:",omitempty"`
-	// SkipRemarks names what the skipped tests, or the set-up before them, could not reach. RemarkedSkips counts those tests.
-	SkipRemarks   []wire.Remark `json:",omitempty"`
-	RemarkedSkips int           `json:",omitempty"`
+	// Lacks holds the tests that have failed, skipped themselves or not ended after the simulation refused them something.
+	Lacks []TestLack `json:",omitempty"`
 	// Begun holds the tests and specs in the order of their starts.
 	Begun []wire.Test
 	// Remarks are in the order of their first occurrences.

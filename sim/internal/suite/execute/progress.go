@@ -98,7 +98,11 @@ func (p *progress) count(a *activeTest, end wire.TestProgress, began bool) {
 		p.Counts.Passed++
 	default:
 		p.Counts.Skipped++
-		p.explainSkip(a)
+	}
+	failsItself := end.State == wire.Failed && !a.partFailed
+	skipsItself := end.State == wire.Skipped && began
+	if failsItself || skipsItself {
+		p.Lacks = suite.WithLack(p.Lacks, suite.TestLack{Test: a.Test, IsSkipped: skipsItself, Remarks: p.remarksBefore(a)})
 	}
 }
 
@@ -114,21 +118,16 @@ func (p *progress) countListed(test wire.Test, began bool) {
 	}
 }
 
-// explainSkip keeps the addresses that a skipped test may have needed. What another test could not reach is no reason to skip.
-func (p *progress) explainSkip(a *activeTest) {
+// remarksBefore returns the remarks on which the result of a test may depend: its own, and those of the set-up before it. What
+// another test could not reach is no reason to skip or to fail.
+func (p *progress) remarksBefore(a *activeTest) []wire.Remark {
 	remarks := slices.Concat(p.setUpRemarks, a.ownRemarks)
 	for _, outer := range p.active {
 		if outer.contains(a.Test) {
 			remarks = append(remarks, outer.ownRemarks...)
 		}
 	}
-	remarks = slices.DeleteFunc(remarks, func(r wire.Remark) bool { return r.Kind != wire.NoNetwork })
-	if len(remarks) > 0 {
-		p.RemarkedSkips++
-	}
-	for _, r := range remarks {
-		p.SkipRemarks = withRemark(p.SkipRemarks, r)
-	}
+	return remarks
 }
 
 // isInnermost reports whether a test runs, and none of its parts does.
@@ -196,12 +195,15 @@ func onTestGoroutine(callers []string) bool {
 // result returns the result of a binary that has ended by itself.
 func (p *progress) result() *suite.SuiteResult {
 	r := p.SuiteResult
+	r.Lacks = slices.Clone(r.Lacks)
 	for _, a := range p.active {
 		if p.isInnermost(a) {
 			r.Unfinished = append(r.Unfinished, a.Test)
 			r.UnfinishedRemarks = append(r.UnfinishedRemarks, a.Remarks...)
+			r.Lacks = suite.WithLack(r.Lacks, suite.TestLack{Test: a.Test, Remarks: p.remarksBefore(a)})
 		}
 	}
+	r.Lacks = suite.WithLack(r.Lacks, suite.TestLack{Remarks: p.setUpRemarks})
 	switch {
 	case p.end == nil:
 		r.Ending = suite.Crashed

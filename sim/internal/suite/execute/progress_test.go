@@ -6,7 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-func TestASkipIsBlamedOnlyOnItsOwnDialsAndItsSetUp(t *testing.T) {
+func TestASkipOrAFailureIsBlamedOnlyOnItsOwnDialsAndItsSetUp(t *testing.T) {
 	for dialer, blamed := range map[string]int{"TestMain": 1, "TestA": 1, "TestA/passes": 0, "TestA/skips": 1, "TestB": 0} {
 		var p progress
 		dial := func(name string) {
@@ -28,8 +28,11 @@ func TestASkipIsBlamedOnlyOnItsOwnDialsAndItsSetUp(t *testing.T) {
 		change("TestA/passes", wire.Passed)
 		change("TestA/skips", wire.Running)
 		change("TestA/skips", wire.Skipped)
-		if p.RemarkedSkips != blamed || len(p.SkipRemarks) != blamed {
-			t.Errorf("%s dials: expected %d skips to be blamed, found %d with %v", dialer, blamed, p.RemarkedSkips, p.SkipRemarks)
+		change("TestA/skips", wire.Running)
+		change("TestA/skips", wire.Failed)
+		change("TestA/filtered", wire.Skipped)
+		if len(p.Lacks) != 2*blamed || len(p.SkipsForLack()) != blamed {
+			t.Errorf("%s dials: expected %d skips and as many failures to be blamed, found %v", dialer, blamed, p.Lacks)
 		}
 	}
 }

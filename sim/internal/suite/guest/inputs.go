@@ -1,7 +1,6 @@
 package guest
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -24,6 +23,11 @@ var getenvHook func(name string)
 //
 //go:linkname fileUseHook os.vmreplayMounted
 var fileUseHook func(name string, writes bool) string
+
+// showsTimesHook is called when a FileInfo is asked for the times of its file.
+//
+//go:linkname showsTimesHook os.vmreplayShowsTimes
+var showsTimesHook func(info syscall.Stat_t)
 
 // flakeHook is called for a spec that has passed only in a further attempt.
 //
@@ -58,12 +62,17 @@ func recordInputs(path string) {
 		return
 	}
 	l := &inputLog{path: path, descriptor: descriptor}
-	realTempDir, _ := filepath.EvalSymlinks(os.TempDir()) // a missing folder has no links in it
-	l.tempDirs = []string{filepath.Clean(os.TempDir()), cmp.Or(realTempDir, os.TempDir())}
+	l.tempDirs = []string{filepath.Clean(os.TempDir()), withoutLinks(os.TempDir())}
 	l.add(wire.OwnFolder, os.TempDir())
 	setTestLogger(l)
 	getenvHook = func(name string) { l.add(wire.ReadsVariable, name) }
 	fileUseHook = l.addUse
+	began := fileClockNow()
+	showsTimesHook = func(info syscall.Stat_t) {
+		if changeTime(&info) < began {
+			l.add(wire.ReadsTimes, "")
+		}
+	}
 	flakeHook = func() { l.add(wire.Unrepeatable, "a spec is flaky") }
 	next := startHook
 	startHook = func(path string, args []string, attr *syscall.ProcAttr, start starter) (int, error) {
@@ -142,6 +151,18 @@ func followTemporaryLinks(name string, tempDirs []string) string {
 		name = next
 	}
 	return name
+}
+
+// withoutLinks follows all links on an absolute path, whose end need not exist.
+func withoutLinks(name string) string {
+	for range maxLinks {
+		next, hasLink := followFirstLink(name)
+		if !hasLink {
+			break
+		}
+		name = next
+	}
+	return filepath.Clean(name)
 }
 
 // followFirstLink replaces the first link on an absolute path with its target.

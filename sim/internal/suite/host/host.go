@@ -15,7 +15,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/silence"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/startdate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
@@ -32,6 +34,9 @@ func Binary(ctx context.Context, t *testing.T, binary string, args suite.Args, e
 		return 0, err
 	}
 	s.NoCluster = takeSwitch(wire.EnvNoCluster)
+	if s.StartsToday {
+		s.Start = startdate.AfterCertificates(s.Start, time.Now(), suite.ModuleOf(userfile.Absolute(".")).Dir, env)
+	}
 	cache, args := openCache(args)
 	isOnlyForReplays := takeSwitch(session.EnvOnlyForReplays)
 	if isOnlyForReplays {
@@ -82,6 +87,11 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
 	first := c
 	first.InputLog = inputLog
+	first.Originals, err = os.MkdirTemp(s.Path(""), "originals")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(first.Originals)
 	sampleFile, endSamples := silence.Announce(s.Path(""), record.Package)
 	first.SampleFile = sampleFile
 	endSingleRun := singlerun.Begin()
@@ -93,6 +103,7 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	if err != nil {
 		return err
 	}
+	record.SeededFiles = replaceSeededFiles(limited, t, first, r, s.UserTempDir)
 	if session.MayHaveFindings(".") && !r.OnlyListed() && s.ReplaysFindingsOf(".") {
 		if err := undivided.Keep(session.Suites, binary, args); err != nil {
 			return err

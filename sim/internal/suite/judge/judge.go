@@ -117,7 +117,10 @@ func (j *judgement) describeNoTests() string {
 // requireAgreement compares the exit code of the user's command with the results of its tests.
 func (j *judgement) requireAgreement() {
 	item := requirement("exit code of the command")
+	hasFailedSuite := slices.ContainsFunc(j.Records.Runs, func(r session.SuiteRecord) bool { return !r.Passed() })
+	failsForLack := hasFailedSuite && slices.ContainsFunc(j.record.Entries(), func(e verdict.Entry) bool { return e.Result == verdict.Unfinished })
 	switch {
+	case failsForLack && j.record.Result() < verdict.Failed:
 	case j.ExitCode != 0 && j.record.Result() < verdict.Failed:
 		j.record.Set(item, verdict.Failed, fmt.Sprintf("no test failed, but the command ended with exit code %d: see above", j.ExitCode))
 	case j.ExitCode == 0 && j.record.Result() == verdict.Failed:

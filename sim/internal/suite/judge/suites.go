@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -25,6 +26,7 @@ func (j *judgement) enterSuites() {
 	for i := range j.Records.Runs {
 		run := &j.Records.Runs[i]
 		j.enterBinary(run, i)
+		j.enterSeededFiles(run)
 		tests.enterRetried(run)
 		tests.enter(run, i)
 	}
@@ -55,16 +57,31 @@ func (j *judgement) enterPlannedSuites(command session.GoTestRecord) {
 // enterBinary records how a test binary has ended, apart from the results of its tests. No later run forgives an early end.
 func (j *judgement) enterBinary(run *session.SuiteRecord, index int) {
 	item := verdict.Item{Kind: verdict.Package, Group: run.Package, Setup: fmt.Sprint("run ", index)}
+	endsOutsideTests := run.Ending != suite.Finished && len(run.Unfinished) == 0
+	failsOutsideTests := run.Ending == suite.Finished && run.ExitCode != 0 && len(run.Failures) == 0
+	mayFailForLack := endsOutsideTests || failsOutsideTests
+	lack := reasonOfLack(run, "the test binary fails", wire.Test{})
 	switch {
 	case !run.HasEnded || !run.HasVerdict():
 		j.record.Set(item, verdict.Unreliable, "no verdict: a suite did not run to its end")
 	case run.RejectsFlags():
 		j.reject(item, "a test binary rejects its flags: "+j.FlagAdvice)
-	case run.Ending != suite.Finished && len(run.Unfinished) == 0:
+	case mayFailForLack && lack != "" && !run.FailsForFocus():
+		j.record.Set(item, verdict.Unfinished, lack)
+	case endsOutsideTests:
 		j.record.Set(item, verdict.Failed, "the test binary of "+run.Package+" has ended early, outside any test")
-	case run.Ending == suite.Finished && run.ExitCode != 0 && len(run.Failures) == 0:
+	case failsOutsideTests:
 		j.record.Set(item, verdict.Failed, fmt.Sprintf("the test binary of %s ends with exit code %d, although no test has failed", run.Package, run.ExitCode))
 	default:
 		j.record.Set(item, verdict.Passed, "")
+	}
+}
+
+// enterSeededFiles keeps a run from passing whose keys may have stayed in the user's folders.
+func (j *judgement) enterSeededFiles(run *session.SuiteRecord) {
+	if files := run.SeededFiles; files != nil && files.Failure != "" {
+		j.record.Set(requirement("no seeded secret stays"), verdict.Unfinished, fmt.Sprintf(
+			"no verdict: the files that %s has written, such as %s, may hold keys that anyone can compute, and %s: delete those keys",
+			run.Package, userfile.Relative(files.Left[0]), files.Failure))
 	}
 }

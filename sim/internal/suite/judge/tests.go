@@ -95,16 +95,37 @@ func (t *testResults) enter(run *session.SuiteRecord, index int) {
 	}
 	for _, f := range run.Failures {
 		t.open[items.of(f.Test)] = true
-		t.record.Set(items.of(f.Test), verdict.Failed, "")
+		t.enterFailure(items.of(f.Test), run, f.Test)
+	}
+	for _, test := range run.SkipsForLack() {
+		t.record.Set(items.of(test), verdict.Unfinished, reasonOfLack(run, test.Name+" skips itself", test))
 	}
 	for _, test := range run.Unfinished { // the tests after it have not run, so no rerun of this one forgives it
 		item := repetitionOf(items.of(test))
 		if run.HasVerdict() {
-			t.record.Set(item, verdict.Failed, "")
+			t.enterFailure(item, run, test)
 		} else {
 			t.record.Set(item, verdict.Unreliable, "")
 		}
 	}
+}
+
+// enterFailure records a failure, which is no verdict if the simulation has refused the test something.
+func (t *testResults) enterFailure(item verdict.Item, run *session.SuiteRecord, test wire.Test) {
+	if reason := reasonOfLack(run, test.Name+" fails", test); reason != "" {
+		t.record.Set(item, verdict.Unfinished, reason)
+	} else {
+		t.record.Set(item, verdict.Failed, "")
+	}
+}
+
+// reasonOfLack says why an event is no verdict, or returns "" if the test has lacked nothing.
+func reasonOfLack(run *session.SuiteRecord, event string, test wire.Test) string {
+	lack := run.LackOf(test)
+	if lack == "" {
+		return ""
+	}
+	return fmt.Sprintf("no verdict: %s in %s after %s: %s", event, run.Package, lack, run.RemedyFor(test, run.NoCluster))
 }
 
 func setOf(tests []wire.Test) map[wire.Test]bool {

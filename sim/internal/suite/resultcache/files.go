@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 )
 
@@ -15,6 +16,8 @@ type fileUse struct {
 	Path string
 	// IsOpened is false for os.Stat and its like.
 	IsOpened bool
+	// IsTimed reports that the run may have looked at the times of the file, of a link to it, or of a folder's entries.
+	IsTimed bool `json:",omitempty"`
 }
 
 // A fileState is a hash of what a run could learn from a use of a file.
@@ -41,12 +44,15 @@ func (r *stateReader) read(use fileUse) (string, error) {
 	return r.known[use], nil
 }
 
-// describe writes the state of a file. The time of an opened file does not count, because a fresh checkout has other times,
-// and because "make test" often generates the same CRDs again.
+// describe writes the state of a file. The time of a folder or of an opened file counts only if the run has asked for times,
+// because a fresh checkout has other times, and because "make test" often generates the same CRDs again.
 func describe(w io.Writer, use fileUse) error {
 	target, _ := os.Readlink(use.Path) // "" for any other file
 	info, missing := os.Stat(use.Path)
 	fmt.Fprintf(w, "%q %v\n", target, missing)
+	if use.IsTimed {
+		describeTimes(w, use)
+	}
 	if info == nil {
 		return nil
 	}
@@ -63,6 +69,24 @@ func describe(w io.Writer, use fileUse) error {
 	}
 	fmt.Fprintln(w, info.Size(), info.ModTime().UnixNano())
 	return nil
+}
+
+// describeTimes writes all the sizes and times that go test compares.
+func describeTimes(w io.Writer, use fileUse) {
+	write := func(info fs.FileInfo, err error) {
+		if err == nil { // describe writes what is missing
+			fmt.Fprintln(w, info.Size(), info.ModTime().UnixNano())
+		}
+	}
+	write(os.Stat(use.Path))
+	write(os.Lstat(use.Path))
+	if info, err := os.Stat(use.Path); err != nil || !info.IsDir() || !use.IsOpened {
+		return
+	}
+	entries, _ := os.ReadDir(use.Path) // describeEntries returns the error
+	for _, e := range entries {
+		write(e.Info())
+	}
 }
 
 func describeEntries(w io.Writer, folder string) error {

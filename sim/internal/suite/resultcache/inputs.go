@@ -43,6 +43,8 @@ type RunInputs struct {
 	began     time.Time
 	variables []string
 	files     map[fileUse]bool
+	// timed holds the folders in which the times of all files count.
+	timed []string
 }
 
 // ReadInputs reads the file wire.BinarySettings.InputLog of a run that has begun at a certain time. It leaves out own,
@@ -65,6 +67,8 @@ func ReadInputs(log string, began time.Time, module string, own []string) (*RunI
 		switch kind := wire.InputKind(entry[0]); kind {
 		case wire.OwnFolder:
 			ignored = append(ignored, withRealPaths(name)...)
+		case wire.ReadsTimes: // as for go test, only those in the module count, and not that of /tmp
+			in.timed = withRealPaths(module)
 		case wire.ReadsVariable:
 			in.addVariable(name)
 		case wire.OpensFile, wire.StatsFile, wire.NamesFile, wire.OpensRoot:
@@ -139,6 +143,7 @@ func (in *RunInputs) states() (all []fileState, _ error) {
 		if !utf8.ValidString(use.Path) {
 			return nil, fmt.Errorf("JSON cannot hold the path %q", use.Path)
 		}
+		use.IsTimed = isInAny(use.Path, in.timed)
 		state, err := reader.read(use)
 		if err != nil {
 			return nil, err
@@ -160,7 +165,7 @@ func (in *RunInputs) hasChanged(use fileUse) bool {
 		return true
 	case err != nil:
 		return in.hasParentChanged(use.Path) // the file may have been removed
-	case info.Mode&unix.S_IFMT == unix.S_IFDIR && !use.IsOpened: // only its existence counts, and creating a folder changes the parent too
+	case info.Mode&unix.S_IFMT == unix.S_IFDIR && !use.IsOpened && !use.IsTimed: // only its existence counts, and creating a folder changes the parent too
 		return in.isTouched(&info) && in.hasParentChanged(use.Path)
 	}
 	return in.isTouched(&info)

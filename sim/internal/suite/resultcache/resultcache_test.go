@@ -122,6 +122,31 @@ func TestWhichChangesOfAFileCount(t *testing.T) {
 	}
 }
 
+func TestAllTimesCountOnceARunAsksForOne(t *testing.T) {
+	for name, c := range map[string]struct {
+		kind          wire.InputKind
+		path, touched string
+	}{
+		"folder after Stat":         {wire.StatsFile, "crds", "crds"},
+		"opened folder":             {wire.OpensFile, "crds", "crds"},
+		"entry of an opened folder": {wire.OpensFile, "other", "other/deep"},
+		"opened file":               {wire.OpensFile, "crds/a.yaml", "crds/a.yaml"},
+		"file below a Root":         {wire.OpensRoot, ".", "other/deep/a.yaml"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newProject(t)
+			err := p.save(entry(c.kind, p.path(c.path)), entry(wire.ReadsTimes, ""))
+			if err != nil || !p.isCached("seed 1") {
+				t.Fatalf("expected a cached result, found none: %v", err)
+			}
+			os.Chtimes(p.path(c.touched), time.Time{}, time.Unix(1e9, 0))
+			if p.isCached("seed 1") {
+				t.Error("expected the result to expire, found it cached")
+			}
+		})
+	}
+}
+
 func TestARunThatMayNotRepeatLeavesNoLog(t *testing.T) {
 	for name, run := range map[string]func(project) string{
 		"writes a file": func(p project) string {

@@ -61,27 +61,38 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	if !hasFailureToExplain(r) { // otherwise the summary begins with these
 		notes = append(notes, serverGaps(r)...)
 	}
-	if addresses := suite.Unreachable(r.SkipRemarks); addresses != "" {
-		add("the suite has no network and could not reach %s, which may be why it skips %s", addresses, render.Plural(r.RemarkedSkips, "test"))
-	} else if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Passed() {
+	if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Passed() && r.SkipsForLack() == nil {
 		add("the suite passes, but it has no network and could not reach %s", addresses)
 	}
+	notes = append(notes, notesOnSeededFiles(r.SeededFiles, workDir)...)
 	doubts := doubtsAbout(r, workDir)
 	for _, doubt := range doubts {
 		notes = append(notes, mayComeFromVmreplay+doubt)
 	}
 	hasLeadingGaps := hasFailureToExplain(r) && serverGaps(r) != nil
 	if len(doubts) > 0 || hasLeadingGaps {
-		add("%s", howToLeaveSimulation(r))
+		add("%s", suite.HowToLeaveSimulation(r.NoCluster))
 	}
 	return notes
 }
 
-func howToLeaveSimulation(r *session.SuiteRecord) string {
-	if r.NoCluster {
-		return "to run this package as an ordinary test, leave it out of --simulate and of the key simulate in vmreplay.yaml"
+// notesOnSeededFiles says what has become of the files that may have held a secret from the seed. files may be nil.
+func notesOnSeededFiles(files *session.SeededFiles, workDir string) (notes []string) {
+	if files == nil || files.Failure != "" { // the verdict names a failure
+		return nil
 	}
-	return "to run this package on real envtest, list it under realEnvtest in vmreplay.yaml"
+	some := func(paths []string) string {
+		return render.Plural(len(paths), "file") + ", such as " + suite.RelativeTo(workDir, paths[0])
+	}
+	notes = append(notes, "the suite has written "+some(files.Left)+", and anyone can compute the keys and passwords of a simulated run: "+
+		"vmreplay has undone those changes, so that only a second run with real randomness leaves its files")
+	if len(files.Missing) > 0 {
+		notes = append(notes, "no second run has written "+some(files.Missing))
+	}
+	if files.Aside != "" {
+		notes = append(notes, "the files of the first run are in "+files.Aside+": use no key from there")
+	}
+	return notes
 }
 
 // doubtsAbout returns the ways in which the simulation may have caused a failure, apart from serverGaps.
@@ -100,7 +111,7 @@ func doubtsAbout(r *session.SuiteRecord, workDir string) (doubts []string) {
 		{wire.StartedProgram, "started programs (%s) follow the real clock, and normally have no network, container runtime or real cluster"},
 		{wire.PortTaken, "started programs cannot reach the suite's port %s"},
 		{wire.ForeignAddress, "a simulated suite lacks the addresses of your machine, so it cannot listen on %s"},
-		{wire.SharedPort, "a simulated listener takes its port on all addresses, so the suite cannot listen on %s too"},
+		{wire.SharedPort, "only loopback addresses can share a port in the simulation, so the suite cannot listen on %s too"},
 	} {
 		if subjects := listed(remarks, d.kind); subjects != "" {
 			doubts = append(doubts, fmt.Sprintf(d.format, subjects))

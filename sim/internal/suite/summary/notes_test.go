@@ -11,13 +11,9 @@ import (
 )
 
 func TestARefusedConnectionIsNamedInAPassingRun(t *testing.T) {
-	for skipped, want := range []string{"could not reach 127.0.0.1:5432", "why it skips 1 test"} {
-		r := session.SuiteRecord{SuiteResult: suite.SuiteResult{Counts: suite.Totals{Skipped: skipped}, Remarks: []wire.Remark{{Kind: wire.NoNetwork, Subject: "127.0.0.1:5432"}}}}
-		r.RemarkedSkips = skipped
-		r.SkipRemarks = r.Remarks[:skipped]
-		if got := fmt.Sprint(notesOn(&r, "")); !strings.Contains(got, want) {
-			t.Errorf("want %q in %s", want, got)
-		}
+	r := session.SuiteRecord{SuiteResult: suite.SuiteResult{Remarks: []wire.Remark{{Kind: wire.NoNetwork, Subject: "127.0.0.1:5432"}}}}
+	if got := fmt.Sprint(notesOn(&r, "")); !strings.Contains(got, "could not reach 127.0.0.1:5432") {
+		t.Errorf("want the address in %s", got)
 	}
 }
 

@@ -61,10 +61,6 @@
     os: [TestCloseWithBlockingRead*, TestFifoEOF, TestNewFileBlock, TestSpliceFile]
     runtime: [TestSignalM]
 
-- reason: The deadline of a real pipe does not follow the virtual clock.
-  inside:
-    os: [TestNewFileNonBlock, TestReadTimeout, TestReadTimeoutFluctuation, TestWriteTimeoutFluctuation]
-
 - reason: A suite gets no signals.
   inside:
     os: [TestProcessLiteral]

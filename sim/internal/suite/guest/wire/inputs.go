@@ -12,6 +12,8 @@ const (
 	NamesFile InputKind = 'n'
 	// OpensRoot stands for all uses of an os.Root, most of which no hook sees.
 	OpensRoot InputKind = 'r'
+	// ReadsTimes has no name. It says that the binary has asked for the times of a file that it has not changed.
+	ReadsTimes InputKind = 'm'
 	// OwnFolder names the run's temporary folder, which is empty at the start.
 	OwnFolder InputKind = 't'
 	// Unrepeatable says that the log does not cover all that the result depends on. The name is the reason.

@@ -3,6 +3,7 @@ package session
 import (
 	"os"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -99,6 +100,28 @@ type SuiteRecord struct {
 	NoCluster bool
 	// Explanations are about the failures that were repeated.
 	Explanations []repeat.ExplainedFailure
+	// SeededFiles is nil unless the run has left files that may hold a key or a password from the seed.
+	SeededFiles *SeededFiles `json:",omitempty"`
+}
+
+// SeededFiles say what has become of the files of a run that package seededfiles has undone.
+type SeededFiles struct {
+	// Left holds the files of the first run, and Missing those among them that no second run has written again.
+	Left, Missing []string
+	// Aside, if set, is a folder with copies of the first run's files.
+	Aside string
+	// Failure says why the first run could not be undone, or is "".
+	Failure string
+}
+
+// LatestStart returns the latest time at which the clock of a run has started, or else start.
+func (r *SessionRecords) LatestStart(start time.Time) time.Time {
+	for _, run := range r.Runs {
+		if run.Traced != nil && run.Traced.Start.After(start) {
+			start = run.Traced.Start
+		}
+	}
+	return start
 }
 
 // HidesSpecs reports whether the run's counts leave out the specs, so that they do not show whether any has run.

@@ -1,0 +1,116 @@
+package suitetest
+
+import (
+	"crypto/ed25519"
+	"crypto/rand"
+	"crypto/x509"
+	"encoding/pem"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// copyOfPackage returns a module with one package of the fixture goroutines, and with some files.
+func copyOfPackage(t *testing.T, name string, files map[string]string) string {
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(goroutinesFixture, "testdata", name))); err != nil {
+		t.Fatal(err)
+	}
+	write(t, dir, files)
+	write(t, dir, map[string]string{"go.mod": "module example.com/copy\n\ngo 1.25.0\n"})
+	return dir
+}
+
+func simulatedCopy(t *testing.T, dir string, args ...string) testRun {
+	return vmreplay(t, dir, append([]string{"test", "--simulate", "-vet=off", "."}, args...)...)
+}
+
+func TestNoSecretFromTheSeedStays(t *testing.T) {
+	seen := map[string]bool{}
+	for range 2 {
+		dir := copyOfPackage(t, "knownkeys", map[string]string{"current/password": "the user's", "settings": "intact"})
+		simulatedCopy(t, dir).expect(exitOK, `6 passed`, `only a second run with real randomness`)
+		for _, name := range []string{"out/rsa.pem", "out/ed25519.pem", "out/password", "reused", "current/password"} {
+			secret := contentOf(t, filepath.Join(dir, name))
+			if secret == "" || seen[secret] {
+				t.Errorf("expected a new secret in %s, found %q", name, secret)
+			}
+			seen[secret] = true
+		}
+		for name, want := range map[string]string{"previous/password": "the user's", "settings": "intact", "golden": "expected"} {
+			if got := contentOf(t, filepath.Join(dir, name)); got != want {
+				t.Errorf("expected %q in %s, found %q", want, name, got)
+			}
+		}
+	}
+}
+
+func TestASuiteThatLeavesNoSecretRunsOnce(t *testing.T) {
+	dir := copyOfPackage(t, "knownkeys", nil)
+	for _, tests := range []string{"Golden", "Golden|Temporary"} { // the second time, the golden file stays as it is
+		_, summary := simulatedCopy(t, dir, "-run="+tests, "-memprofile=profile").expect(exitOK)
+		if strings.Contains(unwrapped(summary), "second run") {
+			t.Errorf("%s: expected one run, found\n%s", tests, summary)
+		}
+	}
+}
+
+// withFreshCertificate returns a copy of the package freshcert with a certificate that is valid for an hour from now.
+func withFreshCertificate(t *testing.T) string {
+	public, private, _ := ed25519.GenerateKey(rand.Reader)
+	template := &x509.Certificate{NotBefore: time.Now(), NotAfter: time.Now().Add(time.Hour)}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+	dir := copyOfPackage(t, "freshcert", map[string]string{"tls.crt": text, "sources/a": "", "built/a": ""})
+	touch(t, filepath.Join(dir, "sources"), time.Now().Add(-time.Minute))
+	return dir
+}
+
+func touch(t *testing.T, path string, at time.Time) {
+	if err := os.Chtimes(path, at, at); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestFreshCertificatesAndFiles(t *testing.T) {
+	dir := withFreshCertificate(t)
+	repeatLine := func() string {
+		_, summary := simulatedCopy(t, dir, "-count=1").expect(exitOK, `4 passed`)
+		return regexp.MustCompile(`trace .* --date \S+`).FindString(unwrapped(summary))
+	}
+	if first, second := repeatLine(), repeatLine(); first != second || first == "" {
+		t.Errorf("expected two equal runs, found %q and %q", first, second)
+	}
+	simulatedCopy(t, dir, "--budget=2", "-skip=Program").expect(exitOK)
+	simulatedCopy(t, dir, "--date=2021-06-01", "-run=Certificate").expect(exitFailed, `not yet valid`)
+}
+
+func TestTheCacheNoticesTheTimesOfFolders(t *testing.T) {
+	dir := withFreshCertificate(t)
+	simulatedCopy(t, dir, "-skip=Program").expect(exitOK)
+	simulatedCopy(t, dir, "-skip=Program").expect(exitOK, `came from the cache`)
+	touch(t, filepath.Join(dir, "built"), time.Now().Add(-time.Hour))
+	simulatedCopy(t, dir, "-skip=Program").expect(exitFailed, `the sources are newer`)
+}
+
+func TestASkipAfterARefusedConnectionIsNoVerdict(t *testing.T) {
+	address := forbiddenServer(t, "tcp", "127.0.0.1:0")
+	run := func(tests string) testRun {
+		return simulatedPackage(t, "./testdata/skipsoffline", "-run="+tests).with("MOCK_ADDRESS=" + address)
+	}
+	for range 2 { // the second result may come from the cache
+		run("Choice|Migration").expect(exitInconclusive, `TestMigration skips itself .* refused to reach `+address+`.* leave it out of --simulate`)
+	}
+	run("Choice").expect(exitOK)
+	run("Itself|Migration").expect(exitFailed)
+}
+
+func TestAScenarioRepeatsNoKey(t *testing.T) {
+	vmreplay(t, "testdata/rotatedkey", "run", "rotates.yaml", "restarts.yaml").expect(exitOK)
+}

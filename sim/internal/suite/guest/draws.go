@@ -1,0 +1,58 @@
+package guest
+
+import (
+	"runtime"
+	"strings"
+	_ "unsafe" // for go:linkname
+)
+
+// drawHook is called before each read of crypto/rand. If it returns false, the bytes come from the operating system.
+//
+//go:linkname drawHook crypto/internal/sysrand.vmreplayDraw
+var drawHook func() (isSeeded bool)
+
+// installDraws notices the first number that the suite's own code draws from crypto/rand. kept may be nil.
+func installDraws(kept *originals, isReal bool) {
+	drawHook = func() bool {
+		if kept == nil || !isOfSuite() || inSimulator() {
+			return !isReal
+		}
+		enterSimulator()
+		defer leaveSimulator()
+		if !kept.hasSecret && mayDrawSecret(cachedCallers()) {
+			kept.noteSecret()
+		}
+		return !isReal
+	}
+}
+
+// mayDrawSecret is false for the draws that every suite has: those of TLS, of envtest's certificates and of the IDs of reconciles.
+func mayDrawSecret(stack []runtime.Frame) bool {
+	for _, f := range stack {
+		switch {
+		case isOwn(f):
+			return true
+		case hasAnyPrefix(f.Function, "crypto/tls.", "sigs.k8s.io/controller-runtime/"):
+			return false
+		case isOfStandardLibrary(f), hasAnyPrefix(f.Function, "github.com/google/uuid.", "k8s.io/apimachinery/pkg/util/uuid."):
+		default:
+			return true
+		}
+	}
+	return false
+}
+
+// isOfStandardLibrary is also true for this package, and for a module whose path has no dot.
+func isOfStandardLibrary(f runtime.Frame) bool {
+	top, _, hasFolder := strings.Cut(f.Function, "/")
+	return !hasFolder || !strings.Contains(top, ".")
+}
+
+func hasAnyPrefix(text string, prefixes ...string) bool {
+	for _, prefix := range prefixes {
+		if strings.HasPrefix(text, prefix) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,33 @@
+package guest
+
+import (
+	"os"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+//go:linkname noDescriptorHook internal/poll.vmreplayNoDescriptor
+var noDescriptorHook func(operation string)
+
+//go:linkname noRecordsHook net.vmreplayNoRecords
+var noRecordsHook func(name string)
+
+//go:linkname signalHook os.vmreplaySignal
+var signalHook func(pid int) error
+
+// installLacks remarks the uses of the standard library that work under go test, and not in a suite.
+func installLacks(h *host) {
+	noDescriptorHook = func(operation string) { h.remark(wire.NoDescriptor, operation) }
+	noRecordsHook = func(name string) { h.remark(wire.NoNetwork, name) }
+	next := signalHook
+	signalHook = func(pid int) error {
+		if pid == os.Getpid() {
+			h.remark(wire.OwnSignal, "")
+		}
+		if next == nil {
+			return nil
+		}
+		return next(pid)
+	}
+}

@@ -1,0 +1,216 @@
+package guest
+
+import (
+	"cmp"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// Limits on the time that the copies of a run take.
+const (
+	maxCopiedBytes = 64 << 20
+	maxOriginals   = 20_000
+)
+
+// originals fills the folder wire.MachineSettings.Originals, with which package seededfiles can undo a run.
+//
+// It must not change the run, so it has no map and makes plain system calls.
+type originals struct {
+	*machine
+	folder  string
+	log     int
+	tempDir string
+	// entries counts the entries of the log, and copied the bytes of the copies.
+	entries   int
+	copied    int64
+	hasSecret bool
+	kept      []string // sorted
+	// intact holds the folders from which no program can have taken a file, each with the value of started at that finding.
+	intact []intactFolder
+}
+
+type intactFolder struct {
+	path     string
+	programs int
+}
+
+// newOriginals returns nil if folder is "", or cannot be written.
+func newOriginals(m *machine, folder string) *originals {
+	if folder == "" {
+		return nil
+	}
+	log, err := syscall.Open(filepath.Join(folder, wire.OriginalsLog), syscall.O_WRONLY|syscall.O_CREAT|syscall.O_CLOEXEC, 0o600)
+	if err != nil {
+		return nil
+	}
+	return &originals{machine: m, folder: folder, log: log, tempDir: withoutLinks(os.TempDir())}
+}
+
+func (o *originals) noteSecret() {
+	o.hasSecret = true
+	o.add(wire.DrewSecret, "")
+}
+
+func (o *originals) add(kind wire.OriginalKind, path string) {
+	o.entries++
+	_, _ = syscall.Write(o.log, []byte(string(rune(kind))+path+wire.InputEnd)) // the host ignores an entry that is cut off
+}
+
+// keep records what a change is about to replace, if that is a file of the user's. o may be nil.
+func (o *originals) keep(change int, name string) {
+	if o == nil || change == changeTimes || name == "" || strings.Contains(name, wire.InputEnd) {
+		return
+	}
+	if !filepath.IsAbs(name) {
+		here, _ := syscall.Getwd() // without a working directory, the change fails
+		name = here + "/" + name
+	}
+	path := withoutLinks(name)
+	if change == changeEntry || change == changeRemove { // these do not follow a link at the end
+		folder, base := filepath.Split(strings.TrimRight(name, "/"))
+		path = filepath.Join(withoutLinks(folder), base)
+	}
+	isOfSystem := hasAnyPrefix(path, "/dev/", "/proc/", "/sys/") && !strings.HasPrefix(path, "/dev/shm/")
+	if isOfSystem || strings.HasPrefix(path+"/", o.tempDir+"/") || writesReport(cachedCallers()) {
+		return
+	}
+	o.keepPath(path, change == changeRemove)
+}
+
+// writesReport reports whether package testing or Ginkgo changes a file by itself, as for a profile or a JUnit report.
+func writesReport(stack []runtime.Frame) bool {
+	for _, f := range stack {
+		switch {
+		case isOwn(f):
+			return false
+		case hasAnyPrefix(f.Function, "testing.", "github.com/onsi/ginkgo/"):
+			return true
+		case !isOfStandardLibrary(f):
+			return false
+		}
+	}
+	return false
+}
+
+func (o *originals) keepPath(path string, withEntries bool) {
+	var info syscall.Stat_t
+	exists := syscall.Lstat(path, &info) == nil
+	if at, isKept := slices.BinarySearch(o.kept, path); !isKept {
+		o.kept = slices.Insert(o.kept, at, path)
+		o.add(o.kindOf(path, exists, &info), path)
+	}
+	if !withEntries || info.Mode&syscall.S_IFMT != syscall.S_IFDIR {
+		return
+	}
+	names, err := namesIn(path)
+	if err != nil || o.entries+len(names) > maxOriginals {
+		o.add(wire.WasUncopied, path)
+		return
+	}
+	for _, name := range names {
+		o.keepPath(path+"/"+name, true)
+	}
+}
+
+// kindOf copies a file, unless a program may have changed it. A test may let a program damage a file, and then repair it.
+func (o *originals) kindOf(path string, exists bool, info *syscall.Stat_t) wire.OriginalKind {
+	isFolder := info.Mode&syscall.S_IFMT == syscall.S_IFDIR
+	switch {
+	case !exists && o.isIntact(filepath.Dir(path)):
+		o.intact = append(o.intact, intactFolder{path: path, programs: o.started})
+		return wire.WasAbsent
+	case !exists:
+		return wire.WasUnknown
+	case !isFolder && o.started > 0 && changeTime(info) >= o.began:
+		return wire.WasUnknown
+	case o.copy(path, info) != nil:
+		return wire.WasUncopied
+	}
+	return wire.WasCopied
+}
+
+// isIntact reports whether a folder still has all the entries that it had at the start of the run, as far as programs go.
+func (o *originals) isIntact(folder string) bool {
+	entry := intactFolder{path: folder, programs: o.started}
+	if o.started == 0 || slices.Contains(o.intact, entry) {
+		return true
+	}
+	var info syscall.Stat_t
+	if syscall.Stat(folder, &info) != nil || changeTime(&info) >= o.began {
+		return false
+	}
+	o.intact = append(o.intact, entry)
+	return true
+}
+
+// copy makes the copy for the next entry of the log.
+func (o *originals) copy(path string, info *syscall.Stat_t) error {
+	own := filepath.Join(o.folder, strconv.Itoa(o.entries))
+	permissions := uint32(info.Mode) & 0o777 //nolint:unconvert // the type differs on macOS
+	switch info.Mode & syscall.S_IFMT {
+	case syscall.S_IFDIR:
+		return syscall.Mkdir(own, permissions)
+	case syscall.S_IFLNK:
+		var target [4096]byte
+		size, err := syscall.Readlink(path, target[:])
+		if err != nil {
+			return err
+		}
+		return syscall.Symlink(string(target[:size]), own)
+	case syscall.S_IFREG:
+		if o.copied+info.Size > maxCopiedBytes {
+			return syscall.EFBIG
+		}
+		o.copied += info.Size
+		modified := syscall.NsecToTimespec(modificationTime(info))
+		return cmp.Or(copyContent(path, own), syscall.Chmod(own, permissions), syscall.UtimesNano(own, []syscall.Timespec{modified, modified}))
+	}
+	return syscall.EINVAL
+}
+
+func copyContent(from, to string) error {
+	source, err := syscall.Open(from, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return err
+	}
+	defer syscall.Close(source)
+	target, err := syscall.Open(to, syscall.O_WRONLY|syscall.O_CREAT|syscall.O_EXCL|syscall.O_CLOEXEC, 0o600)
+	if err != nil {
+		return err
+	}
+	defer syscall.Close(target)
+	buffer := make([]byte, 64<<10)
+	for {
+		size, err := syscall.Read(source, buffer)
+		if err != nil || size == 0 {
+			return err
+		}
+		if written, err := syscall.Write(target, buffer[:size]); written != size {
+			return cmp.Or(err, io.ErrShortWrite)
+		}
+	}
+}
+
+func namesIn(folder string) (names []string, _ error) {
+	descriptor, err := syscall.Open(folder, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return nil, err
+	}
+	defer syscall.Close(descriptor)
+	buffer := make([]byte, 8<<10)
+	for {
+		size, err := syscall.ReadDirent(descriptor, buffer)
+		if err != nil || size <= 0 {
+			return names, err
+		}
+		_, _, names = syscall.ParseDirent(buffer[:size], -1, names)
+	}
+}

@@ -1,0 +1,38 @@
+package wire
+
+// MachineSettings say how the clock and the randomness of a suite relate to those of the user's machine.
+type MachineSettings struct {
+	// StartsToday reports that the user has not chosen the date of the run.
+	StartsToday bool
+	// Originals, if set, is an empty folder in which the binary keeps the user's files as they were before it changed them.
+	Originals string
+	// HasRealRandomness makes crypto/rand read from the operating system, and RSA keys come from a search for primes.
+	HasRealRandomness bool
+}
+
+// OriginalsLog is the file in MachineSettings.Originals that lists the user's files. Each entry has an OriginalKind, an absolute
+// path without links, and InputEnd. The copy for an entry is named after the entry's index.
+const OriginalsLog = "log"
+
+// An OriginalKind says what was at a path before the suite first changed it.
+type OriginalKind byte
+
+// The values of OriginalKind.
+const (
+	WasAbsent OriginalKind = 'a'
+	// WasCopied stands for a file, a link or a folder. The copy of a folder is empty.
+	WasCopied OriginalKind = 'c'
+	// WasUnknown stands for a path that a started program may have changed first.
+	WasUnknown OriginalKind = 'u'
+	// WasUncopied stands for a file or folder that is too large to copy, or cannot be read.
+	WasUncopied OriginalKind = 'n'
+	// DrewSecret has no path. It says that the suite's own code has drawn numbers from crypto/rand.
+	DrewSecret OriginalKind = 's'
+)
+
+// The kinds of Remark about the machine.
+const (
+	NoDescriptor RemarkKind = "descriptor" // an operation that fails because a socket is in memory
+	OwnSignal    RemarkKind = "signal"     // no subject: the suite has sent a signal to itself
+	EarlyClock   RemarkKind = "clock"      // the time from which a certificate is valid, which only the real clock has reached
+)

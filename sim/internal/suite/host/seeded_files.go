@@ -1,0 +1,59 @@
+package host
+
+import (
+	"context"
+	"io"
+	"os"
+	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/seededfiles"
+)
+
+// replaceSeededFiles undoes a plain run that may have left a secret from the seed in the user's folders, and repeats it with real
+// randomness. The verdict stays that of the first run. The result is nil if the run has left no such file.
+func replaceSeededFiles(ctx context.Context, t *testing.T, first suite.Invocation, r *suite.SuiteResult, userTempDir string) *session.SeededFiles {
+	changes := seededfiles.Read(first.Originals, r.StartedPrograms())
+	if !changes.MayLeaveSecret() {
+		return nil
+	}
+	files := &session.SeededFiles{Left: changes.Left}
+	var err error
+	if r.StartedPrograms() { // a program may have removed a file of the user's, of which the test has written the only copy
+		files.Aside, err = os.MkdirTemp(userTempDir, "vmreplay-first-run-")
+		if err == nil {
+			err = changes.SetAside(files.Aside)
+		}
+	}
+	if err == nil {
+		err = changes.Undo()
+	}
+	if err != nil {
+		files.Failure = err.Error()
+		return files
+	}
+	if r.HasVerdict() {
+		_, _ = execute.Run(ctx, t, withRealRandomness(first)) // the files that this run does not write count as missing
+	}
+	files.Missing = changes.Missing()
+	if len(files.Missing) == 0 && files.Aside != "" {
+		os.RemoveAll(files.Aside)
+		files.Aside = ""
+	}
+	return files
+}
+
+// withRealRandomness returns a silent plain run that leaves the reports and profiles of the first one alone.
+func withRealRandomness(first suite.Invocation) suite.Invocation {
+	args := (&suite.BuiltSuite{Args: first.Args}).SearchArgs()
+	for _, name := range []string{"test.count", "test.parallel", "test.timeout", "ginkgo.timeout"} {
+		if value := first.Args.Value(name); value != "" {
+			args = args.With(name, value)
+		}
+	}
+	options := first.Options
+	options.Stuck *= 10 // the search for primes takes a hundred times as long as a key from the pool
+	return suite.Invocation{Options: options, Binary: first.Binary, Args: args, Stdout: io.Discard, Stderr: io.Discard, HasRealRandomness: true}
+}

@@ -1,0 +1,101 @@
+package suite
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// A TestLack is what the simulation has refused a test, and go test might not have. Such a test has no verdict unless it passes.
+type TestLack struct {
+	// Test is the zero value for what runs outside the tests, such as TestMain.
+	Test      wire.Test
+	IsSkipped bool
+	Remarks   []wire.Remark
+}
+
+// lacks completes the words "after vmreplay has refused" for each kind of remark that is a lack. A * stands for the subjects.
+var lacks = []struct {
+	kind wire.RemarkKind
+	text string
+}{
+	{wire.DirectEtcd, "a connection to envtest's etcd, which the simulation lacks"},
+	{wire.NoNetwork, "to reach *, because a simulated suite has no network"},
+	{wire.ForeignAddress, "to listen on *, because a simulated suite lacks the addresses of your machine"},
+	{wire.SharedPort, "to listen on *, because only loopback addresses can share a port in a simulated suite"},
+	{wire.PortTaken, "started programs the suite's port *"},
+	{wire.NoDescriptor, "*, because a simulated socket has no descriptor"},
+	{wire.OwnSignal, "to deliver a signal, because a simulated suite gets none"},
+	{wire.EarlyClock, "a certificate that is valid from *, because the suite's clock is earlier"},
+}
+
+func isLack(r wire.Remark) bool {
+	for _, l := range lacks {
+		if l.kind == r.Kind {
+			return true
+		}
+	}
+	return false
+}
+
+// WithLack appends a TestLack with those of its remarks that are lacks, unless there are none.
+func WithLack(all []TestLack, l TestLack) []TestLack {
+	l.Remarks = slices.DeleteFunc(slices.Clone(l.Remarks), func(r wire.Remark) bool { return !isLack(r) })
+	if len(l.Remarks) == 0 {
+		return all
+	}
+	return append(all, l)
+}
+
+// SkipsForLack returns the tests that have skipped themselves after a lack.
+func (r *SuiteResult) SkipsForLack() (tests []wire.Test) {
+	for _, l := range r.Lacks {
+		if l.IsSkipped {
+			tests = append(tests, l.Test)
+		}
+	}
+	return tests
+}
+
+func (r *SuiteResult) lacksOf(test wire.Test) []wire.Remark {
+	i := slices.IndexFunc(r.Lacks, func(l TestLack) bool { return l.Test == test })
+	if i < 0 {
+		return nil
+	}
+	return r.Lacks[i].Remarks
+}
+
+// LackOf returns the clause that says what a test of Lacks was refused, or "" for any other test.
+func (r *SuiteResult) LackOf(test wire.Test) string {
+	remarks := r.lacksOf(test)
+	for _, l := range lacks {
+		subjects := Subjects(remarks, l.kind)
+		if subjects == nil {
+			continue
+		}
+		named := strings.Join(slices.Compact(slices.Sorted(slices.Values(subjects))), ", ")
+		if l.kind == wire.NoNetwork {
+			named = Unreachable(remarks)
+		}
+		return "vmreplay has refused " + strings.Replace(l.text, "*", named, 1)
+	}
+	return ""
+}
+
+// RemedyFor says how a test of Lacks can get a verdict.
+func (r *SuiteResult) RemedyFor(test wire.Test, noCluster bool) string {
+	needsMoreThanDate := slices.ContainsFunc(r.lacksOf(test), func(r wire.Remark) bool { return r.Kind != wire.EarlyClock })
+	if !needsMoreThanDate {
+		return "pass --date now"
+	}
+	return "leave the test out with a filter such as -skip, or, " + HowToLeaveSimulation(noCluster)
+}
+
+// HowToLeaveSimulation says how a suite, which may have no cluster, runs as under go test.
+func HowToLeaveSimulation(noCluster bool) string {
+	if noCluster {
+		return "to run this package as an ordinary test, leave it out of --simulate and of the key simulate in vmreplay.yaml"
+	}
+	return "to run this package on real envtest, list it under realEnvtest in vmreplay.yaml"
+}
