@@ -65,6 +65,7 @@ interrupted or needs a longer search, or because a saved finding has tested noth
 			if o.Start, err = parseDate(date, time.Now()); err != nil {
 				return err
 			}
+			o.StartsToday = date == "today"
 			if o.Fakes, err = environment.ParseFakes(o.FakesFlag); err != nil {
 				return fmt.Errorf("--fakes: %w", err)
 			}

@@ -48,6 +48,7 @@ func Run(ctx context.Context, o Options) (record *verdict.Record, reported []pag
 	}
 	defer release()
 	records := s.Records()
+	o.Start = records.LatestStart(o.Start) // for repeatFlags
 	interrupted := ctx.Err() != nil
 	command := judge.FinishedCommand{
 		Records: records, ExitCode: exitCode, Interrupted: interrupted, Strict: o.Strict, FlagAdvice: packages.AdviseOnFlags(o.Args, o.OwnFlags),
