@@ -112,6 +112,7 @@ func TestTheExitCodeOfASearch(t *testing.T) {
 		"an unfinished analysis and an update":    {Judging{AcceptsAll: true}, races.SuiteReport{Rounds: 2, Races: unfinished}, 3},
 		"a spec that needs a second attempt":      {Judging{}, races.SuiteReport{Rounds: 2, Retried: failed}, 3},
 		"a failure that does not repeat":          {Judging{}, races.SuiteReport{Rounds: 2, Unrepeatable: failed}, 3},
+		"a test that fails after a refusal":       {Judging{}, races.SuiteReport{Rounds: 2, Broken: []races.Failed{{FollowsLack: true}}}, 3},
 		"an excused failure":                      {Judging{}, races.SuiteReport{Rounds: 2, Excused: failed}, 0},
 		"a probe's finding is advice":             {onlyBugs, races.SuiteReport{Rounds: 2, Races: probed}, 0},
 		"a search saves no probe's finding":       {Judging{Save: true}, races.SuiteReport{Rounds: 2, Races: probed}, 0},

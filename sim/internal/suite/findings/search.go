@@ -97,6 +97,10 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 		if f.Reason != "" {
 			remark += " (" + f.Reason + ")"
 		}
+		if f.FollowsLack {
+			l.noteFailure(NoteNoVerdict, verdict.Unfinished, f, remark)
+			continue
+		}
 		explains := func(race *races.Race) bool { return race.Test == f.Test && race.Failure.Place == f.Failure.Place }
 		if i := slices.IndexFunc(found.Races, explains); i >= 0 {
 			f.Failure = wire.FailedAssertion{Place: f.Failure.Place, Message: "see finding " + found.Races[i].ID}

@@ -105,6 +105,8 @@ type Failed struct {
 	Race *Race
 	// IsSequel reports that the reason is an earlier failure.
 	IsSequel bool
+	// FollowsLack reports that the simulation has refused a broken test something, so that the test has no verdict.
+	FollowsLack bool
 }
 
 // FailedOf returns the entry for the failure of a test.

@@ -166,6 +166,9 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 			s.noteBroken(t, r, test)
 		}
 	}
+	for _, test := range r.SkipsForLack() {
+		s.denyVerdict("%q skips itself after %s: %s", test.Name, r.LackOf(test), r.RemedyFor(test, s.Suite.NoCluster))
+	}
 	s.chooseTests(r)
 	s.fileDataRaces(t, s.referenceRound(), r)
 	failsOutsideTests := r.ExitCode != 0 && len(s.Broken) == 0
@@ -201,12 +204,17 @@ func (s *suiteSearch) referenceRound() planning.SearchRound {
 
 // noteBroken reports a test that has failed in the reference run.
 func (s *suiteSearch) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.TestRun) {
-	if test.Kind != wire.SuiteNode && !test.HasSpecs && len(s.Broken) < maxUnprovoked {
+	broken := races.FailedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test)))
+	if lack := r.LackOf(test.Test); lack != "" {
+		broken.FollowsLack = true
+		broken.Reason = cmp.Or(broken.Reason, lack) + "; " + r.RemedyFor(test.Test, s.Suite.NoCluster)
+	}
+	if test.Kind != wire.SuiteNode && !test.HasSpecs && !broken.FollowsLack && len(s.Broken) < maxUnprovoked {
 		found := newSuspect(s.referenceRound(), r, test, len(s.Broken) > 0)
 		t.Spawn(loop.UnprovokedSuspect, func(t *loop.T) { s.settleUnprovoked(t, found) })
 	}
 	s.knowledge.IsBroken[test.Test] = true
-	s.Broken = append(s.Broken, races.FailedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test))))
+	s.Broken = append(s.Broken, broken)
 }
 
 // chooseTests surveys the tests that have passed in the reference run.

@@ -62,7 +62,7 @@ func listOnce(r *races.SuiteReport) {
 	r.Excused = take(r.Excused)
 }
 
-// denyVerdict records a failure that no analysis can explain. A search for a reported failure is not about that one.
+// denyVerdict records the first thing that no analysis can decide. A search for a reported failure answers only for that failure.
 func (s *suiteSearch) denyVerdict(format string, args ...any) {
 	if s.NoVerdict == "" && s.options.Goal == nil {
 		s.NoVerdict = fmt.Sprintf(format, args...)

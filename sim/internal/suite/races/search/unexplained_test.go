@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
 )
@@ -86,4 +87,21 @@ func TestAStuckControlRunExcusesNothing(t *testing.T) {
 	}})
 	racestest.ExpectEqual(t, "excuses", len(r.Excused), 0)
 	racestest.ExpectEqual(t, "has no verdict", strings.Contains(r.NoVerdict, "got stuck"), true)
+}
+
+func TestWhatTheSimulationRefusesIsNoFailureOfATest(t *testing.T) {
+	m := newModel(t, modelSpec{"sound", soundSpec}, modelSpec{"fails", brokenSpec}, modelSpec{"skips", func(p *play) { p.State = wire.Skipped }})
+	r := m.search(Options{Budget: 2, Run: func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
+		result, err := m.run(ctx, c)
+		for _, test := range result.Tests {
+			if test.State != wire.Passed {
+				lack := suite.TestLack{Test: test.Test, IsSkipped: test.State == wire.Skipped, Remarks: []wire.Remark{{Kind: wire.ForeignAddress, Subject: "127.0.0.9:80"}}}
+				result.Lacks = append(result.Lacks, lack)
+			}
+		}
+		return result, err
+	}})
+	if len(r.Broken) != 1 || !r.Broken[0].FollowsLack || !strings.Contains(r.NoVerdict, `"skips" skips itself`) {
+		t.Errorf("want no verdict for both tests, got %+v", r)
+	}
 }
