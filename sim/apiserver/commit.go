@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A commit is a write of which observers and watches have yet to be notified.
@@ -18,7 +19,7 @@ func (s *Server) write(res *resource, before *Object, content map[string]any) *O
 	s.version++
 	s.identity.uncommitted = s.identity.uncommitted[:0]
 	after := newObject(res, content, s.version)
-	after.written = s.clock.Wall()
+	tellMask(after, before == nil)
 	eventType := engine.Added
 	if before != nil {
 		eventType = engine.Modified
@@ -33,6 +34,16 @@ func (s *Server) write(res *resource, before *Object, content map[string]any) *O
 	}
 	s.notifyPending()
 	return after
+}
+
+// tellMask keeps the values of a Secret out of all output, wherever they are copied. A name stays readable.
+func tellMask(o *Object, isNew bool) {
+	if isNew && o.ref.Kind != "Event" {
+		mask.Public(o.ref.Name)
+	}
+	if o.res.gk.Group == "" && o.res.gk.Kind == "Secret" {
+		mask.LearnSecret(o.content)
+	}
 }
 
 // remove commits the removal of an object. The event carries the object's last state.

@@ -4,12 +4,16 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 )
 
 // envMode holds the Mode of a child's main function, as JSON.
 const envMode = "VMREPLAY_MODE"
+
+// fromShell is the value of a variable that the child gets from the environment of its parent.
+const fromShell = "$(shell)"
 
 // A Mode holds what a scenario adds to the pod of a main function.
 type Mode struct {
@@ -19,7 +23,13 @@ type Mode struct {
 
 // Variable returns the NAME=value pair that makes Main, in a child process, run in the mode.
 func (m *Mode) Variable() string {
-	text, _ := json.Marshal(m) // cannot fail: m holds only strings
+	resolved := Mode{Args: m.Args, Env: maps.Clone(m.Env)}
+	for name, value := range m.Env {
+		if value == fromShell {
+			resolved.Env[name] = os.Getenv(name)
+		}
+	}
+	text, _ := json.Marshal(resolved) // cannot fail: it holds only strings
 	return envMode + "=" + string(text)
 }
 

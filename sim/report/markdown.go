@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // maxMarkdown is the size limit of a Markdown report in bytes. GitHub's runner discards a step
@@ -155,20 +157,4 @@ func (row *Row) markdownCell(variant string) string {
 }
 
 // MarkdownText returns s on one line, with Markdown and HTML syntax escaped.
-func MarkdownText(s string) string {
-	var b strings.Builder
-	for _, r := range oneLine(s) {
-		switch {
-		case r == '<':
-			b.WriteString("&lt;")
-		case r == '&':
-			b.WriteString("&amp;")
-		case strings.ContainsRune("\\`*_{}[]()#+!|~>@", r):
-			b.WriteRune('\\')
-			b.WriteRune(r)
-		default:
-			b.WriteRune(r)
-		}
-	}
-	return b.String()
-}
+func MarkdownText(s string) string { return mask.InMarkdown(oneLine(s)) }

@@ -48,7 +48,7 @@ func TestUsersClusterIsOutOfReach(t *testing.T) {
 	_, s := operatorWith(t, loggingInMain)
 	var engine podEngine
 	s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
-	if diff := cmp.Diff([]string{"info : token: region:north", "ended: exit status 0"}, engine.log); diff != "" {
+	if diff := cmp.Diff([]string{"info : token: region:", "ended: exit status 0"}, engine.log); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
 	if len(buildtest.ModTimes(t, scratch)) > 1 {

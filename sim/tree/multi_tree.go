@@ -205,7 +205,7 @@ func (s *Subject) Serves(sc *story.Scenario) error {
 			continue
 		}
 		from, _ := s.treeOf(c, "")
-		errs = append(errs, from.serves(c), from.checkMode(c, sc.Timeline))
+		errs = append(errs, from.serves(c), from.checkMode(c, sc.Timeline), checkShellVariables(c, sc.Timeline))
 	}
 	return errors.Join(errs...)
 }

@@ -53,6 +53,7 @@ type Subject struct {
 	isolate     bool
 	pod         string        // path of the file with Config.Main
 	main        *lockstep.Pod // Config.Main, unless a pack's binding runs it
+	fromShell   []string      // the NAME=value pairs that Config.Main takes from the shell
 	tree        *Tree
 	binding     *binding.BindingFile
 	debug       *Debug
@@ -106,7 +107,11 @@ func Open(c Config) (*Subject, error) {
 		return nil, err
 	}
 	if c.Main != nil {
-		text, err := lockstep.MarshalPod(*c.Main)
+		pod, err := s.takeShellVariables(*c.Main)
+		if err != nil {
+			return nil, err
+		}
+		text, err := lockstep.MarshalPod(pod)
 		if err != nil {
 			return nil, err
 		}
@@ -183,6 +188,7 @@ func (s *Subject) command(binary string) *exec.Cmd {
 	cmd := exec.Command(binary, "-test.run=^"+s.binding.Test+"$", "-test.timeout=0")
 	cmd.Dir = s.tree.packageDir()
 	s.environment.apply(cmd)
+	cmd.Env = append(cmd.Env, s.fromShell...)
 	if s.pod != "" {
 		cmd.Env = append(cmd.Environ(), lockstep.EnvPod+"="+s.pod)
 	}

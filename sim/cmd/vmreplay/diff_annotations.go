@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -25,7 +26,7 @@ func (a *app) annotateNeverRan(lines []diff.FileLines, runs []page.Run) {
 		}
 	}
 	for _, l := range lines {
-		_, _ = io.WriteString(a.err, report.Notice(userfile.InRepository(l.File, ""), l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
+		_, _ = io.WriteString(mask.ForCommands(a.err), report.Notice(userfile.InRepository(l.File, ""), l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
 	}
-	_, _ = io.WriteString(a.err, overview.AnnotationOverflow(len(lines), room, "changes that never ran"))
+	_, _ = io.WriteString(mask.ForCommands(a.err), overview.AnnotationOverflow(len(lines), room, "changes that never ran"))
 }

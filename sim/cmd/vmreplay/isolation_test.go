@@ -44,7 +44,7 @@ func TestReproduceStartsNoProgram(t *testing.T) {
 		if code != exitFailed || strings.Contains(said, unwanted) {
 			t.Fatalf("%s: want exit code 1 without %q, got %d\n%s%s", command, unwanted, code, out, log)
 		}
-		for _, text := range []string{want, "read BRUSH, PATH from your shell", "did not get PAINT_TOKEN"} {
+		for _, text := range []string{want, "did not get BRUSH, PAINT_TOKEN from your shell"} {
 			if !strings.Contains(said, text) {
 				t.Errorf("%s: want %q in\n%s", command, text, log)
 			}

@@ -30,6 +30,7 @@ func main() {
 	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags
 	program := func(t *testing.T) {
 		app := &app{t: t, out: os.Stdout, err: os.Stderr, scratch: diskcache.EnterScratch()}
+		app.maskSecrets(args)
 		app.guardProcess()
 		code := app.main(args)
 		app.exiting.Lock()

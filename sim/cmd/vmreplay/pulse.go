@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // How long a command may be silent before the pulse speaks, on a terminal and in a log.
@@ -39,18 +40,19 @@ type pulse struct {
 
 // startPulse watches the output of the command. Without a terminal, it does so only if inLog is set.
 func (a *app) startPulse(inLog bool) {
-	stderr, isFile := a.err.(*os.File)
+	stderr, isFile := mask.Unmasked(a.err).(*os.File)
 	isTerminal := terminal(a.err) != nil
 	if !isFile || a.quiet || !isTerminal && !inLog {
 		return
 	}
-	p := &pulse{w: stderr, terminal: isTerminal, began: time.Now(), heard: time.Now()}
-	a.pulse, a.err = p, heard{stderr, p}
+	p := &pulse{w: a.err, terminal: isTerminal, began: time.Now(), heard: time.Now()}
+	a.pulse = p
+	a.err = &mask.Stream{To: heard{stderr, p}}
 	a.stderr = a.err
 	// Output that is redirected does not break the silence of a terminal.
 	out := a.out.(*output)
-	if stdout, ok := out.Writer.(*os.File); ok && (!isTerminal || terminal(stdout) != nil) {
-		out.Writer = heard{stdout, p}
+	if stdout, ok := out.Unmasked().(*os.File); ok && (!isTerminal || terminal(stdout) != nil) {
+		out.Writer = &mask.Stream{To: heard{stdout, p}}
 	}
 	go func() {
 		for now := range time.Tick(time.Second / 2) {
@@ -131,6 +133,7 @@ func (h heard) Write(text []byte) (int, error) {
 
 // fileOf returns the file behind a writer, if there is one.
 func fileOf(w io.Writer) (_ *os.File, ok bool) {
+	w = mask.Unmasked(w)
 	if h, is := w.(heard); is {
 		w = h.stream
 	}

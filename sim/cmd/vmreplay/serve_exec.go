@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
@@ -28,7 +29,9 @@ func (a *app) runAgainstCluster(ctx context.Context, kubeconfig string, f *serve
 func (a *app) execCommand(ctx context.Context, command, env []string) error {
 	c := exec.CommandContext(ctx, command[0], command[1:]...)
 	c.Env = env
-	c.Stdin, c.Stdout, c.Stderr = os.Stdin, a.out, a.err
+	c.Stdin = os.Stdin
+	c.Stdout = mask.Unmasked(a.out)
+	c.Stderr = mask.Unmasked(a.err)
 	// On a terminal the command stays in the foreground process group, so that Ctrl-C reaches
 	// its children. Otherwise it gets its own group, which is killed when the command exits.
 	group := !term.IsTerminal(int(os.Stdin.Fd()))

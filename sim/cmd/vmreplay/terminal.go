@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -73,6 +74,9 @@ func (o *output) Write(text []byte) (int, error) {
 	}
 	return n, o.failed
 }
+
+// Unmasked implements mask.Masking.
+func (o *output) Unmasked() io.Writer { return mask.Unmasked(o.Writer) }
 
 // A progress is a progress bar. It is shown only on a terminal, so that it never reaches a log.
 type progress struct {

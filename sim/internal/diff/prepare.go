@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
@@ -177,7 +178,7 @@ func (c *OperatorPair) withoutStart() *DiffResult {
 	if blocked := pipeline.Conclude(c.Head).Blocked(); blocked != nil {
 		r.Reports = blocked.Reports
 	}
-	gap := effect.Gap{Text: "the operator does not start", Details: []string{setup.AnswersOf(c.Head.Subject).Redact(a.Shortfall()[0])}}
+	gap := effect.Gap{Text: "the operator does not start", Details: []string{mask.Foreign(a.Shortfall()[0])}}
 	for i := range c.Head.Asker.Asked {
 		gap.Details = append(gap.Details, c.Head.Asker.Asked[i].Text)
 	}

@@ -1,6 +1,7 @@
 package operator
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path"
@@ -9,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -29,14 +31,26 @@ type reader struct {
 func AnswersField(r *syntax.Reader, dir string, to *AnswerSection) syntax.Field {
 	d := reader{r, dir}
 	about := "what the repository does not tell about the operator; each entry adds to what try discovers"
-	return syntax.List(r, AnswersKey, about, (*[]Answer)(&to.list), d.answer).Then(func(*yaml.Node) { d.checkConflicts(to.list) }).Explained(
+	return syntax.List(r, AnswersKey, about, (*[]Answer)(&to.list), d.answer).Then(func(*yaml.Node) {
+		d.checkConflicts(to.list)
+		to.list.tellMask()
+	}).Explained(
 		`When a kind is blocked, vmreplay try asks a question and prints the entry to write. No vmreplay init is needed. Paths of the repository are relative to this file. try names an answer that no run used.`,
 		`answers:
   - args: [--region=north]
   - {env: AGENT_IMAGE, value: "agent:1.0"}
+  - {env: ALERT_URL, value: $(shell)}
   - {file: /etc/shop/version, value: 1.2.0}
   - chartValues: {webhook: {enabled: false}}
   - object: {apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {user: admin}}`)
+}
+
+// tellMask keeps the credentials among the answers out of all output.
+func (l List) tellMask() {
+	for _, a := range l {
+		mask.LearnPod(a.Args, map[string]string{cmp.Or(a.Env, path.Base(a.File)): a.Value})
+		mask.LearnFields([]any{a.ChartValues, a.Object.Content, a.Sample.Content})
+	}
 }
 
 func (d reader) answer(a *Answer) syntax.Mapping {
@@ -57,7 +71,7 @@ func (d reader) answer(a *Answer) syntax.Mapping {
 				d.r.Errorf(n.Pos, "file: expected an absolute path in the container, such as /etc/shop/version, found %q", n.Text)
 			}
 		}),
-		d.r.AnyText("value", "the value of the variable, or the content of the file", &a.Value),
+		d.r.AnyText("value", "the value of the variable, or the content of the file; $(shell) takes the variable from your shell", &a.Value),
 		d.path("from", "the file or folder of the repository that has the content of the file", &a.From),
 		d.r.Tree("chartValues", "values for the Helm chart that installs the operator", &a.ChartValues),
 		d.path("installation", "the kustomization, chart, OLM bundle or manifest that installs the operator", &a.Installation),

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // Args are the arguments of a test binary.
@@ -38,6 +40,20 @@ func (a Args) Without(names ...string) Args {
 		}
 	}
 	return a
+}
+
+// WithoutMasked leaves out the flags whose values a saved file has masked and this command lacks. They keep their defaults.
+func (a Args) WithoutMasked() (kept Args) {
+	for _, arg := range a {
+		isSecondWord := !strings.HasPrefix(arg, "-") && len(kept) > 0
+		switch {
+		case !mask.HasStandIn(arg):
+			kept = append(kept, arg)
+		case isSecondWord:
+			kept = kept[:len(kept)-1]
+		}
+	}
+	return kept
 }
 
 // With returns the arguments with another value for a flag.

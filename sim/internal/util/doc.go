@@ -15,6 +15,7 @@
 //   - jsonobj reads, copies, patches and compares objects that are decoded JSON.
 //   - keyvalue reads lists of key=value, such as an environment.
 //   - layout holds the tests of the repository's structure.
+//   - mask keeps secrets out of what a program prints and writes.
 //   - night tells a test whether the nightly tests are to run.
 //   - proctree ends or stops a process together with its descendants.
 //   - protobuf converts the bodies of the Kubernetes API between JSON and protobuf.

@@ -2,12 +2,15 @@ package files
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/perfetto"
@@ -129,21 +132,34 @@ func (s Set) Check() error {
 // that it wrote, even if it also returns an error.
 func (s Set) Write(stream io.Writer, runs []page.Run, o page.Options) ([]string, error) {
 	var written []string
+	var errs []error
 	for _, t := range s {
-		var b bytes.Buffer
-		if err := t.write(&b, runs, o); err != nil {
-			return written, fmt.Errorf("%s: %w", t.name, err)
+		if err := t.publish(stream, runs, o); err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w", t.name, err))
+			t.removeEarlier()
+		} else if t.path != "" {
+			written = append(written, t.path)
 		}
-		if t.path == "" {
-			if _, err := stream.Write(b.Bytes()); err != nil {
-				return written, fmt.Errorf("%s: %w", t.name, err)
-			}
-			continue
-		}
-		if err := wholefile.Replace(t.path, b.Bytes()); err != nil {
-			return written, fmt.Errorf("%s: %w", t.name, err)
-		}
-		written = append(written, t.path)
 	}
-	return written, nil
+	return written, errors.Join(errs...)
+}
+
+func (t target) publish(stream io.Writer, runs []page.Run, o page.Options) error {
+	var b bytes.Buffer
+	if err := t.write(&b, runs, o); err != nil {
+		return err
+	}
+	if t.path == "" {
+		_, err := mask.ForCommands(stream).Write(b.Bytes())
+		return err
+	}
+	masked := mask.Text(b.String()) // whatever its name, the file is a report
+	return wholefile.Replace(t.path, []byte(masked))
+}
+
+// removeEarlier removes the report of an earlier job, which may be green.
+func (t target) removeEarlier() {
+	if info, err := os.Stat(t.path); err == nil && info.Mode().IsRegular() {
+		_ = os.Remove(canonical(t.path)) // the command fails anyway
+	}
 }

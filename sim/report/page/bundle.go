@@ -5,11 +5,14 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"encoding/json"
+	"io"
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
@@ -193,7 +196,7 @@ func (b *bundling) pack() ([]string, error) {
 	return all, nil
 }
 
-// compress encodes a value for embedding in the page: as JSON, then gzip, then URL-safe base64,
+// compress encodes a value for embedding in the page: as masked JSON, then gzip, then URL-safe base64,
 // which needs no HTML escaping.
 func compress(value any) (string, error) {
 	var out bytes.Buffer
@@ -201,9 +204,13 @@ func compress(value any) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	e := json.NewEncoder(z)
+	var text strings.Builder
+	e := json.NewEncoder(&text)
 	e.SetEscapeHTML(false) // the compressed text is never parsed as HTML
 	if err := e.Encode(value); err != nil {
+		return "", err
+	}
+	if _, err := io.WriteString(z, mask.Text(text.String())); err != nil {
 		return "", err
 	}
 	if err := z.Close(); err != nil {

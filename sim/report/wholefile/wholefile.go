@@ -6,10 +6,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // Replace writes a file atomically. A concurrent reader sees either the old or the new contents,
-// and an error leaves the old file in place.
+// and an error leaves the old file in place. The file keeps its mode. Like Create, Replace masks secrets.
 func Replace(path string, data []byte) error {
 	path, err := resolve(path)
 	if err != nil {
@@ -19,7 +21,7 @@ func Replace(path string, data []byte) error {
 	if err != nil {
 		return err
 	}
-	err = writeAndClose(f, data)
+	err = writeAndClose(f, mask.File(path, data))
 	if err == nil {
 		err = os.Rename(f.Name(), path)
 	}
@@ -48,7 +50,11 @@ func createTemp(path string) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s cannot be written: %w", path, reason(err))
 	}
-	if err := f.Chmod(0o644); err != nil {
+	mode := fs.FileMode(0o644)
+	if earlier, err := os.Stat(path); err == nil {
+		mode = earlier.Mode().Perm()
+	}
+	if err := f.Chmod(mode); err != nil {
 		f.Close()
 		return nil, errors.Join(fmt.Errorf("%s cannot be written: %w", path, reason(err)), os.Remove(f.Name()))
 	}
@@ -103,6 +109,7 @@ func reason(err error) error {
 // Create writes a new file and never overwrites an existing one. If writing fails, it removes the
 // file. It does not create directories, because a missing directory is usually a typo.
 func Create(path string, data []byte) error {
+	data = mask.File(path, data)
 	// O_EXCL checks and creates in one atomic step.
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	switch {

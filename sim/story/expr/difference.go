@@ -12,6 +12,7 @@ import (
 	"github.com/google/cel-go/common/types/ref"
 	"github.com/google/cel-go/common/types/traits"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -33,6 +34,10 @@ func (p *Program) Differences(w World) (lines []string) {
 			lines = append(lines, "the sides of "+shorten(strings.Join(strings.Fields(p.part(c.node)), " "))+" differ:")
 		}
 		for _, d := range parts[:min(len(parts), maxParts)] {
+			if c.readsSecret {
+				d.Left = secretdata.Hidden
+				d.Right = secretdata.Hidden
+			}
 			lines = append(lines, fmt.Sprintf("  %s: %s on the left, %s on the right", cmp.Or(strings.TrimLeft(d.Path, "., "), "the text"), d.Left, d.Right))
 		}
 		if len(parts) > maxParts {
@@ -46,6 +51,7 @@ func (p *Program) Differences(w World) (lines []string) {
 type comparison struct {
 	node        int64
 	left, right *Program
+	readsSecret bool
 }
 
 func (e *Env) comparisonsIn(p *Program) (all []comparison) {
@@ -55,10 +61,18 @@ func (e *Env) comparisonsIn(p *Program) (all []comparison) {
 			continue
 		}
 		if left, right := e.planPart(p, call.Args()[0]), e.planPart(p, call.Args()[1]); left != nil && right != nil {
-			all = append(all, comparison{node.ID(), left, right})
+			all = append(all, comparison{node.ID(), left, right, p.readsSecret(node)})
 		}
 	}
 	return all
+}
+
+// readsSecret reports whether a part of the expression reads a Secret.
+func (p *Program) readsSecret(node ast.NavigableExpr) bool {
+	return len(ast.MatchDescendants(node, func(e ast.NavigableExpr) bool {
+		path := p.byNode[e.ID()]
+		return path != nil && path.kind.Kind == secretdata.Kind
+	})) > 0
 }
 
 // planPart returns a program for a part of an expression, or nil if that fails.

@@ -8,6 +8,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
@@ -51,7 +53,8 @@ func (p *path) value(w World) Value {
 	case len(p.links) == 0:
 		return Value{p.root, "present"}
 	}
-	return Value{p.text(len(p.links)), encode(value)}
+	field := strings.TrimPrefix(strings.TrimPrefix(p.text(len(p.links)), p.root), ".")
+	return Value{p.text(len(p.links)), encode(secretdata.Field(engine.Ref{Kind: p.kind.Kind}, field, value))}
 }
 
 func names(objects []map[string]any) string {

@@ -11,7 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
@@ -90,7 +89,6 @@ func (s scheduled) run(t *loop.T, w loop.World, attempt uint64) *behaviour.Obser
 		s.RecordBodies()
 		return s.run(t, w, attempt)
 	}
-	run.Redact = setup.AnswersOf(head.Subject).Redact
 	return run
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
@@ -102,7 +103,7 @@ func (d draft) write(dir, stem string) (path string, _ error) {
 		if _, absent := os.Lstat(path); absent != nil {
 			return path, wholefile.Create(path, text)
 		}
-		if old, _ := os.ReadFile(path); bytes.Equal(old, text) { // a file that cannot be read differs
+		if old, _ := os.ReadFile(path); bytes.Equal(old, mask.File(path, text)) { // a file that cannot be read differs
 			return path, nil
 		}
 	}

@@ -5,15 +5,16 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -208,13 +209,16 @@ func effect(d oracle.Difference) string {
 	return fmt.Sprintf("%s of %s is %s, but should be %s", d.Field, d.Object, found, expected)
 }
 
-// decoded returns the text that a value of a Secret encodes. It returns a binary value as it is.
+// decoded returns the text that a value of a Secret encodes if that is public, as the values are that vmreplay makes up.
 func decoded(value any) any {
 	encoded, isText := value.(string)
-	if text, err := base64.StdEncoding.DecodeString(encoded); isText && err == nil && utf8.Valid(text) {
+	if !isText || encoded == "" {
+		return value
+	}
+	if text, err := base64.StdEncoding.DecodeString(encoded); err == nil && mask.IsPublic(string(text)) {
 		return string(text)
 	}
-	return value
+	return secretdata.Hidden
 }
 
 // untilRestart converts the changes that a restart makes into the defects of the state before the restart.

@@ -1,6 +1,7 @@
 package behaviour_test
 
 import (
+	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
@@ -157,14 +158,14 @@ func TestSecretsAreHiddenWhereverTheyAreCopied(t *testing.T) {
 
 func TestANameStaysAlthoughASecretRepeatsIt(t *testing.T) {
 	for _, c := range []struct {
-		key, group string
+		key, value string
 		isShown    bool
-	}{{"type", "rabbitmq", true}, {"password", "rabbitmq", false}, {"type", "other", false}} {
+	}{{"type", "rabbitmq", true}, {"password", "mosquito", false}, {"type", "broker-4711", false}} {
 		found := behaviour.Compare(play(t, func(s *script) {
-			s.operator("Secret s", "data: {"+c.key+": cmFiYml0bXE=}")
-			s.operator("Job j", "apiVersion: "+c.group+".com/v1, spec: {image: rabbitmq, container: "+s.either("main", "rabbitmq")+"}")
+			s.operator("Secret s", "data: {"+c.key+": "+base64.StdEncoding.EncodeToString([]byte(c.value))+"}")
+			s.operator("Job j", "spec: {container: "+s.either("main", c.value)+"}")
 		}), nil)
-		if text := fmt.Sprint(found.Lines()); len(found) != 1 || strings.Contains(text, "rabbitmq") != c.isShown {
+		if text := fmt.Sprint(found.Lines()); len(found) != 1 || strings.Contains(text, c.value) != c.isShown {
 			t.Errorf("%+v: got %s", c, text)
 		}
 	}

@@ -151,7 +151,7 @@ func excerpt(text, other string) string {
 func (d Delta) Entries(input string) []ShownDifference {
 	all := []ShownDifference{}
 	for _, one := range d {
-		shown := redacted(one.Difference)
+		shown := one.WithoutSecretData()
 		all = append(all, ShownDifference{input, one.Aspect, cmp.Or(one.Subject, one.Object.String()), one.Field, one.Change, shown.Expected, shown.Found})
 	}
 	return all

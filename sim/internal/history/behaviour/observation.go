@@ -27,8 +27,6 @@ type Observation struct {
 	Outcomes []Passing
 	// Unapplied lists the faults of the schedule that had no effect. Such a run is not compared.
 	Unapplied []string
-	// Redact, if set, hides the credentials that no Secret of the run holds.
-	Redact func(string) string
 }
 
 // A Passing says whether a spec or a check has passed.

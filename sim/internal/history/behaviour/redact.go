@@ -2,50 +2,39 @@ package behaviour
 
 import (
 	"reflect"
-	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
-// redact hides credentials, because differences are posted in pull requests.
+// redact hides credentials, because differences are posted in pull requests, and because no check may demand a masked value.
 func (d Delta) redact(attempts []SeededPair) {
-	secrets := slices.Concat(attempts[0][base].secrets(), attempts[0][head].secrets())
-	own := attempts[len(attempts)-1][head].Redact
-	hide := func(text string) string {
-		if own != nil {
-			text = own(text)
-		}
-		return bugreport.Redact(text, secrets...)
-	}
+	attempts[0][base].learnSecrets()
+	attempts[0][head].learnSecrets()
 	for _, one := range d {
 		found := one.Found
 		if one.Subject != "" {
-			one.Subject = hide(one.Subject)
+			one.Subject = mask.Foreign(one.Subject)
 		}
-		one.Expected, one.Found = mapTexts(one.Expected, nil, hide), mapTexts(found, nil, hide)
-		one.Difference = redacted(one.Difference)
+		one.Expected = mapTexts(one.Expected, nil, mask.Foreign)
+		one.Found = mapTexts(found, nil, mask.Foreign)
+		one.Difference = one.WithoutSecretData()
 		one.isExact = one.isExact && reflect.DeepEqual(found, one.Found)
 	}
 }
 
-// secrets returns every revision of the run's Secrets, without the words that other objects have in their kinds and API groups.
-func (r *Observation) secrets() []map[string]any {
-	var all, public []map[string]any
-	add := func(changes []engine.Change) {
+// learnSecrets tells package mask the Secrets of the run, which may come from the cache of an earlier command.
+func (r *Observation) learnSecrets() {
+	learn := func(changes []engine.Change) {
 		for _, c := range changes {
-			switch {
-			case c.After == nil:
-			case c.Ref.Kind == "Secret":
-				all = append(all, c.After.Content())
-			case c.Before == nil:
-				public = append(public, c.After.Content())
+			mask.Public(c.Ref.Name)
+			if c.After != nil && c.Ref.Kind == "Secret" {
+				mask.LearnSecret(c.After.Content())
 			}
 		}
 	}
-	add(r.Trace.Given)
+	learn(r.Trace.Given)
 	for i := range r.to() {
-		add(r.Trace.Steps[i].Changes)
+		learn(r.Trace.Steps[i].Changes)
 	}
-	return bugreport.WithoutPublicWords(all, public)
 }

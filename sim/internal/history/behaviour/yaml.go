@@ -34,21 +34,11 @@ func YAML(differences []oracle.Difference) (lines []string) {
 		}
 		for _, d := range own {
 			if d.Field != "" {
-				lines = append(lines, fieldLines(redacted(d))...)
+				lines = append(lines, fieldLines(d.WithoutSecretData())...)
 			}
 		}
 	}
 	return lines
-}
-
-// redacted hides the content of a Secret, because differences are posted in pull requests.
-func redacted(d oracle.Difference) oracle.Difference {
-	for _, value := range []*any{&d.Expected, &d.Found} {
-		if *value != nil && d.Object.Kind == "Secret" && strings.HasPrefix(d.Field, "data") {
-			*value = "(hidden)"
-		}
-	}
-	return d
 }
 
 func fieldLines(d oracle.Difference) (lines []string) {

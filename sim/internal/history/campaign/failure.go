@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -82,7 +83,7 @@ func (ff *FaultFree) startError(message string, run *engine.Trace) error {
 			lines = append(lines, "  "+line)
 		}
 	}
-	return errors.New(setup.AnswersOf(ff.Subject).Redact(strings.Join(lines, "\n")))
+	return errors.New(mask.Foreign(strings.Join(lines, "\n")))
 }
 
 // reportCheck completes and reports the violation of one check in a named scenario. The verdict has no ID if the fault

@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -90,7 +90,8 @@ func (as Answers) apply() error {
 		})}
 	explain := func(a *AnsweredObject, err error) {
 		if err != nil {
-			errs = append(errs, fmt.Errorf("%s: the API server would reject the %s %s: %s", a.Pos, a.GetKind(), a.GetName(), bugreport.Redact(err.Error(), a.RepositoryObject.Object)))
+			mask.LearnFields(a.RepositoryObject.Object)
+			errs = append(errs, fmt.Errorf("%s: the API server would reject the %s %s: %s", a.Pos, a.GetKind(), a.GetName(), mask.Foreign(err.Error())))
 		}
 	}
 	// An object needs its CRD, and replaces the copy that comes with a sample.

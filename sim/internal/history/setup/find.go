@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
@@ -111,7 +112,7 @@ func (s *OperatorUnderTest) Introduce() {
 	}
 	passed := args(o.Pod.Args)
 	if n := len(AnswersOf(s).List); n > 0 {
-		by, passed = by+", with "+render.Plural(n, "answer"), AnswersOf(s).Redact(passed)
+		by, passed = by+", with "+render.Plural(n, "answer"), mask.Foreign(passed)
 	}
 	s.Log.Notifyf(render.Installed, "by %s: %s", by, passed)
 	for _, p := range o.Companions {

@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -134,7 +135,7 @@ func readChoices(path string) (_ *choices, edited bool, _ error) {
 	} else if err != nil {
 		return nil, false, err
 	}
-	c, err := parseChoices(text)
+	c, err := parseChoices(mask.Restore(path, text))
 	if err != nil {
 		return nil, false, fmt.Errorf("%s: %w\ncorrect the file, or delete it to search again", path, err)
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A namer gives each site names and ports that no other site has, so that changes to several fields can be
@@ -33,7 +34,9 @@ func (n *namer) uniqueName(s *site, i int) string {
 	if name == "name" && s.parent.name != "metadata" {
 		name = s.parent.name
 	}
-	return stem(name) + "-" + n.suffix(s, i)
+	name = stem(name) + "-" + n.suffix(s, i)
+	mask.Public(name)
+	return name
 }
 
 func (n *namer) uniquePort(s *site, i int) int64 {

@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // objects returns the manifests of what a change refers to.
@@ -97,6 +98,7 @@ func (x *referenceIndex) addData(o map[string]any, r reference) {
 			text = keyPair()[key[len(key)-len("crt"):]]
 		}
 		if r.kind == "Secret" {
+			mask.Public(text)
 			text = base64.StdEncoding.EncodeToString([]byte(text))
 		}
 		data[key] = text

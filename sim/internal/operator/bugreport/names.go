@@ -6,6 +6,7 @@ import (
 	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 var (
@@ -60,7 +61,7 @@ func (n *names) learn(o map[string]any) {
 
 // isCredentialKey reports whether the key of a Secret is named like a credential, as "db-pass" and "tls.key" are.
 func isCredentialKey(key string) bool {
-	return secretField.MatchString(key) || secretEnv.MatchString(strings.NewReplacer("-", "_", ".", "_").Replace(key))
+	return mask.IsCredentialField(key) || mask.LeadsToCredential(key)
 }
 
 func (n *names) learnWords(texts ...string) {

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A value shorter than minSecret is replaced only where its position marks it as secret. One shorter than
@@ -85,17 +86,7 @@ func (r *redactor) plain(s string) string { return r.replaceCredentials(r.replac
 
 // replaceCredentials replaces the values that the surrounding text marks as secret.
 func (r *redactor) replaceCredentials(s string) string {
-	if !mayHoldCredential(s) {
-		return s
-	}
-	for _, pattern := range credentials {
-		for _, m := range slices.Backward(pattern.FindAllStringSubmatchIndex(s, -1)) {
-			if value := s[m[2]:m[3]]; !harmless.MatchString(value) {
-				s = s[:m[2]] + r.dummy(value) + s[m[3]:]
-			}
-		}
-	}
-	return s
+	return mask.ReplaceCredentials(mask.WithoutStandIns(s), r.dummy)
 }
 
 func (r *redactor) dummy(value string) string {

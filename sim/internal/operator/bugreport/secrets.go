@@ -11,37 +11,15 @@ import (
 	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
-// secretWord matches the end of a name whose value is a credential. A name that ends in "secret" alone usually
-// refers to a Secret.
-const secretWord = `(?:password|passwd|passphrase|[_.-]pass|pwd|token|(?:api|access|private|secret|license|encryption)[_-]?key|(?:client|_)[_-]?secret|authorization)`
-
 var (
-	secretField     = regexp.MustCompile(`(?i)` + secretWord + `$`)
-	secretEnv       = regexp.MustCompile(`(?i)passw|secret|token|credential|(^|_)(pass|pwd|key|apikey|auth|dsn|salt)$`)
 	credentialsName = regexp.MustCompile(`(?i)credentials?$`)
-	referenceTo     = regexp.MustCompile(`(?i)_(name|namespace|file|path|dir|ref|ttl|url|enabled)$`)
-	// harmless matches values that hide nothing and whose replacement would make a manifest invalid.
-	harmless = regexp.MustCompile(`(?i)^(true|false|yes|no|on|off|null|none|nil|\d{0,5}|<[^>]*>|\*+|x+|\.+|\$\(\w+\)|\$\{\w+\}|redacted\d*)$`)
-
-	// credentials match text whose last group is a credential.
-	credentials = []*regexp.Regexp{
-		regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY[A-Z ]*-----(.+?)(?:-----END|$)`),
-		regexp.MustCompile(`://[^\s/:@"]*:([^\s/"]+)@`),
-		regexp.MustCompile(`[\w-]+:([^\s/":]+)@(?:tcp|unix)\(`),
-		regexp.MustCompile(`\b(?:[Bb]earer|Basic) +([\w.~+/-]*[\d=A-Z][\w.~+/=-]{6,}|[\w.~+/=-]{16,})`),
-		regexp.MustCompile(`\b(eyJ[\w-]{8,}\.[\w-]{4,}(?:\.[\w-]*)?|(?:gh[pousr]_|github_pat_|glpat-|xox[abprs]-|sk_live_|hvs\.)[\w-]{16,}|(?:AKIA|ASIA)[A-Z0-9]{16}|AIza[\w-]{35})`),
-		regexp.MustCompile(`(?i)` + secretWord + `"?(?:=|: ?)"((?:[^"\\]|\\.)+)`),
-		regexp.MustCompile(`(?i)` + secretWord + `(?:\\")?(?:=|: ?)(?:\\"|')([^"'\\]+)`),
-		regexp.MustCompile(`(?i)(?:` + secretWord + `|[?&]sig(?:nature)?)=([^\s"'\\&,;]+)`),
-		// After a colon or a space, a word without a digit is more likely the rest of a sentence.
-		regexp.MustCompile(`(?i)(?:` + secretWord + `: ?|--[\w-]*` + secretWord + ` )([^\s"'\\,;:/]*\d[^\s"'\\,;:]*)(?:$|[\s"'\\,;])`),
-	}
-	inlineEnv  = regexp.MustCompile(`(?i)name\\*"?: ?\\*"?(\w+)\\*"?,? ?\\*"?value\\*"?: ?\\*"?([^"\\,}]+)`)
-	inlineData = regexp.MustCompile(`\\*"(?:data|stringData)\\*": ?\{([^{}]*)`)
+	inlineEnv       = regexp.MustCompile(`(?i)name\\*"?: ?\\*"?(\w+)\\*"?,? ?\\*"?value\\*"?: ?\\*"?([^"\\,}]+)`)
+	inlineData      = regexp.MustCompile(`\\*"(?:data|stringData)\\*": ?\{([^{}]*)`)
 	// printedData and printedItem match a Secret as Go's fmt prints it.
 	printedData = regexp.MustCompile(`Data: ?map(?:\[string\]\S*?\{((?:[^{}]|\{[^{}]*\})*)\}|\[((?:[^\[\]]|\[[^\[\]]*\])*)\])`)
 	printedItem = regexp.MustCompile(`[\w.-]+"?: ?(?:\[\]\w+)?[\[{"]?([^,\]}"]+)`)
@@ -60,7 +38,7 @@ type redactor struct {
 // learn records a secret value.
 func (r *redactor) learn(value string) {
 	value = strings.TrimSpace(value)
-	if r.dummies[value] != "" || harmless.MatchString(value) || r.size > maxSecretBytes {
+	if r.dummies[value] != "" || mask.IsHarmless(value) || r.size > maxSecretBytes {
 		return
 	}
 	if r.dummies == nil {
@@ -94,30 +72,16 @@ func decodeBase64(s string) (string, bool) {
 	return string(b), err == nil
 }
 
-func isSecretEnv(name string) bool {
-	return secretEnv.MatchString(name) && !referenceTo.MatchString(name)
-}
-
-var credentialHints = []string{"key", "@", "bearer", "basic", "eyj", "gh", "github_", "glpat", "xox", "sk_", "hvs.", "akia", "asia", "aiza", "pass", "pwd", "token", "secret", "authorization", "sig"}
-
-// mayHoldCredential spares most text the regular expressions.
-func mayHoldCredential(text string) bool {
-	lower := strings.ToLower(text)
-	return slices.ContainsFunc(credentialHints, func(hint string) bool { return strings.Contains(lower, hint) })
-}
-
 // learnText records the credentials in free text, including those of objects that a log line quotes.
 func (r *redactor) learnText(text string) {
-	if !mayHoldCredential(text) {
+	if !mask.MayHoldCredential(text) {
 		return
 	}
-	for _, pattern := range credentials {
-		for _, m := range pattern.FindAllStringSubmatch(text, -1) {
-			r.learn(m[1])
-		}
+	for _, value := range mask.CredentialsIn(text) {
+		r.learn(value)
 	}
 	for _, m := range inlineEnv.FindAllStringSubmatch(text, -1) {
-		if isSecretEnv(m[1]) {
+		if mask.IsCredentialName(m[1]) {
 			r.learn(m[2])
 		}
 	}
@@ -174,7 +138,7 @@ func (r *redactor) learnDocument(lines []string) {
 			kind, kindIndent = value, indentOf(line)
 		case key == "name":
 			name = value
-		case key == "value" && isSecretEnv(name), secretField.MatchString(key):
+		case key == "value" && mask.IsCredentialName(name), mask.IsCredentialField(key):
 			r.learn(value)
 		}
 	}
@@ -227,7 +191,7 @@ func (r *redactor) learnAnnotations(field string, value any) {
 
 func isSecretFlag(arg any) bool {
 	s, _ := arg.(string)
-	return strings.HasPrefix(s, "-") && secretField.MatchString(s)
+	return strings.HasPrefix(s, "-") && mask.IsCredentialField(s)
 }
 
 // secretData returns o[key] if it holds the values of a Secret.
@@ -241,12 +205,12 @@ func secretData(o map[string]any, key string) (map[string]any, bool) {
 func (r *redactor) isSecretMember(parent string, o map[string]any, key string) bool {
 	value := scalar(o[key])
 	name := key
-	isSecret := secretField.MatchString(key)
+	isSecret := mask.IsCredentialField(key)
 	if key == "value" {
 		name = jsonobj.String(o, "name")
-		isSecret = isSecretEnv(name)
+		isSecret = mask.IsCredentialName(name)
 	}
-	return isSecret && !harmless.MatchString(value) && !r.names.selectsKey(parent, o, name, value)
+	return isSecret && !mask.IsHarmless(value) && !r.names.selectsKey(parent, o, name, value)
 }
 
 // scalar returns a string or a number as text, and "" for other values.

@@ -13,26 +13,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-func TestFateOfVariables(t *testing.T) {
-	for want, variables := range map[fate][]string{
-		withheld: {
-			"KUBECONFIG=/a", "GITHUB_TOKEN=a", "HELM_KUBETOKEN=a", "PGPASSWORD=a", "MYSQL_PWD=a", "AWS_ACCESS_KEY_ID=a", "AWS_SECRET_ACCESS_KEY=a",
-			"AWS_WEB_IDENTITY_TOKEN_FILE=/a", "GOOGLE_APPLICATION_CREDENTIALS=/a", "SSH_AUTH_SOCK=/a", "GIT_ASKPASS=/a", "DOCKER_AUTH_CONFIG={}",
-			"ACTIONS_ID_TOKEN_REQUEST_URL=a", "OPENAI_API_KEY=a", "npm_config_authToken=a", "GH_PAT=a",
-			"DATABASE_URL=postgres://admin:hunter22@localhost/db", "HTTPS_PROXY=http://me:hunter22@localhost", "CI_THING=ghp_" + strings.Repeat("a1", 18),
-		},
-		passed: {
-			"PATH=/bin", "TZ=UTC", "WATCH_NAMESPACE=a", "AWS_REGION=a", "ENABLE_WEBHOOKS=false", "WEBHOOK_SECRET_NAME=a", "ENABLE_AUTH=true", "GITHUB_TOKEN=",
-			"GIT_AUTHOR_EMAIL=a@localhost", "KEYCLOAK_IMAGE=a", "OLDPWD=/a", "HTTPS_PROXY=http://localhost:3128", "XDG_DATA_DIRS=/a",
-		},
-		managed: {"HOME=/a", "PWD=/a", "XDG_CONFIG_HOME=/a", "XDG_RUNTIME_DIR=/a", "VMREPLAY_POD=/a"},
-	} {
-		for _, variable := range variables {
-			name, value, _ := strings.Cut(variable, "=")
-			if got := fateOf(name, value); got != want {
-				t.Errorf("%s: want the fate %d, got %d", variable, want, got)
-			}
+func TestAPodGetsNoOtherVariableOfTheShell(t *testing.T) {
+	names := []string{"ALERT_URL", "GITHUB_TOKEN", "KUBECONFIG", "TZ", "ENABLE_WEBHOOKS", "XDG_CONFIG_HOME", "VMREPLAY_FLAG_PASSWORD", "VMREPLAY_OWN"}
+	for _, name := range names {
+		t.Setenv(name, "true")
+	}
+	env := NewView().Environ(append(os.Environ(), "VMREPLAY_OWN=true"))
+	for _, name := range names {
+		if got := slices.Contains(env, name+"=true"); got != (name == "VMREPLAY_OWN") {
+			t.Errorf("want only what vmreplay has added, but whether the pod has %s is %t", name, got)
 		}
+	}
+	if !slices.Contains(env, "PATH="+os.Getenv("PATH")) {
+		t.Errorf("want PATH in %q", env)
 	}
 }
 
@@ -52,7 +45,7 @@ func TestHiddenFiles(t *testing.T) {
 	if diff := cmp.Diff([]string{at("a.yaml"), at("b.yaml"), at(".kube"), at(".netrc")}, got); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}
-	env := v.Environ([]string{"KUBECONFIG=a", "XDG_CACHE_HOME=a", "PATH=a"})
+	env := v.Environ([]string{"KUBECONFIG=" + os.Getenv("KUBECONFIG"), "XDG_CACHE_HOME=" + at("cache"), "PATH=a"})
 	if want := []string{"PATH=a", "HOME=" + podHome}; !slices.Equal(env[:2], want) {
 		t.Errorf("want %q first, got %q", want, env)
 	}

@@ -4,6 +4,8 @@ import (
 	"os"
 	"strings"
 	"sync"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A UsageLog collects what the controllers of a command use of the machine. Their processes record each use
@@ -28,7 +30,7 @@ func (l *UsageLog) folder() string {
 
 // MachineUses are what controllers have used of the machine. The lists are sorted.
 type MachineUses struct {
-	// Read and Withheld are the shell's variables that a controller has read, and those that it asked for but did not get.
+	// Read and Withheld are the listed variables of the shell that a controller has read, and the others that it asked for but did not get.
 	Read, Withheld []string
 	// Started and Refused are the names of the programs that a controller has started, or has tried to.
 	Started, Refused []string
@@ -61,11 +63,10 @@ func (l *UsageLog) Close() (u MachineUses) {
 }
 
 func (u *MachineUses) addVariable(name string) {
-	value, set := os.LookupEnv(name)
-	switch f := fateOf(name, value); {
-	case set && f == passed:
+	switch {
+	case mask.IsListed(name):
 		u.Read = append(u.Read, name)
-	case f == withheld:
+	case os.Getenv(name) != "" && isWithheld(name):
 		u.Withheld = append(u.Withheld, name)
 	}
 }
@@ -78,7 +79,7 @@ func (u *MachineUses) Notes() (notes []string) {
 		}
 	}
 	add("the operator read ", u.Read, " from your shell; runs may differ in another shell")
-	add("the operator did not get ", u.Withheld, " from your shell, as that may give access to real systems; an answer in vmreplay.yaml can set a value")
+	add("the operator did not get ", u.Withheld, " from your shell; to pass a variable, write {env: NAME, value: "+mask.FromShell+"} under answers in vmreplay.yaml, or that value under env")
 	add("the operator started ", u.Started, " on this machine")
 	return notes
 }

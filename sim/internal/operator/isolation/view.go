@@ -6,24 +6,29 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A PodView is what a pod has of the user's variables and files.
 type PodView struct {
-	removed map[string]bool // the names of the variables that the pod lacks
-	hidden  []string        // the files that the pod lacks
+	removed []string // the NAME=value pairs of the shell that the pod lacks
+	hidden  []string // the files that the pod lacks
 }
 
 // NewView returns the view of a pod that needs the given files and folders, such as its source tree.
 func NewView(needed ...string) *PodView {
-	v := &PodView{removed: map[string]bool{}}
+	v := &PodView{}
 	var private []string
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
-		if v.removed[name] = isUserFolder(name); fateOf(name, value) != withheld {
+		if slices.Contains(inherited, name) {
 			continue
 		}
-		v.removed[name] = true
+		v.removed = append(v.removed, variable)
+		if !mask.LeadsToCredential(name) || mask.IsListed(name) {
+			continue
+		}
 		for _, path := range filepath.SplitList(value) { // KUBECONFIG is a list
 			if info, err := os.Stat(path); err == nil && filepath.IsAbs(path) && info.Mode()&(os.ModeDir|os.ModeDevice) == 0 {
 				private = append(private, filepath.Clean(path))
@@ -76,9 +81,11 @@ func resolved(paths ...string) (all []string) {
 
 // Environ turns the user's environment into the one in which a pod's process starts.
 func (v *PodView) Environ(env []string) []string {
-	env = slices.DeleteFunc(slices.Clone(env), func(variable string) bool {
-		name, _, _ := strings.Cut(variable, "=")
-		return v.removed[name]
-	})
+	env = slices.Clone(env)
+	for _, variable := range v.removed {
+		if i := slices.Index(env, variable); i >= 0 { // a second copy is vmreplay's own setting
+			env = slices.Delete(env, i, i+1)
+		}
+	}
 	return append(env, "HOME="+podHome, envHidden+"="+strings.Join(v.hidden, "\n"))
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -35,6 +36,7 @@ type Difference struct {
 }
 
 func (d Difference) String() string {
+	d = d.WithoutSecretData()
 	switch {
 	case d.Change == Stuck:
 		return fmt.Sprintf("%s stays %v", d.Object, d.Found)
@@ -57,6 +59,7 @@ func (d Difference) String() string {
 // DescribeChange words a difference between an earlier state, which is Expected, and a later one. Unlike Difference.String,
 // it calls neither state right.
 func DescribeChange(d Difference) string {
+	d = d.WithoutSecretData()
 	switch {
 	case d.Change == Stuck || d.Change == Recreated:
 		return d.String()
@@ -70,6 +73,16 @@ func DescribeChange(d Difference) string {
 		return fmt.Sprintf("%s gets %s: before none, after %s", d.Object, d.Field, short(d.Found, nil))
 	}
 	return fmt.Sprintf("%s changes %s: before %s, after %s", d.Object, d.Field, short(d.Expected, d.Found), short(d.Found, d.Expected))
+}
+
+// WithoutSecretData hides the values if they are the data of a Secret.
+func (d Difference) WithoutSecretData() Difference {
+	if d.Field != "" && BareKind(d.Object.Kind) == secretdata.Kind {
+		secret := engine.Ref{Kind: secretdata.Kind}
+		d.Expected = secretdata.Field(secret, d.Field, d.Expected)
+		d.Found = secretdata.Field(secret, d.Field, d.Found)
+	}
+	return d
 }
 
 // maxValue is the length at which a message cuts a value off.

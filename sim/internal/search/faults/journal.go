@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -77,7 +78,8 @@ func (j *ScheduleJournal) read(path string, head entry) (whole int64, err error)
 	for first := true; ; first = false {
 		line, err := lines.ReadBytes('\n')
 		var e entry
-		if err != nil || json.Unmarshal(line, &e) != nil || e.Outcome == nil {
+		restored, isWhole := mask.RestoreRecord(path, line)
+		if err != nil || !isWhole || json.Unmarshal(restored, &e) != nil || e.Outcome == nil {
 			return whole, nil
 		}
 		if first && (e.Schedule != head.Schedule || e.Outcome.Hash != head.Outcome.Hash) {
@@ -95,7 +97,10 @@ func (j *ScheduleJournal) add(e entry) {
 		return
 	}
 	var line []byte
-	if line, j.writeErr = json.Marshal(e); j.writeErr == nil {
+	if line, j.writeErr = json.Marshal(e); j.writeErr != nil {
+		return
+	}
+	if line, isMasked := mask.Record(j.file.Name(), line); isMasked { // otherwise --resume repeats the schedule
 		_, j.writeErr = j.file.Write(append(line, '\n'))
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"io"
 	"os"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // Extension ends the name of a journal.
@@ -122,6 +124,10 @@ func (f *file) get(key RunKey) []byte {
 	}
 	value, err := io.ReadAll(flate.NewReader(io.NewSectionReader(f, at.offset, at.length)))
 	if err != nil {
+		return nil
+	}
+	value, isWhole := mask.RestoreRecord(f.Name(), value)
+	if !isWhole {
 		return nil
 	}
 	return value

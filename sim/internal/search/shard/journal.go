@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/filelock"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A ShardJournal is the journal of a running shard. It is safe for concurrent use.
@@ -94,7 +95,12 @@ func (j *ShardJournal) size() int64 {
 }
 
 // Put appends a value. After an error it writes nothing more, and returns that error.
+// It leaves out a value that cannot be masked, whose run is then made again.
 func (j *ShardJournal) Put(key RunKey, value []byte) error {
+	value, isMasked := mask.Record(j.Path(), value)
+	if !isMasked {
+		return nil
+	}
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	all := record(j.compressor, key, value)

@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -94,6 +95,8 @@ func (p *process) specOf(program *RealProgram, root string, out io.Writer) *Sand
 		env["KUBE_FEATURE_WatchListClient"] = "false"
 	}
 	maps.Copy(env, pod.Env)
+	fromShell, _ := mask.ShellVariables(pod.Env) // opening the source tree has reported a missing one
+	maps.Copy(env, fromShell)
 	env["KUBERNETES_SERVICE_HOST"], env["KUBERNETES_SERVICE_PORT"] = apiHost, strconv.Itoa(apiPort(pod))
 	spec := &SandboxSpec{
 		Root: root, Program: program.Binary, Args: append([]string{cmp.Or(pod.Command, p.name)}, pod.Args...),

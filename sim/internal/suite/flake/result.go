@@ -11,7 +11,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
@@ -20,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -97,14 +97,14 @@ func (s *flakeSearch) announce() {
 	for _, l := range a.Lines {
 		lines = append(lines, l.String())
 	}
-	if text := strings.Trim(strings.Join(lines, ", called at ")+": "+briefGist(bugreport.Redact(a.Text)), ": "); text != "" {
+	if text := strings.Trim(strings.Join(lines, ", called at ")+": "+briefGist(mask.Foreign(a.Text)), ": "); text != "" {
 		s.note("failure", text)
 	}
 	switch {
 	case c.DataRaces != nil:
 		s.note("failure", "a data race", c.RacingAccesses()...)
 	case c.Loose.HasMessage():
-		s.note("failure", briefGist(bugreport.Redact(c.Loose.Messages[0].Text)))
+		s.note("failure", briefGist(mask.Foreign(c.Loose.Messages[0].Text)))
 		s.note("note", "the report names no failing line, so the search is for its message anywhere in the test")
 	case a.Lines == nil && a.Text == "":
 		s.note("note", "the log names no line of this checkout, so any failure of the test counts")

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -64,13 +65,16 @@ func Find(arg string) (*TracedCommand, error) {
 		return nil, err
 	}
 	c := new(TracedCommand)
-	err = json.Unmarshal(text, c)
+	err = json.Unmarshal(mask.Restore(path, text), c)
 	isIncomplete := c.Trace != arg || slices.Contains(c.Suites, nil)
 	if err == nil && isIncomplete {
 		err = errors.New("its fields are incomplete")
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: expected the record of trace %s, found a damaged file (%w): run vmreplay test again", path, arg, err)
+	}
+	for _, s := range c.Suites {
+		s.Args = s.Args.WithoutMasked()
 	}
 	return c, nil
 }

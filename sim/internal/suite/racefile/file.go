@@ -88,9 +88,9 @@ func (f *RaceFile) Configure(built *suite.BuiltSuite) *suite.BuiltSuite {
 	s.Seed = f.Race.Schedule.Seed
 	s.Start = f.Start
 	s.Fakes = f.Fakes
-	s.Args = f.Args
+	s.Args = f.Args.WithoutMasked()
 	if timeout := built.Args.Value("test.timeout"); timeout != "" { // it decides when a test counts as hung
-		s.Args = append(suite.Args{"-test.timeout=" + timeout}, f.Args...)
+		s.Args = append(suite.Args{"-test.timeout=" + timeout}, s.Args...)
 	}
 	s.Parallel = f.parallel
 	s.Kubernetes = kubeversion.VersionChoice{Version: f.Race.Kubernetes, Source: kubeversion.FromSavedRace}

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -97,9 +98,13 @@ func (t text) MarshalYAML() (any, error) {
 	return s, nil
 }
 
-// Text returns the content of the file.
+// Text returns the content of the file, with its secrets masked.
 func (f *RaceFile) Text() string {
 	r := &f.Race
+	for _, e := range r.Schedule.Entries {
+		mask.PublicWithin(e.Name)
+	}
+	mask.PublicWithin(f.Package)
 	d := document{
 		APIVersion: story.APIVersion, Kind: kind, ID: r.ID, Accepted: text(f.Accepted), Class: r.Class, Package: f.Package,
 		BuildFlags: f.BuildFlags, Args: f.Args, Fakes: f.Fakes.Names, Nodes: f.Fakes.HasObjects, Date: f.Start.UTC(),
@@ -120,11 +125,11 @@ func (f *RaceFile) Text() string {
 	if err := cmp.Or(e.Encode(d), e.Close()); err != nil {
 		panic("encoding a finding as YAML: " + err.Error())
 	}
-	return heading + b.String()
+	return heading + mask.Text(b.String())
 }
 
 func observe(r *races.Race, moduleDir string) observed {
-	clean := func(s string) text { return text(Portable(s, moduleDir)) }
+	clean := func(s string) text { return text(mask.Text(Portable(s, moduleDir))) }
 	line := func(f wire.StackLine) text {
 		if f.File == "" {
 			return ""

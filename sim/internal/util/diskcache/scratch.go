@@ -91,6 +91,14 @@ func sweep(parent string) {
 	}
 }
 
+// Dir returns the folder, or "" for the system's own.
+func (f *Scratch) Dir() string {
+	if f == nil {
+		return ""
+	}
+	return f.lock.Name()
+}
+
 // Remove deletes the folder. Whatever cannot be deleted is left to the next command.
 func (f *Scratch) Remove() {
 	if f == nil {

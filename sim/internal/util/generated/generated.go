@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
@@ -77,6 +78,7 @@ func Write(path string, body []byte) (written bool, _ error) {
 	case was == Edited || was == HandWritten:
 		return false, nil
 	}
+	body = mask.File(path, body) // the checksum is that of the text on disk
 	text := append([]byte(header(path, body)+"\n"), body...)
 	if old, err := os.ReadFile(path); err == nil && bytes.Equal(old, text) {
 		return true, nil

@@ -23,7 +23,7 @@ func useEnvironment() {
 	for _, name := range []string{"KUBECONFIG", "CLOUD_TOKEN", "XDG_CONFIG_HOME"} {
 		expect(os.Getenv(name) == "", "no "+name)
 	}
-	expect(os.Getenv("SHELL_SETTING") == "on", "the shell's setting")
+	expect(os.Getenv("SHELL_SETTING") == "", "no setting of the shell")
 	expect(os.Getenv("PASSED_TOKEN") == "the pod's", "the pod's token")
 	home := must(os.UserHomeDir())
 	expect(len(must(os.ReadDir(home))) <= 1, "a home with only what a started program wrote")

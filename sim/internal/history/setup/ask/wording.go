@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 const (
@@ -79,7 +80,7 @@ func (e *evidence) quote(q *render.Question) {
 		texts = []string{e.run.Exits[0].Summary()}
 	}
 	for _, text := range texts {
-		text = setup.AnswersOf(e.subject).Redact(text)
+		text = mask.Foreign(text)
 		if over := len(text) - maxError; over > 0 { // a Go error starts with what failed, and ends with the cause
 			text = strings.ToValidUTF8(text[:maxError/2]+" … "+text[maxError/2+over:], "")
 		}
@@ -173,7 +174,7 @@ func (e *evidence) askForArguments(q *render.Question) {
 	o := e.subject.Operator
 	q.Type, q.Entry = string(diagnose.Argument), map[string]any{"args": []any{operator.Blank}}
 	q.Text = e.problem() + ". Which further arguments does it need?"
-	q.Notes = append(q.Notes, fmt.Sprintf("%s ran with %s, and was installed by %s", o.Programs[0].Dir, setup.AnswersOf(e.subject).Redact(cmp.Or(strings.Join(o.Pod.Args, " "), "no arguments")), cmp.Or(o.Source, "nothing")))
+	q.Notes = append(q.Notes, fmt.Sprintf("%s ran with %s, and was installed by %s", o.Programs[0].Dir, mask.Foreign(cmp.Or(strings.Join(o.Pod.Args, " "), "no arguments")), cmp.Or(o.Source, "nothing")))
 	if names := discover.Subcommands(o); len(names) > 1 {
 		q.Notes = append(q.Notes, "its subcommands are "+strings.Join(names[:min(len(names), 12)], ", "))
 	}
@@ -186,7 +187,7 @@ func (e *evidence) askForProgram(q *render.Question) {
 	q.Text = fmt.Sprintf("The program %s never reads the kind %s. Which further arguments does it need?", o.Programs[0].Dir, q.Kind)
 	for _, line := range setup.LastLogLines(e.run.Trace, e.sample.Process()) {
 		if len(e.failure.Texts) == 0 {
-			q.Notes = append(q.Notes, "it logs: "+setup.AnswersOf(e.subject).Redact(line))
+			q.Notes = append(q.Notes, "it logs: "+mask.Foreign(line))
 		}
 	}
 	var others []string

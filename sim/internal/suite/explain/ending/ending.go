@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // These limits keep the report of a stuck run within one screen.
@@ -21,6 +22,7 @@ const (
 // Print says why a run has no verdict. Of a stuck run it prints the top of one stack, and saves all stacks in a file
 // in tempDir.
 func Print(w io.Writer, r *suite.SuiteResult, workDir, tempDir string) {
+	w = &mask.Stream{To: w}
 	fmt.Fprintf(w, "\nvmreplay: %s\n", Describe(r, workDir))
 	if r.Detail != "" {
 		fmt.Fprintln(w, BriefReason(r))

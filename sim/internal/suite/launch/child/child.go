@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 )
 
@@ -21,8 +22,8 @@ func (s ProcessStarter) Command(name string, args ...string) *exec.Cmd {
 	cmd := exec.Command(name, args...)
 	cmd.Env = s.Env
 	cmd.Stdin = os.Stdin
-	cmd.Stdout = s.Stdout
-	cmd.Stderr = s.Stderr
+	cmd.Stdout = mask.Unmasked(s.Stdout)
+	cmd.Stderr = mask.Unmasked(s.Stderr)
 	cmd.SysProcAttr = proctree.DiesWithParent()
 	cmd.WaitDelay = windDown
 	return cmd

@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 const (
@@ -127,7 +129,7 @@ func (w *watcher) note(own string) {
 type outputState struct{ size, modified int64 }
 
 func stateOf(output io.Writer) outputState {
-	file, isFile := output.(*os.File)
+	file, isFile := mask.Unmasked(output).(*os.File)
 	if !isFile {
 		return outputState{}
 	}

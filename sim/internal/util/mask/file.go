@@ -1,0 +1,203 @@
+package mask
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+)
+
+// File masks the content for a path. A YAML file is an input of later commands, and any other file is a report.
+func File(path string, content []byte) []byte {
+	switch {
+	case isPrivate(path):
+		return content
+	case filepath.Ext(path) == ".yaml", filepath.Ext(path) == ".yml", filepath.Ext(path) == ".go":
+		return []byte(editable(path, string(content)))
+	}
+	return []byte(Text(string(content)))
+}
+
+func isPrivate(path string) bool {
+	mutex.Lock()
+	defer mutex.Unlock()
+	return known.private != "" && strings.HasPrefix(path, known.private+string(filepath.Separator))
+}
+
+// editable masks a file that the user may edit too. A value that the file has already stays, because it may be the user's
+// only copy.
+func editable(path, text string) string {
+	earlier, _ := os.ReadFile(path) // most files are new
+	mutex.Lock()
+	defer mutex.Unlock()
+	if !known.update() {
+		return text
+	}
+	isKept := map[*secret]bool{}
+	known.replace(string(earlier), func(s *secret, _ string) string {
+		isKept[s] = true
+		return ""
+	})
+	restorable := known.restorable(path)
+	var out strings.Builder
+	for line := range strings.Lines(text) {
+		isReport := strings.HasPrefix(line, "#") || filepath.Ext(path) == ".go"
+		out.WriteString(known.replace(line, func(s *secret, letters string) string {
+			switch {
+			case isKept[s]:
+				return ""
+			case isReport:
+				return known.inReport(s, letters)
+			}
+			return restorable(s, letters)
+		}))
+	}
+	return out.String()
+}
+
+// restorable replaces the secrets that Restore can put back into a file.
+func (r *registry) restorable(path string) replacer {
+	return func(s *secret, letters string) string {
+		if s.Origin != fromCluster {
+			return r.inReport(s, letters)
+		}
+		if word := r.origins.wordBeside(path, s); word != "" {
+			return "masked" + letters + "-" + word + "-" + digest(s.Value)
+		}
+		return ""
+	}
+}
+
+// Record masks a record of a journal, which may be binary. ok is false if RestoreRecord would not return the same bytes.
+// The record must then be left out.
+func Record(path string, record []byte) (_ []byte, ok bool) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	if !known.update() {
+		return record, true
+	}
+	masked := known.replace(string(record), known.restorable(path))
+	restored, missing := known.restore(path, masked, "")
+	return []byte(masked), restored == string(record) && len(missing) == 0
+}
+
+// RestoreRecord undoes Record. ok is false if this command lacks a value.
+func RestoreRecord(path string, record []byte) (_ []byte, ok bool) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	restored, missing := known.restore(path, string(record), "")
+	return []byte(restored), len(missing) == 0
+}
+
+// Restore puts the masked values back into the content of a file. If this command lacks a value, its stand-in stays, and a
+// warning says what to pass.
+func Restore(path string, content []byte) []byte {
+	return []byte(restoreOrWarn(path, string(content), ""))
+}
+
+// RestoreYAML is Restore for a parsed file. Unlike the text, the nodes can take a value that needs other quotes than the
+// masked one did.
+func RestoreYAML(path string, n *yaml.Node) {
+	for _, child := range n.Content {
+		RestoreYAML(path, child)
+	}
+	if n.Kind == yaml.ScalarNode {
+		undone := map[yaml.Style]string{yaml.DoubleQuotedStyle: "JQ", yaml.SingleQuotedStyle: "Y"}
+		n.Value = restoreOrWarn(path, n.Value, undone[n.Style])
+	}
+}
+
+func restoreOrWarn(path, text, undone string) string {
+	if !strings.Contains(text, "masked") && !mayEncodeStandIn(text, maxNesting) {
+		return text
+	}
+	mutex.Lock()
+	defer mutex.Unlock()
+	restored, missing := known.restore(path, text, undone)
+	for _, advice := range missing {
+		if known.warnings != nil && !known.warned[advice] {
+			known.warned[advice] = true
+			fmt.Fprintf(known.warnings, "warning: %q: %s\n", filepath.Base(path), advice)
+		}
+	}
+	return restored
+}
+
+// HasStandIn reports whether a text lacks a value that Restore could not put back.
+func HasStandIn(text string) bool { return standIn.MatchString(text) }
+
+// restore also returns advice for each missing value. undone lists the escapes of which a parser has undone the last.
+func (r *registry) restore(path, text, undone string) (restored string, missing []string) {
+	var within func(text string, nesting int) string
+	within = func(text string, nesting int) string {
+		if strings.Contains(text, "masked") {
+			text = standIn.ReplaceAllStringFunc(text, func(match string) string {
+				groups := standIn.FindStringSubmatch(match)
+				value, advice := r.valueOf(path, "masked"+strings.TrimPrefix(match, "masked"+groups[1]), groups[2], groups[4])
+				if value == "" {
+					missing = append(missing, advice)
+					return match
+				}
+				letters := groups[1]
+				if last := len(letters) - 1; last >= 0 && nesting == maxNesting && strings.Contains(undone, letters[last:]) {
+					letters = letters[:last]
+				}
+				return spell(value, letters)
+			})
+		}
+		if nesting == 0 || !mayEncodeStandIn(text, nesting) {
+			return text
+		}
+		return mapBase64(text, func(decoded string) string { return within(decoded, nesting-1) })
+	}
+	restored = within(text, maxNesting)
+	return restored, missing
+}
+
+// encodedMarks holds, for each number of encodings, the parts of the base64 of "masked" that no neighbour changes.
+var encodedMarks = func() (marks [maxNesting + 1][]string) {
+	marks[0] = []string{"masked"}
+	for nesting := range maxNesting {
+		for _, mark := range marks[nesting] {
+			for offset := range 3 {
+				whole := spell(strings.Repeat(" ", offset)+mark, "B")
+				marks[nesting+1] = append(marks[nesting+1], whole[(offset*4+2)/3:(offset+len(mark))*4/3])
+			}
+		}
+	}
+	return marks
+}()
+
+// mayEncodeStandIn spares most files the decoding of each word.
+func mayEncodeStandIn(text string, nesting int) bool {
+	for _, marks := range encodedMarks[1 : nesting+1] {
+		for _, mark := range marks {
+			if strings.Contains(text, mark) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// valueOf returns the value of a stand-in without escapes, or else "" and what the user can do.
+func (r *registry) valueOf(path, plain, name, source string) (value, advice string) {
+	r.update()
+	switch origin(source) {
+	case fromVariable:
+		if r.named[plain] == "" {
+			r.learnVariable(name)
+		}
+		return r.named[plain], fmt.Sprintf("the value of %s is masked in this file; set that variable if the replay needs it", name)
+	case fromFlag:
+		return r.named[plain], fmt.Sprintf("the value of the flag -%s is masked in this file; if the replay needs it, pass that flag again, or set %s",
+			strings.ReplaceAll(name, "_", "-"), flagPrefix+strings.ToUpper(name))
+	}
+	value = r.origins.valuesBeside(path, name)[source]
+	if value != "" {
+		r.learn(secret{Value: value, Origin: fromCluster, Name: name, IsCredential: IsCredentialName(name)}, true)
+	}
+	return value, fmt.Sprintf("%s stands for a value that no file of the repository has any longer; write the value there if the replay needs it", plain)
+}

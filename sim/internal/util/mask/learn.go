@@ -1,0 +1,155 @@
+package mask
+
+import (
+	"encoding/base64"
+	"io"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+)
+
+// flagPrefix begins a variable that gives the value of a masked flag, for the commands that cannot take that flag.
+const flagPrefix = "VMREPLAY_FLAG_"
+
+// Begin starts a command. It learns the credentials among the variables of the process and among args. private is the
+// command's temporary folder, whose files need no mask, or "". warnings learns which values a saved file lacks.
+func Begin(args []string, private string, warnings io.Writer) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	known = newRegistry()
+	known.private = private
+	var isFirst bool
+	if known.shared, isFirst = openShared(private); isFirst {
+		known.warnings = warnings
+	}
+	for _, variable := range slices.Sorted(slices.Values(os.Environ())) {
+		name, value, _ := strings.Cut(variable, "=")
+		if flag, isFlag := strings.CutPrefix(name, flagPrefix); isFlag {
+			known.learnNamed(fromFlag, flag, value)
+		} else if name == "GOFLAGS" {
+			known.learnArguments(fromFlag, strings.Fields(value))
+		} else {
+			known.learnNamed(fromVariable, name, value)
+		}
+	}
+	known.learnArguments(fromFlag, args)
+}
+
+func (r *registry) learnNamed(from origin, name, value string) {
+	isCredential := IsCredentialName(name)
+	if isCredential && from != fromCluster {
+		_, err := os.Lstat(value)
+		isCredential = err != nil // a path, as in SSH_AUTH_SOCK, hides nothing
+	}
+	r.learn(secret{Value: value, Origin: from, Name: name, IsCredential: true}, isCredential)
+}
+
+// learnArguments learns from words such as "--token=a", "--token a" and "TOKEN=a", also within a word such as "ARGS=-token=a".
+func (r *registry) learnArguments(from origin, args []string) {
+	for i, arg := range args {
+		name, value, hasValue := strings.Cut(arg, "=")
+		isFlag := strings.HasPrefix(arg, "-")
+		hasNext := i+1 < len(args) && !strings.HasPrefix(args[i+1], "-")
+		switch {
+		case strings.ContainsAny(name, " \t\n"): // a script, as after sh -c
+			r.learnArguments(from, strings.Fields(arg))
+		case hasValue:
+			name = strings.TrimLeft(name, "-")
+			if !IsCredentialName(name) {
+				r.learnArguments(from, strings.Fields(value))
+			}
+			r.learnNamed(from, name, strings.Trim(value, `"'`))
+		case isFlag && hasNext:
+			r.learnNamed(from, strings.TrimLeft(name, "-"), strings.Trim(args[i+1], `"'`))
+		}
+	}
+}
+
+// LearnPod learns the credentials among the arguments and variables of an operator.
+func LearnPod(args []string, env map[string]string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	known.learnArguments(fromCluster, args)
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		known.learnNamed(fromCluster, name, env[name])
+	}
+}
+
+// LearnSecret learns the values of a Secret, which is decoded JSON.
+func LearnSecret(object map[string]any) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	for _, field := range []string{"data", "stringData"} {
+		data, _ := object[field].(map[string]any)
+		for _, key := range slices.Sorted(maps.Keys(data)) {
+			value, _ := data[key].(string)
+			if decoded, err := base64.StdEncoding.DecodeString(value); field == "data" && err == nil {
+				value = string(decoded)
+			}
+			known.learn(secret{Value: value, Origin: fromCluster, Name: key, IsCredential: IsCredentialName(key)}, true)
+		}
+	}
+}
+
+// LearnFields learns the credentials in decoded JSON that the user has written, such as the values of a chart.
+func LearnFields(value any) {
+	switch v := value.(type) {
+	case []any:
+		for _, item := range v {
+			LearnFields(item)
+		}
+	case map[string]any:
+		if v["kind"] == "Secret" {
+			LearnSecret(v)
+			return
+		}
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			if text, isText := v[key].(string); isText {
+				learnField(key, text)
+			} else {
+				LearnFields(v[key])
+			}
+		}
+	}
+}
+
+func learnField(key, value string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	known.learn(secret{Value: value, Origin: fromCluster, Name: key, IsCredential: true}, IsCredentialField(key))
+}
+
+// Public says that a value hides nothing although a Secret may hold it, because it names an object or vmreplay has made it up.
+func Public(value string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	known.publish(value)
+}
+
+// PublicWithin is Public for each known value in some texts, such as the names of tests.
+func PublicWithin(texts ...string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	if !known.update() {
+		return
+	}
+	for _, text := range texts {
+		known.replace(text, func(s *secret, _ string) string {
+			known.publish(s.Value)
+			return ""
+		})
+	}
+}
+
+// IsPublic reports whether a value of a Secret may be shown.
+func IsPublic(value string) bool {
+	mutex.Lock()
+	defer mutex.Unlock()
+	known.update()
+	s := known.secrets[value]
+	if s == nil {
+		return known.public[value]
+	}
+	return known.isPublic(s)
+}

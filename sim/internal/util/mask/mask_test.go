@@ -1,0 +1,198 @@
+package mask
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"html"
+	"math/rand/v2"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/testfiles"
+)
+
+// begin starts a command in a process of its own, and returns its warnings.
+func begin(t *testing.T, args ...string) *bytes.Buffer {
+	t.Setenv(envShared, "")
+	var warnings bytes.Buffer
+	Begin(args, "", &warnings)
+	return &warnings
+}
+
+func learn(key, value string) {
+	LearnSecret(map[string]any{"data": map[string]any{key: spell(value, "B")}})
+}
+
+func TestASecretIsMaskedInEveryEncoding(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	const core = "Zq7dummy"
+	encodings := []func(string) string{
+		strconv.Quote, url.QueryEscape, url.PathEscape, html.EscapeString, InMarkdown,
+		func(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) },
+		func(s string) string { return `\n` + base64.RawURLEncoding.EncodeToString([]byte(s)) },
+	}
+	for round := range 300 {
+		const special = `"'<>&+/\%#*_ é`
+		value := core + string([]rune(special)[random.IntN(14)]) + strconv.Itoa(random.IntN(1e6))
+		t.Setenv("API_TOKEN", "")
+		switch round % 3 {
+		case 0:
+			t.Setenv("API_TOKEN", value)
+			begin(t)
+		case 1:
+			begin(t, "test", "-args", "--db-password", value)
+		case 2:
+			begin(t)
+			learn("note", value)
+		}
+		encode := encodings[random.IntN(len(encodings))]
+		around := func(s string) string { return strings.Repeat(":", round%5) + s + " end" }
+		document, _ := json.Marshal(map[string]string{"message": encode(around(value))})
+		got := Text(string(document))
+		isChanged := got != string(document)
+		if !isChanged || strings.Contains(got, core) || !json.Valid([]byte(got)) || Text(got) != got {
+			t.Fatalf("%q: want valid JSON without the value, got %s from %s", value, got, document)
+		}
+		if isNamed := round%3 != 2; isNamed && !strings.Contains(string(document), `\\n`) && string(Restore("a", []byte(got))) != string(document) {
+			t.Fatalf("%q: want %s restored, got %s", value, document, Restore("a", []byte(got)))
+		}
+	}
+}
+
+func TestWhatIsMasked(t *testing.T) {
+	t.Setenv("DATABASE_URL", "postgres://me:dummy-in-url@localhost/db")
+	t.Setenv("SSH_AUTH_SOCK", "/run/user/1000/agent")
+	t.Setenv("TOPOLOGY_KEY", "topology.kubernetes.io/zone")
+	begin(t, "--", "make", "test", "ARGS=-v -token=dummy-in-make", "-password=admin")
+	learn("password", "controller")
+	learn("enabled", "true")
+	learn("namespace", "team-alpha")
+	learn("pin.password", "73915482")
+	learn("config", `{"debug":true}`)
+	learn("token", "dummy-with-a-long-tail-4711")
+	learn("tls.key", "-----BEGIN PRIVATE KEY-----\nZHVtbXkgbGluZSBvbmUgb2YgYSBrZXkh\nZHVtbXkgbGluZSB0d28gb2YgYSBrZXkh\n-----END PRIVATE KEY-----\n")
+	Public("team-alpha")
+	for text, want := range map[string]string{
+		"class: controller, true, admin, team-alpha":       "",
+		"/run/user/1000/agent topology.kubernetes.io/zone": "",
+		`{"options":{"debug":true}}`:                       "",
+		"go test -password=admin -token=dummy-in-make":     "go test -password=masked-password-flag -token=masked-token-flag",
+		`{"name":"PASSWORD","value":"controller"}`:         `{"name":"PASSWORD","value":"masked-secret"}`,
+		"login with dummy-in-url":                          "login with masked-DATABASE_URL.1-variable",
+		`{"n":73915482,"s":"73915482","m":1739154820}`:     `{"n":0,"s":"masked-secret","m":1739154820}`,
+		"found dummy-with-a-l… and ...long-tail-4711":      "found masked-secret… and ...masked-secret",
+		"  ZHVtbXkgbGluZSB0d28gb2YgYSBrZXkh\n":             "  masked-secret\n",
+	} {
+		if want == "" {
+			want = text
+		}
+		if got := Text(text); got != want {
+			t.Errorf("want %q, got %q", want, got)
+		}
+	}
+}
+
+func restoredYAML(t *testing.T, path string, text []byte) (fields map[string]string) {
+	t.Helper()
+	var root yaml.Node
+	if err := yaml.Unmarshal(text, &root); err != nil {
+		t.Fatal(err)
+	}
+	RestoreYAML(path, &root)
+	if err := root.Decode(&fields); err != nil {
+		t.Fatal(err)
+	}
+	return fields
+}
+
+func TestASavedScenarioGetsItsValuesBack(t *testing.T) {
+	const inRepository, generated = "dummy-of-the-repository", "dummy-of-the-run"
+	dir := testfiles.New(t, map[string]string{"go.mod": "", "login.yaml": "stringData: {password: " + inRepository + "}\n"})
+	t.Chdir(dir)
+	path := filepath.Join(dir, "found.yaml")
+	t.Setenv("API_TOKEN", `dummy"4711`)
+	begin(t, "-password=dummy-flag-0815")
+	learn("password", inRepository)
+	learn("key", generated)
+	saved := File(path, fmt.Appendf(nil, "# %s\ndata: %s\nother: %[1]s\nenv: %[3]q\narg: dummy-flag-0815\n", generated, spell(inRepository, "B"), os.Getenv("API_TOKEN")))
+	if strings.Count(string(saved), "dummy") != 1 || strings.Contains(string(saved), spell(inRepository, "B")) {
+		t.Fatalf("want only the value that nothing could restore, got\n%s", saved)
+	}
+	if own := []byte("password: " + inRepository + "\nmore: 1\n"); !bytes.Equal(File(filepath.Join(dir, "login.yaml"), own), own) {
+		t.Error("want the user's own file to keep its value")
+	}
+
+	t.Setenv("API_TOKEN", `another: "token'`)
+	warnings := begin(t)
+	got := restoredYAML(t, path, saved)
+	if got["data"] != spell(inRepository, "B") || got["env"] != os.Getenv("API_TOKEN") || !HasStandIn(got["arg"]) {
+		t.Errorf("want all values but the flag's, got %q", got)
+	}
+	if !strings.Contains(warnings.String(), "-password") || !strings.Contains(warnings.String(), "VMREPLAY_FLAG_PASSWORD") {
+		t.Errorf("want advice about the flag, got %q", warnings)
+	}
+	t.Setenv("VMREPLAY_FLAG_PASSWORD", "dummy-flag-0816")
+	begin(t)
+	if got := restoredYAML(t, path, saved); got["arg"] != "dummy-flag-0816" {
+		t.Errorf("want the flag from its variable, got %q", got)
+	}
+}
+
+func TestARecordNeedsItsValues(t *testing.T) {
+	begin(t, "-token=dummy-flag-0815")
+	record := []byte("\x00\x0fdummy-flag-0815\xff")
+	masked, ok := Record("a.shard", record)
+	if got, isWhole := RestoreRecord("a.shard", masked); !ok || !isWhole || bytes.Contains(masked, []byte("dummy")) || !bytes.Equal(got, record) {
+		t.Errorf("want the record masked and restored, got %q and %q", masked, got)
+	}
+	begin(t)
+	if _, isWhole := RestoreRecord("a.shard", masked); isWhole {
+		t.Error("want no record without the flag")
+	}
+}
+
+func TestProcessesShareWhatTheyLearn(t *testing.T) {
+	t.Setenv(envShared, "")
+	Begin(nil, t.TempDir(), nil)
+	first := known
+	Begin(nil, t.TempDir(), nil)
+	learn("token", "dummy-\xff-4711")
+	learn("name", "team-alpha")
+	Public("team-alpha")
+	known = first
+	if got := Text("dummy-\xff-4711 team-alpha"); got != hidden+" team-alpha" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestAListedVariableIsMaskedWhateverItsName(t *testing.T) {
+	t.Setenv("ALERT_URL", "http://localhost/hooks/dummy-4711")
+	begin(t)
+	values, err := ShellVariables(map[string]string{"ALERT_URL": FromShell, "REGION": "north"})
+	if got := Text(values["ALERT_URL"]); err != nil || len(values) != 1 || got != "masked-ALERT_URL-variable" {
+		t.Errorf("got %q, %q, %v", got, values, err)
+	}
+	if _, err := ShellVariables(map[string]string{"NOT_IN_THE_SHELL": FromShell}); err == nil {
+		t.Error("want an error for a variable that the shell lacks")
+	}
+}
+
+func TestUsersTextIsNoWorkflowCommand(t *testing.T) {
+	begin(t)
+	var log strings.Builder
+	stream := &Stream{To: &log}
+	fmt.Fprint(stream, "::error::a\n \t::warning file=b::c\r::stop-commands::d ##[error]e\n::1 localhost std::f::g\n")
+	fmt.Fprint(ForCommands(stream), "::error::own\n")
+	const want = `\x3a:error::a` + "\n \t" + `\x3a:warning file=b::c` + "\r" + `\x3a:stop-commands::d ##\u005berror]e` + "\n::1 localhost std::f::g\n::error::own\n"
+	if log.String() != want {
+		t.Errorf("want %q, got %q", want, log.String())
+	}
+}

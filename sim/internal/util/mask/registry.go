@@ -1,0 +1,110 @@
+package mask
+
+import (
+	"io"
+	"sync"
+)
+
+// maxNames bounds the memory for the names of objects, of which each run of a search may generate new ones.
+const maxNames = 1 << 17
+
+// ownValues are values that vmreplay itself writes, into its files or into the Secrets that it generates.
+var ownValues = []string{"vmreplay", "v1alpha1", "vmreplay/v1alpha1", "changed", `{"auths":{}}`}
+
+// A registry holds what a process knows.
+type registry struct {
+	// secrets are by value.
+	secrets map[string]*secret
+	// named holds the values of variables and flags, by stand-in.
+	named map[string]string
+	// seen spares a Secret that every run writes again the regular expressions.
+	seen map[[2]string]bool
+	// public holds the values that hide nothing although a Secret may hold them.
+	public map[string]bool
+	// listed holds the variables that an operator takes from the shell.
+	listed map[string]bool
+
+	index   index
+	origins repositories
+	shared  *sharedFile
+	// private is the command's temporary folder, or "".
+	private string
+	// warnings is nil in a process that another process of vmreplay has started.
+	warnings io.Writer
+	warned   map[string]bool
+}
+
+// mutex guards known.
+var (
+	mutex sync.Mutex
+	known = newRegistry()
+)
+
+func newRegistry() *registry {
+	r := &registry{
+		secrets: map[string]*secret{}, named: map[string]string{}, seen: map[[2]string]bool{},
+		public: map[string]bool{}, listed: map[string]bool{}, warned: map[string]bool{},
+	}
+	for _, value := range ownValues {
+		r.public[value] = true
+	}
+	return r
+}
+
+// learn adds a value and the credentials in it. Without isWhole, it adds only those credentials.
+func (r *registry) learn(s secret, isWhole bool) {
+	key := [2]string{string(s.Origin) + " " + s.Name, s.Value}
+	if r.seen[key] || r.isPublic(&s) {
+		return
+	}
+	r.seen[key] = isWhole
+	for _, one := range s.withParts(isWhole) {
+		isInherited := one.Origin == fromVariable
+		if r.add(one) && !isInherited {
+			r.shared.put(sharedEntry{Secret: one})
+		}
+	}
+}
+
+// add reports whether the secret is news.
+func (r *registry) add(s *secret) bool {
+	isNew := false
+	if s.Origin != fromCluster && r.named[s.standIn("")] == "" {
+		r.named[s.standIn("")] = s.Value
+		isNew = true
+	}
+	if earlier := r.secrets[s.Value]; earlier == nil || s.outranks(earlier) {
+		r.secrets[s.Value] = s
+		r.index.pending = append(r.index.pending, s)
+		isNew = true
+	}
+	return isNew
+}
+
+// isPublic is false for the value of a variable or a flag, even if the operator has named an object after it.
+func (r *registry) isPublic(s *secret) bool { return s.Origin == fromCluster && r.public[s.Value] }
+
+// publish makes a value public, and tells the other processes if they may know it as a secret.
+func (r *registry) publish(value string) {
+	if r.public[value] {
+		return
+	}
+	if r.secrets[value] != nil {
+		r.shared.put(sharedEntry{Public: value})
+	} else if len(r.public) >= maxNames {
+		return
+	}
+	r.public[value] = true
+}
+
+// update takes in what the other processes have learned, and reports whether there is anything to mask.
+func (r *registry) update() bool {
+	for _, e := range r.shared.news() {
+		if e.Secret != nil {
+			r.add(e.Secret)
+		} else {
+			r.public[e.Public] = true
+		}
+	}
+	return len(r.secrets) > 0
+}

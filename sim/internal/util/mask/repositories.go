@@ -1,0 +1,143 @@
+package mask
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// The limits of a look through a repository.
+const (
+	maxEntries  = 50_000
+	maxFileSize = 1 << 20
+)
+
+// repositories finds the values that a saved scenario has copied from the user's other files, such as a manifest, the values
+// of a chart or the scenario that was searched.
+type repositories struct {
+	// files lists the manifests and settings below each root.
+	files map[string][]string
+	// values maps a root and a word to the values beside that word, by digest.
+	values map[[2]string]map[string]string
+}
+
+// digest tells nothing to a reader of a saved scenario, who has the repository with the value too.
+func digest(value string) string { return fmt.Sprintf("%.4x", sha256.Sum256([]byte(value))) }
+
+var nameWord = regexp.MustCompile(`[a-z0-9]+`)
+
+// wordBeside returns a word by which valuesBeside finds a secret, or "".
+func (r *repositories) wordBeside(path string, s *secret) string {
+	words := nameWord.FindAllString(strings.ToLower(s.Name), -1)
+	slices.SortStableFunc(words, func(a, b string) int { return len(b) - len(a) })
+	for _, word := range append(words[:min(len(words), 1)], "pass", "token", "secret", "key") {
+		if r.valuesBeside(path, word)[digest(s.Value)] == s.Value {
+			return word
+		}
+	}
+	return ""
+}
+
+// valuesBeside returns, by digest, the values on the lines that have a word, and on the next lines. It looks in the
+// repository of a file, and in that of the working directory.
+func (r *repositories) valuesBeside(path, word string) map[string]string {
+	if r.values == nil {
+		r.files = map[string][]string{}
+		r.values = map[[2]string]map[string]string{}
+	}
+	roots := []string{rootOf(filepath.Dir(path)), rootOf(".")}
+	key := [2]string{strings.Join(roots, "\x00"), word}
+	if r.values[key] != nil {
+		return r.values[key]
+	}
+	r.values[key] = map[string]string{}
+	for _, root := range slices.Compact(roots) {
+		if _, isListed := r.files[root]; !isListed && root != "" {
+			r.files[root] = settingsBelow(root)
+		}
+		for _, file := range r.files[root] {
+			text, _ := os.ReadFile(file) // no value was copied from a file that cannot be read
+			maps.Copy(r.values[key], valuesIn(string(text), word))
+		}
+	}
+	return r.values[key]
+}
+
+// rootOf returns the root of the checkout that has a folder, else that of its module or project, else "".
+func rootOf(dir string) (root string) {
+	dir, _ = filepath.Abs(dir) // on failure, the empty path has no root
+	has := func(name string) bool {
+		_, err := os.Lstat(filepath.Join(dir, name))
+		return err == nil
+	}
+	for ; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if has(".git") {
+			return dir
+		}
+		if has("go.mod") || has("vmreplay.yaml") {
+			root = dir
+		}
+	}
+	return root
+}
+
+var settingsFile = regexp.MustCompile(`\.(ya?ml|json|env|properties|toml|ini|conf)$|^\.env\.`)
+
+func settingsBelow(root string) (files []string) {
+	entries := 0
+	_ = filepath.WalkDir(root, func(path string, entry fs.DirEntry, _ error) error { // what cannot be read has no values
+		entries++
+		switch {
+		case entry == nil:
+		case entries > maxEntries:
+			return fs.SkipAll
+		case entry.IsDir() && slices.Contains([]string{".git", ".cache", "vendor", "node_modules"}, entry.Name()):
+			return fs.SkipDir
+		case entry.Type().IsRegular() && settingsFile.MatchString(entry.Name()):
+			if info, err := entry.Info(); err == nil && info.Size() <= maxFileSize {
+				files = append(files, path)
+			}
+		}
+		return nil
+	})
+	return files
+}
+
+// scalars match the values of a line of YAML, JSON or NAME=value, each in its first group.
+var scalars = []*regexp.Regexp{
+	regexp.MustCompile(`"([^"\n]+)"`), regexp.MustCompile(`'([^'\n]+)'`), regexp.MustCompile(`([^\s"',{}\[\]]+)`),
+	regexp.MustCompile(`=([^\s"',{}\[\]]+)`), regexp.MustCompile(`(?:: |=)(.+)`),
+}
+
+func valuesIn(text, word string) map[string]string {
+	values := map[string]string{}
+	add := func(value string) {
+		for _, one := range append(CredentialsIn(value), value) {
+			one = strings.TrimSpace(one)
+			values[digest(one)] = one
+		}
+	}
+	isBeside := false
+	for line := range strings.Lines(text) {
+		hasWord := strings.Contains(strings.ToLower(line), word)
+		if hasWord || isBeside {
+			for _, scalar := range scalars {
+				for _, m := range scalar.FindAllStringSubmatch(line, -1) {
+					add(m[1])
+					if decoded, err := base64.StdEncoding.DecodeString(m[1]); err == nil {
+						add(string(decoded))
+					}
+				}
+			}
+		}
+		isBeside = hasWord
+	}
+	return values
+}

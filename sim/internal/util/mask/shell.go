@@ -1,0 +1,43 @@
+package mask
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+)
+
+// FromShell is the value of an operator's variable that takes its value from the user's shell. Package lockstep knows it too.
+const FromShell = "$(shell)"
+
+// ShellVariables returns the variables of env that take their values from the shell, with those values. It learns each as a
+// credential, whatever its name.
+func ShellVariables(env map[string]string) (map[string]string, error) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	values := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		if env[name] != FromShell {
+			continue
+		}
+		value, isSet := os.LookupEnv(name)
+		if !isSet {
+			return nil, fmt.Errorf("%s: expected this variable in your shell, because its value for the operator is %s, found none: set it, or write another value", name, FromShell)
+		}
+		values[name] = value
+		known.listed[name] = true
+		known.learnVariable(name)
+	}
+	return values, nil
+}
+
+func (r *registry) learnVariable(name string) {
+	r.learn(secret{Value: os.Getenv(name), Origin: fromVariable, Name: name, IsCredential: true}, true)
+}
+
+// IsListed reports whether ShellVariables has returned a variable.
+func IsListed(name string) bool {
+	mutex.Lock()
+	defer mutex.Unlock()
+	return known.listed[name]
+}

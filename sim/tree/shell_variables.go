@@ -1,0 +1,54 @@
+package tree
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/story/event"
+)
+
+// takeShellVariables returns the pod without the variables whose values come from the shell. The children inherit those,
+// so that no file of the cache holds them. It also has the pod's credentials masked.
+func (s *Subject) takeShellVariables(pod lockstep.Pod) (lockstep.Pod, error) {
+	values, err := mask.ShellVariables(pod.Env)
+	pod.Env = maps.Clone(pod.Env)
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		delete(pod.Env, name)
+		s.fromShell = append(s.fromShell, name+"="+values[name])
+	}
+	mask.LearnPod(pod.Args, pod.Env)
+	for _, file := range slices.Sorted(maps.Keys(pod.Files)) {
+		mask.LearnPod(nil, map[string]string{path.Base(file): pod.Files[file]})
+	}
+	return pod, err
+}
+
+// checkShellVariables fails if the shell lacks a variable that a scenario takes from it for a controller. It also has the
+// credentials of the controller's modes masked.
+func checkShellVariables(c story.Controller, timeline []story.Event) error {
+	var modes []lockstep.Mode
+	if c.Mode != nil {
+		modes = append(modes, lockstep.Mode(*c.Mode))
+	}
+	for _, e := range timeline {
+		restart, isRestart := e.Do.(*event.Restart)
+		if isRestart && restart.Args != nil {
+			modes = append(modes, lockstep.Mode{Args: *restart.Args})
+		}
+		if isRestart && restart.Env != nil {
+			modes = append(modes, lockstep.Mode{Env: *restart.Env})
+		}
+	}
+	for _, mode := range modes {
+		mask.LearnPod(mode.Args, mode.Env)
+		if _, err := mask.ShellVariables(mode.Env); err != nil {
+			return fmt.Errorf("%s: %w", c.Pos, err)
+		}
+	}
+	return nil
+}
