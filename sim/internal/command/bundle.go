@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -30,6 +31,9 @@ type bundler struct {
 	manifest bundle.Manifest
 	// root is the folder of the repository that is packed.
 	root string
+	// isTracked is false if git tracks no file of the operator.
+	isTracked bool
+	untracked bundle.Untracked
 }
 
 // Bundle builds the operator, and writes it to a file with all that a search of it reads. Another machine can then
@@ -47,10 +51,13 @@ func Bundle(ctx context.Context, o *pipeline.Options, file string) error {
 	}
 	defer p.Close()
 	b := &bundler{head: p, packer: bundle.NewPacker()}
-	if err := errors.Join(b.describe(), b.addRepository()); err != nil {
+	if err := errors.Join(b.describe(), b.findRepository()); err != nil {
 		return err
 	}
 	if err := b.addPrograms(p); err != nil {
+		return err
+	}
+	if err := b.addFiles(false); err != nil {
 		return err
 	}
 	done, err := b.addRelease()
@@ -58,7 +65,13 @@ func Bundle(ctx context.Context, o *pipeline.Options, file string) error {
 		return err
 	}
 	defer done()
-	return b.write(file)
+	err = b.write(file)
+	if errors.Is(err, errIncomplete) && !b.isTracked {
+		if err = b.addFiles(true); err == nil {
+			err = b.write(file)
+		}
+	}
+	return err
 }
 
 // describe fills in the manifest, except for the programs and the release.
@@ -73,9 +86,8 @@ func (b *bundler) describe() (err error) {
 	return err
 }
 
-// addRepository adds the files that git does not ignore: those of the repository, or else those in the folder of
-// the operator or its project.
-func (b *bundler) addRepository() error {
+// findRepository chooses the folder to pack: the repository, or else the folder of the operator or its project.
+func (b *bundler) findRepository() error {
 	repository, err := bundle.TrackingRepository(b.head.Scope.Context(), b.head.Subject.Operator.Dir)
 	if err != nil {
 		return err
@@ -84,11 +96,43 @@ func (b *bundler) addRepository() error {
 	if repository == "" && b.head.Subject.Tree != nil && filepath.IsLocal(run.SeenFrom(filepath.Dir(b.head.Subject.Project.Path), b.root)) {
 		b.root = userfile.Absolute(filepath.Dir(b.head.Subject.Project.Path))
 	}
-	listed, err := bundle.Unignored(b.head.Scope.Context(), b.root, filepath.Join(b.head.Scratch.Dir, "empty.git"))
-	if err != nil {
-		return err
+	b.isTracked = repository != ""
+	b.untracked.Root = b.root
+	b.untracked.Files, err = bundle.Unignored(b.head.Scope.Context(), b.root, filepath.Join(b.head.Scratch.Dir, "empty.git"))
+	return err
+}
+
+// addFiles adds the files that git tracks, the inputs of the programs' builds, and vmreplay's own files. Outside git, it
+// adds the sources, and the Secrets among them only if withSecrets is set.
+func (b *bundler) addFiles(withSecrets bool) error {
+	subject := b.head.Subject
+	var sources []string
+	for _, program := range b.manifest.Programs {
+		for _, file := range program.Sources {
+			sources = append(sources, file.Path)
+		}
 	}
-	return b.packer.AddRepository("repository", b.root, listed)
+	own := []string{userfile.Absolute(subject.ProjectPath()), subject.GuessesPath()}
+	if subject.Home != "" {
+		own = append(own, userfile.Absolute(subject.Home))
+	}
+	for _, file := range b.untracked.Files {
+		if filepath.Base(file) == source.FakesFile {
+			own = append(own, filepath.Join(b.root, file))
+		}
+	}
+	listed := slices.Concat(b.untracked.BuildInputs(sources), b.untracked.Within(own...))
+	if b.isTracked {
+		tracked, err := bundle.Tracked(b.head.Scope.Context(), b.root)
+		if err != nil {
+			return err
+		}
+		return b.packer.AddRepository("repository", b.root, append(listed, tracked...))
+	}
+	for _, inImage := range subject.Operator.Pod.Image {
+		listed = append(listed, b.untracked.Within(filepath.Join(subject.Operator.Dir, subject.Operator.Programs[0].Dir, inImage))...)
+	}
+	return b.packer.AddRepository("repository", b.root, append(listed, b.untracked.Sources(withSecrets)...))
 }
 
 // addPrograms builds the programs of a pipeline, and the companions of the installations that a search may prefer.
@@ -186,6 +230,11 @@ func (b *bundler) write(file string) error {
 	if err != nil {
 		return err
 	}
+	if earlier, err := os.Stat(file); err == nil {
+		if err := os.Chmod(fresh, earlier.Mode().Perm()); err != nil {
+			return err
+		}
+	}
 	if err := os.Rename(fresh, file); err != nil {
 		return err
 	}
@@ -194,9 +243,11 @@ func (b *bundler) write(file string) error {
 	return nil
 }
 
+// errIncomplete means that a bundle lacks a file.
+var errIncomplete = errors.New("the search needs a file that git does not track (run git add), that is outside the repository, or that is larger than 16 MB")
+
 // verify checks that discovery finds the same in a bundle as in the checkout.
 func (b *bundler) verify(file string) error {
-	const advice = "the search needs a file that git ignores, that is outside the repository, or that is larger than 16 MB"
 	unpacked, err := bundle.Unpack(file, filepath.Join(b.head.Scratch.Dir, "bundle"))
 	if err != nil {
 		return err
@@ -205,7 +256,7 @@ func (b *bundler) verify(file string) error {
 	choice.Main = unpacked.Choice.Main
 	p, err := b.head.OpenQuietly(unpacked.Operator, choice)
 	if err != nil {
-		return fmt.Errorf("%s: %w", advice, err)
+		return fmt.Errorf("%w: %w", errIncomplete, err)
 	}
 	defer p.Close()
 	expected, err := b.head.Scratch.HashOfInputs()
@@ -213,7 +264,7 @@ func (b *bundler) verify(file string) error {
 		return err
 	}
 	if found, err := p.Scratch.HashOfInputs(); err != nil || found != expected {
-		return cmp.Or(err, errors.New("expected the checkout's CRDs, installation, samples and project file in it, found others: "+advice))
+		return cmp.Or(err, fmt.Errorf("expected the checkout's CRDs, installation, samples and project file in it, found others: %w", errIncomplete))
 	}
 	return nil
 }

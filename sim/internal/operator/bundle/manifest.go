@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // manifestName is the file at the root of a bundle that describes it.
@@ -123,7 +124,7 @@ type Bundle struct {
 // parse reads the manifest of a bundle that is unpacked in root.
 func parse(text []byte, root string) (*Bundle, error) {
 	b := &Bundle{Root: root}
-	if err := json.Unmarshal(text, &b.Manifest); err != nil {
+	if err := json.Unmarshal(mask.Restore(manifestName, text), &b.Manifest); err != nil {
 		return nil, fmt.Errorf("%s: %w", manifestName, err)
 	}
 	return b, b.mapPaths(func(path string) (string, error) {

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
@@ -29,8 +30,13 @@ func TrackingRepository(ctx context.Context, dir string) (string, error) {
 	return root, nil
 }
 
-// Unignored lists the files below dir that git does not ignore, for AddRepository. The .gitignore files of a folder
-// outside a repository count too: git reads them with an empty repository, which is created in the folder scratch.
+// Tracked lists the files below dir that git tracks, also in submodules.
+func Tracked(ctx context.Context, dir string) ([]string, error) {
+	return git(ctx, dir, "ls-files", "-z", "--cached", "--recurse-submodules")
+}
+
+// Unignored lists the files below dir that git does not ignore. The .gitignore files of a folder outside a repository count
+// too: git reads them with an empty repository, which is created in the folder scratch.
 func Unignored(ctx context.Context, dir, scratch string) ([]string, error) {
 	if userfile.RepositoryRoot(dir) != "" {
 		// The list is empty if an enclosing repository, such as one of a home folder, ignores all of dir.
@@ -39,12 +45,26 @@ func Unignored(ctx context.Context, dir, scratch string) ([]string, error) {
 		}
 	}
 	if !hasIgnoreFile(dir) {
-		return []string{"."}, nil
+		return allFiles(dir)
 	}
 	if _, err := git(ctx, dir, "init", "--quiet", "--bare", "--template=", scratch); err != nil {
 		return nil, err
 	}
 	return listFiles(ctx, dir, "--git-dir="+scratch, "--work-tree=.")
+}
+
+func allFiles(dir string) (files []string, _ error) {
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+		case !entry.IsDir():
+			files = append(files, name)
+		case slices.Contains(skippedFolders, entry.Name()):
+			return fs.SkipDir
+		}
+		return err
+	})
+	return files, err
 }
 
 func hasIgnoreFile(dir string) (found bool) {

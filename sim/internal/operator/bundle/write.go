@@ -15,6 +15,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // Extension ends the usual name of a bundle.
@@ -167,7 +169,7 @@ func (p *Packer) Write(w io.Writer, m *Manifest) error {
 		return err
 	}
 	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { compressor.Reset(w); return compressor, nil })
-	if err := writeEntry(archive, manifestName, 0o644, strings.NewReader(string(text))); err != nil {
+	if err := writeEntry(archive, manifestName, 0o644, strings.NewReader(mask.Text(string(text)))); err != nil {
 		return err
 	}
 	for _, file := range slices.SortedFunc(maps.Keys(p.files), func(a, b string) int { return strings.Compare(p.files[a], p.files[b]) }) {

@@ -22,7 +22,7 @@
 //
 //   - Credentials in the operator's errors are replaced if they are in an answered Secret, or if a name such as
 //     API_TOKEN marks them, unless they have fewer than four characters. Log lines in findings are not changed.
-//   - A bundle has no files that git ignores, so an answer for bundle must not name one.
+//   - A bundle has only the files that git tracks, so an answer for bundle must name no other.
 //   - Inside a mounted volume, the key "from" copies only text files.
 //   - A process that crashes reports no reads, and client-go's listers report none either. The question then relies on
 //     the error and the source.

@@ -1,0 +1,145 @@
+package bundle
+
+import (
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+)
+
+// Untracked chooses what a bundle needs among files that git does not track. Any other such file may hold the user's
+// credentials, as .env and kubeconfig do.
+type Untracked struct {
+	// Root is an absolute folder, and Files are the unignored files below it, relative to it.
+	Root  string
+	Files []string
+}
+
+var (
+	moduleFile = regexp.MustCompile(`^go\.(mod|sum|work|work\.sum)$`)
+	// compiledFile matches what the go command may compile beside the Go files of a package.
+	compiledFile = regexp.MustCompile(`\.(c|cc|cpp|h|hpp|s|S|syso)$`)
+	embedLine    = regexp.MustCompile(`(?m)^\s*//go:embed (.+)$`)
+	embedPattern = regexp.MustCompile("\"[^\"]+\"|`[^`]+`|\\S+")
+)
+
+// BuildInputs returns the files that the go command reads for the packages of some Go files, which are absolute paths.
+func (u Untracked) BuildInputs(sources []string) []string {
+	folders := map[string]bool{}
+	for _, file := range sources {
+		folders[filepath.Dir(file)] = true
+	}
+	needed := map[string]bool{}
+	for _, name := range u.Files {
+		file := filepath.Join(u.Root, name)
+		if folders[filepath.Dir(file)] && source.IsCode(file) {
+			needed[file] = true
+			for _, embedded := range embeddedBy(file) {
+				needed[embedded] = true
+			}
+		}
+	}
+	return u.matching(func(file string) bool {
+		isCompiled := folders[filepath.Dir(file)] && compiledFile.MatchString(file)
+		return isCompiled || moduleFile.MatchString(filepath.Base(file)) || u.isWithin(file, needed)
+	})
+}
+
+func embeddedBy(file string) (paths []string) {
+	text, _ := os.ReadFile(file) // the packer reports that
+	for _, line := range embedLine.FindAllSubmatch(text, -1) {
+		for _, pattern := range embedPattern.FindAllString(string(line[1]), -1) {
+			if unquoted, err := strconv.Unquote(pattern); err == nil {
+				pattern = unquoted
+			}
+			matches, _ := filepath.Glob(filepath.Join(filepath.Dir(file), strings.TrimPrefix(pattern, "all:"))) // the build has succeeded
+			paths = append(paths, matches...)
+		}
+	}
+	return paths
+}
+
+// Within returns the files that are among some absolute paths, or in those folders.
+func (u Untracked) Within(paths ...string) []string {
+	named := map[string]bool{}
+	for _, one := range paths {
+		named[one] = true
+	}
+	return u.matching(func(file string) bool { return u.isWithin(file, named) })
+}
+
+// isWithin leaves out the hidden files of a folder, as go:embed does, and never takes the whole root.
+func (u Untracked) isWithin(file string, paths map[string]bool) bool {
+	for ; len(file) > len(u.Root); file = filepath.Dir(file) {
+		if paths[file] {
+			return true
+		}
+		if strings.HasPrefix(filepath.Base(file), ".") {
+			return false
+		}
+	}
+	return false
+}
+
+var (
+	// sourceFile matches the files other than manifests in which discovery looks for the program and its installation.
+	sourceFile   = regexp.MustCompile(`\.(go|mk)$|(Docker|Container)file|^(Makefile|PROJECT|\.ko\.yaml|\.helmignore|[Kk]ustomization(\.ya?ml)?)$`)
+	manifestFile = regexp.MustCompile(`\.(ya?ml|json)$`)
+	kindOfObject = regexp.MustCompile(`\bkind"?: *["']?(\w+)`)
+)
+
+// Sources returns what stands for the tracked files of a folder that git does not know: code, charts, kustomizations and
+// manifests. Without withSecrets, it leaves out the manifests of Secrets and the files that kustomize makes Secrets from.
+func (u Untracked) Sources(withSecrets bool) []string {
+	charts := map[string]bool{}
+	kustomizations := ""
+	for _, name := range u.Files {
+		file := filepath.Join(u.Root, name)
+		if path.Base(name) == "Chart.yaml" {
+			charts[filepath.Dir(file)] = true
+		} else if strings.HasPrefix(strings.ToLower(path.Base(name)), "kustomization") {
+			text, _ := os.ReadFile(file) // discovery reports that
+			kustomizations += string(text)
+		}
+	}
+	mentioned := strings.FieldsFunc(kustomizations, func(r rune) bool { return strings.ContainsRune(" \t\r\n/=,[]{}\"'", r) })
+	return u.matching(func(file string) bool {
+		name := filepath.Base(file)
+		if info, err := os.Stat(file); err == nil && info.IsDir() { // a link, below which only chosen files are packed
+			return true
+		}
+		if sourceFile.MatchString(name) || u.isWithin(file, charts) {
+			return true
+		}
+		kinds := kindsIn(file)
+		switch {
+		case slices.Contains(kinds, "Config"): // a kubeconfig
+			return false
+		case slices.Contains(kinds, "Secret"):
+			return withSecrets
+		case len(kinds) > 0:
+			return true
+		}
+		return withSecrets && slices.Contains(mentioned, name)
+	})
+}
+
+func kindsIn(file string) (kinds []string) {
+	if !manifestFile.MatchString(file) {
+		return nil
+	}
+	text, _ := os.ReadFile(file) // a file that cannot be read is no manifest
+	for _, m := range kindOfObject.FindAllSubmatch(text, -1) {
+		kinds = append(kinds, string(m[1]))
+	}
+	return kinds
+}
+
+func (u Untracked) matching(isNeeded func(file string) bool) []string {
+	return slices.DeleteFunc(slices.Clone(u.Files), func(name string) bool { return !isNeeded(filepath.Join(u.Root, name)) })
+}
