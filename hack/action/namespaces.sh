@@ -6,7 +6,7 @@
 # The workflow in sim/internal/command/setup.txt has a short form of this script.
 set -euo pipefail
 key=kernel.apparmor_restrict_unprivileged_userns
-loss="Programs that the operator starts may not be isolated, and may see other files in /tmp. See docs/reference/limits.md#isolation in vmreplay."
+loss="Started programs may not be isolated, and a search or a scenario that needs one then has no verdict. See docs/reference/limits.md#isolation in vmreplay."
 
 current() { sysctl -n "$key" 2>/dev/null || true; }
 finish() { echo "::notice title=vmreplay::$*"; exit 0; }
@@ -20,7 +20,7 @@ fi
 
 case $(current) in
   0) exit 0 ;;
-  '') finish "Cannot read $key on this runner, so nothing was changed. vmreplay warns if it cannot isolate a program that the operator starts." ;;
+  '') finish "Cannot read $key on this runner, so nothing was changed. vmreplay has no verdict if it cannot isolate a program that your code starts." ;;
 esac
 [[ $allow != false ]] || finish "$key stays on, because the input 'allow-user-namespaces' is false. $loss"
 [[ $allow == true ]] || is_hosted ||

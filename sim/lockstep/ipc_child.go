@@ -110,7 +110,7 @@ func (c *child) wait() {
 	if c.cmd.SysProcAttr.Setpgid {
 		_ = syscall.Kill(-c.cmd.Process.Pid, syscall.SIGKILL) // kill any programs that the child started
 	}
-	os.RemoveAll(c.tempDir)
+	removeFolder(c.tempDir)
 	close(c.ended)
 	// An error means that the pipe is closed, and then no reader is blocked.
 	_ = c.from.SetReadDeadline(time.Now().Add(drainTimeout))

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -17,10 +18,15 @@ const (
 	envHidden = "VMREPLAY_HIDDEN"
 	// envUses names a directory in which the child records what the program uses of the host.
 	envUses = "VMREPLAY_USES"
-	// envPrograms says how the programs that the operator starts run: "isolated", "refused", or on
-	// the host.
-	envPrograms = "VMREPLAY_PROGRAMS"
+	// envPrograms says how the programs that the operator starts run. They are isolated unless it has
+	// one of the next two values.
+	envPrograms     = "VMREPLAY_PROGRAMS"
+	programsOnHost  = "host"
+	programsRefused = "refused"
 )
+
+// refusalFile is the file in the directory envUses that says why a program could not be isolated.
+const refusalFile = "refusal"
 
 // podHome is the home directory in a pod. Like any directory outside the mounts, it is private.
 const podHome = "/home/vmreplay"
@@ -52,9 +58,11 @@ func enterPod() {
 	startHook, execHook = p.start, p.exec
 	private := os.Getenv(envAccount)
 	if private == "" { // a binding, which has the host's files and network
+		p.tempDir = os.TempDir()
 		return
 	}
 	m := &mounts{private: private, hostPaths: map[string]string{serviceAccount: private}, hidden: hiddenFiles()}
+	m.sharesHost = p.policy == programsOnHost
 	podFiles, pathUseHook = m, func(use int, name string) string {
 		there := m.recordedPath(use, name)
 		if at, _ := syscall.Getwd(); !filepath.IsAbs(name) && there == filepath.Join(at, name) {
@@ -117,5 +125,17 @@ func (l *useLog) record(kind, name string) {
 	// Package os would redirect the write. A failure costs only a line of the output.
 	if fd, err := syscall.Open(filepath.Join(l.folder, file), syscall.O_CREAT|syscall.O_RDONLY|syscall.O_CLOEXEC, 0o600); err == nil {
 		syscall.Close(fd)
+	}
+}
+
+// recordRefusal tells the command that a program has not started, because the system cannot isolate it.
+func (l *useLog) recordRefusal(program string, why error) {
+	if l.folder == "" {
+		return
+	}
+	// The rename keeps the command from reading half a text. After a failure, the operator still gets its error.
+	draft := filepath.Join(l.folder, "draft"+strconv.Itoa(os.Getpid()))
+	if writeHostFile(draft, program+"\n"+why.Error()) == nil {
+		_ = syscall.Rename(draft, filepath.Join(l.folder, refusalFile))
 	}
 }

@@ -12,6 +12,9 @@ import (
 // The functions in this file take host paths. Package os would map each path again, and look for a link at every folder
 // of it, which takes a tenth of the time of a small program's run.
 
+// mayWrite is W_OK of access(2).
+const mayWrite = 2
+
 // exists reports whether the host has a file.
 func exists(hostPath string) bool { return syscall.Lstat(hostPath, new(syscall.Stat_t)) == nil }
 

@@ -48,10 +48,19 @@ func (m *mounts) hostPathOf(use int, name string) string {
 	case use == useReadEntry && there == m.image[name]:
 		return m.standIn(name, there) // the image may give the file another name, and has no link here
 	case use == useReadEntry && isFolder(there):
-	case m.entries[name] != nil || resolveUnder(m.image, name) != "" && isFolder(there):
+	case m.entries[name] != nil, m.isMerged(name, there):
 		return m.listing(name)
 	}
 	return there
+}
+
+// isMerged reports whether a folder may have entries beside those at the host path there.
+func (m *mounts) isMerged(name, there string) bool {
+	isCopy := there != name && isBelow(there, m.copies())
+	if !isCopy && resolveUnder(m.image, name) == "" {
+		return false
+	}
+	return isFolder(there)
 }
 
 // locate returns the host path of an absolute container path without links. For a folder whose
@@ -59,42 +68,79 @@ func (m *mounts) hostPathOf(use int, name string) string {
 func (m *mounts) locate(use int, name string) string {
 	own, isCopy := m.ownPath(name)
 	var info syscall.Stat_t
-	if found := syscall.Lstat(own, &info) == nil; found || !isCopy {
-		// The overlay of a started program marks a removed file with a device: see overlayTmp.
-		if info.Mode&syscall.S_IFMT == syscall.S_IFCHR {
-			if use < useOpenWrite {
-				return absent(name)
-			}
-			_ = syscall.Unlink(own) // on failure, the write fails
-		}
+	hasOwn := syscall.Lstat(own, &info) == nil
+	if !isCopy {
 		switch {
-		case found || use >= useOpenWrite:
+		case hasOwn || use >= useOpenWrite:
 			return own
 		case exists(name):
 			return absent(name)
 		}
 		return name // the path of a mount differs between runs, and must not appear in the error
 	}
-	there := name
-	if copied := m.inImage(name); len(copied) > 0 {
-		there = copied[0]
-	} else if m.isHidden(name) {
-		there = absent(name)
+	if hasOwn && isWhiteout(&info) {
+		if use < useOpenWrite {
+			return absent(name)
+		}
+		m.removed.add(name)
+		_ = syscall.Unlink(own) // on failure, the write fails
+		return own
 	}
-	if use < useOpenWrite || use == useOpenWrite && isHarmlessDevice(name) {
+	if hasOwn && use != useWriteEntry {
+		return own
+	}
+	there := m.original(name)
+	switch {
+	case use < useOpenWrite, use == useOpenWrite && isHarmlessDevice(name):
 		return there
+	case !hasOwn && there == name && m.isWrittenInPlace(name):
+		return name
+	case use == useWriteEntry && m.entries[name] == nil && m.hasOriginal(name):
+		if detached := m.detach(callingFunction(), name); detached != "" {
+			return detached
+		}
 	}
 	var err error
-	if m.entries[name] != nil {
+	switch {
+	case hasOwn:
+	case m.entries[name] != nil:
 		err = os.MkdirAll(own, 0o755)
-	} else {
+	default:
 		err = copyForWrite(there, own)
 	}
 	if err != nil {
-		return filepath.Join(m.copies(), "none", name) // a missing directory, so that the write fails
+		return m.unwritable(name)
 	}
 	return own
 }
+
+// original returns the host path that a container path outside the mounts has until the program writes it.
+func (m *mounts) original(name string) string {
+	if m.isRemoved(name) {
+		return absent(name)
+	}
+	if copied := m.inImage(name); len(copied) > 0 {
+		return copied[0]
+	}
+	if m.isHidden(name) {
+		return absent(name)
+	}
+	return name
+}
+
+// hasOriginal reports whether the host or the image has a file at a container path, even if a copy or a removal hides it.
+func (m *mounts) hasOriginal(name string) bool { return exists(name) || m.inImage(name) != nil }
+
+// isWrittenInPlace reports whether a write changes the host's file, so that a program on the host finds the change.
+func (m *mounts) isWrittenInPlace(name string) bool {
+	if !m.sharesHost || isBelow(name, podHome) || m.describes(name) {
+		return false
+	}
+	return syscall.Access(name, mayWrite) == nil || syscall.Access(filepath.Dir(name), mayWrite) == nil
+}
+
+// unwritable returns a host path in a missing directory, so that a write fails.
+func (m *mounts) unwritable(name string) string { return filepath.Join(m.copies(), "none", name) }
 
 // inImage returns the repository files that the image copies to a container path. There are several
 // if one folder is copied into another; the innermost copy comes first.
@@ -107,9 +153,7 @@ func (m *mounts) inImage(name string) (all []string) {
 	return all
 }
 
-func (m *mounts) isHidden(name string) bool {
-	return slices.ContainsFunc(m.hidden, func(folder string) bool { return isBelow(name, folder) })
-}
+func (m *mounts) isHidden(name string) bool { return isBelowAny(name, m.hidden) }
 
 // absent returns a host path at which there is no file. It is the same in every run, because programs
 // copy errors into objects.
@@ -143,6 +187,10 @@ func isHarmlessDevice(name string) bool {
 func isBelow(name, folder string) bool {
 	rest, ok := strings.CutPrefix(name, folder)
 	return ok && (rest == "" || rest[0] == '/')
+}
+
+func isBelowAny(name string, folders []string) bool {
+	return slices.ContainsFunc(folders, func(folder string) bool { return isBelow(name, folder) })
 }
 
 // absolute makes a container path absolute. A relative path is resolved against the container's

@@ -20,17 +20,25 @@ func (m *mounts) listings() string { return filepath.Join(m.private, "listings")
 
 // layers returns the directories of the host that contribute entries to a folder outside the mounts.
 func (m *mounts) layers(folder string) []string {
-	all := append([]string{filepath.Join(m.copies(), folder)}, m.inImage(folder)...)
-	if folder != "/tmp" && !m.isHidden(folder) { // the host's temporary files are many, and differ between runs
-		all = append(all, folder)
+	all := []string{filepath.Join(m.copies(), folder)}
+	if !m.isRemoved(folder) {
+		all = append(all, m.inImage(folder)...)
+		if folder != "/tmp" && !m.isHidden(folder) { // the host's temporary files are many, and differ between runs
+			all = append(all, folder)
+		}
 	}
-	return slices.DeleteFunc(append(all, m.mounted(folder)), func(layer string) bool { return !isFolder(layer) })
+	if m.root != "" {
+		all = append(all, m.mounted(folder))
+	}
+	return slices.DeleteFunc(all, func(layer string) bool { return !isFolder(layer) })
 }
 
 // listing returns a directory of the host that has the current entries of a folder.
 func (m *mounts) listing(folder string) string {
 	layers, names := m.layers(folder), slices.Clone(m.entries[folder])
-	if len(layers) == 1 && len(names) == 0 {
+	removed, hasMarks := m.removed.state()
+	mayLackEntries := hasMarks || len(removed) > 0
+	if len(layers) == 1 && len(names) == 0 && !mayLackEntries {
 		return layers[0]
 	}
 	var counts []int
@@ -40,7 +48,11 @@ func (m *mounts) listing(folder string) string {
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
-	if i := slices.Index(counts, len(names)); i >= 0 {
+	total := len(names)
+	if mayLackEntries {
+		names = slices.DeleteFunc(names, func(name string) bool { return m.isGone(filepath.Join(folder, name)) })
+	}
+	if i := slices.Index(counts, total); i >= 0 && len(names) == total {
 		return layers[i]
 	}
 	listing := filepath.Join(m.listings(), folder)
@@ -87,7 +99,7 @@ func (m *mounts) standIn(name, there string) string {
 	return path
 }
 
-// programDir returns the host path of a folder for a started program, or "" for the process's own
+// programDir returns the host path of a folder for a program on the host, or "" for the process's own
 // directory. The result is never a listing, because the program would read the stand-ins.
 func (m *mounts) programDir(name string) string {
 	there := m.path(useRead, name)

@@ -64,5 +64,8 @@ func (m *mounts) readLink(name string, buffer []byte) (target string, isOwn bool
 	if exists(own) && !isFolder(own) {
 		return "", false
 	}
+	if m.isRemoved(name) {
+		return "", false
+	}
 	return string(buffer[:n]), false
 }

@@ -58,6 +58,9 @@ type mounts struct {
 	// followsHostLinks gives a file one private copy, by whichever of the host's symbolic links the program reaches it.
 	// A pod has its mounts at fixed paths instead, such as /var/run, wherever those lead on the host.
 	followsHostLinks bool
+	// sharesHost makes the program write the host's files in place, as the programs that it starts do.
+	sharesHost bool
+	removed    removals
 	// certificate is the certificate that all parties in the run share.
 	certificate tls.Certificate
 }
@@ -72,6 +75,10 @@ func (p *Pod) mount() (*mounts, error) {
 		return nil, err
 	}
 	m := &mounts{private: cmp.Or(os.Getenv(envAccount), root), root: root, hidden: hiddenFiles(), hostPaths: map[string]string{}, image: map[string]string{}, workingDir: p.WorkingDir}
+	if podFiles != nil { // the program's packages have been initialized with those files
+		m.sharesHost = podFiles.sharesHost
+		m.removed.names, m.removed.hasMarks = podFiles.removed.state()
+	}
 	m.startDir, _ = syscall.Getwd() // on failure, a change of directory goes unnoticed
 	for name, there := range p.Image {
 		if m.image[filepath.Clean(name)], err = filepath.Abs(there); err != nil {

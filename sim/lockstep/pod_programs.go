@@ -1,10 +1,13 @@
 package lockstep
 
 import (
-	"errors"
+	"cmp"
+	"maps"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"runtime"
+	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -25,12 +28,17 @@ var signalHook func(pid int) error
 
 // An isolator runs programs apart from the host's network, files and processes.
 type isolator interface {
-	// start returns an unavailableError if the system does not allow the isolation.
-	start(path string, args []string, attr syscall.ProcAttr, start starter, uses *useLog) (int, error)
+	// start starts a program in a view. It returns an unavailableError if the system does not allow the isolation.
+	start(view *fileView, path string, args []string, attr syscall.ProcAttr, start starter) (int, error)
 	// supervise is the main function of the process that start creates. It does not return.
 	supervise(args []string)
+	// checkForPods returns why start would fail for an operator, or nil.
+	checkForPods() error
+	// wrap makes a command run in a view, or returns why the system does not allow that.
+	wrap(cmd *exec.Cmd, view *fileView) error
 	// raiseLoopback lets the processes of a new network namespace connect to each other. On failure they cannot.
 	raiseLoopback()
+	isOpaque(hostPath string) bool
 }
 
 // namespaces is an isolator on Linux. Elsewhere it has no methods.
@@ -39,27 +47,25 @@ type namespaces struct{}
 // supervisorName is os.Args[0] of a process that calls isolator.supervise.
 const supervisorName = "vmreplay-supervisor"
 
-// An unavailableError says why the system cannot isolate a program.
-type unavailableError string
-
-func (e unavailableError) Error() string { return string(e) }
-
 // programs starts the programs that the operator runs, such as git or helm.
 type programs struct {
 	policy string // the value of envPrograms
 	uses   *useLog
 	guard  sync.Once
+	// tempDir is the TMPDIR that vmreplay has given to a binding.
+	tempDir string
 
 	mu      sync.Mutex
 	started map[int]bool // the processes that the operator may signal
+	views   int
 }
 
 func (p *programs) start(path string, args []string, given *syscall.ProcAttr, start starter) (pid int, err error) {
-	if p.policy == "refused" {
-		p.uses.record("refused", filepath.Base(path))
+	name := filepath.Base(path)
+	if p.policy == programsRefused {
+		p.uses.record("refused", name)
 		return 0, syscall.EPERM
 	}
-	p.uses.record("program", filepath.Base(path))
 	var attr syscall.ProcAttr
 	var sys syscall.SysProcAttr
 	if given != nil {
@@ -69,35 +75,92 @@ func (p *programs) start(path string, args []string, given *syscall.ProcAttr, st
 		sys = *attr.Sys
 	}
 	killWithParent(&sys)
-	if attr.Sys = &sys; podFiles != nil {
-		if filepath.IsAbs(path) {
-			path = podFiles.path(useRead, path)
-			recordRead(Read{Source: readProgram, Name: filepath.Base(path), Found: exists(path)})
-		}
-		attr.Dir, attr.Env, args = podFiles.programDir(attr.Dir), withHostHome(attr.Env), withHostHome(args)
+	attr.Sys = &sys
+	if podFiles != nil && filepath.IsAbs(path) {
+		recordRead(Read{Source: readProgram, Name: name, Found: exists(podFiles.path(useRead, path))})
 	}
-	defer func() {
+	if p.policy == programsOnHost {
+		pid, err = p.startOnHost(path, args, attr, start)
+	} else {
+		pid, err = p.startIsolated(path, args, attr, start)
+	}
+	if why, isRefused := err.(unavailableError); isRefused { //nolint:errorlint // it is never wrapped
+		p.uses.recordRefusal(name, why)
+		return 0, unavailableError("vmreplay starts no program that it cannot isolate: " + why.Error())
+	}
+	p.uses.record("program", name)
+	if err == nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		if err == nil {
-			p.started[pid] = true
+		p.started[pid] = true
+	}
+	return pid, err
+}
+
+func (p *programs) startOnHost(path string, args []string, attr syscall.ProcAttr, start starter) (int, error) {
+	if podFiles != nil {
+		if filepath.IsAbs(path) {
+			path = podFiles.path(useRead, path)
 		}
-	}()
-	if p.policy == "isolated" {
-		why := unavailableError(runtime.GOOS + " has no network namespaces")
-		if s, ok := any(namespaces{}).(isolator); ok {
-			if pid, err = s.start(path, args, attr, start, p.uses); !errors.As(err, &why) {
-				return pid, err
-			}
-		}
-		p.uses.record("network", why.Error())
+		attr.Dir = podFiles.programDir(attr.Dir)
+		attr.Env = withHostHome(attr.Env)
+		args = withHostHome(args)
 	}
 	p.guard.Do(func() { guardProcessGroup(start) })
 	return start(path, args, &attr)
 }
 
+func (p *programs) startIsolated(path string, args []string, attr syscall.ProcAttr, start starter) (int, error) {
+	s, err := systemIsolator()
+	if err != nil {
+		return 0, err
+	}
+	// A binding writes the host's files itself. Its programs must find those, and so can have no copies.
+	private := p.tempDir
+	view := &fileView{isReadOnly: true}
+	if podFiles != nil {
+		private = podFiles.private
+		view = podFiles.view()
+		attr.Dir = podFiles.absolute(cmp.Or(attr.Dir, "."))
+	}
+	view.shared = append(view.shared, placement{private, private})
+	view.store = p.newStore(private)
+	return s.start(view, path, args, attr, start)
+}
+
+// newStore returns an unused path in a folder. os.MkdirTemp would draw one of the program's random numbers.
+func (p *programs) newStore(folder string) string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for {
+		p.views++
+		if store := filepath.Join(folder, ".views", strconv.Itoa(p.views)); !exists(store) {
+			return store
+		}
+	}
+}
+
+// view describes the files that the operator sees now, for a program that it is about to start.
+func (m *mounts) view() *fileView {
+	m.removed.expectMarks()
+	removed, _ := m.removed.state()
+	v := &fileView{copies: m.copies(), hidden: slices.Concat(m.hidden, removed)}
+	for _, name := range slices.Sorted(maps.Keys(m.image)) {
+		if name != "/" && !isBelowAny(name, removed) {
+			v.image = append(v.image, placement{name, m.image[name]})
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(m.hostPaths)) {
+		isInOuterMount := resolveUnder(m.hostPaths, filepath.Dir(name)) == filepath.Dir(m.hostPaths[name])
+		if !isInOuterMount {
+			v.shared = append(v.shared, placement{name, m.hostPaths[name]})
+		}
+	}
+	return v
+}
+
 // withHostHome replaces the pod's home in arguments or variables with the directory that holds its
-// files, because a started program does not pass through package os.
+// files, because a program on the host does not pass through package os.
 func withHostHome(texts []string) (replaced []string) {
 	home := podFiles.programDir(podHome)
 	for _, text := range texts {
@@ -110,6 +173,9 @@ func withHostHome(texts []string) (replaced []string) {
 // parent does the same, but not if it was killed itself.
 func guardProcessGroup(start starter) {
 	var lifeline [2]int
+	if isInView() { // the kernel kills the programs
+		return
+	}
 	if syscall.Getpgrp() != os.Getpid() || syscall.Pipe(lifeline[:]) != nil {
 		return
 	}
@@ -122,7 +188,7 @@ func guardProcessGroup(start starter) {
 
 // exec refuses to replace the process where the new program would escape the isolation.
 func (p *programs) exec(string) error {
-	if p.policy == "isolated" || p.policy == "refused" {
+	if p.policy != programsOnHost {
 		return syscall.EPERM
 	}
 	return nil

@@ -22,8 +22,8 @@ func serveSuite(newBubble func(func()), programs map[string]Program) error {
 }
 
 // enterSuite gives the calling program an in-memory network and file watchers, and makes the programs that it starts end
-// with it. isolated says that the process has a new network namespace. With privateFiles, the program writes to copies of
-// the host's files.
+// with it. isolated says that the process has a new network namespace. With privateFiles, package os writes to copies of
+// the host's files. That is for a system on which IsolateCommand fails, and a started program would not see those copies.
 func enterSuite(env *Env, isolated, privateFiles bool) {
 	if s, ok := any(namespaces{}).(isolator); ok && isolated {
 		s.raiseLoopback()
@@ -33,7 +33,7 @@ func enterSuite(env *Env, isolated, privateFiles bool) {
 	packetHook = n.openPacket
 	interfacesHook = podInterfaces
 	noSignals = true
-	startHook = (&programs{uses: &useLog{}, started: map[int]bool{}}).start
+	startHook = (&programs{policy: programsOnHost, uses: &useLog{}, started: map[int]bool{}}).start
 	hostPath := func(name string) string { return name }
 	var files *mounts
 	if privateFiles {
@@ -44,6 +44,8 @@ func enterSuite(env *Env, isolated, privateFiles bool) {
 			return files.path(use, name)
 		}
 		hostPath = func(name string) string { return pathUseHook(useRead, name) }
+	} else if isInView() {
+		fileUseHook = prepareRename
 	}
 	installSuiteSockets(n, files)
 	installWatchers(hostPath)

@@ -28,7 +28,7 @@ type Controller struct {
 	Lease string
 	// Mode is nil unless the scenario adds to the pod of the controller's main function.
 	Mode *Mode `json:",omitempty"`
-	// StartedPrograms is "isolated" or "refused" if the scenario restricts the programs that the controller starts.
+	// StartedPrograms is "host", "isolated" or "refused" if the scenario says how the programs run that the controller starts.
 	StartedPrograms string `json:",omitempty"`
 	Pos             Pos
 }
@@ -119,7 +119,7 @@ func (d *document) controller(c *replicas) syntax.Mapping {
 		d.Text("program", "the program in that tree, if it differs from name", &c.Program),
 		args.Then(inMode),
 		d.TextsByName("env", "environment variables that override those of the tree's main function", &mode.Env).Then(inMode),
-		d.Word("startedPrograms", "how the programs that a tree's controller starts, such as git, run: isolated from the network, or not at all; by default, as the command decides", "value", &c.StartedPrograms, []string{"isolated", "refused"}),
+		d.Word("startedPrograms", "how the programs that a tree's controller starts, such as git, run: isolated (the default), not at all, or on the host, where they and the controller change your files", "value", &c.StartedPrograms, []string{"isolated", "refused", "host"}),
 		d.Number("replicas", "the number of processes; the additional ones are named NAME-2, NAME-3 and so on", &c.count, 1, maxReplicas),
 		d.Name("variant", "pins the controller to this variant in every run", &c.Variant, func(n syntax.Name) {
 			d.Later(func() { d.checkVariant(c.Type, n) })

@@ -38,6 +38,9 @@ func newMachine(t *testing.T) *machine {
 			files[dir+string(name)] = "old"
 		}
 	}
+	for _, name := range []string{"a", "b", "c", "p/file", "q/file", "r/file", "s/file"} {
+		files["both/"+name] = "old"
+	}
 	m := &machine{dir: testfiles.New(t, files)}
 	inDev, err := os.MkdirTemp("/dev/shm", "vmreplay") // its short path also fits a socket's address
 	if err != nil {
@@ -100,12 +103,6 @@ func asRootOfNamespace() *syscall.SysProcAttr {
 		Setpgid: true, Cloneflags: syscall.CLONE_NEWUSER | syscall.CLONE_NEWNET,
 		UidMappings: []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}, GidMappings: []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}},
 	}
-}
-
-func allowsNamespaces() bool {
-	cmd := exec.Command("true")
-	cmd.SysProcAttr = asRootOfNamespace()
-	return cmd.Run() == nil
 }
 
 // envMountOn makes the test binary mount a file system on the folder that it names, and exit.
@@ -184,7 +181,8 @@ func TestIsolation(t *testing.T) {
 			}
 			s.Close()
 			uses := log.Close()
-			if !slices.Contains(uses.Read, "SHELL_SETTING") || slices.Contains(uses.Read, "UNREAD_SETTING") || !slices.Equal(uses.Withheld, []string{"CLOUD_TOKEN", "KUBECONFIG"}) ||
+			namesWithheld := slices.Contains(uses.Withheld, "SHELL_SETTING") && slices.Contains(uses.Withheld, "CLOUD_TOKEN")
+			if len(uses.Read) != 0 || !namesWithheld || slices.Contains(uses.Withheld, "UNREAD_SETTING") ||
 				slices.Contains(uses.Started, "sleep") != (programs == isolation.Isolated) || len(uses.Warnings()) != len(uses.Refused) {
 				t.Errorf("%s: want the variables and programs that the operator used, got %+v", programs, uses)
 			}
@@ -193,9 +191,12 @@ func TestIsolation(t *testing.T) {
 
 	t.Run("a scenario restricts programs", func(t *testing.T) {
 		touched := filepath.Join(t.TempDir(), "touched")
-		s := operator(t, isolation.OnHost, map[string]string{"SCRIPT": "touch '" + touched + "'"})
+		s := operator(t, isolation.Unstated, map[string]string{"SCRIPT": "touch '" + touched + "'"})
 		if got := logOf(t, s, isolation.Refused); !strings.Contains(got[0], "operation not permitted") || isFileAt(touched) {
 			t.Errorf("want the program refused, got %q", got)
+		}
+		if got := logOf(t, s, isolation.Unstated); isFileAt(touched) {
+			t.Errorf("want the program isolated, got %q", got)
 		}
 		if got := logOf(t, s, isolation.OnHost); !isFileAt(touched) {
 			t.Errorf("want the program to run on the host, got %q", got)
@@ -214,22 +215,19 @@ func TestIsolation(t *testing.T) {
 				return cmd
 			}
 		}
-		got, uses := logOf(t, s, ""), log.Close()
-		namesCause := strings.Contains(uses.OpenNetwork, "sysctl")
-		if !mounts && allowsNamespaces() { // the program has no network, but the host's files
-			namesCause = strings.Contains(uses.OpenFiles, "mount")
-		}
-		if got[0] != "info : exit status 7" || !namesCause || len(uses.Warnings()) != 1 {
-			t.Errorf("want the program to run, and a warning with the cause, got %q and %+v", got, uses)
+		got, refusal := logOf(t, s, ""), log.Refusal()
+		namesCause := strings.Contains(refusal, "sysctl") || strings.Contains(refusal, "mount")
+		if !strings.Contains(got[0], "cannot isolate") || !namesCause {
+			t.Errorf("want the program refused, with the cause, got %q and %q", got, refusal)
 		}
 	})
 
 	t.Run("everything dies with vmreplay", func(t *testing.T) {
-		for _, programs := range []isolation.Programs{isolation.OnHost, isolation.Isolated} {
-			script := "sleep 1000 & wait"
-			if programs == isolation.Isolated && allowsNamespaces() {
-				script = "setsid " + script // only a namespace holds a program that leaves its process group
-			}
+		scripts := map[isolation.Programs]string{isolation.OnHost: "sleep 1000 & wait"}
+		if mounts { // only a namespace holds a program that leaves its process group
+			scripts[isolation.Isolated] = "setsid sleep 1000 & wait"
+		}
+		for programs, script := range scripts {
 			checkDeathWithParent(t, operator(t, programs, map[string]string{"SPIN": script}).remotes[None].Command())
 		}
 	})

@@ -51,6 +51,7 @@ type app struct {
 func (a *app) main(args []string) int {
 	out := &output{Writer: a.out}
 	a.out, a.stderr = out, os.Stderr
+	defer keepConsent()()
 	root := a.root()
 	root.SetArgs(withBareSave(root, args))
 	c, err := root.ExecuteC()
@@ -59,8 +60,11 @@ func (a *app) main(args []string) int {
 	}
 	a.pulse.stop()
 	a.deprecations.Flush()
+	refusal := a.uses.Refusal()
 	a.reportUses()
 	switch {
+	case refusal != "":
+		a.endWithoutVerdict(refusal)
 	case err == nil && out.failed != nil:
 		a.reject(out.failed)
 	case err == nil:

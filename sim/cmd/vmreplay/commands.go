@@ -40,6 +40,7 @@ func (a *app) root() *cobra.Command {
 	root.SetCompletionCommandGroupID(toolsGroup)
 	root.AddCommand(a.workerCommand(), a.goTestCommand())
 	root.AddCommand(a.testHelpers()...)
+	addConsentFlags(root)
 	addHelp(root)
 	return root
 }

@@ -57,12 +57,14 @@ func (a *app) allTreesFlags(c *cobra.Command, s *scenario.Selection, realDefault
 	f.BoolVar(&t.Isolate, "isolate", false, "start a fresh controller process for every run")
 	f.BoolVar(&t.PlainGo, "plain-go", false, "build without the patched Go runtime; runs may then be nondeterministic")
 	f.StringSliceVar(&t.Real, "real", realDefault, realUsage)
+	t.Isolation.Log = &a.uses // here, because a command's PreRunE replaces its PreRun
 	c.PreRun = func(c *cobra.Command, _ []string) {
 		if c.Hidden { // a worker process leaves all messages to its parent
 			t.IsOfWorker = true
+			t.Isolation.Log = nil
 			return
 		}
-		t.Warnings, t.Progress, t.Isolation.Log = a.err, a.buildProgress(), &a.uses
+		t.Warnings, t.Progress = a.err, a.buildProgress()
 		t.RealChoice().Adopt()
 		s.DefaultVariant = !c.Flags().Changed("variant")
 	}

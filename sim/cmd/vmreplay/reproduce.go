@@ -51,11 +51,10 @@ the search.`
 type reproduceOptions struct {
 	*pipeline.Options
 	directed.LogQuery
-	format        string
-	scenarios     []string
-	allowPrograms bool
-	flake         flake.Options
-	date          string
+	format    string
+	scenarios []string
+	flake     flake.Options
+	date      string
 }
 
 // notForReproduce are the flags of other searches that do not apply to a search for one bug.
@@ -94,7 +93,7 @@ func (a *app) reproduceCommand() *cobra.Command {
 	f.StringVar(&o.Symptom, "symptom", "", "a CEL `condition` that is true at the end of a run that shows the bug")
 	f.BoolVar(&o.FromDump, "from-dump", false, "start from the report's live objects, instead of searching for a run that ends with them")
 	f.BoolVar(&o.All, "all", false, "use the whole budget, and report every bug that logs the lines, not only the first")
-	f.BoolVar(&o.allowPrograms, "allow-programs", false, "let the operator start programs, such as git or helm, although values of the report may reach them")
+	consentFlag(f, "let the operator start programs, such as git or helm, although values of the report may reach them; where the system cannot isolate programs, they run on the host")
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
 	f.Bool("operator", false, "search for the lines that the operator has logged, although the report has the output of tests")
 	f.StringVar(&o.flake.Name, "test", "", "for a test's log: take the first failed test whose name contains this `text`")
@@ -157,7 +156,7 @@ func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) e
 }
 
 func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) error {
-	if !o.allowPrograms {
+	if !isolation.HasConsent() {
 		o.Search.Selection.Trees.Isolation.Programs = isolation.Refused
 	}
 	write, err := a.prepareTry(c, o.Options, o.format)

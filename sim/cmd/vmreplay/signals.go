@@ -62,6 +62,7 @@ func (a *app) untilSignal() (_ context.Context, release func()) {
 		case <-ctx.Done():
 		}
 	}()
+	go a.cancelAtRefusal(ctx, cancel)
 	return stop.AtSignal(ctx), cancel
 }
 

@@ -24,11 +24,11 @@
 //
 // # Isolation
 //
-// All these tests run in the simulation and in a copy of the repository, with a DOCKER_HOST that leads nowhere. Without
-// namespaces, they cannot start programs. diff leaves out a suite that asks for an existing cluster or is listed in
-// realEnvtest. It also leaves out a folder or build tag named e2e, unless --suites names an envtest suite there. The
-// copy has an empty git repository, and links to vendor and to the files that git ignores, which a test can therefore
-// change. Tests get the user's variables, and their failure messages appear in the summary as they are. A suite that finds
+// All these tests run in the simulation and in a copy of the repository, with a DOCKER_HOST that leads nowhere. As in any
+// search, their writes and those of their programs are private. diff leaves out a suite that asks for an existing cluster
+// or is listed in realEnvtest. It also leaves out a folder or build tag named e2e, unless --suites names an envtest suite
+// there. The copy has an empty git repository, and links to vendor and to the files that git ignores.
+// Tests get the user's variables, and their failure messages appear in the summary as they are. A suite that finds
 // its data files with runtime.Caller reads those of the working tree on both sides. Of a spec's clusters, only the
 // first that it writes to is compared.
 package specs

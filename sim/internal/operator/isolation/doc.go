@@ -16,7 +16,11 @@
 //     names of Services have the domain cluster.local.
 //   - The interfaces are lo, and eth0 with the address 10.0.0.2.
 //
-// The programs that a binding without lockstep.Main starts keep access to the user's files. They are still refused or
-// cut off from the network, unless --plain-go is set. For tests without envtest, DOCKER_HOST and CONTAINER_HOST lead
-// nowhere, but docker -H still works.
+// # What a started program sees
+//
+// An isolated program has the operator's files, with the pod's mounts and image, and its writes go to the same private
+// copies. It has no network, and cannot reach the user's processes, sockets or devices.
+//
+// A binding without lockstep.Main writes the user's files itself. Its programs find those files, but can write only
+// below TMPDIR. With --plain-go, they run on the host.
 package isolation

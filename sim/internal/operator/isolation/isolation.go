@@ -7,6 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // The variables that sim/lockstep reads in a child process.
@@ -19,9 +20,13 @@ const (
 // Programs says how the programs that a controller starts, such as git or helm, run.
 type Programs string
 
-// The values of Programs, from the least strict.
+// The values of Programs. Of two values, the later one applies.
 const (
-	OnHost   Programs = ""
+	// Unstated is like Isolated, but lets a scenario choose OnHost.
+	Unstated Programs = ""
+	// OnHost gives the programs the user's files and network. The controller then writes those files too.
+	OnHost Programs = "host"
+	// Isolated programs share the controller's private files. If the system cannot isolate them, they need ConsentFlag.
 	Isolated Programs = "isolated"
 	Refused  Programs = "refused"
 )
@@ -31,7 +36,7 @@ const ScenarioKey = "startedPrograms"
 
 // Stricter returns the stricter of two values.
 func (p Programs) Stricter(other Programs) Programs {
-	order := []Programs{OnHost, Isolated, Refused}
+	order := []Programs{Unstated, OnHost, Isolated, Refused}
 	if slices.Index(order, other) > slices.Index(order, p) {
 		return other
 	}
@@ -39,13 +44,18 @@ func (p Programs) Stricter(other Programs) Programs {
 }
 
 // Variable returns the NAME=value pair that gives a child process the value.
-func (p Programs) Variable() string { return envPrograms + "=" + string(p) }
+func (p Programs) Variable() string {
+	if p != Refused && HasConsent() && lockstep.CheckIsolation() != nil {
+		p = OnHost
+	}
+	return envPrograms + "=" + string(p)
+}
 
 // Mark writes the value into the controllers of a scenario, so that any command runs the scenario as the
 // one that saved it did.
 func (p Programs) Mark(scenario *yaml.Node) {
 	controllers := yamledit.Field(scenario, "controllers")
-	if controllers == nil || p == OnHost {
+	if controllers == nil || p == Unstated {
 		return
 	}
 	for _, c := range controllers.Content {

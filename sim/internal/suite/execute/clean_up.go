@@ -2,9 +2,9 @@ package execute
 
 import "github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 
-// A run that has shown what it was made for normally ends at once. If the suite has started a program, that would leave the
-// program's effects behind, such as a container that AfterSuite removes. Such a run therefore goes on to its end without
-// faults, and its result is that of the early end.
+// A run that has shown what it was made for normally ends at once. If the run uses the user's files, that would leave its
+// effects behind, such as a file that the test restores or a container that AfterSuite removes. Such a run therefore goes on
+// to its end without faults, and its result is that of the early end.
 
 // hasEnough reports whether the tests that the run was made for have ended.
 func (d *driver) hasEnough() bool {
@@ -17,7 +17,7 @@ func (d *driver) isCleaningUp() bool { return d.earlyResult != nil }
 
 // endEarly ends the run, or else only its recording.
 func (d *driver) endEarly() {
-	if d.done || !d.progress.StartedPrograms() {
+	if d.done || !d.confined.usesHost {
 		d.done = true
 		return
 	}

@@ -3,7 +3,6 @@ package execute
 import (
 	"io"
 	"os"
-	"os/exec"
 	"strings"
 	"time"
 
@@ -46,12 +45,9 @@ func addDataRaces(r *suite.SuiteResult, output wire.DetectorOutput, test *suite.
 }
 
 // closeDetectorLog removes the log of a binary that has ended. It first takes what the binary has not forwarded, such as a
-// report just before a fatal error.
-func closeDetectorLog(c *suite.Invocation, r *suite.SuiteResult, cmd *exec.Cmd, j journal) {
-	if cmd.Process == nil {
-		return
-	}
-	path := wire.DetectorSettings{Log: j.detectorLog()}.LogOf(cmd.Process.Pid)
+// report just before a fatal error. ownPID is the process ID by which the binary knows itself.
+func closeDetectorLog(c *suite.Invocation, r *suite.SuiteResult, ownPID int, j journal) {
+	path := wire.DetectorSettings{Log: j.detectorLog()}.LogOf(ownPID)
 	text, err := os.ReadFile(path)
 	if err != nil { // the file exists only after a report
 		return

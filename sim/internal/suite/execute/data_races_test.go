@@ -2,7 +2,6 @@ package execute
 
 import (
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
 
@@ -28,8 +27,8 @@ Previous read at 0x01 by goroutine 8:
 	defer entries.remove()
 	var printed strings.Builder
 	c := suite.Invocation{Plan: &suite.FaultPlan{}, Stderr: &printed}
-	cmd := &exec.Cmd{Process: &os.Process{Pid: 7}}
-	log := detectorSettings(&c, nil, entries).LogOf(cmd.Process.Pid)
+	const pid = 7
+	log := detectorSettings(&c, nil, entries).LogOf(pid)
 	if err := os.WriteFile(log, []byte(report+report), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +36,7 @@ Previous read at 0x01 by goroutine 8:
 	r := &suite.SuiteResult{Tests: []*suite.TestRun{running}, Unfinished: []wire.Test{running.Test}}
 	addDataRaces(r, wire.DetectorOutput{Text: report, End: int64(len(report))}, nil, 0, c.Module)
 
-	closeDetectorLog(&c, r, cmd, entries)
+	closeDetectorLog(&c, r, pid, entries)
 	if len(r.DataRaces) != 2 || r.DataRaces[1].Test != running || printed.String() != report {
 		t.Errorf("want the second report once, for the running test, got %+v and the output\n%s", r.DataRaces, &printed)
 	}

@@ -29,7 +29,7 @@ type debugDriver struct {
 // Discover implements lockstep.Discoverer. With its first visit, the binary has allowed a debugger to attach.
 func (d *debugDriver) Discover(a *lockstep.Arrival) lockstep.Action {
 	if v, ok := lockstep.VisitOf(a); ok {
-		d.pid = v.PID
+		d.pid = d.cmd.Process.Pid // v.PID is that within the PID namespace
 		d.Debugger.GoVersion = v.GoVersion
 		d.pauseIfDue()
 	}

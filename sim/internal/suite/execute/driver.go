@@ -6,11 +6,13 @@ import (
 	"hash"
 	"hash/fnv"
 	"math"
+	"os/exec"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
@@ -30,6 +32,8 @@ const (
 // A driver is the lockstep.Engine of a suite. It passes each message to the engine of its environment.
 type driver struct {
 	*suite.Invocation
+	cmd      *exec.Cmd
+	confined confinement
 	progress progress
 	recorder *recorder.RunRecorder // nil unless the case has a FaultPlan
 	probe    *probeLink            // nil unless that plan has a probe
@@ -234,6 +238,8 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 		return nil, d.changeServer(e.Server)
 	case e.Await != "":
 		return nil, d.runner.await(e.Await)
+	case e.RefusedProgram != "":
+		d.fail(isolation.DescribeRefusal(e.RefusedProgram, d.confined.refusal.Error()))
 	case e.Remark != nil:
 		d.progress.remark(*e.Remark)
 		if e.Remark.Kind == wire.SharedSetUp && d.runner != nil {

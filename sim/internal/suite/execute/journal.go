@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"path/filepath"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -15,16 +16,23 @@ import (
 type journal struct{ *os.File }
 
 func newJournal() (journal, error) {
-	file, err := os.CreateTemp("", "vmreplay-journal-")
+	folder, err := os.MkdirTemp("", "vmreplay-journal-")
 	if err != nil {
 		return journal{}, fmt.Errorf("expected a writable folder for temporary files: %w", err)
 	}
-	return journal{file}, nil
+	file, err := os.Create(filepath.Join(folder, "journal"))
+	if err != nil {
+		os.Remove(folder)
+	}
+	return journal{file}, err
 }
+
+// folder holds the journal, and the other files through which the binary reports. A run without the user's files shares it.
+func (j journal) folder() string { return filepath.Dir(j.Name()) }
 
 func (j journal) remove() {
 	j.Close()
-	os.Remove(j.Name())
+	os.RemoveAll(j.folder())
 }
 
 // size returns how much has been written so far, or the largest size if that is unknown.

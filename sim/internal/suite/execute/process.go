@@ -26,16 +26,17 @@ const envProfile = "VMREPLAY_PROFILE"
 // suite the name of a pod.
 const envHostname = "VMREPLAY_HOSTNAME"
 
-// commandOf returns the command that starts the test binary as a child.
-func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
+// commandOf returns the command that starts the test binary as a child. The caller must release the confinement, even after an error.
+func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 	seed := strconv.FormatInt(int64(c.Seed), 10)
 	s := wire.BinarySettings{
-		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, PrivateFiles: !c.IsFirstRun(), FirstPort: firstPort(c),
+		Args: c.Args.Without("test.cpuprofile"), Start: c.Start, FirstPort: firstPort(c),
 		Seed:               c.ProcessSeed(),
 		MapOrderPerInstant: c.MapOrderPerInstant,
 		NoFastPaths:        c.NoFastPaths,
 		InputLog:           c.InputLog,
 		Share:              c.Share,
+		Machine:            c.Machine(),
 		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": strconv.Itoa(suite.DefaultParallel)},
 		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
 	}
@@ -66,22 +67,25 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, error) {
 	}
 	cmd := exec.Command(c.Binary)
 	cmd.Dir, cmd.Env = c.Dir, c.Env
-	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = c.Stdout, c.Stderr, isolatedProcess()
+	cmd.Stdout, cmd.Stderr = c.Stdout, c.Stderr
+	confined := confine(cmd, c, s.Search, j)
+	s.PrivateFiles = confined.refusal != nil
 	s.Isolated = cmd.SysProcAttr != nil
 	s.Detector = detectorSettings(c, cmd.Environ(), j)
 	err := json.NewEncoder(j).Encode(s)
 	cmd.Env = append(cmd.Environ(), wire.EnvSettings+"="+j.Name(), detectorVariable(s.Detector))
+	hostname := "pod" // as in the runs that have found the saved races
 	if c.IsFirstRun() {
-		hostname, _ := os.Hostname() // without a name, the suite gets that of a pod
-		cmd.Env = append(cmd.Env, envHostname+"="+hostname)
+		hostname, _ = os.Hostname() // without a name, the suite gets that of a pod
 	}
+	cmd.Env = append(cmd.Env, envHostname+"="+hostname)
 	if c.NoCluster { // a search takes such tests unasked, and must not start their containers in every round
 		cmd.Env = append(cmd.Env, suite.NoContainerRuntime...)
 	}
 	if c.Debugger != nil {
 		cmd.Env = append(cmd.Env, lockstep.EnvVisits+"=1")
 	}
-	return cmd, err
+	return cmd, confined, err
 }
 
 // setSearchDefaults adds the defaults of the flags that the run of a search needs.

@@ -24,7 +24,8 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 		return nil, err
 	}
 	defer entries.remove()
-	cmd, err := commandOf(&c, entries)
+	cmd, confined, err := commandOf(&c, entries)
+	defer confined.release()
 	if err != nil {
 		return nil, err
 	}
@@ -35,6 +36,8 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 		o.Chances[lockstep.Goroutines], o.Callers = c.Plan.Goroutines, c.Debugger != nil
 	}
 	d := newDriver(&c, ensemble.Roles, entries)
+	d.cmd = cmd
+	d.confined = confined
 	for _, fake := range environment.Definitions(c.Fakes) {
 		if fake.Run != nil {
 			o.KubeControllers = append(o.KubeControllers, fake.Process)
@@ -60,7 +63,11 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 	r.Took = time.Since(began)
 	r.Isolated = isolatedProcess() != nil
 	err = entries.addTo(r, &c, d.journalEnd)
-	closeDetectorLog(&c, r, cmd, entries)
+	if confined.hasOwnView {
+		closeDetectorLog(&c, r, 1, entries)
+	} else if cmd.Process != nil {
+		closeDetectorLog(&c, r, cmd.Process.Pid, entries)
+	}
 	if err != nil && r.HasVerdict() { // a binary that was killed may have been writing
 		return nil, err
 	}

@@ -137,12 +137,13 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		h.workload = installWorkload(h.shortcuts, entries.elapsed, func() { l.ReportProgress(env) })
 		n := installNetwork(h, s.FirstPort)
 		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
+		installMachine(h, s.Machine)
 		queues := installLoops(h)
 		if s.Search != nil {
 			installSearch(h, s.Search, queues)
 		}
-		if s.Search != nil && s.Search.Confined && !s.Isolated {
-			refusePrograms()
+		if s.PrivateFiles {
+			refusePrograms(h)
 		}
 		installEnvtest(h, n, queues, s.Runner)
 		if s.Runner != "" {

@@ -53,9 +53,11 @@ type programs struct {
 	pacing  bool
 }
 
-func refusePrograms() {
-	startHook = func(string, []string, *syscall.ProcAttr, starter) (int, error) {
-		return 0, errors.New("vmreplay diff starts no program on a system without network namespaces")
+// refusePrograms ends the run at the start of a program, which would change the user's files and miss the suite's copies.
+func refusePrograms(h *host) {
+	startHook = func(path string, _ []string, _ *syscall.ProcAttr, _ starter) (int, error) {
+		unnested(func() { h.note(wire.GuestEvent{RefusedProgram: filepath.Base(path)}) })
+		return 0, errors.New("vmreplay starts no program that it cannot isolate")
 	}
 }
 

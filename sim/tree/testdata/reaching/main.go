@@ -50,6 +50,9 @@ func main() {
 	useHostSockets()
 	useOwnSockets()
 	usePrograms()
+	if os.Getenv("VMREPLAY_PROGRAMS") != "refused" {
+		shareFiles()
+	}
 	for _, problem := range problems {
 		fmt.Println(problem)
 	}

@@ -1,6 +1,7 @@
 package suitetest
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -48,8 +49,7 @@ func TestNoRepetitionLeavesAContainerBehind(t *testing.T) {
 	trace := regexp.MustCompile(`trace (\w+)`).FindStringSubmatch(notes)[1]
 	vmreplay(t, suiteFixture, "show", trace).with("CONTAINER_LOG="+log).expect(exitFailed, `get +Pass default/one +404`)
 	prebuilt(t, suiteFixture, troubles, "-test.run=Container", "--budget=1").with("CONTAINER_LOG=" + log).expect(exitFailed)
-	got := contentOf(t, log)
-	if runs := strings.Count(got, "run"); runs < 3 || runs != strings.Count(got, "rm") {
-		t.Errorf("want show and the search to remove each of their containers, got\n%s", got)
+	if _, err := os.Stat(log); err == nil {
+		t.Errorf("want show and the search to start no container, got\n%s", contentOf(t, log))
 	}
 }

@@ -31,7 +31,7 @@ type BinarySettings struct {
 	FirstPort int
 	// Isolated reports that the process has a network namespace of its own.
 	Isolated bool
-	// PrivateFiles keeps the run's writes from the user's files.
+	// PrivateFiles makes package os keep the run's writes from the user's files, because the kernel cannot. No program starts then.
 	PrivateFiles bool
 	// Runner is the address of the ginkgo command, if that runs several processes.
 	Runner string
@@ -51,6 +51,7 @@ type BinarySettings struct {
 	Seed uint64
 	// Detector matters to a binary that was built with -race.
 	Detector DetectorSettings
+	Machine  MachineSettings
 	// Share is nil unless other shards run a part of the tests.
 	Share *BinaryShare `json:",omitempty"`
 	// Search is nil for a plain run.
@@ -81,13 +82,15 @@ const (
 
 // A GuestEvent is the JSON argument of a lockstep call. Exactly one field is set, apart from Blocks and Test.
 type GuestEvent struct {
-	Progress *TestProgress    `json:",omitempty"`
-	Server   *Server          `json:",omitempty"`
-	Remark   *Remark          `json:",omitempty"`
-	Loop     *HotKey          `json:",omitempty"`
-	End      *End             `json:",omitempty"`
-	Failure  *FailedAssertion `json:",omitempty"`
-	Stop     *ProbeStop       `json:",omitempty"`
+	// RefusedProgram names a program that has not started because of BinarySettings.PrivateFiles.
+	RefusedProgram string           `json:",omitempty"`
+	Progress       *TestProgress    `json:",omitempty"`
+	Server         *Server          `json:",omitempty"`
+	Remark         *Remark          `json:",omitempty"`
+	Loop           *HotKey          `json:",omitempty"`
+	End            *End             `json:",omitempty"`
+	Failure        *FailedAssertion `json:",omitempty"`
+	Stop           *ProbeStop       `json:",omitempty"`
 	// Order holds the texts of all specs, whatever the filters select, in Ginkgo's order. An Ordered container is one group.
 	Order [][]string `json:",omitempty"`
 	// Await is a path of BinarySettings.Runner. The call fails for as long as a request for that path would come too early.

@@ -11,13 +11,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
 // neutralVariables are those of vmreplay's variables that ask nothing of a run.
-var neutralVariables = []string{envSession, wire.EnvHost, diskcache.EnvLimit}
+var neutralVariables = []string{envSession, wire.EnvHost, diskcache.EnvLimit, isolation.EnvConsent}
 
 // MayUseCache reports whether a go test command with some variables may take results from the cache. Any other variable of
 // vmreplay's forbids that, because it may ask for a by-product of the run, as VMREPLAY_PROFILE does.

@@ -1,0 +1,165 @@
+package lockstep
+
+import (
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+)
+
+// A file that the program removes or renames must stay away, although the host or the image still has it. The program's
+// own removals are in a list. Those of the programs that it starts are marks that overlayfs leaves among the copies.
+
+// removals holds what hides the files of the host and of the image.
+type removals struct {
+	mu sync.Mutex
+	// names holds the container paths at and below which only the private copies count.
+	names []string
+	// hasMarks reports that an isolated program has been started.
+	hasMarks bool
+}
+
+func (r *removals) add(name string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !isBelowAny(name, r.names) {
+		r.names = append(r.names, name)
+	}
+}
+
+func (r *removals) expectMarks() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.hasMarks = true
+}
+
+func (r *removals) state() (names []string, hasMarks bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clip(r.names), r.hasMarks
+}
+
+// isRemoved reports whether the host's and the image's files at a container path have been removed.
+func (m *mounts) isRemoved(name string) bool {
+	names, hasMarks := m.removed.state()
+	if isBelowAny(name, names) {
+		return true
+	}
+	s, isLinux := any(namespaces{}).(isolator)
+	if !hasMarks || !isLinux {
+		return false
+	}
+	for ; name != "/"; name = filepath.Dir(name) {
+		own := filepath.Join(m.copies(), name)
+		isNoFolder := exists(own) && !isFolder(own)
+		if isNoFolder || s.isOpaque(own) {
+			return true
+		}
+	}
+	return false
+}
+
+// isWhiteout reports whether a file is the mark with which overlayfs records a removal.
+func isWhiteout(info *syscall.Stat_t) bool {
+	return info.Mode&syscall.S_IFMT == syscall.S_IFCHR && info.Rdev == 0
+}
+
+// isGone reports whether a container path has been removed, and has not been created again.
+func (m *mounts) isGone(name string) bool {
+	own, isCopy := m.ownPath(name)
+	var info syscall.Stat_t
+	if syscall.Lstat(own, &info) == nil {
+		return isWhiteout(&info)
+	}
+	return isCopy && m.isRemoved(name)
+}
+
+// The functions of package os that take an entry away.
+const (
+	byRename    = "os.Rename"
+	byRemove    = "os.Remove"
+	byRemoveAll = "os.RemoveAll"
+)
+
+// callingFunction returns the function of package os for which the path hook runs.
+func callingFunction() string {
+	var pcs [16]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs[:])])
+	for {
+		frame, more := frames.Next()
+		isCaller := strings.HasPrefix(frame.Function, "os.") && frame.Function != "os.podPath"
+		if isCaller || !more {
+			return frame.Function
+		}
+	}
+}
+
+// detach prepares a file of the host or the image for a function of package os. It returns the host path on which that
+// function has the right effect, or "" if the function takes nothing away.
+func (m *mounts) detach(function, name string) string {
+	own := filepath.Join(m.copies(), name)
+	var err error
+	switch function {
+	case byRename:
+		err = m.copyTree(name)
+	case byRemove, byRemoveAll:
+		if function == byRemove && m.isFolderWithEntries(name) {
+			return m.private // which is not empty either
+		}
+		removeTree(own) // the content does not matter
+		if err = makeHostFolder(filepath.Dir(own)); err == nil {
+			err = writeHostFile(own, "")
+		}
+	default:
+		return ""
+	}
+	if err != nil {
+		return m.unwritable(name)
+	}
+	m.removed.add(name)
+	return own
+}
+
+func (m *mounts) isFolderWithEntries(name string) bool {
+	_, err := syscall.Readlink(m.locate(useReadEntry, name), make([]byte, 1))
+	return err != nil && len(namesIn(m.listing(name))) > 0
+}
+
+// copyTree makes the private copies hold a file, or a folder with all its entries.
+func (m *mounts) copyTree(name string) error {
+	own := filepath.Join(m.copies(), name)
+	there := m.locate(useReadEntry, name)
+	target := make([]byte, 4096)
+	if n, err := syscall.Readlink(there, target); err == nil {
+		if there == own {
+			return nil
+		}
+		if err := makeHostFolder(filepath.Dir(own)); err != nil {
+			return err
+		}
+		return syscall.Symlink(string(target[:n]), own)
+	}
+	if there != own {
+		if err := copyForWrite(there, own); err != nil {
+			return err
+		}
+	}
+	if !isFolder(own) {
+		return nil
+	}
+	for _, layer := range m.layers(name) {
+		for _, entry := range namesIn(layer) {
+			entry = filepath.Join(name, entry)
+			if m.isGone(entry) {
+				m.removed.add(entry)
+				_ = os.Remove(filepath.Join(m.copies(), entry)) // a whiteout would mean nothing at the folder's new path
+			} else if err := m.copyTree(entry); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
