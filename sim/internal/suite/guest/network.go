@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"os"
+	"slices"
 	"strconv"
 	"syscall"
 	_ "unsafe" // for go:linkname
@@ -37,6 +38,8 @@ type network struct {
 	nextPort int
 	// addresses holds the IP address that the last listener of each port has asked for, or nil.
 	addresses map[int]net.IP
+	// sharers holds the open listeners that have come to a port after one with another loopback address.
+	sharers []sharer
 	// usedPaths holds the Unix sockets that ever had a listener.
 	usedPaths map[string]bool
 }
@@ -93,7 +96,11 @@ func (n *network) listen(kind, address string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := n.checkAddress(kind, host, port); err != nil {
+	ip := addressOf(host)
+	if n.hasListener(port) && n.mayShare(ip, port) {
+		return n.listenBeside(ip, port)
+	}
+	if err := n.checkAddress(kind, ip, port); err != nil {
 		return nil, err
 	}
 	for ; port == 0; n.nextPort++ {
@@ -106,7 +113,10 @@ func (n *network) listen(kind, address string) (net.Listener, error) {
 		return nil, err
 	}
 	n.open[port], n.used[port] = true, true
-	n.addresses[port] = net.ParseIP(host)
+	n.addresses[port] = ip
+	if ip.IsLoopback() {
+		setAddress(l, ip, port)
+	}
 	return &listener{Listener: l, network: n, port: port}, nil
 }
 
@@ -131,13 +141,17 @@ func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, err
 		return nil, err
 	}
 	to, cause := &net.TCPAddr{IP: loopback, Port: port}, syscall.ECONNREFUSED
+	beside := n.sharerAt(addressOf(host), port)
 	switch {
+	case beside != 0:
+		return n.dialInMemory(ctx, "tcp", "localhost:"+strconv.Itoa(beside))
 	case !isLocal(host):
 		ips, err := n.lookup(host)
 		if err != nil {
 			return nil, &net.OpError{Op: "dial", Net: kind, Err: err}
 		}
 		to.IP, cause = ips[0].IP, syscall.ENETUNREACH
+	case n.open[port] && areDistinctLoopbacks(net.ParseIP(host), n.addresses[port]):
 	case n.open[port]:
 		return n.dialInMemory(ctx, "tcp", to.String())
 	default:
@@ -166,7 +180,7 @@ func (n *network) lookup(host string) ([]net.IPAddr, error) {
 type listener struct {
 	net.Listener
 	network *network
-	port    int // 0 for a Unix socket
+	port    int // 0 for a Unix socket, and the inner port for a sharer
 	closed  bool
 }
 
@@ -184,6 +198,7 @@ func (l *listener) Close() error {
 	if !l.closed { // by the second call, another listener may have the port
 		l.closed = true
 		delete(l.network.open, l.port)
+		l.network.sharers = slices.DeleteFunc(l.network.sharers, func(s sharer) bool { return s.innerPort == l.port })
 	}
 	return l.Listener.Close()
 }

@@ -75,7 +75,7 @@ func TestASuiteMayMakeLargeFiles(t *testing.T) {
 func TestTheLimitsOfListeners(t *testing.T) {
 	for range 2 {
 		_, summary := prebuiltWithoutCluster(t, "./testdata/listeners").
-			expect(exitFailed, `1 passed, 3 failed`, `may come from vmreplay: a simulated listener takes its port on all addresses`)
+			expect(exitInconclusive, `3 passed, 0 failed`, `TestListenerHasAFile fails .* refused File, because a simulated socket has no descriptor`)
 		if strings.Contains(summary, "192.0.2.1") {
 			t.Errorf("expected no note about the test that passes, found\n%s", summary)
 		}
