@@ -21,6 +21,7 @@
 //   - coordinator: synchronizes the bubbles of several processes
 //   - ipc: child processes and their protocol
 //   - pod: the environment, files and network of a program that runs its own main function
+//   - rsa: keys from known primes
 //   - stub: SQL, Redis, gRPC, pod exec and replaced functions, answered by the scenario or by fakes
 //   - suite: what a test binary needs to run as a program
 //   - trace: the functions, branches and statements that a run executes

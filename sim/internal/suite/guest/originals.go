@@ -74,15 +74,20 @@ func (o *originals) keep(change int, name string) {
 		name = here + "/" + name
 	}
 	path := withoutLinks(name)
-	if change == changeEntry || change == changeRemove { // these do not follow a link at the end
+	replacesName := change == changeEntry || change == changeRemove
+	if replacesName { // such a change does not follow a link at the end
 		folder, base := filepath.Split(strings.TrimRight(name, "/"))
 		path = filepath.Join(withoutLinks(folder), base)
 	}
 	isOfSystem := hasAnyPrefix(path, "/dev/", "/proc/", "/sys/") && !strings.HasPrefix(path, "/dev/shm/")
-	if isOfSystem || strings.HasPrefix(path+"/", o.tempDir+"/") || writesReport(cachedCallers()) {
+	if isOfSystem || strings.HasPrefix(path+"/", o.tempDir+"/") {
 		return
 	}
-	o.keepPath(path, change == changeRemove)
+	if writesReport(cachedCallers()) {
+		o.add(wire.IsReport, path)
+		return
+	}
+	o.keepPath(path, replacesName)
 }
 
 // writesReport reports whether package testing or Ginkgo changes a file by itself, as for a profile or a JUnit report.
@@ -100,14 +105,19 @@ func writesReport(stack []runtime.Frame) bool {
 	return false
 }
 
-func (o *originals) keepPath(path string, withEntries bool) {
+// keepPath records a folder only if the change may replace it, and then with all its entries.
+func (o *originals) keepPath(path string, replacesName bool) {
 	var info syscall.Stat_t
 	exists := syscall.Lstat(path, &info) == nil
+	isFolder := info.Mode&syscall.S_IFMT == syscall.S_IFDIR
+	if isFolder && !replacesName {
+		return
+	}
 	if at, isKept := slices.BinarySearch(o.kept, path); !isKept {
 		o.kept = slices.Insert(o.kept, at, path)
 		o.add(o.kindOf(path, exists, &info), path)
 	}
-	if !withEntries || info.Mode&syscall.S_IFMT != syscall.S_IFDIR {
+	if !isFolder {
 		return
 	}
 	names, err := namesIn(path)

@@ -5,17 +5,20 @@ import (
 	"io"
 	"os"
 	"testing"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/seededfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // replaceSeededFiles undoes a plain run that may have left a secret from the seed in the user's folders, and repeats it with real
 // randomness. The verdict stays that of the first run. The result is nil if the run has left no such file.
 func replaceSeededFiles(ctx context.Context, t *testing.T, first suite.Invocation, r *suite.SuiteResult, userTempDir string) *session.SeededFiles {
-	changes := seededfiles.Read(first.Originals, r.StartedPrograms())
+	run := seededfiles.EndedRun{Originals: first.Originals, Dir: userfile.RealPath("."), Began: time.Now().Add(-r.Took), StartedPrograms: r.StartedPrograms()}
+	changes := run.Changes()
 	if !changes.MayLeaveSecret() {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -29,33 +30,53 @@ type original struct {
 	path, copy string
 }
 
-// Read reads the folder wire.MachineSettings.Originals. With programs, a new folder may hold files of the user's that one has
-// moved there. Otherwise all its files count as new, because the run may have filled that folder under another name.
-func Read(folder string, hasPrograms bool) *RunChanges {
-	log, _ := os.ReadFile(filepath.Join(folder, wire.OriginalsLog)) // a binary without a log has run no test
+// An EndedRun is a plain run of a suite.
+type EndedRun struct {
+	// Originals is wire.MachineSettings.Originals, and Dir the folder of the suite's package, without links.
+	Originals, Dir  string
+	Began           time.Time
+	StartedPrograms bool
+}
+
+// Changes reads what the run has recorded. The other files in a new or replaced folder count as new too, because the run may have
+// filled that folder under another name.
+func (r EndedRun) Changes() *RunChanges {
+	log, _ := os.ReadFile(filepath.Join(r.Originals, wire.OriginalsLog)) // a binary without a log has run no test
 	entries := strings.Split(string(log), wire.InputEnd)
 	c := &RunChanges{}
 	isListed := map[string]bool{}
 	for i, entry := range entries[:len(entries)-1] { // the last one is empty or cut off
-		o := original{kind: wire.OriginalKind(entry[0]), path: entry[1:], copy: filepath.Join(folder, strconv.Itoa(i))}
-		if o.kind == wire.DrewSecret {
-			c.drewSecret = true
-			continue
-		}
-		c.originals = append(c.originals, o)
+		o := original{kind: wire.OriginalKind(entry[0]), path: entry[1:], copy: filepath.Join(r.Originals, strconv.Itoa(i))}
 		isListed[o.path] = true
+		switch o.kind {
+		case wire.DrewSecret:
+			c.drewSecret = true
+		case wire.IsReport:
+		default:
+			c.originals = append(c.originals, o)
+		}
 	}
 	for _, o := range c.originals {
-		if o.kind != wire.WasAbsent || hasPrograms {
+		if o.kind != wire.WasAbsent && o.kind != wire.WasCopied {
 			continue
 		}
-		_ = filepath.WalkDir(o.path, func(path string, _ fs.DirEntry, err error) error { // most such paths are files, or gone
-			if err == nil && !isListed[path] {
+		_ = filepath.WalkDir(o.path, func(path string, e fs.DirEntry, err error) error { // most such paths are files, or gone
+			if err != nil || isListed[path] {
+				return nil
+			}
+			if o.kind == wire.WasAbsent || r.hasModified(e) {
 				c.originals = append(c.originals, original{kind: wire.WasAbsent, path: path})
 				isListed[path] = true
 			}
 			return nil
 		})
+	}
+	if r.StartedPrograms && c.drewSecret {
+		for _, path := range r.modifiedFiles() {
+			if !isListed[path] {
+				c.originals = append(c.originals, original{kind: wire.WasUnknown, path: path})
+			}
+		}
 	}
 	for _, o := range c.originals {
 		if o.isLeft() {
@@ -63,6 +84,32 @@ func Read(folder string, hasPrograms bool) *RunChanges {
 		}
 	}
 	return c
+}
+
+// modifiedFiles finds the files to which a program may have written a secret, which no hook sees. It leaves out the folders of
+// other packages, whose tests may run at the same time.
+func (r EndedRun) modifiedFiles() (paths []string) {
+	_ = filepath.WalkDir(r.Dir, func(path string, e fs.DirEntry, err error) error { // a program cannot write what cannot be read
+		switch {
+		case err != nil || path == r.Dir:
+		case e.IsDir() && (e.Name() == ".git" || hasGoFiles(path)):
+			return fs.SkipDir
+		case r.hasModified(e):
+			paths = append(paths, path)
+		}
+		return nil
+	})
+	return paths
+}
+
+func (r EndedRun) hasModified(e fs.DirEntry) bool {
+	info, err := e.Info()
+	return err == nil && info.ModTime().After(r.Began)
+}
+
+func hasGoFiles(folder string) bool {
+	entries, _ := os.ReadDir(folder) // the walk finds nothing there either
+	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" })
 }
 
 func (o original) isLeft() bool {

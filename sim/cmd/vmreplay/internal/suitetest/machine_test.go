@@ -32,8 +32,8 @@ func TestNoSecretFromTheSeedStays(t *testing.T) {
 	seen := map[string]bool{}
 	for range 2 {
 		dir := copyOfPackage(t, "knownkeys", map[string]string{"current/password": "the user's", "settings": "intact"})
-		simulatedCopy(t, dir).expect(exitOK, `6 passed`, `only a second run with real randomness`)
-		for _, name := range []string{"out/rsa.pem", "out/ed25519.pem", "out/password", "reused", "current/password"} {
+		simulatedCopy(t, dir).expect(exitOK, `7 passed`, `only a second run with real randomness`)
+		for _, name := range []string{"out/rsa.pem", "out/ed25519.pem", "out/password", "reused", "piped", "current/password"} {
 			secret := contentOf(t, filepath.Join(dir, name))
 			if secret == "" || seen[secret] {
 				t.Errorf("expected a new secret in %s, found %q", name, secret)
@@ -45,6 +45,17 @@ func TestNoSecretFromTheSeedStays(t *testing.T) {
 				t.Errorf("expected %q in %s, found %q", want, name, got)
 			}
 		}
+	}
+}
+
+func TestAProgramLeavesNoSecretFromTheSeed(t *testing.T) {
+	dir := copyOfPackage(t, "knownkeys", nil)
+	password := func() string {
+		simulatedCopy(t, dir, "-run=Through").expect(exitOK)
+		return contentOf(t, filepath.Join(dir, "piped"))
+	}
+	if first, second := password(), password(); first == second {
+		t.Errorf("expected two passwords, found %q twice", first)
 	}
 }
 
@@ -93,10 +104,10 @@ func TestFreshCertificatesAndFiles(t *testing.T) {
 
 func TestTheCacheNoticesTheTimesOfFolders(t *testing.T) {
 	dir := withFreshCertificate(t)
-	simulatedCopy(t, dir, "-skip=Program").expect(exitOK)
-	simulatedCopy(t, dir, "-skip=Program").expect(exitOK, `came from the cache`)
+	simulatedCopy(t, dir, "-skip=Program").expectCached(0, exitOK)
+	simulatedCopy(t, dir, "-skip=Program").expectCached(1, exitOK)
 	touch(t, filepath.Join(dir, "built"), time.Now().Add(-time.Hour))
-	simulatedCopy(t, dir, "-skip=Program").expect(exitFailed, `the sources are newer`)
+	simulatedCopy(t, dir, "-skip=Program").expectCached(0, exitFailed, `the sources are newer`)
 }
 
 func TestASkipAfterARefusedConnectionIsNoVerdict(t *testing.T) {
@@ -104,8 +115,8 @@ func TestASkipAfterARefusedConnectionIsNoVerdict(t *testing.T) {
 	run := func(tests string) testRun {
 		return simulatedPackage(t, "./testdata/skipsoffline", "-run="+tests).with("MOCK_ADDRESS=" + address)
 	}
-	for range 2 { // the second result may come from the cache
-		run("Choice|Migration").expect(exitInconclusive, `TestMigration skips itself .* refused to reach `+address+`.* leave it out of --simulate`)
+	for cached := range 2 {
+		run("Choice|Migration").expectCached(cached, exitInconclusive, `TestMigration skips itself .* refused to reach `+address+`.* leave it out of --simulate`)
 	}
 	run("Choice").expect(exitOK)
 	run("Itself|Migration").expect(exitFailed)

@@ -20,12 +20,14 @@ type OriginalKind byte
 // The values of OriginalKind.
 const (
 	WasAbsent OriginalKind = 'a'
-	// WasCopied stands for a file, a link or a folder. The copy of a folder is empty.
+	// WasCopied stands for a file, a link or a folder. The copy of a folder is empty, and its entries follow.
 	WasCopied OriginalKind = 'c'
 	// WasUnknown stands for a path that a started program may have changed first.
 	WasUnknown OriginalKind = 'u'
 	// WasUncopied stands for a file or folder that is too large to copy, or cannot be read.
 	WasUncopied OriginalKind = 'n'
+	// IsReport stands for a file of package testing or of Ginkgo, which holds no secret and has no copy.
+	IsReport OriginalKind = 'r'
 	// DrewSecret has no path. It says that the suite's own code has drawn numbers from crypto/rand.
 	DrewSecret OriginalKind = 's'
 )
