@@ -25,6 +25,7 @@
 //   - stub: SQL, Redis, gRPC, pod exec and replaced functions, answered by the scenario or by fakes
 //   - suite: what a test binary needs to run as a program
 //   - trace: the functions, branches and statements that a run executes
+//   - view: the private files that the kernel gives an isolated process and its programs
 //   - watchdog: detection and diagnosis of hangs
 //   - webhook: requests from the engine to a program's servers
 package lockstep

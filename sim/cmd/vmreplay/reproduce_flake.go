@@ -21,6 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	suitesearch "github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/search"
@@ -30,7 +31,7 @@ import (
 // the input is about an operator.
 var (
 	onlyForTests = []string{"jobs", "test", "date"}
-	forAnyReport = []string{"for", "budget", "seed", "dir", "package", "build-flag", "format", "report", "save", "quiet", "verbose"}
+	forAnyReport = []string{"for", "budget", "seed", "dir", "package", "build-flag", "format", "report", "save", "quiet", "verbose", "allow-programs"}
 )
 
 // operatorFlag returns a flag that the user has set and that applies only to an operator, or "".
@@ -77,7 +78,7 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.R
 	}
 	if o.Report != nil {
 		first := log.Failures[0]
-		advice := fmt.Sprintf("to search the test at %s instead, add --test %s", first.Origin, report.Quote(bugreport.Redact(first.Name)))
+		advice := fmt.Sprintf("to search the test at %s instead, add --test %s", first.Origin, report.Quote(mask.Foreign(first.Name)))
 		a.announceBugReport("it only mentions a test", report.Printable(advice))
 		return nil, nil
 	}
