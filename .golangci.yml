@@ -52,6 +52,8 @@ linters:
               desc: the command only parses flags and prints; evaluating runs belongs in sim/internal
         report:
           files: ["**/sim/report/*.go", "!$test"]
+          list-mode: lax
+          allow: [github.com/vmreplay/vmreplay/sim/internal/util/mask]
           deny:
             - pkg: github.com/vmreplay/vmreplay
               desc: package report only formats results and must not import the simulator

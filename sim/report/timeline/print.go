@@ -1,7 +1,7 @@
 package timeline
 
 import (
-	"bufio"
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -46,7 +46,7 @@ func Print(w io.Writer, t *engine.Trace, o Options) error { return PrintWithRema
 //
 // Deprecated: Only vmreplay itself is meant to use this name.
 func PrintWithRemarks(w io.Writer, t *engine.Trace, o Options, remarks map[int][]string) error {
-	p := printer{w: bufio.NewWriter(w), options: o}
+	p := printer{w: &bytes.Buffer{}, options: o}
 	p.measure(t)
 	if !o.Points && !p.narrow {
 		p.number("STEP")
@@ -63,7 +63,8 @@ func PrintWithRemarks(w io.Writer, t *engine.Trace, o Options, remarks map[int][
 	}
 	p.notes(t.Notes, note, len(t.Steps))
 	p.paragraph(0, fmt.Sprintf("the run ended at %s after %d steps, hash %016x", Time(t.End), len(t.Steps), t.Hash))
-	return p.w.Flush()
+	_, err := p.w.WriteTo(w) // in one write, because a secret that is split would escape its mask
+	return err
 }
 
 // Time formats a virtual time to the microsecond, so that golden files are not rounded.
@@ -73,7 +74,7 @@ func Time(d time.Duration) string {
 }
 
 type printer struct {
-	w       *bufio.Writer
+	w       *bytes.Buffer
 	options Options
 	widths  [4]int
 	margin  int  // the width of the column of step numbers with its gap, or 0

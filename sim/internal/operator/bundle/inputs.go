@@ -94,7 +94,7 @@ var (
 )
 
 // Sources returns what stands for the tracked files of a folder that git does not know: code, charts, kustomizations and
-// manifests. Without withSecrets, it leaves out the manifests of Secrets and the files that kustomize makes Secrets from.
+// manifests. Without withSecrets, it leaves out the manifests of Secrets, scripts, and the other files of kustomizations.
 func (u Untracked) Sources(withSecrets bool) []string {
 	charts := map[string]bool{}
 	kustomizations := ""
@@ -118,14 +118,15 @@ func (u Untracked) Sources(withSecrets bool) []string {
 		}
 		kinds := kindsIn(file)
 		switch {
-		case slices.Contains(kinds, "Config"): // a kubeconfig
+		case slices.Equal(kinds, []string{"Config"}): // a kubeconfig
 			return false
 		case slices.Contains(kinds, "Secret"):
 			return withSecrets
 		case len(kinds) > 0:
 			return true
 		}
-		return withSecrets && slices.Contains(mentioned, name)
+		mayBeNeeded := slices.Contains(mentioned, name) || filepath.Ext(name) == ".sh"
+		return withSecrets && mayBeNeeded
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -114,12 +115,17 @@ func restoreOrWarn(path, text, undone string) string {
 		return text
 	}
 	mutex.Lock()
-	defer mutex.Unlock()
 	restored, missing := known.restore(path, text, undone)
+	warnings := known.warnings
+	missing = slices.DeleteFunc(missing, func(advice string) bool {
+		isRepeated := known.warned[advice]
+		known.warned[advice] = true
+		return isRepeated
+	})
+	mutex.Unlock() // warnings is a Stream, which takes the lock too
 	for _, advice := range missing {
-		if known.warnings != nil && !known.warned[advice] {
-			known.warned[advice] = true
-			fmt.Fprintf(known.warnings, "warning: %q: %s\n", filepath.Base(path), advice)
+		if warnings != nil {
+			fmt.Fprintf(warnings, "warning: %q: %s\n", filepath.Base(path), advice)
 		}
 	}
 	return restored

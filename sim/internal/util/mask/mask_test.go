@@ -23,7 +23,7 @@ import (
 func begin(t *testing.T, args ...string) *bytes.Buffer {
 	t.Setenv(envShared, "")
 	var warnings bytes.Buffer
-	Begin(args, "", &warnings)
+	Begin(args, "", &Stream{To: &warnings})
 	return &warnings
 }
 
