@@ -21,7 +21,7 @@ import (
 const maxTestShards = 10_000
 
 // flagsOfOneShard may differ between the shards of a plain run, because they change no test and no verdict.
-var flagsOfOneShard = []string{"shard", "out", "report", "jobs", "verbose", "stuck"}
+var flagsOfOneShard = []string{"shard", "out", "report", "jobs", "verbose", "stuck", "allow-programs"}
 
 // dividesTests reports whether the command is a shard of a plain run.
 func (s *suiteFlags) dividesTests(f *pflag.FlagSet) bool {

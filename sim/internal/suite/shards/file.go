@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
@@ -131,6 +132,7 @@ func (r *record) write(dir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	body = []byte(mask.Text(string(body))) // the checksum is that of the text on disk
 	text, err := json.Marshal(envelope{APIVersion: apiVersion, Kind: kind, Checksum: checksum(body), Shard: body})
 	if err != nil {
 		return "", err

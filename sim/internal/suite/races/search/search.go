@@ -152,6 +152,9 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 	if !r.HasVerdict() {
 		s.runner.AccountFor(r)
 		s.NoVerdict = "the run without faults got stuck: " + r.Detail
+		if r.Ending == suite.Abandoned {
+			s.NoVerdict = "the run without faults has no verdict: " + r.Detail
+		}
 		return false
 	}
 	s.Kubernetes = r.AllKubernetes()
