@@ -9,16 +9,12 @@ import (
 
 // isolatedProcess returns the attributes of a process with a network namespace of its own, or nil if the system allows none.
 // The suite itself never opens a socket, but the programs that it starts do.
-var isolatedProcess = sync.OnceValue(func() *syscall.SysProcAttr { return withNamespaces(syscall.CLONE_NEWNET) })
+var isolatedProcess = sync.OnceValue(withOwnNetwork)
 
-// IsolatedProcessTree returns the attributes of a process with a network and process IDs of its own, or nil if the system
-// allows none. A process group would not do, because envtest starts each server in another.
-var IsolatedProcessTree = sync.OnceValue(func() *syscall.SysProcAttr { return withNamespaces(syscall.CLONE_NEWNET | syscall.CLONE_NEWPID) })
-
-// withNamespaces returns the attributes that give a process new namespaces, as root or else within a user namespace.
-func withNamespaces(flags uintptr) *syscall.SysProcAttr {
+// withOwnNetwork tries the attributes for root, and then those within a user namespace.
+func withOwnNetwork() *syscall.SysProcAttr {
 	const capNetAdmin = 12 // lets the process raise its loopback interface
-	asRoot := syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL, Cloneflags: flags}
+	asRoot := syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL, Cloneflags: syscall.CLONE_NEWNET}
 	asUser := asRoot
 	asUser.Cloneflags |= syscall.CLONE_NEWUSER
 	asUser.UidMappings = []syscall.SysProcIDMap{{ContainerID: os.Geteuid(), HostID: os.Geteuid(), Size: 1}}

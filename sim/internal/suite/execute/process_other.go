@@ -6,6 +6,3 @@ import "syscall"
 
 // isolatedProcess returns nil, because only Linux has network namespaces.
 func isolatedProcess() *syscall.SysProcAttr { return nil }
-
-// IsolatedProcessTree returns nil, because only Linux has namespaces.
-func IsolatedProcessTree() *syscall.SysProcAttr { return nil }

@@ -13,7 +13,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-	"unsafe"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/inject"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -44,9 +43,6 @@ func runOnRealEnvtest(initialize, main func()) error {
 	}
 	os.Unsetenv(wire.EnvReal)
 	os.Unsetenv(wire.EnvHost)
-	if err := raiseLoopback(); err != nil {
-		return fmt.Errorf("cannot raise the loopback interface of the suite's network: %w", err)
-	}
 	syscall.CloseOnExec(wire.ReportFD)
 	reports := json.NewEncoder(os.NewFile(wire.ReportFD, "reports"))
 	r := &realRun{injector: inject.New(&s, func(report wire.RealEvent) { _ = reports.Encode(report) })} // the process dies with its reader
@@ -135,22 +131,4 @@ func (r *realRun) observeQueue(op string, key any, delay time.Duration) {
 func printedGoroutine() string {
 	var header [32]byte
 	return strings.Fields(string(header[:runtime.Stack(header[:], false)]))[1]
-}
-
-// raiseLoopback prepares a new network namespace of Linux.
-func raiseLoopback() error {
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM, 0)
-	if err != nil {
-		return err
-	}
-	defer syscall.Close(fd)
-	request := struct { // struct ifreq
-		name  [syscall.IFNAMSIZ]byte
-		flags uint16
-		_     [22]byte
-	}{name: [syscall.IFNAMSIZ]byte{'l', 'o'}, flags: syscall.IFF_UP}
-	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(fd), syscall.SIOCSIFFLAGS, uintptr(unsafe.Pointer(&request))); errno != 0 {
-		return errno
-	}
-	return nil
 }

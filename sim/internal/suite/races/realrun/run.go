@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // ErrNoNamespaces means that this machine cannot isolate a suite.
@@ -45,8 +45,8 @@ const cleanUpTime = 10 * time.Second
 // Run runs the binary of a suite on real envtest, in real time, with the faults of a schedule. Package guest/inject
 // imposes them inside that binary. If the context ends before the verdict, the error is its cause.
 //
-// The binary has a network and process IDs of its own. It therefore reaches no cluster of the user's, and the kernel kills
-// its servers when it or vmreplay ends.
+// The binary has a network, process IDs and files of its own. It therefore reaches no cluster of the user's, and the kernel
+// kills its servers when it or vmreplay ends.
 func Run(ctx context.Context, c RealCase) (*RealResult, error) {
 	dir, err := os.MkdirTemp("", "real")
 	if err != nil {
@@ -59,6 +59,11 @@ func Run(ctx context.Context, c RealCase) (*RealResult, error) {
 	if err != nil {
 		return nil, err
 	}
+	release, err := lockstep.IsolateCommand(cmd)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrNoNamespaces, err)
+	}
+	defer release()
 	reports, theirs, err := os.Pipe()
 	if err != nil {
 		return nil, err
@@ -92,10 +97,6 @@ func Run(ctx context.Context, c RealCase) (*RealResult, error) {
 // command returns the command that starts the test binary, with dir as its temporary folder.
 func (c *RealCase) command(ctx context.Context, dir string) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, c.Suite.Binary, c.Suite.ReplayArgs()...)
-	cmd.SysProcAttr = execute.IsolatedProcessTree()
-	if cmd.SysProcAttr == nil {
-		return nil, ErrNoNamespaces
-	}
 	parallel := c.Suite.ParallelLimit()
 	defaults := map[string]string{"ginkgo.seed": strconv.FormatInt(int64(c.Seed), 10), "ginkgo.no-color": "true", "test.parallel": strconv.Itoa(parallel)}
 	settings, err := json.Marshal(wire.Real{Tests: c.Tests, Defaults: defaults, Parallel: parallel, Faults: c.Faults, Kinds: c.Kinds, Probe: c.Probe})
