@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
@@ -82,10 +83,10 @@ func (s suiteCommand) run(arg saved.Argument, testName string, build launch.Opti
 	return s.test(test, build)
 }
 
-// otherFlag returns the name of a given flag that is not listed, or "".
+// otherFlag returns the name of a given flag that is not listed, or "". --allow-programs applies to every run.
 func otherFlag(c *cobra.Command, listed []string) (name string) {
 	c.LocalFlags().VisitAll(func(flag *pflag.Flag) {
-		if flag.Changed && !slices.Contains(listed, flag.Name) {
+		if flag.Changed && flag.Name != isolation.ConsentFlag && !slices.Contains(listed, flag.Name) {
 			name = flag.Name
 		}
 	})

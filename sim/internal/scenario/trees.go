@@ -72,7 +72,7 @@ func (t *Trees) Imply(file, name string, own *project.Tree) {
 
 // Stoppable returns a runner whose runs Context can abandon.
 func (t *Trees) Stoppable(run run.Runner) run.Runner {
-	run = t.Isolation.Log.AbandonAtRefusal(run)
+	run = t.Isolation.Log.EndAtRefusal(run, t.Context != nil)
 	if t.Context == nil {
 		return run
 	}

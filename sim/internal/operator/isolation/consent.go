@@ -50,15 +50,16 @@ func (l *UsageLog) Refusal() string {
 // A runner makes one run.
 type runner = func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report
 
-// AbandonAtRefusal returns a runner whose runs count as abandoned once the log has a Refusal. A nil runner stays nil.
-func (l *UsageLog) AbandonAtRefusal(run runner) runner {
+// EndAtRefusal returns a runner whose runs have no verdict once the log has a Refusal. With aborts, which suits a command
+// that can be stopped, they count as aborted, and are not reported at all. A nil runner stays nil.
+func (l *UsageLog) EndAtRefusal(run runner, aborts bool) runner {
 	if run == nil {
 		return nil
 	}
 	return func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
 		report := run(newEngine, o)
 		if refusal := l.Refusal(); refusal != "" {
-			return lockstep.Report{Hung: refusal, Aborted: true}
+			return lockstep.Report{Hung: refusal, Aborted: aborts}
 		}
 		return report
 	}

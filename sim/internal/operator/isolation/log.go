@@ -34,8 +34,6 @@ type MachineUses struct {
 	Read, Withheld []string
 	// Started and Refused are the names of the programs that a controller has started, or has tried to.
 	Started, Refused []string
-	// OpenNetwork and OpenFiles say why programs that should be isolated were not, or could write the host's files.
-	OpenNetwork, OpenFiles string
 }
 
 // Close returns what the log has collected, and empties it.
@@ -51,10 +49,6 @@ func (l *UsageLog) Close() (u MachineUses) {
 			u.Started = append(u.Started, name)
 		case "refused":
 			u.Refused = append(u.Refused, name)
-		case "network":
-			u.OpenNetwork = name
-		case "files":
-			u.OpenFiles = name
 		}
 	}
 	_ = os.RemoveAll(l.dir) // a leftover temporary folder does not change the result
@@ -89,12 +83,6 @@ func (u *MachineUses) Warnings() (warnings []string) {
 	if len(u.Refused) > 0 {
 		warnings = append(warnings, "the operator was not allowed to start "+strings.Join(u.Refused, ", ")+", because a bug report's values could reach the arguments. "+
 			"If you trust the report, pass --allow-programs to vmreplay reproduce, or set \""+ScenarioKey+": "+string(Isolated)+"\" in a saved finding")
-	}
-	if u.OpenNetwork != "" {
-		warnings = append(warnings, "the programs that the operator started were not isolated, and could reach the network and your files: "+u.OpenNetwork)
-	}
-	if u.OpenFiles != "" {
-		warnings = append(warnings, "the programs that the operator started had no network, but could reach your files: "+u.OpenFiles)
 	}
 	return warnings
 }

@@ -162,7 +162,7 @@ func TestAnOperatorsProgramsAreIsolatedByDefault(t *testing.T) {
 	before := contentsOf(t, dir)
 	vmreplay(t, dir, "run", "starts.yaml").expect(exitOK)
 	vmreplay(t, dir, "run", "starts.yaml", "--allow-programs").unprivileged().expect(exitOK)
-	for _, command := range [][]string{{"run"}, {"show"}, {"explore", "--budget=3", "--jobs=2"}} {
+	for _, command := range [][]string{{"run"}, {"show"}, {"matrix"}, {"explore", "--budget=3", "--jobs=2"}} {
 		vmreplay(t, dir, append(command, "starts.yaml")...).withoutNamespaces().expect(exitInconclusive, `not\s+started\s+sh`, `--allow-programs`)
 	}
 	if diff := cmp.Diff(before, contentsOf(t, dir)); diff != "" || requests.Load() > 0 {
