@@ -96,7 +96,7 @@ func TestOutsideServersAreReasonsAndNoFindings(t *testing.T) {
 	}
 	simulatedPackage(t, "./testdata/outside").with(env...).expect(exitFailed, append(reasons, ` 0 passed`)...)
 
-	reasons = append(reasons, `cannot reach database\.invalid\)`) // and nothing that earlier tests have tried
+	reasons = append(reasons, `cannot reach database\.invalid;`) // and nothing that earlier tests have tried
 	out, _ := simulatedPackage(t, "./testdata/outside", "--budget=2", "--format=json").with(env...).expect(exitFailed, reasons...)
 	var reports []struct{ Findings []json.RawMessage }
 	if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports) != 1 || len(reports[0].Findings) > 0 {
