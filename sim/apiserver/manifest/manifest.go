@@ -4,7 +4,6 @@ package manifest
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -18,7 +17,6 @@ import (
 	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
@@ -106,40 +104,6 @@ func flattenLists(node *yaml.Node) (all []*yaml.Node) {
 		all = append(all, flattenLists(item)...)
 	}
 	return all
-}
-
-// Content converts an object to decoded JSON.
-func Content(node *yaml.Node) (content map[string]any, err error) {
-	resolveYAML11Booleans(node)
-	var decoded map[string]any
-	if err := node.Decode(&decoded); err != nil {
-		return nil, err
-	}
-	text, err := json.Marshal(decoded)
-	if err != nil {
-		return nil, err
-	}
-	return content, utiljson.Unmarshal(text, &content)
-}
-
-// resolveYAML11Booleans turns words such as yes and off into booleans, because kubectl reads YAML
-// 1.1.
-func resolveYAML11Booleans(node *yaml.Node) {
-	for i, child := range node.Content {
-		resolveYAML11Booleans(child)
-		if node.Kind == yaml.MappingNode && i%2 == 0 && child.Tag == "!!bool" {
-			child.Tag = "!!str"
-		}
-	}
-	if node.Kind != yaml.ScalarNode || node.Style != 0 {
-		return
-	}
-	switch node.Value {
-	case "y", "Y", "yes", "Yes", "YES", "on", "On", "ON":
-		node.Tag, node.Value = "!!bool", "true"
-	case "n", "N", "no", "No", "NO", "off", "Off", "OFF":
-		node.Tag, node.Value = "!!bool", "false"
-	}
 }
 
 // Place formats a node's position as file:line:column.

@@ -68,3 +68,40 @@ func TestSyntaxErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestContentIsThatOfKubectl(t *testing.T) {
+	for text, want := range map[string]map[string]any{
+		"a: 2024-01-15\nb: 2024-01-15 10:00:00": {"a": "2024-01-15", "b": "2024-01-15 10:00:00"},
+		"a: {9000: tcp, 1.5: b, true: c}":       {"a": map[string]any{"9000": "tcp", "1.5": "b", "true": "c"}},
+		"a: yes\nb: 'yes'\nc: !!str 1\nd:":      {"a": true, "b": "yes", "c": "1", "d": nil},
+		"a: >\n  b\n\n    c\n  d\ne: f\n\n  g":  {"a": "b\n\n  c\nd\n", "e": "f\ng"},
+		"a: 9007199254740993":                   {"a": int64(9007199254740993)},
+		"kind: List\nitems:\n- &x {a: 1, b: 1}\n- {<<: *x, b: 2, c: *x}": {
+			"a": int64(1), "b": int64(2), "c": map[string]any{"a": int64(1), "b": int64(1)},
+		},
+	} {
+		nodes, err := manifest.Objects("f", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, err := manifest.Content(nodes[len(nodes)-1])
+		if diff := cmp.Diff(want, got); err != nil || diff != "" {
+			t.Errorf("%q: error %v, object (-want +got):\n%s", text, err, diff)
+		}
+	}
+}
+
+func TestContentRejectsBadObjects(t *testing.T) {
+	for text, want := range map[string]string{
+		"# comment\n\na: 1\na: 2": `line 4: mapping key "a" already defined at line 3`,
+		"a: &x [*x]":              "contains itself",
+	} {
+		nodes, err := manifest.Objects("f", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := manifest.Content(nodes[0]); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: want an error with %q, got %v", text, want, err)
+		}
+	}
+}
