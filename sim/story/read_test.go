@@ -24,6 +24,8 @@ func TestUnreadableFiles(t *testing.T) {
 		{"no UTF-8", "kind: Scenario\nx: \xff\n", "2:4: the file is not valid UTF-8"},
 		{"UTF-16", "\xff\xfek\x00", "1:1: the file is not valid UTF-8"},
 		{"tab as indentation", "a:\n\tb: 1\n", "2:1: bad YAML: this line is indented with a tab: YAML allows only spaces"},
+		{"Markdown fence", "```yaml\na: 1\n```\n", "1:1: bad YAML: this line is a Markdown code fence: delete it, and keep only the YAML between the fences"},
+		{"non-breaking space", "a: 1\nb:\u00a01\nc: 1\n", "2:3: bad YAML: column 3 has a non-breaking or other special space (U+00A0), which YAML takes for text: replace it with a plain space"},
 		{"tab after a value", "a:\n  b: 1\n\tc: 1\n", "3:1: bad YAML: this line is indented with a tab: YAML allows only spaces"},
 		{"document after an empty one", with(base, "") + "---\n---\na: 1\n", "10:1: a second document starts here: expected one document in a file"},
 		{"unknown anchor", "# c: *b\na: [&bc 1, *bc, *b]\n", "2:17: bad YAML: unknown anchor 'b' referenced"},

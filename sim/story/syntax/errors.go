@@ -81,6 +81,7 @@ const maxErrors = 100
 
 func (s *Scope) report(e *Error) {
 	if s.problems++; !s.Tired() {
+		s.nameFalseSpace(e)
 		s.errs = append(s.errs, e)
 	}
 }

@@ -41,6 +41,10 @@ func (s *Scope) Open(fsys fs.FS, name string) *Reader {
 		return nil
 	}
 	r.raw = text
+	if s.texts == nil {
+		s.texts = map[string][]byte{}
+	}
+	s.texts[r.file] = text
 	if !r.isText() || !r.parse() || !r.aliasesAreSmall() {
 		return nil
 	}
@@ -164,6 +168,9 @@ func (r *Reader) yamlError(err error) {
 	}
 	if line, column := manifest.TabIndent(r.raw, err); line > 0 {
 		at.Line, at.Column, message = line, column, manifest.TabMessage
+	}
+	if place, mistake := r.pasteMistake(); mistake != "" {
+		at, message = place, mistake
 	}
 	r.Errorf(at, "bad YAML: %s", message)
 }

@@ -27,9 +27,10 @@ type Scope struct {
 	Outdated bool
 
 	errs     Errors
-	problems int              // the number of errors, including those beyond the limit
-	compiled map[string]error // the compile result of each expression
-	deferred []func()         // checks that run after all files are read
+	problems int               // the number of errors, including those beyond the limit
+	compiled map[string]error  // the compile result of each expression
+	deferred []func()          // checks that run after all files are read
+	texts    map[string][]byte // the files that were opened, by the name that errors show
 }
 
 // NewScope returns an empty scope that checks names against cat.
