@@ -28,6 +28,15 @@ func (s *Server) List(kind, namespace string) []*Object {
 	return slices.Clone(within(s.store(res).objects, namespace))
 }
 
+// Count returns how many objects of a kind exist, in constant time.
+func (s *Server) Count(kind string) int {
+	res := s.catalog.byKind[kind]
+	if res == nil {
+		return 0
+	}
+	return len(s.store(res).objects)
+}
+
 // lookUp returns an object, or nil if the object or its kind does not exist.
 func (s *Server) lookUp(kind, key string) *Object {
 	if res := s.catalog.byKind[kind]; res != nil {

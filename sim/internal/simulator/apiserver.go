@@ -35,6 +35,7 @@ type API interface {
 type State interface {
 	Get(ref engine.Ref) (*apiserver.Object, error)
 	List(kind, namespace string) []*apiserver.Object
+	Count(kind string) int
 }
 
 // server creates the API server of a run.

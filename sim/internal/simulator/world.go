@@ -201,6 +201,9 @@ func (w *SimulatedCluster) Objects(kind string) []map[string]any {
 	return out
 }
 
+// Count implements expr.World.
+func (w *SimulatedCluster) Count(kind string) int { return w.state.Count(kind) }
+
 func (w *SimulatedCluster) call(_, system, op string, args []string) ([]byte, error) {
 	w.stubUse.Call(system)
 	if start := w.compiled.sim.systems[system].Start; start != nil && w.started[system] == nil {

@@ -23,6 +23,8 @@ type objects map[string]map[string]map[string]any
 
 func (o objects) Object(kind, key string) map[string]any { return o[kind][key] }
 
+func (o objects) Count(kind string) int { return len(o.Objects(kind)) }
+
 func (o objects) Objects(kind string) []map[string]any {
 	var keys []string
 	for key := range o[kind] {

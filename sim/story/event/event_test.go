@@ -20,6 +20,8 @@ func (d *recordingWorld) note(format string, args ...any) error {
 	return nil
 }
 
+func (d *recordingWorld) Count(kind string) int { return len(d.Objects(kind)) }
+
 func (d *recordingWorld) Objects(string) []map[string]any {
 	pod := func(name string) map[string]any {
 		return map[string]any{"metadata": map[string]any{"namespace": "d", "name": name, "labels": map[string]any{"app": "web"}}}

@@ -21,6 +21,8 @@ type World interface {
 	Object(kind, key string) map[string]any
 	// Objects returns all objects of a kind, sorted by key.
 	Objects(kind string) []map[string]any
+	// Count returns how many objects of a kind exist. It should take constant time, because a check is evaluated after each write.
+	Count(kind string) int
 }
 
 // An Env compiles expressions over one set of kinds. It may be shared between

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/google/cel-go/common/ast"
+	"github.com/google/cel-go/common/overloads"
 	"github.com/google/cel-go/common/types"
 	"github.com/google/cel-go/common/types/ref"
 	"github.com/google/cel-go/common/types/traits"
@@ -129,6 +130,11 @@ type planned struct {
 func plan(reads map[int64]reader) interpreter.InterpretableDecorator {
 	return func(step interpreter.Interpretable) (interpreter.Interpretable, error) {
 		call, isCall := step.(interpreter.InterpretableCall)
+		if isCall && call.Function() == overloads.Size {
+			if all, isRead := reads[call.Args()[0].ID()]; isRead && all.list {
+				return &counted{Interpretable: call, kind: all.kind.Name}, nil
+			}
+		}
 		r, reads := reads[step.ID()]
 		if !isCall || !reads {
 			return step, nil
@@ -158,6 +164,17 @@ func (p *planned) Eval(vars interpreter.Activation) ref.Val {
 	default:
 		return types.NewErrWithNodeID(p.ID(), "the key is a %s, not a string", key.Type().TypeName())
 	}
+}
+
+// A counted is the evaluation node that replaces a call such as pods().size(), so that no list is built.
+type counted struct {
+	interpreter.Interpretable // the original call of size
+	kind                      string
+}
+
+func (c *counted) Eval(vars interpreter.Activation) ref.Val {
+	known, _ := vars.ResolveName(worldName)
+	return types.Int(known.(World).Count(c.kind))
 }
 
 // content adapts decoded JSON to CEL lazily and without copying. CEL's own adapter iterates over

@@ -28,6 +28,9 @@ func (o Objects) Objects(kind string) []map[string]any {
 	return all
 }
 
+// Count returns how many objects of a kind exist.
+func (o Objects) Count(kind string) int { return len(o[kind]) }
+
 // Apply makes the writes of one step, or those that create the initial objects.
 func (o Objects) Apply(changes []engine.Change) {
 	for _, c := range changes {

@@ -85,6 +85,9 @@ func (a *ServerAPI) List(kind, namespace string) []*apiserver.Object {
 	return a.where(func(ref engine.Ref) bool { return ref.Kind == kind && (namespace == "" || ref.Namespace == namespace) })
 }
 
+// Count implements simulator.State.
+func (a *ServerAPI) Count(kind string) int { return len(a.List(kind, "")) }
+
 func (a *ServerAPI) where(wanted func(engine.Ref) bool) (all []*apiserver.Object) {
 	for ref, o := range a.objects {
 		if wanted(ref) {
