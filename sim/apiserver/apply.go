@@ -35,7 +35,7 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 		before["apiVersion"] = w.at.as.apiVersion
 	}
 	if !create {
-		before = s.managedState(old)
+		before = old.content
 	}
 	content, err := s.mergeApply(res, before, intent, w)
 	if err != nil {
@@ -82,9 +82,7 @@ func decodeYAML(data []byte) (map[string]any, error) {
 // mergeApply returns the object with the applied configuration merged in and managedFields updated.
 func (s *Server) mergeApply(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
 	entries := managedEntriesOf(before)
-	if s.bare != nil {
-		before = withUndatedEntries(before, entries)
-	}
+	before = withUndatedEntries(before, entries)
 	result, err := s.manageFields(res, managedWrite{by: w.managerID(), intent: true, force: w.force}, before, intent)
 	// An apply that changes nothing yields the stored object, which needs no conversion.
 	if err == nil && w.at.isBuiltinView() && result["apiVersion"] != res.apiVersion {
@@ -94,11 +92,7 @@ func (s *Server) mergeApply(res *resource, before, intent map[string]any, w writ
 		return nil, &apierrors.StatusError{ErrStatus: statusOf(err)}
 	}
 	meta := maps.Clone(child(result, "metadata"))
-	if s.bare != nil {
-		setEntries(meta, datedEntries(managedEntriesOf(result), entries, s.now()))
-	} else {
-		setManaged(meta, result, entries, s.now())
-	}
+	setEntries(meta, datedEntries(managedEntriesOf(result), entries, s.now()))
 	return with(result, "metadata", meta), nil
 }
 

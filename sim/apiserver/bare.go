@@ -17,7 +17,7 @@ import (
 )
 
 // A bare server is a kube-apiserver without the rest of a cluster, as envtest starts it. Tests assert on
-// details of such a server that scenarios do without for speed, such as managedFields on every object.
+// details of such a server that scenarios do without for speed, such as the warnings about unknown fields.
 
 // A bareConfig holds what the flags of a bare server say.
 type bareConfig struct {

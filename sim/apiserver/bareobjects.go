@@ -37,7 +37,7 @@ func (c *bareConfig) initialObjects(cluster []map[string]any, now time.Time) []m
 	return append(slices.Concat(cluster, own), ipAddress(address, engine.Ref{Namespace: "default", Name: "kubernetes"}))
 }
 
-// initialOwners returns the managedFields of an object that a bare server starts with.
+// initialOwners returns the managedFields of an object that a server starts with.
 func (s *Server) initialOwners(o *Object) []any {
 	sent := o.res.withoutAdmissionDefaults(o.content)
 	if o.res.gk == namespaceKind {

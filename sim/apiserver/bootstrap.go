@@ -110,7 +110,7 @@ func (c *catalog) bootstrapObjects(res *resource, began time.Time, bare *bareCon
 	}
 	for _, o := range f.server.List(res.key, "") {
 		o = o.at(1)
-		if bare != nil && o.meta()["managedFields"] == nil {
+		if o.meta()["managedFields"] == nil {
 			setEntries(o.meta(), f.server.initialOwners(o))
 		}
 		o.State()

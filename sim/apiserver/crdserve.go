@@ -113,7 +113,7 @@ func (s *Server) applyNewSchema(storage *resource) {
 			content = o.content // the next write reports the error
 		}
 		st.objects[i] = &Object{res: res, ref: o.ref, key: o.key, version: o.version,
-			content: with(content, "metadata", o.meta()), original: original, writer: o.writer, written: o.written}
+			content: with(content, "metadata", o.meta()), original: original}
 	}
 }
 

@@ -131,7 +131,6 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if next.res == res {
 		o.cacheState(state.State)
 	}
-	o.writer = w.managerID()
 	return s.serveIfCRD(o)
 }
 

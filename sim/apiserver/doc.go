@@ -54,7 +54,7 @@
 //
 // # The server of a suite
 //
-// Objects have managedFields from their creation, unknown fields and deprecated versions cause warnings, and
+// Unknown fields and deprecated versions cause warnings, and
 // TaintNodesByCondition runs unless controllers are faked. Unknown fields in a CRD itself cause a warning only with
 // fieldValidation, and those in the metadata of a custom resource cause none.
 //

@@ -2,8 +2,6 @@ package apiserver
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -11,10 +9,6 @@ import (
 	"k8s.io/apiserver/pkg/registry/rest"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 )
-
-// Only server-side apply needs field ownership, so it is not computed until an object is first
-// applied. At that point the earlier managers are reconstructed from the object's history. From
-// then on, every write of the object maintains metadata.managedFields. fieldtracking.go has the exceptions.
 
 // A managerID identifies the writer of a revision in managedFields.
 type managerID struct {
@@ -66,26 +60,6 @@ func (noopConverter) New(kind schema.GroupVersionKind) (runtime.Object, error) {
 	return u, nil
 }
 
-// updateManagedFields records the ownership changes of a write other than an apply in the metadata
-// of next, which must not be shared yet. It skips objects that were never applied.
-func (s *Server) updateManagedFields(next, old *Object, w write) {
-	if w.managed {
-		return
-	}
-	meta := next.meta()
-	given, isSet := meta["managedFields"].([]any)
-	before := old.meta()["managedFields"]
-	delete(meta, "managedFields")
-	if before == nil {
-		return
-	}
-	if w.subresource == "" && isSet && isReset(given) {
-		return
-	}
-	managed, _ := s.manageFields(old.res, managedWrite{by: w.managerID()}, old.content, next.content) // only an apply can fail
-	setManaged(meta, managed, before, s.now())
-}
-
 // isReset reports whether the client asks to clear managedFields: the list is empty or has a single
 // empty entry.
 func isReset(list []any) bool {
@@ -94,66 +68,6 @@ func isReset(list []any) bool {
 	}
 	only, _ := list[0].(map[string]any)
 	return len(list) == 1 && len(only) == 0
-}
-
-// setManaged copies the managedFields that the library computed, replacing its wall-clock times.
-// Unchanged entries keep their time, and the others get the time of the write.
-func setManaged(meta, managed map[string]any, before any, written string) {
-	list, _ := child(managed, "metadata")["managedFields"].([]any)
-	known, _ := before.([]any)
-	timed := make([]any, len(list))
-	for i, e := range list {
-		entry := with(e.(map[string]any), "time", nil)
-		if k := slices.IndexFunc(known, func(k any) bool { return equal(with(k.(map[string]any), "time", nil), entry) }); k >= 0 {
-			timed[i] = known[k]
-			continue
-		}
-		entry["time"] = written
-		timed[i] = entry
-	}
-	if len(timed) == 0 {
-		delete(meta, "managedFields")
-		return
-	}
-	meta["managedFields"] = timed
-}
-
-// managedState returns an object's content with managedFields, reconstructing them from its history
-// if it has none yet.
-func (s *Server) managedState(o *Object) map[string]any {
-	if o.meta()["managedFields"] != nil || s.bare != nil {
-		return o.content
-	}
-	past, whole := s.store(o.res).revisionsOf(o)
-	if !whole || wasReset(past) {
-		// The owners are unknown, so the field manager library will attribute all fields to the
-		// manager "before-first-apply".
-		return o.content
-	}
-	var fields any
-	live := past[0].res.emptyObject()
-	for _, state := range past {
-		if state.writer.manager == "" {
-			live = with(state.content, "metadata", with(state.meta(), "managedFields", fields))
-			continue
-		}
-		managed, _ := s.manageFields(state.res, managedWrite{by: state.writer}, live, o.res.withoutAdmissionDefaults(state.content))
-		meta := maps.Clone(state.meta())
-		setManaged(meta, managed, fields, timestamp(state.written))
-		fields = meta["managedFields"]
-		live = with(state.content, "metadata", meta)
-	}
-	return with(o.content, "metadata", with(o.meta(), "managedFields", fields))
-}
-
-// wasReset reports whether a client cleared managedFields in one of an object's revisions.
-func wasReset(past []*Object) bool {
-	for i, o := range past[1:] {
-		if o.writer.manager != "" && o.meta()["managedFields"] == nil && past[i].meta()["managedFields"] != nil {
-			return true
-		}
-	}
-	return false
 }
 
 // emptyObject returns the object that a create is compared with. For a built-in kind it is the zero
@@ -173,20 +87,4 @@ func (r *resource) withoutAdmissionDefaults(content map[string]any) map[string]a
 		}
 	}
 	return content
-}
-
-// revisionsOf returns an object's revisions since its creation. whole is false if the store's log
-// of recent writes does not go back that far.
-func (s *store) revisionsOf(o *Object) (states []*Object, whole bool) {
-	for _, r := range slices.Backward(s.log) {
-		if r.object.key != o.key {
-			continue
-		}
-		states = append(states, r.object)
-		if r.previous == nil {
-			slices.Reverse(states)
-			return states, true
-		}
-	}
-	return nil, false
 }

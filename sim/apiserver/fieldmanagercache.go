@@ -1,6 +1,7 @@
 package apiserver
 
 import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/managedfields"
@@ -82,6 +83,9 @@ func (m *fieldManagers) cached(this managedWrite, live, next map[string]any) (ma
 
 // run calls the field manager, which may modify the two objects.
 func (w managedWrite) run(fields *managedfields.FieldManager, live, next runtime.Object) (map[string]any, error) {
+	if before := live.(metav1.Object); !w.intent && before.GetUID() == "" && len(before.GetManagedFields()) == 0 {
+		return w.create(fields, live, next)
+	}
 	if !w.intent {
 		return managedContent(fields.UpdateNoErrors(live, next, w.by.manager))
 	}
@@ -90,6 +94,22 @@ func (w managedWrite) run(fields *managedfields.FieldManager, live, next runtime
 		return nil, err
 	}
 	return managedContent(object)
+}
+
+// create is run for a new object. If such an object has no manager, the library draws from math/rand's global source, which
+// a cached result would not do. That source also jitters the controllers in this process, so two runs would differ. The
+// empty object therefore gets a manager without fields, which the library drops.
+func (w managedWrite) create(fields *managedfields.FieldManager, empty, next runtime.Object) (map[string]any, error) {
+	nobody := metav1.ManagedFieldsEntry{
+		Manager: directManager, Operation: metav1.ManagedFieldsOperationApply, FieldsType: "FieldsV1", FieldsV1: &metav1.FieldsV1{},
+		APIVersion: empty.GetObjectKind().GroupVersionKind().GroupVersion().String(),
+	}
+	nobody.FieldsV1.SetRawBytes([]byte("{}"))
+	empty.(metav1.Object).SetManagedFields([]metav1.ManagedFieldsEntry{nobody})
+	if object, err := fields.Update(empty, next, w.by.manager); err == nil {
+		next = object
+	}
+	return managedContent(next) // as with kube-apiserver, a write succeeds although its fields cannot be tracked
 }
 
 func unstructuredCopy(content map[string]any) *unstructured.Unstructured {

@@ -11,7 +11,7 @@ import (
 )
 
 // This file records field ownership as kube-apiserver does: from the request with its defaults, before
-// admission. A bare server does so for every write, and other servers if a client writes managedFields.
+// admission.
 
 // trackFields sets the managedFields of a write other than an apply, and notes that in w. The metadata of
 // object must not be shared. old is nil for a create.
@@ -22,9 +22,6 @@ func (s *Server) trackFields(res *resource, object map[string]any, old *Object, 
 	given, entries := managedEntriesOf(object), managedEntriesOf(old.contentOrNil())
 	if w.subresource != "" || len(given) == 0 && res.custom || equal(given, entries) {
 		given = nil
-	}
-	if s.bare == nil && isReset(given) {
-		return nil
 	}
 	if _, err := decodeManagedEntries(given); err != nil {
 		return badRequest("%s in version %q cannot be handled as a %s: metadata.managedFields: %v", res.Kind, res.Version, res.Kind, err)
@@ -170,11 +167,11 @@ func compareEntries(a, b any, keys ...string) int {
 	return 0
 }
 
-// sameOwnership reports whether two revisions have the same managedFields. For a bare server, as for a real
-// one, a new time alone is no reason to write.
-func (s *Server) sameOwnership(a, b *Object) bool {
+// sameOwnership reports whether two revisions have the same managedFields. As for a real server, a new time alone
+// is no reason to write.
+func sameOwnership(a, b *Object) bool {
 	x, y := managedEntriesOf(a.content), managedEntriesOf(b.content)
-	if same := equal(x, y); same || s.bare == nil || len(x) != len(y) {
+	if same := equal(x, y); same || len(x) != len(y) {
 		return same
 	}
 	for _, e := range x {

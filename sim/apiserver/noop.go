@@ -4,8 +4,6 @@ import (
 	"net/http"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
@@ -60,7 +58,6 @@ func (s *Server) selfContained(key noOpKey, to *route) bool {
 	res, stored := key.res, key.stored
 	mayConvert := to.view != nil || res.Converter.Name != "" ||
 		res.Version != stored.res.Version || res.Version != s.catalog.resources[res.index].Version
-	readsHistory := key.contentType == string(types.ApplyPatchType) && stored.meta()["managedFields"] == nil
-	return !mayConvert && !readsHistory && !to.access.checksContent(res) &&
+	return !mayConvert && !to.access.checksContent(res) &&
 		!s.needsReview(res) && !s.noOpNeedsPlugins(stored, to.subresource)
 }

@@ -42,9 +42,6 @@ type Object struct {
 	state *kind.State // the content without run-specific metadata; shared between runs, computed on demand
 	typed runtime.Object
 
-	// writer is the manager that wrote this revision, at the time written. It is empty if the
-	// server did.
-	writer  managerID
 	written time.Time
 }
 

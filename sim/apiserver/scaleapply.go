@@ -43,7 +43,7 @@ var scaleFieldManager = sync.OnceValues(func() (*managedfields.FieldManager, err
 
 // applyScale returns the Scale of parent after a server-side apply, and the new managedFields of parent.
 func (s *Server) applyScale(parent *Object, body []byte, w write) (scale map[string]any, entries []any, err error) {
-	owners := unstructuredCopy(s.managedState(parent)).GetManagedFields()
+	owners := unstructuredCopy(parent.content).GetManagedFields()
 	handler := managedfields.NewScaleHandler(owners, parent.res.GVK().GroupVersion(), s.replicasPaths(parent.res, owners))
 	live, err := liveScale(parent, handler)
 	if err != nil {

@@ -13,6 +13,5 @@ func (s *Server) Touch(ref engine.Ref) (version uint64, err error) {
 		return 0, err
 	}
 	o := s.write(old.res, old, old.at(old.version).content) // at copies the maps that write modifies
-	o.writer = old.writer
 	return o.version, nil
 }

@@ -86,14 +86,13 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if err := s.validate(res, unsaved.content, old, w); err != nil {
 		return nil, err
 	}
-	s.updateManagedFields(unsaved, old, w)
 	if unsaved, err = s.toStorage(unsaved); err != nil {
 		return nil, err
 	}
 	if unsaved.res != res {
 		state.State = unsaved.State()
 	}
-	if old = old.asStored(); state.ID == old.State().ID && s.sameOwnership(unsaved, old) {
+	if old = old.asStored(); state.ID == old.State().ID && sameOwnership(unsaved, old) {
 		return old, nil
 	}
 	if err := s.chargeQuotaIncrease(old, unsaved.content, w); err != nil {
@@ -116,7 +115,6 @@ func (s *Server) storeUpdate(old, unsaved *Object, state *kind.State, w write) (
 	}
 	o := s.write(unsaved.res, old, unsaved.content)
 	o.cacheState(state)
-	o.writer = w.managerID()
 	if old.res.gk == crdKind && w.subresource == "" {
 		return o, s.serveCRD(o)
 	}

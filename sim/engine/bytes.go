@@ -39,7 +39,9 @@ type byteCount int
 
 func sizeOfEntries(m map[string]any) (bytes byteCount) {
 	for key, item := range m {
-		bytes += byteCount(punctuation + len(key) + sizeOf(item))
+		if key != "managedFields" { // the server adds these, and revisions share their memory
+			bytes += byteCount(punctuation + len(key) + sizeOf(item))
+		}
 	}
 	return bytes
 }
