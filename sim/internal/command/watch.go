@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -33,6 +34,7 @@ type ScenarioWatcher struct {
 	cache     map[string]cachedRuns // by scenario file
 	broken    bool                  // the page shows an error
 	scenarios []*run.Story
+	sources   []string // the modules of the real programs
 	board     board
 }
 
@@ -87,10 +89,15 @@ func (w *ScenarioWatcher) replay(ctx context.Context) error {
 		return err
 	}
 	defer p.Close()
+	w.sources = nil
+	for _, actor := range p.Cast {
+		w.sources = append(w.sources, actor.Module())
+	}
 	cache := map[string]cachedRuns{}
 	var scenarios []*run.Story
 	var all []page.Run
 	fresh := 0
+	patches := snapshot(w.patches())
 	for cases := range p.ByScenario() {
 		if ctx.Err() != nil {
 			return nil
@@ -98,8 +105,8 @@ func (w *ScenarioWatcher) replay(ctx context.Context) error {
 		sc := cases[0].Scenario
 		scenarios = append(scenarios, sc)
 		now := cachedRuns{fingerprint: fingerprint(sc)}
-		if cases[0].Runner != nil {
-			now.fingerprint += p.SourceKey()
+		if slices.ContainsFunc(cases, func(c scenario.PlannedRun) bool { return c.Runner != nil }) {
+			now.fingerprint += p.SourceKey() + patches
 		}
 		if old, ok := w.cache[sc.Pos.File]; ok && old.fingerprint == now.fingerprint {
 			now.runs = old.runs

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,16 +17,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// files returns the paths to watch: the scenario files and folders, and the fixtures, CRDs and
-// source trees that they use.
+// files returns the paths to watch: the scenario files and folders, and the fixtures, CRDs,
+// source trees and patches that they use.
 func (w *ScenarioWatcher) files() []string {
 	all := slices.Concat(w.Paths, w.Selection.CRDs)
 	if p, err := scenario.Project("."); err == nil && p.Path != "" {
 		all = append(append(all, p.Path), p.CRDs...)
 	}
+	all = append(all, w.sources...)
+	all = slices.AppendSeq(all, maps.Values(w.Selection.Trees.RealChoice().Folders()))
+	all = append(all, w.Selection.Trees.File)
 	if t, err := w.Selection.Trees.Config(); err == nil {
 		all = append(all, t.Tree.Dir, t.Binding)
 	}
+	all = append(all, w.patches()...)
 	for _, sc := range w.scenarios {
 		all = append(append(all, sc.Pos.File), sc.Given.CRDs...)
 		all = append(all, syntax.Texts(sc.Given.Stages)...)
@@ -37,7 +42,25 @@ func (w *ScenarioWatcher) files() []string {
 	return slices.Compact(all)
 }
 
-// watched lists the file extensions that matter. unwatched lists the folders that only tools write
+// patches returns the patch files of the selected tree and of the project's other trees, which --real may run.
+func (w *ScenarioWatcher) patches() (files []string) {
+	patterns := []string{w.Selection.Trees.Patches}
+	if t, err := w.Selection.Trees.Config(); err == nil {
+		patterns = append(patterns, t.Patches)
+	}
+	if p, err := scenario.Project("."); err == nil {
+		for _, t := range p.Trees {
+			patterns = append(patterns, t.Patches)
+		}
+	}
+	for _, pattern := range patterns {
+		matches, _ := filepath.Glob(pattern) // a replay reports a bad pattern
+		files = append(files, matches...)
+	}
+	return files
+}
+
+// watched lists the file extensions that matter within a folder. unwatched lists the folders that only tools write
 // to.
 var (
 	watched   = []string{".yaml", ".yml", ".go", ".mod", ".txt"}
@@ -62,7 +85,8 @@ func snapshot(paths []string) string {
 				entered[target] = true
 				return userfile.WalkDir(name, look)
 			}
-		case !d.IsDir() && slices.Contains(watched, filepath.Ext(name)):
+		case d.IsDir():
+		case slices.Contains(paths, name), slices.Contains(watched, filepath.Ext(name)):
 			b.WriteString(stamp(name))
 		}
 		return nil //nolint:nilerr // a file that cannot be read now is seen by a later look
