@@ -12,8 +12,8 @@ seed=${2:-$(date -u +%Y%m%d)}
 echo "hack/night/search.sh $budget $seed"
 
 failed=0
-# KubeVirt backs off during a delay, so its next retry can be as far away as the longest delay,
-# 400 s. --bound gives the cluster that much time to converge.
+# The fixed variants must not rely on a late retry of their own, so the search has a fixed bound. KubeVirt backs off during
+# a delay, and its next retry can be as far away as the longest delay, 400 s.
 search() {
   bin/vmreplay explore "$@" --bound 7m --budget "$budget" --seed "$seed" --baseline hack/night/baseline.yaml --out out/night || failed=1
 }

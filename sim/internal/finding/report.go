@@ -39,6 +39,8 @@ type Report struct {
 	Depth  int    `json:"depth"`
 	// Bound is the time after the last fault within which the checks had to hold.
 	Bound string `json:"bound"`
+	// IsBoundStrict reports that the search has not waited beyond Bound for a retry.
+	IsBoundStrict bool `json:"-"`
 	// Shards lists the shards that this report covers, numbered from 1 to Of.
 	Shards []int `json:"shards"`
 	Of     int   `json:"of"`
@@ -155,7 +157,7 @@ type SearchCoverage struct {
 	// precondition never held.
 	Judged      []string `json:"judged"`
 	NeverJudged []string `json:"neverJudged"`
-	// NeverReached lists the "sometimes" conditions that were true in no run.
+	// NeverReached lists the "sometimes" conditions that were true in no run, except those with allowAbsent.
 	NeverReached []string `json:"neverReached"`
 }
 

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -77,7 +77,7 @@ func SearchCommand(r *Report, f *Finding) string {
 		return f.Account.Search
 	}
 	flags := ""
-	if r.Bound != DefaultBound.String() {
+	if r.IsBoundStrict || r.Bound != DefaultBound.String() {
 		flags = " --bound " + r.Bound
 	}
 	if len(f.FormerIDs) > 0 {
@@ -95,10 +95,7 @@ func (r *Report) portableReplay(f *Finding) string {
 	return SearchCommand(r, f) + "; " + render.ReplayByID(f.ID)
 }
 
-// notForFiles matches the characters of a check's name that a file name should not have.
-var notForFiles = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
-
 // SavedName returns the name of the finding's saved scenario, which ends with its ID.
 func (r *Report) SavedName(f *Finding) string {
-	return fmt.Sprintf("%s-%s-%s-%s", r.Scenario, r.Variant, notForFiles.ReplaceAllString(f.Cause.Check, "-"), f.ID)
+	return fmt.Sprintf("%s-%s-%s-%s", r.Scenario, r.Variant, ids.ForFiles(f.Cause.Check), f.ID)
 }

@@ -174,6 +174,7 @@ func build(t testing.TB, root string, files map[string]string, command ...string
 func searchFor(t *testing.T, root, binary string, s Subject, m Mutant) *finding.Finding {
 	for _, scenario := range s.scenarios(&m) {
 		r, err := report(root, binary, m.Name, "explore", scenario,
+			"--bound", "1m", // some mutants only retry late
 			"--variant", s.Variant, "--first", "--jobs", "1", "--budget", strconv.Itoa(cmp.Or(m.Budget, s.Budget)), "--format", "json")
 		if err != nil {
 			t.Errorf("%s: %v", m.Name, err)

@@ -41,6 +41,25 @@ func (k *Key) State() State {
 	return ""
 }
 
+// AwaitsRetry reports whether a reconcile of the key is running or due, other than a periodic one. converged is the same key
+// at the end of a run that has converged, or nil: a requeue that is due there too is periodic, and no retry.
+func (k *Key) AwaitsRetry(converged *Key) bool {
+	switch k.State() {
+	case KeyQueued, KeyInWork:
+		return true
+	case KeyWaits:
+		if converged == nil || !converged.retry.known {
+			return true
+		}
+		return k.retry.limited || k.retry.delay() < converged.retry.delay()/2 // a period may have jitter
+	case "": // the queue of a simulated cluster component records only failures
+		return k.retry.due > k.until
+	}
+	return false
+}
+
+func (d delayedAdd) delay() time.Duration { return d.due - d.added }
+
 // Fate describes the state of the key in a sentence, without saying whether that state is a mistake. It returns "" if the key
 // has no state.
 func (k *Key) Fate() string {
@@ -76,7 +95,7 @@ func (d delayedAdd) String() string {
 	if d.limited {
 		delay = "back-off"
 	}
-	return fmt.Sprintf("is due at %s: %s at %s with a %s of %s", FormatTime(d.due), who, FormatTime(d.added), delay, FormatTime(d.due-d.added))
+	return fmt.Sprintf("is due at %s: %s at %s with a %s of %s", FormatTime(d.due), who, FormatTime(d.added), delay, FormatTime(d.delay()))
 }
 
 func (k *Key) id() [3]string { return [3]string{k.Process, k.Queue, k.Name} }

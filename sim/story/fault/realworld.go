@@ -22,10 +22,10 @@ func Means(f engine.Fault) string {
 		return "a request or a reaction that takes longer, as on a busy server"
 	case late <= 5*time.Second:
 		return "a slightly late watch event, as on any busy API server or controller"
-	case late <= time.Minute:
+	case late <= LongestStall:
 		return "a watch that stalls for seconds, as when an API server restarts or the network drops packets"
 	}
-	return "a watch that hangs for minutes, until its connection times out: rare, but it happens"
+	return "a watch that stalls for longer than a dead connection lasts, as when the API server's watch cache is stuck: that is rare"
 }
 
 // Shorter returns the longest delay below the fault's that shrinking tried without reproducing the

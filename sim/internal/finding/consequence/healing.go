@@ -47,10 +47,10 @@ func (h Healing) String() string {
 }
 
 const (
-	// pastBackoff exceeds the longest delay of a work queue's default rate limiter, and pastResync
+	// PastBackoff exceeds the longest delay of a work queue's default rate limiter, and pastResync
 	// controller-runtime's resync period of 10 hours with its jitter.
-	pastBackoff = 20 * time.Minute
-	pastResync  = 11*time.Hour + pastBackoff
+	PastBackoff = 20 * time.Minute
+	pastResync  = 11*time.Hour + PastBackoff
 	// afterRestart is how long a restarted operator has to correct the state.
 	afterRestart = 6 * time.Minute
 	// resyncSteps and cheapSteps limit the steps of the long wait for a resync. If a restart heals the
@@ -59,7 +59,7 @@ const (
 	resyncSteps, cheapSteps = 21_000, 2_000
 	// cheapWait limits the virtual time of the long wait if a restart does not heal. Even an idle hour
 	// costs as much as several runs.
-	cheapWait = time.Hour + pastBackoff
+	cheapWait = time.Hour + PastBackoff
 	// maxProbes bounds the runs that look for the time of the healing.
 	maxProbes = 4
 )
@@ -68,7 +68,7 @@ const (
 // exchanges.
 func HealingOf(result func(run.Aftermath) *run.Result, name string) Healing {
 	s := &study{name: name, run: result}
-	wait := pastBackoff
+	wait := PastBackoff
 	short := s.run(run.Aftermath{Wait: wait})
 	switch healed, known := s.outcome(short); {
 	case !known:
@@ -134,14 +134,14 @@ func (s *study) outcome(r *run.Result) (healed, known bool) {
 }
 
 // affordable returns the longest wait that takes about budget steps. t is the trace of a run that waited
-// for pastBackoff, and the second half of that wait gives the rate of steps.
+// for PastBackoff, and the second half of that wait gives the rate of steps.
 func affordable(t *engine.Trace, budget int) time.Duration {
-	const sample = pastBackoff / 2
+	const sample = PastBackoff / 2
 	steps := 1
 	for i := len(t.Steps) - 1; i >= 0 && t.Steps[i].At > t.End-sample; i-- {
 		steps++
 	}
-	return min(pastResync, (sample * time.Duration(budget) / time.Duration(steps)).Truncate(pastBackoff))
+	return min(pastResync, (sample * time.Duration(budget) / time.Duration(steps)).Truncate(PastBackoff))
 }
 
 // byItself finds when the state healed in r, whose aftermath had the given length.

@@ -123,7 +123,7 @@ func (s *Setting) unsearchedReport() *finding.Report {
 func (s *Setting) emptyReport(o *Options, pct finding.PCT) *finding.Report {
 	return &finding.Report{
 		Scenario: s.Story.Metadata.Name, Path: s.Story.Pos.File, Variant: s.Variant, Flags: s.flags(), Module: s.module(),
-		Seed: s.Seed, Budget: o.Budget, Depth: o.Depth, Bound: s.Bound.String(),
+		Seed: s.Seed, Budget: o.Budget, Depth: o.Depth, Bound: s.Bound.String(), IsBoundStrict: !s.AwaitsRetries,
 		Shards: []int{o.Shard}, Of: o.Shards, PCT: pct,
 		NeverApplied: []string{}, Findings: []finding.Finding{}, NoVerdict: []finding.NoVerdict{},
 		Coverage: finding.SearchCoverage{

@@ -25,6 +25,7 @@ func (s *Search) finishReport() {
 		_, sometimes := c.Demand.(*check.Sometimes)
 		switch {
 		case judged:
+		case sometimes && c.AllowAbsent:
 		case sometimes:
 			coverage.NeverReached = append(coverage.NeverReached, c.Name)
 		default:

@@ -27,6 +27,8 @@ type Setting struct {
 	// Bound is the time after the last fault and the last event within which the checks must hold.
 	// Zero means DefaultBound.
 	Bound time.Duration
+	// AwaitsRetries lets a run pass that misses Bound only because a retry, which then repairs the state, is still due.
+	AwaitsRetries bool
 	// Subjects, if set, are the controller implementations to run instead of the built-in ones.
 	Subjects []run.RunnableController
 	// Tree is set if the controllers are built from a source tree.
@@ -97,6 +99,8 @@ type referenceRun struct {
 	lastUser time.Duration   // the time of the last timeline event
 	detailed *run.Result     // the same run with call stacks, recorded on demand
 	cached   map[string]bool // see cachedKinds; computed on demand
+
+	keys map[queueKey]*check.Key // the work queues at the end, if the player awaits retries
 }
 
 // Open executes a scenario without added faults, and fails if that run hangs or is nondeterministic. Only the task t may
@@ -143,6 +147,9 @@ func (p *Player) setReference(r *run.Result, faults fault.Schedule) {
 		w.ground[g] = true
 	}
 	w.hashes, _ = orderHashes(r.Trace)
+	if p.AwaitsRetries {
+		w.keys = p.keysAtEnd(r.Trace)
+	}
 	p.reference = w
 	p.analyzer = cause.New(r, faults).Among(p.programs())
 	p.reference.outcome = p.outcome(r)
@@ -161,7 +168,11 @@ func (p *Player) PlayOne(s fault.Schedule) *ScheduleOutcome {
 func (p *Player) run(s fault.Schedule) *run.Result { return p.replay(s, false) }
 
 func (p *Player) replay(s fault.Schedule, exchanges bool) *run.Result {
-	r := p.execute(loop.Case{Schedule: s, Stacks: exchanges})
+	c := loop.Case{Schedule: s, Stacks: exchanges}
+	r := p.execute(c)
+	if p.AwaitsRetries && len(s) > 0 {
+		r = p.awaitRetries(r, c)
+	}
 	if r.Status != run.Judged && r.Status != run.Aborted {
 		*p.lost = finding.NoVerdict{Status: string(r.Status), Detail: r.Detail, Schedule: s}
 	}

@@ -21,11 +21,13 @@ type Assignment struct {
 	Variant string
 	Seed    uint64
 	Bound   time.Duration
+	// AwaitsRetries is that of the Setting.
+	AwaitsRetries bool
 }
 
 // Task returns the Assignment from which a worker process recreates s.
 func (s *Setting) Task() Assignment {
-	return Assignment{s.Story.Pos.File, s.Variant, s.Seed, s.Bound}
+	return Assignment{s.Story.Pos.File, s.Variant, s.Seed, s.Bound, s.AwaitsRetries}
 }
 
 // Serve is the main loop of a worker process. It runs the schedules that it reads from in, and
@@ -42,7 +44,7 @@ func Serve(simulate Simulator, in io.Reader, out io.Writer, open func(*Assignmen
 	if err != nil {
 		return err
 	}
-	p, err := Open(nil, Setting{Story: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound, Subjects: subjects, Tree: source}, simulate)
+	p, err := Open(nil, Setting{Story: s, Variant: task.Variant, Seed: task.Seed, Bound: task.Bound, AwaitsRetries: task.AwaitsRetries, Subjects: subjects, Tree: source}, simulate)
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,15 @@ const (
 	cacheLimit = 290 * time.Second
 )
 
+// stepDelays returns the usual delays at a decision point, the shortest first. Those of a watch event go beyond
+// fault.LongestStall, because they have to outlast a sleep in the code.
+func stepDelays(at engine.Point) []time.Duration {
+	if fault.IsInFlight(at) {
+		return slices.Sorted(slices.Values(fault.Delays(at)))
+	}
+	return []time.Duration{shortestDelay, usualLimit, 400 * time.Second}
+}
+
 // longerDelays returns the delays that replace a saved one at a decision point of r, the shortest first. Shrinking has left the
 // shortest delay that showed the bug, and a sleep outlasts that one.
 func longerDelays(saved time.Duration, at engine.Point, r *run.Result) (all []time.Duration) {
@@ -26,7 +35,7 @@ func longerDelays(saved time.Duration, at engine.Point, r *run.Result) (all []ti
 		return nil
 	}
 	last := saved
-	for _, delay := range slices.Sorted(slices.Values(fault.Delays(at))) {
+	for _, delay := range stepDelays(at) {
 		isLonger := delay > saved && delay >= shortestDelay
 		isNeeded := delay <= usualLimit || len(all) == 0
 		if isLonger && isNeeded {
@@ -47,7 +56,7 @@ func longestDelay(saved time.Duration, step *engine.Step, r *run.Result) time.Du
 	beyond := func(at time.Duration) time.Duration { return (at - step.Raised).Truncate(time.Second) + time.Second }
 	wholeRun := beyond(r.Trace.End)
 	switch {
-	case slices.Max(fault.Delays(step.Point)) < usualLimit:
+	case fault.IsInFlight(step.Point):
 		return min(wholeRun, requestLimit)
 	case saved >= cacheLimit:
 		return wholeRun

@@ -1,0 +1,3 @@
+module retries.example
+
+go 1.25
