@@ -48,6 +48,8 @@ func outcome(r Result) string {
 	switch {
 	case r.Status == Nondeterministic || r.Status == Hung:
 		return r.Status + ", expected " + oneLine(r.Expected)
+	case r.IsUntested:
+		return untested + ", expected " + oneLine(r.Expected)
 	case r.Status != "":
 		got += " (" + oneLine(r.Status) + ")"
 	}

@@ -114,10 +114,14 @@ func newJUnitCase(r Result) junitCase {
 		return c
 	}
 	fault := &junitFault{Message: outcome(r), Type: "verdict", Body: junitBody(r)}
-	if r.Status == Nondeterministic || r.Status == Hung {
+	switch {
+	case r.Status == Nondeterministic || r.Status == Hung:
 		fault.Type = r.Status
 		c.Error = fault
-	} else {
+	case r.IsUntested:
+		fault.Type = untested
+		c.Error = fault
+	default:
 		c.Failure = fault
 	}
 	return c

@@ -58,6 +58,8 @@ type Result struct {
 	// Unexpected says how the run differs from the scenario's expected verdict. It can be set even
 	// if Verdict equals Expected, when a different check failed.
 	Unexpected string `json:"unexpected,omitempty"`
+	// IsUntested reports that Unexpected is set only because a warning leaves the run without a verdict.
+	IsUntested bool `json:"-"`
 
 	Hash           uint64  `json:"-"` // the hash of the run's trace
 	VirtualSeconds float64 `json:"virtualSeconds"`

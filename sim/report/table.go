@@ -28,6 +28,9 @@ const (
 // log.
 const unexpected = "UNEXPECTED"
 
+// untested stands in place of the verdict of a run with Result.IsUntested.
+const untested = "untested"
+
 // Table writes a line for each result, then the details of unexpected results, then the totals.
 func Table(w io.Writer, rs []Result, o TableOptions) error {
 	p := &printer{options: o}
@@ -92,6 +95,8 @@ func verdictCell(r Result) cell {
 	switch {
 	case r.Status == Nondeterministic || r.Status == Hung:
 		return cell{r.Status, alarm}
+	case r.IsUntested:
+		return cell{untested, alarm}
 	case r.Verdict == Pass:
 		return cell{r.Verdict, good}
 	}

@@ -12,6 +12,8 @@ type Warning struct {
 	File    string `json:"file"`
 	Line    int    `json:"line"`
 	Column  int    `json:"column"`
+	// LeavesNoVerdict reports that a pass with this warning may be wrong.
+	LeavesNoVerdict bool `json:"-"`
 }
 
 // warningLines formats warnings as "file:line:column: warning: message".

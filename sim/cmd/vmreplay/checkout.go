@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -37,8 +38,8 @@ func (a *app) scenariosOf(c *cobra.Command, s *scenario.Selection, paths []strin
 		if use != runScenarios {
 			paths = scenario.SavedFindings(p)
 		}
-		if folder := checkout.UnlistedFindings(p); use == runWithFindings && folder != "" {
-			fmt.Fprintf(a.err, "warning: the findings in %s are not replayed, because no vmreplay.yaml lists them: run vmreplay init\n", render.OnOneLine(folder))
+		if use == runWithFindings {
+			paths = append(paths, unlistedFindings(p, s)...)
 		}
 		if len(paths)+len(p.Scenarios) > 0 {
 			paths = slices.Concat(checkout.Scenarios(p), paths)
@@ -57,4 +58,15 @@ func (a *app) scenariosOf(c *cobra.Command, s *scenario.Selection, paths []strin
 		return checkout.Inspect(c.Context(), o, s, paths)
 	}
 	return checkout.Open(c.Context(), o, s, paths)
+}
+
+// unlistedFindings is checkout.AddUnlistedFindings, unless the user has asked for built-in scenarios.
+func unlistedFindings(p *project.File, s *scenario.Selection) []string {
+	if s == nil {
+		return nil
+	}
+	if namesBuiltIns(s) && len(checkout.Scenarios(p)) == 0 {
+		return nil
+	}
+	return checkout.AddUnlistedFindings(p, &s.Trees)
 }

@@ -4,20 +4,16 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"github.com/spf13/cobra"
 )
 
 func TestNoScenarioOfTheRepositoryIsDropped(t *testing.T) {
 	r := newPlainRepository(t, "")
 	r.write("vmreplay/scenarios/.gitkeep", "")
 	r.commitAll()
-	expect(t, strings.Fields("run --strict"), exitBadInput, "vmreplay new scenario NAME")
-	expect(t, strings.Fields("run --strict --controller nonesuch"), exitBadInput, "unknown type of controller")
-	var warning strings.Builder
-	if err := (&app{err: &warning}).checkTested(&cobra.Command{}, nil, false); err != nil || !strings.Contains(warning.String(), "not tested") {
-		t.Errorf("want only a warning without --strict, got %q and %v", warning.String(), err)
+	for _, line := range []string{"run", "run --strict", "run --variant none"} {
+		expect(t, strings.Fields(line), exitBadInput, "vmreplay new scenario NAME")
 	}
+	expect(t, strings.Fields("run --strict --controller nonesuch"), exitBadInput, "unknown type of controller")
 
 	r.sample("{size: 1, shop: north}") // --prove needs a change
 	text := r.read(r.guard("red", hasPart))

@@ -38,7 +38,8 @@ func TestRenamingTheObjectOfASavedFaultIsNoFix(t *testing.T) {
 	// The operator watches no Pods, so nothing can take the place of this fault.
 	r.replace(saved[0], "- point: 'operator: deliver ConfigMap", "- point: 'operator: deliver Pod")
 	expect(t, run, exitFailed, "no similar one to try", "add optional: true")
-	expect(t, strings.Fields("run vmreplay/found --trees vmreplay/trees.yaml"), exitOK, "1 warning")
+	expect(t, strings.Fields("run vmreplay/found --trees vmreplay/trees.yaml"), exitInconclusive, "1 warning")
+	expect(t, compare, exitInconclusive, "add optional: true")
 	r.replace(saved[0], "- point: ", "- optional: true\n    point: ")
 	expect(t, run, exitOK, "no similar one to try")
 }

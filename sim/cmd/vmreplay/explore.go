@@ -16,9 +16,10 @@ import (
 
 const exploreHelp = `explore runs a scenario under many schedules of injected faults: late watch events, broken
 watches, slow or failed requests, lost responses, crashes, stale restarts, clock skew and
-stolen leases. Every check must hold within --bound of the last fault. Failing runs are
-grouped by cause, and each cause is shrunk to its fewest faults. vmreplay run --for makes the
-same search, and explore has its less common flags.
+stolen leases. The scenario must first pass as it is written. With faults, every check must
+hold within a minute of the last one, or after a retry that is still due by then. Failing
+runs are grouped by cause, and each cause is shrunk to its fewest faults. vmreplay run --for
+makes the same search, and explore has its less common flags.
 
 With --vary, explore also edits, deletes and disturbs the scenario's objects, and evaluates
 oracles that need no written check. See docs/reference/oracles.md#histories.
@@ -45,6 +46,7 @@ func (a *app) exploreCommand() *cobra.Command {
 		Args: atLeastOne(aScenario),
 		RunE: func(c *cobra.Command, paths []string) (err error) {
 			s.Options.Regression = !expectRed
+			s.AwaitsRetries = !c.Flags().Changed("bound")
 			s.Options.Shard, s.Options.Shards, err = parseShard(shard)
 			if s.Bound <= 0 {
 				err = errors.Join(err, fmt.Errorf("--bound: expected more than 0, found %s", s.Bound))
@@ -75,7 +77,7 @@ func (a *app) exploreCommand() *cobra.Command {
 	f.BoolVar(&s.Options.First, "first", false, "stop at the first finding that is not in the baseline")
 	f.IntVar(&s.Options.Depth, "depth", search.DefaultDepth, "how many faults are combined systematically: 1 for single faults, 2 for pairs too")
 	f.Uint64Var(&s.Seed, "seed", 1, "the seed of all randomness in the search and its runs")
-	f.DurationVar(&s.Bound, "bound", search.DefaultBound, "the virtual time after the last fault within which every check must hold")
+	f.DurationVar(&s.Bound, "bound", search.DefaultBound, "the virtual time after the last fault within which every check must hold; with this flag, a later retry does not count")
 	f.StringVar(&shard, "shard", "1/1", "run the i-th of n equal parts of the budget (see: vmreplay merge)")
 	f.BoolVar(&expectRed, "expect-red", false, "save findings with verdicts that expect the failure, so that their replay passes while the bug is there")
 	f.StringVar(&s.Coverage, "coverage", "", "an empty folder for coverage counters; lists the code that no schedule reached (needs make build-cover)")

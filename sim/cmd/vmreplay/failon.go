@@ -16,7 +16,7 @@ func failOnFlag(c *cobra.Command, s *explore.Session, runsProject bool) {
 	usage, names := "exit with 1 only for a new finding of this `rank` or a worse one: "+consequence.Choices, consequence.Names()
 	also := ""
 	if runsProject {
-		also = "; with regression, only the project's scenarios and upgrade hazards count, and other findings advise"
+		also = "; with regression, only the project's scenarios, upgrade hazards and outages that a change introduces count, and other findings advise"
 		names = append(names, consequence.Regression.String())
 	}
 	c.Flags().Func("fail-on", usage+also+" (default: any)", func(name string) (err error) {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"syscall"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -111,7 +112,8 @@ func (a *app) reportFailure() {
 	if isReported || len(a.reportSpecs) == 0 || a.flags == nil {
 		return
 	}
-	if err := a.prepareReports(&reports); err != nil { // the command has printed this error, or an earlier one
+	// The command has printed this error, or an earlier one. On a full disk, the attempt to write removes the old reports.
+	if err := a.prepareReports(&reports); err != nil && !errors.Is(err, syscall.ENOSPC) && !errors.Is(err, syscall.EDQUOT) {
 		return
 	}
 	stream, runs := a.err, []page.Run(nil)

@@ -6,13 +6,13 @@ import (
 	"io"
 	"path/filepath"
 	"runtime"
-	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -41,11 +41,13 @@ it, and fails until the bug is fixed. If it passes, similar schedules with longe
 follow, so a sleep is no fix.
 
 A run fails if an expression names a field that the schema lacks, or compares different
-types. A check about an object that never existed or a list that was always empty gets a
-warning, and so do a stub that nothing used and a field that the fakes do not implement.
-With --strict, a warning fails the run, and so does a scenario that lacks the selected
-variant. --strict also refuses to fall back on the built-in scenarios in a repository that
-has none.
+types. It has no verdict if a check could not have failed, such as one about an object that
+never existed, or if the scenario sets a field that the fakes do not implement. --strict
+makes these failures, and also fails for a stub that nothing used and for a scenario that
+lacks the selected variant.
+
+Without a path, run takes the scenarios and saved findings of your repository. There, the
+built-in scenarios run only with --label or --controller.
 
 A failing run is repeated. If the two runs differ, it is reported as nondeterministic.
 
@@ -62,7 +64,7 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 			if err != nil {
 				return err
 			}
-			if err := a.checkTested(c, paths, r.Strict); err != nil {
+			if err := checkTested(c, &s, paths); err != nil {
 				return err
 			}
 			return a.replay(r, &s, paths, write)
@@ -73,7 +75,7 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	c.Flags().IntVar(&r.Repeat, "repeat", 1, "repeat each run this many times; all must have the same hash")
 	c.Flags().IntVar(&r.Jobs, "jobs", runtime.NumCPU(), parallelRunUsage)
 	c.Flags().StringVar(&format, "format", "table", "table, json or junit; for a search, table, json, summary or sarif")
-	c.Flags().BoolVar(&r.Strict, "strict", false, "also fail if a check passes without testing anything, if nothing uses a stub, or if the fakes ignore an input")
+	c.Flags().BoolVar(&r.Strict, "strict", false, "fail on every warning, such as that of a stub that nothing uses")
 	a.reportFlag(c)
 	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
 	completeSelection(c)
@@ -94,18 +96,21 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 	return c
 }
 
-// checkTested reports that the built-in scenarios would run only because the repository has none.
-func (a *app) checkTested(c *cobra.Command, paths []string, strict bool) error {
-	selecting := []string{"controller", "label", "variant", "tree", "trees", "real"}
-	if len(paths) > 0 || slices.ContainsFunc(selecting, c.Flags().Changed) || checkout.Repository() == "" {
+// checkTested fails if only built-in models would run, because the user's repository has no scenario. A pass would say
+// nothing about the operator.
+func checkTested(c *cobra.Command, s *scenario.Selection, paths []string) error {
+	runsRealCode := c.Flags().Changed("tree") || s.Trees.RealChoice().IsAny()
+	if len(paths) > 0 || namesBuiltIns(s) || runsRealCode || checkout.Repository() == "" {
 		return nil
 	}
-	const advice = "write one with vmreplay new scenario NAME, or list yours under scenarios in vmreplay.yaml"
-	if strict {
-		return fmt.Errorf("--strict: expected a scenario in %s, found none: %s", filepath.Join(checkout.Repository(), scenario.DefaultScenarios), advice)
-	}
-	fmt.Fprintln(a.err, "warning: your operator is not tested, because this repository has no scenario and only the built-in ones run:", advice)
-	return nil
+	return fmt.Errorf("expected a scenario in %s, found none: write one with vmreplay new scenario NAME, or list yours under scenarios in vmreplay.yaml; "+
+		"--label or --controller selects built-in scenarios", filepath.Join(checkout.Repository(), scenario.DefaultScenarios))
+}
+
+// namesBuiltIns reports whether the flags choose among the built-in scenarios, if the repository has none of its own.
+func namesBuiltIns(s *scenario.Selection) bool {
+	namesModel := s.Controller != "" && s.Controller != run.TypeTree
+	return namesModel || s.Label != ""
 }
 
 // runner returns a runner with a progress bar. It sets GOMAXPROCS for each batch of runs.

@@ -26,7 +26,7 @@ search with more flags.
 
 Exit codes: 0 every run went as expected, or a search found nothing new, 1 one did not, or a
 new finding, 2 bad input, 3 no verdict because a run hung, was nondeterministic or was
-interrupted.`
+interrupted, or because a check tested nothing.`
 
 // The flags of run that apply only to a search, and only to a replay.
 var (
@@ -36,7 +36,7 @@ var (
 
 // takesSearch makes run search instead if --for or --budget is given. The other arguments hold the values of run's flags.
 func (a *app) takesSearch(c *cobra.Command, selection *scenario.Selection, r *replay.PlanRunner, format *string) {
-	s := &explore.Session{T: a.t, Meter: a.meter(true), Bound: search.DefaultBound}
+	s := &explore.Session{T: a.t, Meter: a.meter(true), Bound: search.DefaultBound, AwaitsRetries: true}
 	s.Options.Depth = search.DefaultDepth
 	s.Options.Shard, s.Options.Shards = 1, 1
 	s.Options.Regression = true

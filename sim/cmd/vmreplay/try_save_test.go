@@ -20,7 +20,13 @@ func TestTrySavesOnlyItsFindings(t *testing.T) {
 		t.Fatalf("expected only one finding in vmreplay/found, found %q in %q", saved, folders)
 	}
 	expect(t, strings.Fields("run vmreplay/found --trees vmreplay/found/_operator/trees.yaml"), exitFailed, "1 run: 0 as expected")
-	expect(t, strings.Fields("run --label tour --quiet"), exitOK, "the findings in vmreplay/found are not replayed")
+	expect(t, []string{"run"}, exitFailed, "1 run: 0 as expected")
+	expect(t, strings.Fields("run --label tour --quiet"), exitOK)
+	r.guard("mine", hasPart)
+	expect(t, []string{"run"}, exitFailed, "2 runs: 1 as expected")
+	if err := os.RemoveAll("vmreplay/scenarios"); err != nil {
+		t.Fatal(err)
+	}
 
 	expect(t, []string{"init"}, exitOK)
 	if err := os.RemoveAll("vmreplay/found"); err != nil {

@@ -66,7 +66,9 @@ func (c *OperatorPair) decide(candidate triage.Arrival) triage.Decision {
 	case found == inherited:
 		c.shared[f.ID], f.Known = true, &finding.Known{ID: f.ID}
 		return triage.Withhold
-	case found == introduced || f.Doubt != "":
+	case found == introduced:
+		finding.MarkIntroduced(f)
+	case f.Doubt != "":
 	case c.Head.Scope.Interrupted():
 		finding.DoubtNovelty(f)
 	default:

@@ -72,6 +72,7 @@ type Finding struct {
 	difference cause.WriteDifference
 	attachment any
 	guarded    bool
+	introduced bool
 	// replacedTitle is the title that the run suggests, if the check has its own title.
 	replacedTitle string
 	// realFlags follow the ID in the command that replays the finding.
@@ -102,6 +103,12 @@ func MarkGuarded(f *Finding) { f.guarded = true }
 
 // IsGuarded reports whether MarkGuarded has been called. JSON does not keep that mark.
 func IsGuarded(f *Finding) bool { return f.guarded }
+
+// MarkIntroduced records that the base of a comparison does not have this finding.
+func MarkIntroduced(f *Finding) { f.introduced = true }
+
+// IsIntroduced reports whether MarkIntroduced has been called. JSON does not keep that mark.
+func IsIntroduced(f *Finding) bool { return f.introduced }
 
 // HasID reports whether a baseline entry with the given ID is about a finding.
 func HasID(f *Finding, id string) bool {

@@ -8,13 +8,13 @@ import (
 )
 
 // Sometimes records whether the expression was ever true. It never fails a run, but a search
-// reports it if it was true in none of its runs.
+// has no verdict if it was true in none of its runs.
 type Sometimes struct{ Expr syntax.Expr }
 
 var _ = syntax.Add[Sometimes](Words, syntax.Word{
 	Name: "sometimes",
-	About: "The expression should be true at some time in at least one run of a search. It never fails a run, but the search reports it " +
-		"if no run reached that state, since the search then tested less than intended.",
+	About: "The expression should be true at some time in at least one run of a search. It never fails a run, but the search has no verdict " +
+		"if no run reached that state, unless the check has allowAbsent.",
 	Example: `name: the-other-takes-over
 sometimes: lease("default/web").spec.holderIdentity == "web-2"`,
 })

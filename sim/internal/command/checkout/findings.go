@@ -23,18 +23,20 @@ func FindingsFolder() (string, error) {
 	return ScenariosFolder(""), nil
 }
 
-// UnlistedFindings returns the folder in which try --save has kept findings, if the project does not replay them. Otherwise
-// it returns "".
-func UnlistedFindings(p *project.File) string {
+// AddUnlistedFindings returns the findings that try --save has kept in a repository whose project file names no folder for
+// them. Unless the user has described the operator, it makes t start the operator as that search did.
+func AddUnlistedFindings(p *project.File, t *scenario.Trees) (files []string) {
 	dir := Repository()
 	if dir == "" || p.Findings != "" {
-		return ""
+		return nil
 	}
-	usual := &project.File{Findings: workspace.UsualFindings(dir)}
-	if len(scenario.SavedFindings(usual)) == 0 {
-		return ""
+	folder := workspace.UsualFindings(dir)
+	files = scenario.SavedFindings(&project.File{Findings: folder})
+	isDescribed := len(p.Trees) > 0 || t.Dir+t.File+t.Binding != ""
+	if trees := workspace.TreesBeside(folder); len(files) > 0 && !isDescribed && userfile.Exists(trees) {
+		t.File = trees
 	}
-	return usual.Findings
+	return files
 }
 
 // ScenariosFolder returns the usual folder for the scenarios of the operator in dir, or of the one around the working directory

@@ -163,6 +163,11 @@ func (c *WorkingChange) proveScenarios(ctx context.Context, proof *Proof, args [
 			t.Message = colours + ", but the simulation ignores a part of the scenario. Resolve the warning below first"
 			t.remarksComeFirst = true
 		}
+		if t.Outcome == proven && len(replay.Untested(both.head, both.base.Run.Failed()...)) > 0 {
+			t.Outcome = noVerdict
+			t.Message = "a part of the scenario was not tested, so the proof may be wrong. Resolve the warning below first"
+			t.remarksComeFirst = true
+		}
 		t.Nearby = both.head.Attempts
 		if err != nil {
 			t.OnBase = []FailedScenario{{"scenario", err.Error()}}

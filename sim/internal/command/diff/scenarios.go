@@ -41,6 +41,8 @@ type comparison struct {
 	searched []string
 	// warnings are about the checks and stubs that tested nothing on the working tree.
 	warnings []string
+	// untested holds those warnings that leave no verdict.
+	untested []string
 	// unaccepted counts the scenarios that fail the command.
 	unaccepted int
 }
@@ -108,6 +110,7 @@ func (c *comparison) addVerdict(of *scenario.PlannedRun, both replays) {
 	before := both.base.Run
 	after := both.head.Run
 	c.warnings = append(c.warnings, replay.WarningsOf(both.head)...)
+	c.untested = append(c.untested, replay.Untested(both.head)...)
 	baseIsJudged := before != nil && before.Status == run.Judged
 	name := of.Scenario.Metadata.Name
 	if remarks := both.remarks(); len(remarks) > 0 {
@@ -203,6 +206,7 @@ func (c *comparison) addTo(r *diff.DiffResult) {
 	}
 	s.Searches, s.Findings, s.Scenarios, s.Schedules = all.Searches, all.Findings, all.Scenarios, all.Schedules
 	s.Sections = append(s.Sections, c.sections()...)
+	r.RequireTested(c.untested)
 	if c.unaccepted > 0 {
 		s.Remarks = slices.Insert(s.Remarks, 0, fmt.Sprintf("%d of the project's %s failed", c.unaccepted, render.Plural(len(c.Reports), "scenario")))
 		s.Next = slices.Insert(s.Next, 0, "make the failing scenarios pass; if the new behaviour is intended, edit them, or run vmreplay init for those that it recorded")
@@ -227,7 +231,7 @@ func (c *comparison) sections() (all []render.Section) {
 	add("nearby", " with similar schedules", c.searched)
 	add(render.LabelNotRun, " of another program, or recorded with other arguments", c.leftOut)
 	if len(c.warnings) > 0 {
-		all = append(all, render.Section{Label: "untested", Text: "vmreplay run --strict fails on these warnings", Details: c.warnings, Listing: "text"})
+		all = append(all, render.Section{Label: "warnings", Text: "vmreplay run --strict fails on these", Details: c.warnings, Listing: "text"})
 	}
 	all = append(all, render.Section{Label: "passing", Text: render.Plural(len(c.passing), "scenario") + " on both revisions"})
 	return render.WithRole(render.Outcome, all)

@@ -20,7 +20,8 @@ const (
 	Drift
 	// Outage means that data is lost, or that the operator or its application is down.
 	Outage
-	// Regression is a gate, and no finding has this level. Only a scenario of the project and an upgrade hazard fail that gate.
+	// Regression is a gate, and no finding has this level. Only a scenario of the project, an upgrade hazard and an outage
+	// that the base does not have fail that gate.
 	Regression
 )
 

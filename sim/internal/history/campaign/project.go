@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
@@ -25,6 +26,9 @@ type ProjectFiles struct {
 
 	// Setups is the folder in which the operator is prepared for the scenarios with given.operator, or "" if there are none.
 	Setups string
+
+	// Untested says which parts of the files have tested nothing: see replay.Untested.
+	Untested []string
 
 	// written holds the searches of the scenarios that the user wrote, and that pass as they are written.
 	written []loop.Task
@@ -109,6 +113,9 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection scenario.Selection, path str
 		for _, remark := range replayed.Remarks() {
 			pf.Log.Notify(render.Ran, path+": "+remark)
 		}
+	}
+	if !recorded && r.Surprise() == "" {
+		pf.Untested = append(pf.Untested, replay.Untested(replayed)...)
 	}
 	about := pf.FaultFreeReport(name, path)
 	switch {

@@ -203,6 +203,7 @@ func (one *faultSearch) query() *faults.Query {
 	s := one.searcher
 	q := s.Session.Query(one.start, s.Session.Options)
 	q.Task, q.Course = one.task, &one.earlier.course
+	q.Setting.AwaitsRetries = one.scenario == nil // the author's scenario; the oracles of a generated one have their own patience
 	q.Found = func(running *faults.Search, f *finding.Finding) {
 		err := one.report(running, f)
 		s.Triage.Findings.Unsaved = errors.Join(s.Triage.Findings.Unsaved, err)

@@ -9,12 +9,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
 
-// RecordDemands records the work that the user has named with --kind and --upgrade-from. A search that chooses such work
+// RecordDemands records the user's scenarios, and the work that --kind and --upgrade-from name. A search that chooses such work
 // itself may leave some out and say so, but work that the user has named must run. The result needs its summary.
 func RecordDemands(p *Pipeline, result *explore.SessionResult) {
 	if p.Scope.Interrupted() { // the command records the interrupt
 		return
 	}
+	result.RequireTested(p.ProjectFiles.Untested)
+	result.RequireReached()
 	o := p.Options
 	c := Conclude(p)
 	hasOwnThreshold := o.Cover.Minimum != nil

@@ -100,7 +100,7 @@ func (vd Varied) Search(ctx context.Context, start *explore.Seed, result *explor
 func (vd Varied) command(start *explore.Seed) string {
 	s := vd.Session
 	flags := s.Selection.Trees.Flags()
-	if s.Bound != finding.DefaultBound {
+	if !s.AwaitsRetries {
 		flags = " --bound " + s.Bound.String() + flags
 	}
 	if s.Options.ByMistake {

@@ -113,6 +113,11 @@ func UsualFindings(dir string) string {
 	return userfile.Relative(filepath.Join(dir, filepath.Dir(scenario.DefaultScenarios), foundFolder))
 }
 
+// TreesBeside returns the file that describes the operator for the findings in a folder, if no project file does.
+func TreesBeside(findings string) string {
+	return filepath.Join(findings, supportFolder, setup.TreesFile)
+}
+
 // ReplacedByUser reports whether the project has an edited version of a generated scenario. That version runs instead
 // of the generated one.
 func (w *Folders) ReplacedByUser(name string) bool {

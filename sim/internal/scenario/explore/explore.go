@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
@@ -44,6 +45,8 @@ type Session struct {
 	Seed      uint64
 	// Bound is the virtual time after the last fault within which every check must hold.
 	Bound time.Duration
+	// AwaitsRetries is as in faults.Setting. It is not set if the user has chosen Bound.
+	AwaitsRetries bool
 	// For limits the real time of each scenario's search; 0 means no limit.
 	For  time.Duration
 	Jobs int
@@ -152,14 +155,21 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 	for i := range starts {
 		result.Planned.Plan(starts[i].item())
 	}
+	var requirements []func() // they need the summary
 	for i := range starts {
 		searched++
 		before := len(result.Reports)
-		if err := strategy.Search(ctx, &starts[i], &result); err != nil {
+		limited, release := stop.After(ctx, s.For)
+		plain := s.runPlain(limited, plan.Cases[i])
+		err := strategy.Search(limited, &starts[i], &result)
+		release()
+		if err != nil {
 			return nil, errors.Join(err, s.Close(false))
 		}
-		result.recordSearch(starts[i].item(), result.Reports[before:])
-		if ctx.Err() != nil || s.Options.First && slices.ContainsFunc(result.Reports[before:], func(r *finding.Report) bool { return r.New() > 0 }) {
+		reports := result.Reports[before:]
+		result.recordSearch(starts[i].item(), reports)
+		requirements = append(requirements, func() { result.requirePlainRun(&starts[i], plain, reports) })
+		if ctx.Err() != nil || s.Options.First && slices.ContainsFunc(reports, func(r *finding.Report) bool { return r.New() > 0 }) {
 			break
 		}
 	}
@@ -168,6 +178,10 @@ func (s *Session) Run(ctx context.Context, paths []string, strategy Strategy) (*
 	}
 	result.Unsaved = errors.Join(result.Unsaved, s.Close(ctx.Err() == nil))
 	s.summarize(&result, starts[:searched])
+	for _, require := range requirements {
+		require()
+	}
+	result.RequireReached()
 	return &result, nil
 }
 
@@ -234,7 +248,7 @@ func (w AsWritten) Search(ctx context.Context, start *Seed, result *SessionResul
 func (s *Session) Query(start *Seed, o faults.Options) *faults.Query {
 	o.Fixtures = fixtures.FS
 	q := &faults.Query{
-		Setting:  faults.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, Tree: start.Tree},
+		Setting:  faults.Setting{Story: start.Scenario, Variant: start.Variant, Seed: s.SeedOf(start), Bound: s.Bound, AwaitsRetries: s.AwaitsRetries, Tree: start.Tree},
 		Simulate: simulate.Programs(s.T), Options: o, For: s.For,
 		Workers: faults.Workers{Jobs: s.Jobs, Command: s.workerCommand, WriteCoverage: s.Coverage != "", Warnings: s.Selection.Trees.Warnings},
 	}

@@ -88,7 +88,8 @@ func fails(r *finding.Report, f *finding.Finding, gate consequence.Level) bool {
 	reaches := f.Graded().Reaches(gate)
 	if gate == consequence.Regression {
 		isUpgradeHazard := r.Scenario == ids.UpgradeScenario && f.Graded().Reaches(consequence.WrongStatus)
-		reaches = finding.IsGuarded(f) || isUpgradeHazard
+		isNewOutage := finding.IsIntroduced(f) && f.Graded().Reaches(consequence.Outage)
+		reaches = finding.IsGuarded(f) || isUpgradeHazard || isNewOutage
 	}
 	return f.Known == nil && f.Doubt == "" && !finding.IsAdvice(f) && reaches
 }

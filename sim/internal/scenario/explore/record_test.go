@@ -24,6 +24,14 @@ func withFinding(f finding.Finding) func(*finding.Report) {
 func TestTheRecordOfASearch(t *testing.T) {
 	unchanged := func(*finding.Report) {}
 	fresh := withFinding(finding.Finding{ID: "0badc0de", Consequence: consequence.Minor})
+	outage := withFinding(finding.Finding{ID: "0badc0de", Consequence: consequence.Outage})
+	introduced := func(add func(*finding.Report)) func(*finding.Report) {
+		return func(r *finding.Report) {
+			add(r)
+			finding.MarkIntroduced(&r.Findings[0])
+		}
+	}
+	regression := Session{FailOn: consequence.Regression}
 	hangs := func(r *finding.Report) { r.NoVerdict = []finding.NoVerdict{{Status: report.Hung}} }
 	noRun := func(r *finding.Report) { r.Interrupted, r.Schedules = true, finding.PhaseCounts{} }
 	unsearched := func(r *SessionResult) { r.Planned.Plan(SearchItem("other.yaml", "other", "all")) }
@@ -41,6 +49,9 @@ func TestTheRecordOfASearch(t *testing.T) {
 		{name: "a known finding", report: withFinding(finding.Finding{ID: "0badc0de", Known: &finding.Known{}})},
 		{name: "a doubtful finding", report: withFinding(finding.Finding{ID: "0badc0de", Doubt: "an answer"})},
 		{name: "a finding below the gate", session: Session{FailOn: consequence.Drift}, report: fresh},
+		{name: "an outage without a base advises", session: regression, report: outage},
+		{name: "a change introduces an outage", session: regression, report: introduced(outage), code: 1},
+		{name: "a change introduces a minor finding", session: regression, report: introduced(fresh)},
 		{name: "a run hangs", report: hangs, code: 3, headline: "inconclusive"},
 		{name: "no run ends", report: noRun, code: 3, headline: "no verdict"},
 		{name: "a scenario is left out", report: unchanged, more: unsearched, code: 3, headline: "1 of the planned searches did not start; no verdict"},

@@ -21,6 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
@@ -100,6 +101,9 @@ func (t *ScenarioTest) Run(path string) (verdict.ItemResult, error) {
 		missing := capability.MissingSet{capability.QueueTracing}
 		fmt.Fprintf(t.Log, "no verdict: %s could not be evaluated, because %s\n", strings.Join(untraced, " and "), missing.Explain())
 		return verdict.Unreliable, nil
+	}
+	if reasons := replay.Untested(replayed); len(reasons) > 0 {
+		return t.withoutVerdict(reasons), nil
 	}
 	if t.Verbose {
 		t.printLogs(r.Trace)
@@ -189,7 +193,7 @@ func (t *ScenarioTest) explain(r *run.Result) (verdict.ItemResult, error) {
 func (t *ScenarioTest) search(s *run.Story, source story.Source) (verdict.ItemResult, error) {
 	var unsaved error
 	q := &faults.Query{
-		Setting:  faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: OperatorBound, Tree: t.tree()},
+		Setting:  faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: OperatorBound, AwaitsRetries: true, Tree: t.tree()},
 		Simulate: simulate.Programs(t.T),
 		Options:  faults.Options{Budget: t.Budget, First: true, Fixtures: fixtures.FS},
 		Workers: faults.Workers{Jobs: runtime.NumCPU(), Command: func() (*exec.Cmd, error) {
@@ -217,7 +221,18 @@ func (t *ScenarioTest) search(s *run.Story, source story.Source) (verdict.ItemRe
 	record := verdict.NewRecord()
 	record.Set(SearchItem(found.Path, found.Scenario, found.Variant), verdict.Passed, "")
 	RecordFindings(record, []*finding.Report{found}, consequence.Unknown)
+	if reasons := neverReached(found); record.Passed() && len(reasons) > 0 {
+		return t.withoutVerdict(reasons), unsaved
+	}
 	return record.Result(), unsaved
+}
+
+// withoutVerdict prints which parts of a scenario have tested nothing.
+func (t *ScenarioTest) withoutVerdict(reasons []string) verdict.ItemResult {
+	for _, reason := range reasons {
+		fmt.Fprintln(t.Log, "no verdict:", reason)
+	}
+	return verdict.Unfinished
 }
 
 func (t *ScenarioTest) layout() render.Layout { return render.Layout{Verbose: t.Verbose} }

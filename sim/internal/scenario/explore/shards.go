@@ -37,5 +37,7 @@ func Merged(reports []*finding.Report) *SessionResult {
 			result.Planned.Set(item, verdict.Passed, "")
 		}
 	}
+	result.requireAsShards()
+	result.RequireReached()
 	return result
 }

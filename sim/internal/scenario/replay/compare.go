@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"context"
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -29,7 +30,7 @@ func (r *PlanRunner) Compare(s *scenario.Selection, paths []string) ([]report.Pa
 		cases = append(cases, scenario.PlannedRun{Scenario: models[i], Variant: c.Variant, Flags: s.ModelFlags()}, c)
 	}
 	record := Plan(p.Cases)
-	results := page.Results(r.Run(cases))
+	results := page.Results(r.runEach(context.Background(), cases))
 	pairs := make([]report.Pair, len(p.Cases))
 	for i := range pairs {
 		pairs[i].Model, pairs[i].Real = results[2*i], results[2*i+1]

@@ -1,6 +1,7 @@
 package replay
 
 import (
+	"context"
 	"io"
 	"path/filepath"
 	"slices"
@@ -65,7 +66,7 @@ func (r *PlanRunner) Gate(g *Gate) (*GateResult, error) {
 	}
 	defer p.Close()
 	if len(sets) > 0 { // a variant also changes the models that run beside the tree
-		return g.judge(p, sets, r.Run(p.Cases))
+		return g.judge(p, sets, r.runEach(context.Background(), p.Cases))
 	}
 	runs, reused := r.runPatchSets(g, p)
 	result, err := g.judge(p, nil, runs)
@@ -92,7 +93,7 @@ func (g *Gate) judge(p *scenario.Plan, sets []string, runs []page.Run) (*GateRes
 		runs[i].Variant = setOf[ItemOf(runs[i].Result)]
 	}
 	mustPass := g.applyExpectations(runs, p, len(sets) == 0)
-	ownership, err := p.Subject.Judge(page.Results(runs), mustPass, g.AllowInert)
+	ownership, err := p.Subject.Judge(page.Results(withholdVerdicts(runs)), mustPass, g.AllowInert)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +139,7 @@ func recordOwnership(record *verdict.Record, o *tree.Ownership) {
 		if e.Result == verdict.NotStarted {
 			o.Findings = append(o.Findings, tree.Finding{Check: tree.CheckRun, Text: e.Name + ", patch set " + e.Setup + ": the run has no result"})
 		}
-		if e.Result == verdict.Unfinished {
+		if e.Result == verdict.Unfinished && e.Kind == verdict.Requirement {
 			o.Findings = append(o.Findings, tree.Finding{Check: tree.CheckRun, Text: e.Reason})
 		}
 	}

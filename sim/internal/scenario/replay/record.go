@@ -44,6 +44,8 @@ func resultOf(r report.Result) verdict.ItemResult {
 	switch {
 	case isUnreliable(r):
 		return verdict.Unreliable
+	case r.IsUntested:
+		return verdict.Unfinished
 	case !r.AsExpected():
 		return verdict.Failed
 	}

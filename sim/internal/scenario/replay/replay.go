@@ -26,7 +26,7 @@ type PlanRunner struct {
 	// Jobs is how many cases run in parallel.
 	Jobs    int
 	Reports Reports
-	// Strict makes a run with a warning fail.
+	// Strict makes a run with any warning fail.
 	Strict bool
 	// WholeProject reports that the cases cover all scenarios of the project. Only then is an entry of the project file
 	// known to be unused.
@@ -45,6 +45,11 @@ func (r *PlanRunner) Run(cases []scenario.PlannedRun) []page.Run {
 
 // RunUntil is like Run, but leaves out the cases that have not ended when ctx does.
 func (r *PlanRunner) RunUntil(ctx context.Context, cases []scenario.PlannedRun) []page.Run {
+	return withholdVerdicts(r.runEach(ctx, cases))
+}
+
+// runEach is RunUntil for a caller that has its own expectations. A warning does not yet leave a run without a verdict.
+func (r *PlanRunner) runEach(ctx context.Context, cases []scenario.PlannedRun) []page.Run {
 	return r.runGroups(slices.Collect(slices.Chunk(cases, 1)), func(group []scenario.PlannedRun, deliver func(int, *nearby.ScenarioReplay)) {
 		if c := &group[0]; ctx.Err() == nil {
 			deliver(0, r.evaluate(ctx, c, r.Reports.Options(c.Options(r.Seed))))
@@ -95,6 +100,11 @@ func (r *PlanRunner) runGroups(groups [][]scenario.PlannedRun, play groupPlayer)
 		}
 	}
 	return finished
+}
+
+// Replay runs one case as Run does, and returns the run itself. It returns nil if the run is abandoned.
+func (r *PlanRunner) Replay(ctx context.Context, c *scenario.PlannedRun) *nearby.ScenarioReplay {
+	return r.evaluate(ctx, c, c.Options(r.Seed))
 }
 
 // evaluate runs a case as often as Repeat says, and then similar schedules if a fault no longer applies.

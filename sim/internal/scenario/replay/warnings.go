@@ -22,9 +22,21 @@ func Review(replayed nearby.ScenarioReplay) vacuity.Review {
 	isAuthored := origin != generated.Generated && !ids.IsSaved(r.Story.Metadata.Name)
 	review := simulator.Review(r, !isAuthored || origin == generated.Edited)
 	ignored := simulator.IgnoredInputs(r, isAuthored)
+	if c := uncomparedCheck(r); c != nil {
+		review.Add(c.Pos, fmt.Sprintf("check %q: its oracle had nothing to compare, so the finding was not tested; if that is meant, add allowAbsent: true to the check", c.Name))
+	}
+	// The bug of one variant may keep a check from applying. The variants that pass then say whether that check can fail.
+	leavesItToOthers := r.Red() && len(r.Story.Verdicts.Green) > 0
+	for i := range review.Warnings {
+		review.Warnings[i].LeavesNoVerdict = !leavesItToOthers && isNeededCheck(r.Story, review.Warnings[i].Pos)
+	}
+	for i := range ignored.Warnings {
+		ignored.Warnings[i].LeavesNoVerdict = true
+	}
 	review.Warnings, review.Notes = append(ignored.Warnings, review.Warnings...), ignored.Notes
 	if f := replayed.UntestedFault(); f != nil {
-		review.Add(f.Pos, "the fault had no effect, and the run has no similar request or event; if that is meant, add optional: true to the fault")
+		const problem = "the fault had no effect, and the run has no similar request or event; if that is meant, add optional: true to the fault"
+		review.Warnings = append(review.Warnings, vacuity.Warning{Pos: f.Pos, Message: problem, LeavesNoVerdict: true})
 	}
 	return review
 }
@@ -66,7 +78,9 @@ func (r *PlanRunner) addWarnings(runs []*page.Run, reviews []vacuity.Review) {
 				continue
 			}
 			reported[w.Pos] = true
-			run.Warnings = append(run.Warnings, report.Warning{Message: w.Message, File: w.Pos.File, Line: w.Pos.Line, Column: w.Pos.Column})
+			run.Warnings = append(run.Warnings, report.Warning{
+				Message: w.Message, File: w.Pos.File, Line: w.Pos.Line, Column: w.Pos.Column, LeavesNoVerdict: w.LeavesNoVerdict,
+			})
 			if r.Strict && run.Unexpected == "" {
 				run.Verdict, run.Unexpected = report.Fail, "--strict: expected no warning"
 			}

@@ -15,6 +15,8 @@
 //
 // # Warnings
 //
+// A warning about a check or an ignored input leaves the run without a verdict. That of a stub fails only with --strict.
+//
 // In diff, an expression has to fit only one of the two revisions, so a check can read a field that the fix adds. These
 // get a warning:
 //

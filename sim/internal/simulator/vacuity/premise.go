@@ -22,6 +22,8 @@ type premise struct {
 	impossible bool
 	// slip is set if the premise is about a wrong value or type, which a declared absence does not excuse.
 	slip bool
+	// remedy, if not empty, says how to declare that a slip is meant.
+	remedy string
 	// onlyIf, if not empty, is an expression that must have held at some time for the premise to matter.
 	onlyIf string
 	// awaited is set for a premise that matters only to a check that waits for an expression which was never false: "no item

@@ -76,7 +76,8 @@ func (f *premiseFinder) equality(field, literal ast.Expr) {
 	}
 	p := premise{
 		test: fmt.Sprintf("dyn(%s) == %q", f.text(field), value), never: fmt.Sprintf("%s was never %q", f.text(field), value), needsHint: true, slip: true,
-		hint: func(run *recording) string { return misspelling(value, run.valuesOf(f.reads, name)) },
+		remedy: "; if that is meant, wrap the field in dyn()",
+		hint:   func(run *recording) string { return misspelling(value, run.valuesOf(f.reads, name)) },
 	}
 	if allowed := f.enumOf(field); slices.Contains(allowed, value) {
 		return

@@ -18,6 +18,8 @@ type Warning struct {
 	Message string
 	// IsIgnoredInput is set for an object or event of the scenario. Such a warning belongs to the run even if Pos is in a fixture.
 	IsIgnoredInput bool
+	// LeavesNoVerdict is set if the run's pass may be wrong. Other warnings, such as that of an unused stub, fail only with --strict.
+	LeavesNoVerdict bool
 }
 
 // A Review says which checks and stubs of a scenario one run has exercised.
@@ -103,11 +105,11 @@ func (a *Analysis) problemOf(c *check.Check, result check.Result, r *run.Result)
 		}
 	}
 	program := a.program(source)
-	if len(program.Kinds()) == 0 {
-		return "the expression reads no object, so its value is the same in every run"
-	}
 	if c.AllowAbsent {
 		return ""
+	}
+	if len(program.Kinds()) == 0 {
+		return "the expression reads no object, so its value is the same in every run" + ifMeant
 	}
 	switch demand := c.Demand.(type) {
 	case *check.Eventually:
@@ -151,7 +153,7 @@ func (a *Analysis) unmet(p premise, run *recording, c *check.Check, result check
 	case hint == "" && p.needsHint:
 		return ""
 	case p.slip:
-		return p.never + hint
+		return p.never + hint + p.remedy
 	}
 	return p.never + hint + ifMeant
 }

@@ -1,0 +1,86 @@
+package main
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// enterUntested enters a folder with copies of the scenarios in testdata/untested, after the replacements in their text.
+func enterUntested(t *testing.T, replacements ...string) {
+	t.Helper()
+	files := map[string]string{}
+	for _, name := range []string{"ignored.yaml", "late.yaml", "misspelled.yaml"} {
+		files[name] = strings.NewReplacer(replacements...).Replace(readFile(t, "testdata/untested/"+name))
+	}
+	t.Chdir(t.TempDir())
+	write(t, ".", files)
+}
+
+func TestAScenarioThatTestsNothingHasNoVerdict(t *testing.T) {
+	enterUntested(t)
+	for file, remedy := range map[string]string{"misspelled.yaml": "add allowAbsent: true", "ignored.yaml": "vmreplay/allow-ignored"} {
+		for _, command := range []string{"run", "run --budget 2 --jobs 1", "explore --budget 2 --jobs 1"} {
+			expect(t, append(strings.Fields(command), file), exitInconclusive, "untested", remedy)
+		}
+		expect(t, []string{"run", "--strict", file}, exitFailed, remedy)
+	}
+}
+
+func TestAScenarioCanSayThatItMeansIt(t *testing.T) {
+	enterUntested(t, "within: 30s}", "within: 30s, allowAbsent: true}",
+		"{name: a, namespace: default}", "{name: a, namespace: default, annotations: {vmreplay/allow-ignored: spec.resourceClaims}}")
+	expect(t, strings.Fields("run misspelled.yaml ignored.yaml"), exitOK)
+	expect(t, strings.Fields("run misspelled.yaml --budget 2 --jobs 1"), exitOK)
+}
+
+func TestASearchNeedsEverySometimes(t *testing.T) {
+	enterUntested(t, "within: 10s}", `within: 40s}, {name: rare, sometimes: 'configmaps().size() > 99'}`)
+	search := strings.Fields("explore late.yaml --variant both --budget 2 --jobs 1")
+	expect(t, strings.Fields("run late.yaml --variant both"), exitOK)
+	expect(t, search, exitInconclusive, `"rare": sometimes was true in none of 2 schedules`)
+	expect(t, mergeOfShards(t, search, exitOK), exitInconclusive, `"rare": sometimes`)
+
+	write(t, ".", map[string]string{"late.yaml": strings.Replace(readFile(t, "late.yaml"), "name: rare,", "name: rare, allowAbsent: true,", 1)})
+	expect(t, search, exitOK)
+}
+
+// mergeOfShards runs a search as two shards, which must have the given exit code. It returns the command that merges them.
+func mergeOfShards(t *testing.T, search []string, code int) []string {
+	t.Helper()
+	for _, shard := range []string{"1", "2"} {
+		flags := []string{"--format", "json", "--shard", shard + "/2"}
+		write(t, ".", map[string]string{shard + ".json": expect(t, slices.Concat(search, flags), code)})
+	}
+	return []string{"merge", "1.json", "2.json"}
+}
+
+func TestASearchJudgesThePlainRunFirst(t *testing.T) {
+	enterUntested(t)
+	const reason = `check "comes-in-time" fails without any added fault`
+	search := strings.Fields("explore late.yaml --variant both --budget 5 --jobs 1")
+	for range 2 {
+		expect(t, strings.Fields("run late.yaml --variant both --budget 5 --jobs 1"), exitFailed, reason)
+	}
+	expect(t, mergeOfShards(t, search, exitFailed), exitFailed, reason)
+
+	const verdicts = "verdicts: {green: [none, scheduling-retry, target-pod-retry, wake], red: {both: [comes-in-time]}}\n"
+	write(t, ".", map[string]string{"late.yaml": readFile(t, "late.yaml") + verdicts})
+	expect(t, search, exitOK)
+}
+
+func TestASearchWaitsForARetry(t *testing.T) {
+	shareBuildCache(t)
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/retries")); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+	expect(t, strings.Fields("run order.yaml --budget 30 --jobs 1"), exitOK, "30 schedules, 0 failed")
+	expect(t, strings.Fields("explore order.yaml --budget 30 --jobs 1 --first --bound 1m"), exitFailed, "the state recovers after")
+
+	withoutRetry := strings.Replace(readFile(t, "main.go"), "!reconcile(name);", "!reconcile(name) && wait < time.Second;", 1)
+	write(t, ".", map[string]string{"main.go": withoutRetry})
+	expect(t, strings.Fields("explore order.yaml --budget 30 --jobs 1 --first"), exitFailed, "ServiceAccount a is not created")
+}
