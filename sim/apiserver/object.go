@@ -41,8 +41,6 @@ type Object struct {
 
 	state *kind.State // the content without run-specific metadata; shared between runs, computed on demand
 	typed runtime.Object
-
-	written time.Time
 }
 
 var _ engine.Revision = (*Object)(nil)

@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // maxSize is the size limit for a file. Hand-written scenarios have a few kilobytes, so a larger
@@ -48,6 +49,7 @@ func (s *Scope) Open(fsys fs.FS, name string) *Reader {
 	if !r.isText() || !r.parse() || !r.aliasesAreSmall() {
 		return nil
 	}
+	mask.RestoreYAML(r.file, r.Root)
 	return r
 }
 
