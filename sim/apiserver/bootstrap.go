@@ -146,7 +146,7 @@ func (s *Server) loadBootstrap(content map[string]any) {
 	if s.catalog.byType[schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))] == nil {
 		return // this server does not serve the kind
 	}
-	if _, err := s.Load(content); err != nil {
+	if _, err := s.load(content, write{managed: true}); err != nil { // see initialOwners
 		panic("apiserver: loading a bootstrap object: " + err.Error())
 	}
 }

@@ -104,7 +104,7 @@ func TestFinalizers(t *testing.T) {
 	want := map[string]any{"name": "vm", "namespace": "default", "finalizers": []any{"a/b", "c/d"}, "uid": vm.UID(),
 		"creationTimestamp": "2030-01-01T00:00:00Z", "deletionTimestamp": "2030-01-01T00:00:00Z",
 		"deletionGracePeriodSeconds": int64(0), "generation": int64(2), "resourceVersion": "3"}
-	if diff := cmp.Diff(want, terminating.meta()); diff != "" {
+	if diff := cmp.Diff(want, with(terminating.meta(), "managedFields", nil)); diff != "" {
 		t.Errorf("metadata while terminating (-want +got):\n%s", diff)
 	}
 	patch := func(body string) error {

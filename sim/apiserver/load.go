@@ -16,7 +16,10 @@ import (
 //
 // The object, including its status, is validated as in a request. Content equal to the stored
 // object writes nothing. As with Create, the caller must not modify content afterwards.
-func (s *Server) Load(content map[string]any) (*Object, error) {
+func (s *Server) Load(content map[string]any) (*Object, error) { return s.load(content, write{}) }
+
+// load is Load. Of the write, it uses only what trackFields does.
+func (s *Server) load(content map[string]any, w write) (*Object, error) {
 	res, content, err := s.resolveContent(content)
 	if err != nil {
 		return nil, err
@@ -60,6 +63,9 @@ func (s *Server) Load(content map[string]any) (*Object, error) {
 	} else if _, chosen := integer(meta, "generation"); !chosen && final["generation"] != nil && specChanged(next, old) {
 		generation, _ := integer(old.meta(), "generation")
 		final["generation"] = generation + 1
+	}
+	if err := s.trackFields(res, next, old, &w); err != nil {
+		return nil, err
 	}
 	unsaved, err := s.toStorage(&Object{res: res, content: next})
 	if err != nil {
