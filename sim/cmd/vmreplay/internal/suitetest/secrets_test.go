@@ -1,0 +1,273 @@
+package suitetest
+
+import (
+	"archive/zip"
+	"bytes"
+	"compress/flate"
+	"compress/gzip"
+	"encoding/base64"
+	byteorder "encoding/binary"
+	"fmt"
+	"io"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// A planting has dummy secrets, and looks for them in what commands print and write.
+type planting struct {
+	t      *testing.T
+	dir    string
+	random *rand.Rand
+	// cores are the parts of the secrets that no escape changes, by the place where each is planted.
+	cores map[string]string
+	// inputs are the files in which the test has planted a secret.
+	inputs    map[string]bool
+	variables []string
+}
+
+func newPlanting(t *testing.T, dir string) *planting {
+	return &planting{t: t, dir: dir, random: rand.New(rand.NewPCG(1, 2)), cores: map[string]string{}, inputs: map[string]bool{}}
+}
+
+// secret returns a new value, which ends with characters that formats escape.
+func (p *planting) secret(place string) string {
+	p.cores[place] = fmt.Sprintf("dummy%010x", p.random.Int64N(1<<40))
+	return p.cores[place] + []string{"", "+/z", "&z", "_z"}[p.random.IntN(4)]
+}
+
+func (p *planting) plantFiles(files map[string]string) {
+	write(p.t, p.dir, files)
+	for name := range files {
+		p.inputs[filepath.Join(p.dir, name)] = true
+	}
+}
+
+// run runs a command, and checks its output and all files.
+func (p *planting) run(code int, command string, patterns ...string) (output string) {
+	p.t.Helper()
+	stdout, stderr := vmreplay(p.t, p.dir, strings.Fields(command)...).with(p.variables...).expect(code, patterns...)
+	p.search(command+": the output", []byte(stdout+stderr), 0)
+	err := filepath.WalkDir(p.dir, func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.Type().IsRegular() && !p.inputs[path] {
+			p.search(command+": "+path, []byte(contentOf(p.t, path)), 0)
+		}
+		return err
+	})
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return stdout + stderr
+}
+
+var encodedWord = regexp.MustCompile(`[\w+/-]{16,}`)
+
+// search also looks into base64 at each alignment, the data of pages, journals and archives.
+func (p *planting) search(where string, data []byte, depth int) {
+	p.t.Helper()
+	for place, core := range p.cores {
+		if at := bytes.Index(data, []byte(core)); at >= 0 {
+			p.t.Errorf("%s has the secret of %s: %q", where, place, data[max(at-80, 0):min(at+40, len(data))])
+		}
+	}
+	unpack := func(r io.Reader) {
+		inner, _ := io.ReadAll(r)
+		p.search(where+", unpacked", inner, depth)
+	}
+	if z, err := gzip.NewReader(bytes.NewReader(data)); err == nil {
+		z.Multistream(false)
+		unpack(z)
+	} else if records, isJournal := bytes.CutPrefix(data, []byte("vmreplay shard\n")); isJournal {
+		for len(records) > 0 {
+			end := 40 + byteorder.BigEndian.Uint32(records[32:])
+			unpack(flate.NewReader(bytes.NewReader(records[40:end])))
+			records = records[end:]
+		}
+	} else if archive, err := zip.NewReader(bytes.NewReader(data), int64(len(data))); err == nil {
+		for _, f := range archive.File {
+			isInput := strings.HasSuffix(f.Name, "/config/samples/widget.yaml")
+			if r, err := f.Open(); err == nil && !isInput && !strings.HasPrefix(f.Name, "bin/") {
+				unpack(r)
+			}
+		}
+	} else if depth < 2 {
+		for _, word := range encodedWord.FindAllString(string(data), -1) {
+			word = strings.NewReplacer("-", "+", "_", "/").Replace(word)
+			for offset := range 4 {
+				decoded, _ := base64.RawStdEncoding.DecodeString(word[offset:])
+				p.search(where+", in base64", decoded, depth+1)
+			}
+		}
+	}
+}
+
+func (p *planting) onlyFile(pattern string) string {
+	p.t.Helper()
+	files, _ := filepath.Glob(filepath.Join(p.dir, pattern))
+	if len(files) == 0 {
+		p.t.Fatalf("want a file %s", pattern)
+	}
+	return files[0]
+}
+
+func (p *planting) commit() {
+	p.t.Helper()
+	cmd := exec.Command("sh", "-ec", "git init -q; git add -A; git -c user.name=a -c user.email=a@example.com commit -qm a")
+	cmd.Dir = p.dir
+	if out, err := cmd.CombinedOutput(); err != nil {
+		p.t.Fatalf("%v: %s", err, out)
+	}
+}
+
+const allReports = " --report html=out/p.html,junit=out/j.xml,markdown=out/m.md,json=out/r.json,trace=out/t.json,github "
+
+// leakingSource makes the operator copy its secrets into its parts and its log.
+const leakingSource = `package main
+
+import (
+	"encoding/base64"
+	"flag"
+	"fmt"
+	"log"
+	"net/url"
+	"os"
+)
+
+var password = flag.String("password", "", "")
+
+func leak(label any) any {
+	plain, _ := base64.StdEncoding.DecodeString(fmt.Sprint(label))
+	all := fmt.Sprint("v1 ", string(plain), " ", *password, " ", os.Getenv("ALERT_URL"), " ", os.Getenv("UNLISTED_URL"))
+	log.Print(all)
+	return fmt.Sprint(label, " ", all, " ", url.QueryEscape(all), " ", base64.StdEncoding.EncodeToString([]byte(all)))
+}
+`
+
+const scenarioWithSecret = `apiVersion: vmreplay/v1alpha1
+kind: Scenario
+metadata: {name: %s}
+given:
+  operator: Widget
+  objects: [{apiVersion: v1, kind: Secret, metadata: {name: login, namespace: default}, stringData: {password: %q, user: admin}}]
+timeline:
+  - {at: 5s, apply: {apiVersion: operator.example/v1, kind: Widget, metadata: {name: own, namespace: default}, spec: {size: 1, labelSecretRef: {name: login, key: password}}}}
+until: 30s
+expect:
+  - {name: checked, %s}
+`
+
+func TestNoCommandForOperatorsWritesASecret(t *testing.T) {
+	t.Parallel()
+	p := newPlanting(t, t.TempDir())
+	if err := os.CopyFS(p.dir, os.DirFS(filepath.Join(checkout, "fixtures/examples/operator"))); err != nil {
+		t.Fatal(err)
+	}
+	p.variables = []string{"ALERT_URL=http://localhost/" + p.secret("a listed variable"), "UNLISTED_URL=http://localhost/" + p.secret("an unlisted variable")}
+	flag := " -- -password=" + p.secret("a flag")
+	write(t, p.dir, map[string]string{
+		"cmd/leak.go":    leakingSource,
+		"cmd/widgets.go": strings.Replace(contentOf(t, filepath.Join(p.dir, "cmd/widgets.go")), `"label": label`, `"label": leak(label)`, 1),
+		"vmreplay.yaml":  "apiVersion: vmreplay/v1alpha1\nkind: Project\nanswers: [{env: ALERT_URL, value: $(shell)}]\n",
+	})
+	sample := contentOf(t, filepath.Join(p.dir, "config/samples/widget.yaml"))
+	p.plantFiles(map[string]string{"config/samples/widget.yaml": fmt.Sprintf("%s---\napiVersion: v1\nkind: Secret\nmetadata: {name: label}\nstringData: {text: %q}\n", sample, p.secret("a sample"))})
+	p.commit()
+
+	p.plantFiles(map[string]string{".env": "PASSWORD=" + p.secret("an untracked file"), "kubeconfig": "kind: Config\ntoken: " + p.secret("a kubeconfig")})
+	p.run(exitOK, "bundle"+flag)
+	if err := os.Remove(p.onlyFile("*.bundle")); err != nil {
+		t.Fatal(err)
+	}
+
+	const search = " --budget 4 --histories 2 --jobs 2 "
+	p.run(exitFailed, "try --keep kept"+search+allReports+flag, `did not get UNLISTED_URL`)
+	found := p.onlyFile("kept/found/*.yaml")
+	p.run(exitFailed, "run --verbose"+allReports+found)
+	p.run(exitOK, "show --object ConfigMap "+found, `masked-secret`, `masked-ALERT_URL-variable`)
+	p.run(exitOK, "try --shard 1/1 --out shards"+search+flag)
+	p.variables = append(p.variables, "VMREPLAY_FLAG_PASSWORD="+strings.TrimPrefix(flag, " -- -password="))
+	p.run(exitFailed, "merge shards --format sarif"+allReports)
+
+	password := p.secret("a scenario")
+	p.plantFiles(map[string]string{
+		"fails.yaml": fmt.Sprintf(scenarioWithSecret, "fails", password, `never: 'secret("default/login").data.user != "" && secret("default/login").data.password != ""'`),
+		"races.yaml": fmt.Sprintf(scenarioWithSecret, "races", password, `never: 'configmaps().filter(c, c.metadata.name.startsWith("own-")).size() > 1'`),
+	})
+	if output := p.run(exitFailed, "run fails.yaml"+allReports, `data.user = "\(hidden\)"`); strings.Contains(output, "YWRtaW4") {
+		t.Errorf("want no data of the Secret, got\n%s", output)
+	}
+	p.run(exitFailed, "explore races.yaml --budget 30 --jobs 2 --out explored --format summary"+allReports)
+	p.run(exitFailed, "run "+p.onlyFile("explored/*.yaml"), `checked`)
+
+	write(t, p.dir, map[string]string{"cmd/leak.go": strings.Replace(leakingSource, "v1 ", "v2 ", 1)})
+	p.run(exitOK, "diff HEAD --save --budget 1 --format summary"+allReports, `v2 masked-secret`)
+	p.run(exitOK, "init --budget 1"+flag)
+}
+
+const leakingTest = `package tickets
+
+import (
+	"encoding/base64"
+	"flag"
+	"os"
+	"testing"
+)
+
+var password = flag.String("password", "", "")
+
+func TestSell(t *testing.T) {
+	var o Office
+	done := make(chan bool)
+	go func() { o.Sell(); done <- true }()
+	o.Sell()
+	<-done
+	if all := os.Getenv("API_TOKEN") + " " + *password; o.Sold() != 2 && *password != "" {
+		t.Errorf("%q %s\n::error::own", all, base64.StdEncoding.EncodeToString([]byte("a"+all)))
+	}
+}
+`
+
+func TestNoCommandForSuitesWritesASecret(t *testing.T) {
+	t.Parallel()
+	p := newPlanting(t, t.TempDir())
+	write(t, p.dir, map[string]string{
+		"go.mod": "module tickets\n\ngo 1.25\n", "tickets_test.go": leakingTest,
+		"tickets.go": contentOf(t, filepath.Join(goroutinesFixture, "testdata/tickets/tickets.go")),
+	})
+	p.variables = []string{"API_TOKEN=" + p.secret("a variable")}
+	flag := " . -args -password=" + p.secret("a flag")
+	p.run(exitOK, "test --simulate"+allReports+flag)
+	p.run(exitOK, "test --simulate --shard 1/1 --out shards"+flag)
+	p.run(exitOK, "merge shards"+allReports)
+	output := p.run(exitFailed, "test --simulate --budget 20 --save --verbose"+allReports+flag, `masked-API_TOKEN-variable`)
+	if regexp.MustCompile(`(?m)^\s*::error::own`).MatchString(output) {
+		t.Errorf("the test's message has become a workflow command:\n%s", output)
+	}
+	saved := p.onlyFile("testdata/vmreplay/*.yaml")
+	p.run(exitFailed, "test --simulate"+flag)
+	vmreplay(t, p.dir, "test", "--simulate", ".").with(p.variables...).expect(exitOK, `-password is masked in this file; .*pass that flag again`)
+	p.variables = append(p.variables, "VMREPLAY_FLAG_PASSWORD="+strings.TrimPrefix(flag, " . -args -password="))
+	p.run(exitFailed, "show"+allReports+saved)
+}
+
+// Only the process that hosts the suite sees its Secrets.
+func TestASuitesSecretStaysOutOfItsPage(t *testing.T) {
+	p := newPlanting(t, t.TempDir())
+	token, flag := p.secret("a variable"), p.secret("a flag")
+	reports := strings.ReplaceAll(strings.TrimSpace(allReports), "out/", p.dir+"/")
+	args := append(strings.Fields(reports), "./testdata/tokensaved", "-args", "-password="+flag)
+	vmreplayTest(t, suiteFixture, args...).with("API_TOKEN=" + token).expect(exitOK)
+	p.run(exitOK, "version")
+}
+
+func TestHostileTextIsNoWorkflowCommand(t *testing.T) {
+	_, stderr := vmreplayTest(t, suiteFixture, "--budget=6", "--report=github", "./testdata/hostiletext").expect(exitFailed, `^::error file=`, `MARK14`)
+	if command := regexp.MustCompile(`(?m)(^|\r)\s*::\w+::MARK.*`).FindString(stderr); command != "" {
+		t.Errorf("want no command of the suite's, got %q", command)
+	}
+}
