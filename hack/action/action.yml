@@ -28,6 +28,11 @@ inputs:
   summary:
     description: Whether to write the job summary. It gets the results of "run", and the output of any command with --format summary or markdown.
     default: "true"
+  go-toolchain:
+    description: >-
+      The value of GOTOOLCHAIN in place of the "local" that actions/setup-go sets. "auto" takes the version of Go from go.mod,
+      and lets vmreplay download a supported Go if its patches do not fit that one. "local" downloads none.
+    default: auto
   allow-user-namespaces:
     description: >-
       Whether to lift Ubuntu's restriction of user namespaces, which isolate the programs that the operator starts.
@@ -79,6 +84,7 @@ runs:
       env:
         RUN: ${{ inputs.run }}
         ARGS: ${{ inputs.args }}
+        TOOLCHAIN: ${{ inputs.go-toolchain }}
         SCOPE: ${{ steps.install.outputs.id }} ${{ github.workflow }} ${{ github.job }} ${{ strategy.job-index }} ${{ inputs.working-directory }}
       run: '"$GITHUB_ACTION_PATH/go-caches.sh"'
     - id: builds
@@ -97,6 +103,7 @@ runs:
       env:
         RUN: ${{ inputs.run }}
         ARGS: ${{ inputs.args }}
+        TOOLCHAIN: ${{ inputs.go-toolchain }}
         SUMMARY: ${{ inputs.summary }}
       run: '"$GITHUB_ACTION_PATH/run.sh"'
     # actions/cache would save only after success, and a finding fails the job.

@@ -5,6 +5,7 @@
 # the command in $RUN tell apart the steps that build different programs.
 set -euo pipefail
 command -v go >/dev/null || exit 0
+source "$(dirname "${BASH_SOURCE[0]}")/toolchain.sh"
 
 # The nearest go.mod may be above the working directory, and an operator's own may be below it.
 describe() {

@@ -3,6 +3,7 @@
 # Unless $SUMMARY is false, it appends the command's Markdown to the job summary, whether or not the
 # command fails.
 set -eo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/toolchain.sh"
 
 # builds counts the entries of Go's build cache.
 builds() { { (cache=$(go env GOCACHE) && find -H "$cache" -name '*-a') || true; } 2>/dev/null | wc -l; }

@@ -36,6 +36,16 @@ step() {
   assert_output "[gate][fix/plain]"
 }
 
+@test "the action lets go.mod and vmreplay choose the toolchain after setup-go" {
+  fake vmreplay 'echo "$GOTOOLCHAIN"'
+  step run.sh RUN=test GOTOOLCHAIN=local
+  assert_output auto
+  step run.sh RUN=test GOTOOLCHAIN=local TOOLCHAIN=local
+  assert_output local
+  step run.sh RUN=test GOTOOLCHAIN=path TOOLCHAIN=auto
+  assert_output path
+}
+
 @test "the action adds a summary and annotations to the search of a suite" {
   fake vmreplay 'echo "$*"'
   step run.sh RUN='test --for 1m -- gotestsum --format dots'
