@@ -69,7 +69,8 @@ func (s *BuiltSuite) Package() string {
 // The flags of a test binary that take a value, and that the runs of a search do not pass on.
 var (
 	// filterFlags give way to the tests of a Schedule.
-	filterFlags = strings.Fields("test.run test.skip ginkgo.focus ginkgo.skip ginkgo.focus-file ginkgo.skip-file ginkgo.label-filter")
+	filterFlags = strings.Fields(`test.run test.skip ginkgo.focus ginkgo.skip ginkgo.focus-file ginkgo.skip-file ginkgo.label-filter
+		ginkgo.sem-ver-filter ginkgo.focus-failures`)
 	// runFlags are about the user's own run: its files, its time limits and its processes.
 	runFlags = strings.Fields(`test.count test.parallel test.timeout test.testlogfile test.outputdir test.coverprofile test.gocoverdir
 		test.cpuprofile test.memprofile test.blockprofile test.mutexprofile ginkgo.timeout ginkgo.json-report

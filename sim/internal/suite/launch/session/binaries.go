@@ -77,11 +77,28 @@ func (s *TestSession) KeptSuites(folder RecordFolder) ([]*suite.BuiltSuite, erro
 	if err != nil {
 		return nil, err
 	}
+	all = withoutLaterProcesses(all)
 	compare := func(a, b *suite.BuiltSuite) int {
 		return cmp.Or(cmp.Compare(a.Dir, b.Dir), slices.Compare(a.SearchArgs(), b.SearchArgs()), slices.Compare(a.BuildFlags, b.BuildFlags))
 	}
 	slices.SortStableFunc(all, compare)
 	return slices.CompactFunc(all, func(a, b *suite.BuiltSuite) bool { return compare(a, b) == 0 }), nil
+}
+
+// withoutLaterProcesses lets the first process of ginkgo -p stand for the others. Their arguments may differ, because a newer
+// Ginkgo keeps them from running the package's other Go tests.
+func withoutLaterProcesses(all []*suite.BuiltSuite) []*suite.BuiltSuite {
+	type run struct{ dir, address string }
+	hasFirst := map[run]bool{}
+	for _, s := range all {
+		if p := s.Args.GinkgoProcess(); p != nil && p.Index == 0 {
+			hasFirst[run{s.Dir, p.Address}] = true
+		}
+	}
+	return slices.DeleteFunc(all, func(s *suite.BuiltSuite) bool {
+		p := s.Args.GinkgoProcess()
+		return p != nil && p.Index > 0 && hasFirst[run{s.Dir, p.Address}]
+	})
 }
 
 // buildFlagsOf returns the flags of a binary's build on which its findings depend.
