@@ -103,6 +103,31 @@ func TestOneBrokenPatchOfEachClass(t *testing.T) {
 	}
 }
 
+func TestAStandInAppliesOnlyWithoutItsPatch(t *testing.T) {
+	dir := testfiles.New(t, reportingModule)
+	harmless := patch.Func("lib.go", "Run").Prepend("_ = ran")
+	for _, test := range []struct {
+		ofFirst, ofStandIn patch.SourceEdit
+		want               string
+	}{
+		{harmless, notCompiling, "[required capable fast faster] []"},
+		{notMatching, harmless, "[required fast faster stand-in] [cache-reads]"},
+		{notCompiling, harmless, "[required fast faster stand-in] [cache-reads]"},
+		{notCompiling, notCompiling, "[required fast faster] [cache-reads queue-tracing]"},
+	} {
+		b, _ := openIn(t, dir)
+		first := withLibraryPatches(b)["capable"]
+		first.Edits = append(first.Edits, test.ofFirst)
+		b.patches = append(b.patches, &patch.Patch{
+			Name: "stand-in", Necessity: patch.AddsCapability, Capability: capability.QueueTracing, StandsInFor: first.Name, Module: first.Module,
+			Edits: []patch.SourceEdit{patch.Func("lib.go", "Run").Prepend(`ran = append(ran, "stand-in")`), test.ofStandIn},
+		})
+		if output, err := buildAndRun(t, b); output != test.want {
+			t.Errorf("expected %q, found %q and the error %v", test.want, output, err)
+		}
+	}
+}
+
 func TestARebuiltTestKnowsItsMissingCapabilities(t *testing.T) {
 	own := strings.TrimSuffix(binding.SimPrefix, "/")
 	files := map[string]string{}

@@ -28,8 +28,10 @@ type Builder struct {
 	// found holds apiPackage and the packages that the patches of libraries are for, if the checkout's modules provide them. It is nil
 	// before the first build.
 	found map[string]*gocmd.ListedPackage
-	// broken holds the optional patches that match but do not compile.
+	// broken holds the optional patches that match but do not compile, and those of withheld.
 	broken misfits
+	// withheld holds the patches that EnvWithoutPatches names.
+	withheld misfits
 	// record is the file of the patchRecord that the last SuiteCommand has relied on.
 	record string
 }
@@ -41,6 +43,11 @@ func New(tool *gocmd.GoTool, messages io.Writer) (*Builder, error) {
 		return nil, err
 	}
 	b.patches = slices.Concat(goruntime.Patches, libraries.Patches)
+	b.withheld, err = withheldPatches(os.Getenv(EnvWithoutPatches))
+	if err != nil {
+		return nil, err
+	}
+	b.broken = maps.Clone(b.withheld)
 	leaveUnpatchableGo(b)
 	if !goruntime.IsTested(tool.Version()) {
 		b.progress.warnOnce(fmt.Sprintf("vmreplay has not been tested with %s, only with %s, so runs may not repeat: update vmreplay%s",

@@ -37,7 +37,7 @@ func (b *Builder) digest(env map[string]string, inputs ...string) string {
 	}
 	fmt.Fprintf(h, "package %q flags %q modfile %q\n", b.Go.Package, b.Go.Flags, b.relative(b.Go.ModFile))
 	for _, p := range b.patches {
-		fmt.Fprintln(h, *p)
+		fmt.Fprintln(h, *p, b.withheld[p])
 	}
 	fmt.Fprintf(h, "builder %s inputs %q\n", builderDigest(), inputs)
 	return hex.EncodeToString(h.Sum(nil))

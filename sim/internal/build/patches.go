@@ -162,6 +162,10 @@ func (b *Builder) applyPatches(t *target, excluded misfits) (files *overlay, lef
 	var firstOfModule []*patch.Patch
 	applied := map[string]bool{}
 	for _, p := range b.patchesFor(t) {
+		if applied[p.StandsInFor] {
+			delete(leftOut, p) // the binary does not miss it
+			continue
+		}
 		if _, isExcluded := excluded[p]; isExcluded {
 			continue
 		}

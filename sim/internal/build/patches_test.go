@@ -52,8 +52,13 @@ func TestEachPatchDescribesItself(t *testing.T) {
 		if p.Purpose == "" || p.Necessity == 0 || (p.Capability.Loss() != "") != (p.Necessity == patch.AddsCapability) {
 			t.Errorf("%s: expected a purpose, a necessity, and a capability only if it adds one", p.Name)
 		}
-		if p.Needs != "" && !slices.Contains(earlier, p.Needs) {
-			t.Errorf("%s: expected %s earlier in the list", p.Name, p.Needs)
+		for _, other := range []string{p.Needs, p.StandsInFor} {
+			if other != "" && !slices.Contains(earlier, other) {
+				t.Errorf("%s: expected %s earlier in the list", p.Name, other)
+			}
+		}
+		if !p.IsOfGo() && (p.Necessity == patch.Required) != (p.Name == "envtest-servers") {
+			t.Errorf("%s: expected envtest-servers to be the only required patch of a library", p.Name)
 		}
 		earlier = append(earlier, p.Name)
 	}

@@ -13,10 +13,8 @@ var ginkgoFailures = &patch.Patch{
 	Audience:   patch.OnlySuites,
 	Module:     ginkgo,
 	Edits: []patch.SourceEdit{
-		patch.Func("internal/failer.go", "Failer.Fail").Prepend(`vmreplayFails(message, location)`),
-		// Ginkgo also panics after each failed assertion, and does not reach this statement then.
-		patch.Func("internal/failer.go", "Failer.Panic").Statement("f.state = types.SpecStatePanicked").
-			After(`vmreplayFails(forwardedPanic, location)`),
+		patch.Func("internal/failer.go", "Failer.Fail").Prepend(`defer f.vmreplayFails(f.vmreplayPasses(), message, location)`),
+		patch.Func("internal/failer.go", "Failer.Panic").Prepend(`defer f.vmreplayFails(f.vmreplayPasses(), forwardedPanic, location)`),
 	},
 	Adds: map[string]string{
 		"internal/vmreplay_failer.go": `package internal
@@ -27,10 +25,18 @@ import (
 	"github.com/onsi/ginkgo/v2/types"
 )
 
+var vmreplayHasFailures = true
+
 var vmreplayOnFailure func(message, file string, line int)
 
-func vmreplayFails(message interface{}, at types.CodeLocation) {
-	if vmreplayOnFailure != nil {
+func (f *Failer) vmreplayPasses() bool {
+	return vmreplayOnFailure != nil && f.GetState() == types.SpecStatePassed
+}
+
+// vmreplayFails reports only a call that has failed the running node. Ginkgo also panics after each failed assertion, and
+// newer versions set aside the failures of a node that they have abandoned.
+func (f *Failer) vmreplayFails(passedBefore bool, message interface{}, at types.CodeLocation) {
+	if passedBefore && !f.vmreplayPasses() {
 		vmreplayOnFailure(fmt.Sprint(message), at.FileName, at.LineNumber)
 	}
 }

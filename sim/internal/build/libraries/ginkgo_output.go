@@ -17,7 +17,7 @@ var ginkgoOutput = &patch.Patch{
 	Edits: []patch.SourceEdit{
 		patch.Func("internal/output_interceptor_unix.go", "NewOutputInterceptor").Prepend(`
 			if vmreplayOutputFile != nil {
-				return &vmreplayInterceptor{}
+				return vmreplayIntercept(NoopOutputInterceptor{}.StopInterceptingAndReturnOutput)
 			}`),
 	},
 	Adds: map[string]string{
@@ -29,14 +29,19 @@ import (
 	"os"
 	"runtime/debug"
 	"strings"
+
+	"golang.org/x/sys/unix"
 )
 
 var vmreplayHasOutputFiles = true
 
 var vmreplayOutputFile func() (*os.File, error)
 
-type vmreplayInterceptor struct {
-	descriptors    dupSyscallOutputInterceptorImpl
+// The output has the type T, which is a string or, in newer versions, a buffer. The embedded interceptor supplies any
+// method that a newer version adds.
+type vmreplayInterceptor[T any] struct {
+	NoopOutputInterceptor
+	noOutput       func() T
 	stdout, stderr *os.File
 	// file is nil unless output is being intercepted.
 	file      *os.File
@@ -44,11 +49,25 @@ type vmreplayInterceptor struct {
 	collected strings.Builder
 }
 
-func (i *vmreplayInterceptor) StartInterceptingOutput() {
+func vmreplayIntercept[T any](noOutput func() T) *vmreplayInterceptor[T] {
+	return &vmreplayInterceptor[T]{noOutput: noOutput}
+}
+
+func vmreplayClone(descriptor uintptr) *os.File {
+	clone, _ := unix.FcntlInt(descriptor, unix.F_DUPFD_CLOEXEC, 0)
+	return os.NewFile(uintptr(clone), "clone")
+}
+
+func vmreplayRedirect(stdout, stderr *os.File) {
+	unix.Dup2(int(stdout.Fd()), 1)
+	unix.Dup2(int(stderr.Fd()), 2)
+}
+
+func (i *vmreplayInterceptor[T]) StartInterceptingOutput() {
 	i.StartInterceptingOutputAndForwardTo(io.Discard)
 }
 
-func (i *vmreplayInterceptor) StartInterceptingOutputAndForwardTo(w io.Writer) {
+func (i *vmreplayInterceptor[T]) StartInterceptingOutputAndForwardTo(w io.Writer) {
 	if i.file != nil {
 		return
 	}
@@ -57,12 +76,19 @@ func (i *vmreplayInterceptor) StartInterceptingOutputAndForwardTo(w io.Writer) {
 	i.ResumeIntercepting()
 }
 
-func (i *vmreplayInterceptor) StopInterceptingAndReturnOutput() string {
+func (i *vmreplayInterceptor[T]) StopInterceptingAndReturnOutput() T {
 	i.PauseIntercepting()
-	return i.collected.String()
+	if text, isString := any(i.collected.String()).(T); isString {
+		return text
+	}
+	output := i.noOutput()
+	if buffer, isWriter := any(output).(io.Writer); isWriter {
+		io.WriteString(buffer, i.collected.String())
+	}
+	return output
 }
 
-func (i *vmreplayInterceptor) ResumeIntercepting() {
+func (i *vmreplayInterceptor[T]) ResumeIntercepting() {
 	if i.file != nil {
 		return
 	}
@@ -72,21 +98,22 @@ func (i *vmreplayInterceptor) ResumeIntercepting() {
 		return
 	}
 	if i.stdout == nil {
-		i.stdout, i.stderr = i.descriptors.CreateStdoutStderrClones()
+		i.stdout = vmreplayClone(1)
+		i.stderr = vmreplayClone(2)
 	}
 	i.file = file
 	debug.SetCrashOutput(i.stderr, debug.CrashOptions{}) // nobody reads the file after a crash
-	i.descriptors.ConnectPipeToStdoutStderr(file)
+	vmreplayRedirect(file, file)
 }
 
-func (i *vmreplayInterceptor) PauseIntercepting() {
+func (i *vmreplayInterceptor[T]) PauseIntercepting() {
 	file := i.file
 	if file == nil {
 		return
 	}
 	defer file.Close()
 	i.file = nil
-	i.descriptors.RestoreStdoutStderrFromClones(i.stdout, i.stderr)
+	vmreplayRedirect(i.stdout, i.stderr)
 	debug.SetCrashOutput(nil, debug.CrashOptions{})
 	output, _ := io.ReadAll(io.NewSectionReader(file, 0, math.MaxInt64))
 	i.collected.Write(output)
@@ -95,10 +122,11 @@ func (i *vmreplayInterceptor) PauseIntercepting() {
 	}
 }
 
-func (i *vmreplayInterceptor) Shutdown() {
+func (i *vmreplayInterceptor[T]) Shutdown() {
 	i.PauseIntercepting()
 	if i.stdout != nil {
-		i.descriptors.ShutdownClones(i.stdout, i.stderr)
+		i.stdout.Close()
+		i.stderr.Close()
 		i.stdout = nil
 	}
 }

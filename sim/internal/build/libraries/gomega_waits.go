@@ -7,47 +7,50 @@ import (
 
 var gomegaWaits = &patch.Patch{
 	Name:       "gomega-waits",
-	Purpose:    "reports the time limit and the polling interval of each Eventually, and lets a search poll less",
+	Purpose:    "reports the time limit and the polling interval of each Eventually",
 	Necessity:  patch.AddsCapability,
 	Capability: capability.WaitLimits,
 	Audience:   patch.OnlySuites,
 	Module:     gomega,
 	Edits: []patch.SourceEdit{
-		// At this statement, the variables timer and timeout are set, and nothing has been polled.
-		patch.Func("internal/async_assertion.go", "AsyncAssertion.match").Statement("lock := sync.Mutex{}").
-			After(`vmreplayNextPoll := assertion.vmreplayWaits(timer, timeout != nil)`),
-		patch.Func("internal/async_assertion.go", "AsyncAssertion.match").Statement("nextPoll = assertion.afterPolling(").After(`
-			if later := vmreplayNextPoll(); later != nil {
-				nextPoll = later
-			}`),
+		patch.Func("internal/async_assertion.go", "AsyncAssertion.Should").Prepend(`assertion.vmreplayWaits()`),
+		patch.Func("internal/async_assertion.go", "AsyncAssertion.ShouldNot").Prepend(`assertion.vmreplayWaits()`),
 	},
 	Adds: map[string]string{
-		"internal/vmreplay_async_assertion.go": `package internal
+		"internal/vmreplay_waits.go": `package internal
 
-import "time"
+import (
+	"reflect"
+	"time"
+)
 
 var vmreplayOnWait func(limit, interval time.Duration)
 
-var vmreplayOnPoll func(began time.Time, limit, interval time.Duration) <-chan time.Time
-
-func (assertion *AsyncAssertion) vmreplayWaits(began time.Time, hasLimit bool) func() <-chan time.Time {
-	usual := func() <-chan time.Time { return nil }
-	if vmreplayOnWait == nil || !hasLimit || assertion.asyncType != AsyncAssertionTypeEventually {
-		return usual
+func (assertion *AsyncAssertion) vmreplayWaits() {
+	if vmreplayOnWait == nil {
+		return
 	}
-	limit := assertion.timeoutInterval
-	interval := assertion.pollingInterval
+	if limit, interval, hasLimit := assertion.vmreplayLimits(); hasLimit {
+		vmreplayOnWait(limit, interval)
+	}
+}
+
+func (assertion *AsyncAssertion) vmreplayLimits() (limit, interval time.Duration, hasLimit bool) {
+	defaults := assertion.g.DurationBundle
+	limit = assertion.timeoutInterval
+	interval = assertion.pollingInterval
+	hasLimit = true
 	if limit < 0 {
-		limit = assertion.g.DurationBundle.EventuallyTimeout
+		limit = defaults.EventuallyTimeout
+		// A context replaces the default limit. Versions before 1.35 lack the field.
+		enforced := reflect.ValueOf(defaults).FieldByName("EnforceDefaultTimeoutsWhenUsingContexts")
+		isEnforced := enforced.IsValid() && enforced.Bool()
+		hasLimit = assertion.ctx == nil || isEnforced
 	}
 	if interval < 0 {
-		interval = assertion.g.DurationBundle.EventuallyPollingInterval
+		interval = defaults.EventuallyPollingInterval
 	}
-	vmreplayOnWait(limit, interval)
-	if vmreplayOnPoll == nil || assertion.mustPassRepeatedly > 1 {
-		return usual
-	}
-	return func() <-chan time.Time { return vmreplayOnPoll(began, limit, interval) }
+	return limit, interval, hasLimit && assertion.asyncType == AsyncAssertionTypeEventually
 }
 `,
 	},

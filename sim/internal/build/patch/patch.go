@@ -58,6 +58,8 @@ type Patch struct {
 	Audience   Audience
 	// Needs names an earlier, optional patch whose code this patch calls.
 	Needs string
+	// StandsInFor names an earlier, optional patch. This patch then applies only if that one is left out.
+	StandsInFor string
 
 	// Module is the path of the patched module. It is empty for Go's standard library.
 	Module string

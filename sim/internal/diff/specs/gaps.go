@@ -123,7 +123,7 @@ func (g *gapRecorder) started(t *loop.T, side coverage.Side, r *run, runners []s
 func (g *gapRecorder) missingToCompare(r *run, runners []string) capability.MissingSet {
 	var needed []capability.Capability
 	if len(runners) > 0 {
-		needed = append(needed, capability.Specs, capability.SpecFailures)
+		needed = append(needed, capability.Specs, capability.SpecOrder)
 	}
 	if !r.Passed() || g.failureOf(r.Tests) != "" {
 		needed = append(needed, capability.NeededToPass()...)

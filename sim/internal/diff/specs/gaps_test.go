@@ -18,7 +18,8 @@ func TestCapabilitiesThatAComparisonNeeds(t *testing.T) {
 		isNeeded bool
 	}{
 		{capability.Specs, 0, true},
-		{capability.SpecFailures, 0, true},
+		{capability.SpecOrder, 0, true},
+		{capability.SpecFailures, 0, false},
 		{capability.WaitLimits, 1, false},
 		{capability.LeakChecks, 0, false},
 		{capability.LeakChecks, 1, true},

@@ -77,7 +77,6 @@ type streak struct {
 func installLoops(h *host) *loops {
 	l := &loops{host: h, shortcuts: h.shortcuts, working: map[uint64]*streak{}}
 	l.report = func(key wire.HotKey) { h.note(wire.GuestEvent{Loop: &key}) }
-	onEventually = func(_, _ time.Duration) {} // without this hook, Gomega does not call onPoll
 	onPoll = l.observePoll
 	if testsAQueue() {
 		return l

@@ -14,6 +14,14 @@ var onTestFailure func(test string, isFatal bool, message, file string, line int
 //go:linkname onSpecFailure github.com/onsi/ginkgo/v2/internal.vmreplayOnFailure
 var onSpecFailure func(message, file string, line int)
 
+//go:linkname hasSpecFailures github.com/onsi/ginkgo/v2/internal.vmreplayHasFailures
+var hasSpecFailures bool
+
+// onFailedNode stands in for onSpecFailure. Ginkgo calls it on another goroutine, when the node of a spec has ended.
+//
+//go:linkname onFailedNode github.com/onsi/ginkgo/v2/internal.vmreplayOnFailedNode
+var onFailedNode func(message, file string, line int)
+
 //go:linkname onEventually github.com/onsi/gomega/internal.vmreplayOnWait
 var onEventually func(limit, interval time.Duration)
 
@@ -114,8 +122,16 @@ const maxMessage = 16 << 10
 
 // installFailures calls report for each failed assertion, on the goroutine that fails.
 func installFailures(report func(failedCall, *wire.FailedAssertion)) {
+	failure := func(message, file string, line int) *wire.FailedAssertion {
+		return &wire.FailedAssertion{Message: message[:min(len(message), maxMessage)], Place: wire.StackLine{File: file, Line: line}}
+	}
 	onTestFailure = func(test string, isFatal bool, message, file string, line int) {
-		report(failedCall{test, isFatal}, &wire.FailedAssertion{Message: message[:min(len(message), maxMessage)], Place: wire.StackLine{File: file, Line: line}, Stack: ownFrames(callers())})
+		f := failure(message, file, line)
+		f.Stack = ownFrames(callers())
+		report(failedCall{test, isFatal}, f)
 	}
 	onSpecFailure = func(message, file string, line int) { onTestFailure("", true, message, file, line) }
+	if !hasSpecFailures {
+		onFailedNode = func(message, file string, line int) { report(failedCall{isFatal: true}, failure(message, file, line)) }
+	}
 }

@@ -35,6 +35,7 @@ func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) 
 		top, _, _ := strings.Cut(name, "/")
 		return tests != nil && !slices.Contains(tests, name) && !slices.Contains(tests, top+wire.WithSubtests)
 	}
+	beforeFirstSpec = warmUp // for a Ginkgo that does not call orderHook
 	orderHook = func(groups [][]int, text func(int) string) [][]int {
 		warmUp()
 		texts, rank := make([][]string, len(groups)), map[int]int{}

@@ -18,6 +18,9 @@ var declaredFuzzTargets []testing.InternalFuzzTarget
 //go:linkname hasSpecs github.com/onsi/ginkgo/v2/internal.vmreplayHasNodes
 var hasSpecs bool
 
+//go:linkname canDivideSpecs github.com/onsi/ginkgo/v2/internal.vmreplayCanDivide
+var canDivideSpecs bool
+
 // divideHook gets all specs of the suite. The specs of an Ordered container have the same group.
 //
 //go:linkname divideHook github.com/onsi/ginkgo/v2/internal.vmreplayOnDivide
@@ -51,6 +54,9 @@ func takeShare(h *host, share *wire.BinaryShare) {
 // runsSpecs reports whether a Go test is known to run Ginkgo. Such a test runs in every shard, even before any spec is
 // declared, because the test itself may declare them. If any other test runs Ginkgo, its shard runs all specs.
 func (d *divider) runsSpecs(name string) bool {
+	if !canDivideSpecs {
+		return false
+	}
 	isOnlyCandidate := hasSpecs && len(declaredTests) == 1
 	return isOnlyCandidate || slices.Contains(d.Runners, name)
 }

@@ -9,10 +9,10 @@ import (
 )
 
 // specHook is called before each node of a spec, and after the spec. nodeType and state are Ginkgo's names, and state
-// is empty until the spec has ended.
+// is empty until the spec has ended. hasAttempt reports that Ginkgo has run the spec, which a dry run does not.
 //
 //go:linkname specHook github.com/onsi/ginkgo/v2/internal.vmreplayOnSpec
-var specHook func(nodeType, text, place, state string)
+var specHook func(nodeType, text, place, state string, hasAttempt bool)
 
 // specBodyHook is called when the body of a spec has passed, before the clean-up.
 //
@@ -22,23 +22,26 @@ var specBodyHook func()
 // onSpecBodyEnd, if set, lets a probe stop a spec at that point.
 var onSpecBodyEnd func()
 
+// beforeFirstSpec, if set, is called once, before the first spec begins.
+var beforeFirstSpec func()
+
 // installSpecProgress calls report for each new state of a spec or of a set-up node.
 func installSpecProgress(report func(wire.TestProgress)) {
 	var last wire.TestProgress
-	hasRunBody := false
 	specBodyHook = func() {
-		enterSimulator()
-		hasRunBody = true
-		leaveSimulator()
 		if onSpecBodyEnd != nil {
 			onSpecBodyEnd()
 		}
 	}
-	specHook = func(nodeType, text, place, state string) {
+	specHook = func(nodeType, text, place, state string, hasAttempt bool) {
 		enterSimulator()
 		defer leaveSimulator()
+		if prepare := beforeFirstSpec; prepare != nil && nodeType == "It" {
+			beforeFirstSpec = nil
+			prepare()
+		}
 		spec := wire.TestProgress{Test: wire.Test{Kind: wire.Spec, Name: text, Place: place}, State: stateOfSpec(state)}
-		hasRun := hasRunBody // a start proves nothing, because a dry run executes ReportAfterEach as a node of each spec
+		hasRun := hasAttempt // a start proves nothing, because a dry run executes ReportAfterEach as a node of each spec
 		if nodeType != "It" {
 			spec.Kind = wire.SuiteNode
 			spec.Name = nodeType
@@ -49,7 +52,6 @@ func installSpecProgress(report func(wire.TestProgress)) {
 			return
 		}
 		spec.IsListed = spec.State == wire.Passed && !hasRun
-		hasRunBody = false
 		last = spec
 		report(spec)
 	}

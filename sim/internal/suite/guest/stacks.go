@@ -64,8 +64,10 @@ func runsTest(f runtime.Frame) bool {
 	return f.Function == "testing.tRunner" || runsSpec(f)
 }
 
+// runsSpec accepts a function literal in any method of Ginkgo's suite, because the method that starts a node is private.
 func runsSpec(f runtime.Frame) bool {
-	return strings.Contains(f.Function, "/ginkgo/v2/internal.(*Suite).runNode.func")
+	_, method, isOfSuite := strings.Cut(f.Function, "/ginkgo/v2/internal.(*Suite).")
+	return isOfSuite && strings.Contains(method, ".func")
 }
 
 // actors caches who each goroutine works for, by its ID.

@@ -8,30 +8,38 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// MissingForSearch returns the missing capabilities of a run's binary without which no search begins. Without the time limits,
-// for example, a delay could outlast an Eventually, and a sound spec would fail.
+// MissingForSearch returns the missing capabilities of a run's binary without which no search begins. A binary lacks specs
+// only if two patches of Ginkgo do not fit, one of which has no anchor.
 func MissingForSearch(r *suite.SuiteResult) capability.MissingSet {
-	return r.Missing.Among(capability.Specs, capability.SpecFailures, capability.WaitLimits)
+	return r.Missing.Among(capability.Specs)
 }
 
-// MissingForReplay returns the missing capabilities of a run's binary without which the run does not test the schedule.
+// MissingForReplay returns the missing capabilities of a run's binary without which the run cannot apply the schedule.
 func (s Schedule) MissingForReplay(r *suite.SuiteResult) capability.MissingSet {
-	needed := []capability.Capability{capability.Specs, capability.SpecFailures}
+	needed := []capability.Capability{capability.Specs}
 	if s.HasErrors() || s.Probe != nil {
 		needed = append(needed, capability.QueueTracing)
 	}
-	if test := r.Test(s.Last().Name); test == nil || test.Failure == nil {
-		needed = append(needed, s.NeededForSimilar()...) // a pass counts only together with similar schedules
+	last := r.Test(s.Last().Name)
+	isOfSpec := last != nil && last.Kind == wire.Spec
+	if isOfSpec && s.Probe != nil {
+		needed = append(needed, capability.SpecNodes)
+	}
+	if isOfSpec && !followsOrder(s, r) {
+		needed = append(needed, capability.SpecOrder)
 	}
 	return r.Missing.Among(needed...)
 }
 
-// NeededForSimilar returns the capabilities with which a replay chooses similar schedules, and judges their failures.
-func (s Schedule) NeededForSimilar() []capability.Capability {
-	if s.HasErrors() {
-		return []capability.Capability{capability.WaitLimits, capability.Resync}
+// followsOrder reports whether a run has begun the tests of a schedule in the schedule's order.
+func followsOrder(s Schedule, r *suite.SuiteResult) bool {
+	left := s.Entries
+	for _, test := range r.Tests {
+		if len(left) > 0 && test.Name == left[0].Name {
+			left = left[1:]
+		}
 	}
-	return []capability.Capability{capability.WaitLimits}
+	return len(left) == 0
 }
 
 // IsConclusive reports whether a run, which may be nil, has a verdict, and no other failure has kept the last test of its

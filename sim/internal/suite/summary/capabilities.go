@@ -29,7 +29,7 @@ func suspectedCapabilities(r *session.SuiteRecord) capability.MissingSet {
 		suspects = append(suspects, capability.Profilers, capability.QueueTracing)
 	}
 	if r.Args.Value("ginkgo.parallel.total") != "" { // the processes may try to share one Environment
-		suspects = append(suspects, capability.Specs)
+		suspects = append(suspects, capability.SharedSetUp)
 	}
 	return r.Missing.Among(suspects...)
 }

@@ -121,7 +121,7 @@ func TestBrokenPatchThatAddsACapability(t *testing.T) {
 		warning := "^warning: vmreplay's patch work-queue " + b.verb + " .* is left out, so work queues are not traced"
 		const lack = "lacks the capability queue-tracing"
 		p.expect(testSuite, exitOK, warning, lack, "^ok")
-		p.expect(searchSuite, exitInconclusive, warning, lack, "could not fail the controllers' writes")
+		p.expect(searchSuite, exitOK, warning, lack, "could not fail the controllers' writes")
 		p.expect(tryOperator, exitOK, warning, "back-off could not be tested")
 
 		// The binary comes from the cache, so the builder is silent.

@@ -225,6 +225,7 @@ func (r *RunRecorder) AddTo(result *suite.SuiteResult) {
 	result.Operations = r.operations
 	result.UnthrottledRetries = r.retries.places
 	result.Listed = r.listed
+	makeUpForMissing(result)
 	if r.isDone {
 		result.Ending = suite.Finished
 		result.Unfinished = nil

@@ -132,4 +132,8 @@ type FailedAssertion struct {
 type FailedReconcile struct{ Queue, Key string }
 
 // Waits summarizes how a test has called Gomega's Eventually. The zero value stands for no call.
-type Waits struct{ ShortestLimit, LongestInterval time.Duration }
+type Waits struct {
+	ShortestLimit, LongestInterval time.Duration
+	// AreUnknown reports that Gomega lacks the patch which reports the calls.
+	AreUnknown bool `json:",omitempty"`
+}

@@ -26,11 +26,16 @@ const (
 	MaxDelay = 3 * time.Second
 	// assumedLimit stands for the time limit of a test that does not wait with Gomega.
 	assumedLimit = 3 * time.Second
+	// unknownLimit stands for time limits that Gomega does not report. Hardly any test of a controller has a shorter one.
+	unknownLimit = 100 * time.Millisecond
 )
 
 // RoomForDelays returns the delay that outlasts a test's polling, and what its time limit allows for one delay and for all together.
 func RoomForDelays(w wire.Waits) (outlasting, longest, total time.Duration) {
 	limit := cmp.Or(w.ShortestLimit, assumedLimit)
+	if w.AreUnknown {
+		limit = min(limit, unknownLimit)
+	}
 	return max(UsualDelay, w.LongestInterval*6/5), min(limit*3/10, MaxDelay), limit * 13 / 20
 }
 

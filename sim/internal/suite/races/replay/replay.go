@@ -142,9 +142,6 @@ func (s *replayer) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) 
 		}
 		r.Other = failure
 	}
-	if missing := result.Missing.Among(saved.NeededForSimilar()...); missing != nil {
-		return r.lacking(missing)
-	}
 	r.Unapplied = saved.Unapplied(result)
 	if r.Race.IsTimeout {
 		return judgeTimeout(t, s, r)

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
+	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -23,36 +25,33 @@ func (m *model) without(missing capability.Capability) suite.CaseRunner {
 	}
 }
 
-func TestSearchWithoutACapability(t *testing.T) {
-	for _, c := range []struct {
-		missing    capability.Capability
-		spec       func(*play)
-		races      int
-		hasVerdict bool
-	}{
-		{capability.Specs, hastySpec, 0, false},
-		{capability.SpecFailures, hastySpec, 0, false},
-		{capability.WaitLimits, hastySpec, 0, false},
-		{capability.QueueTracing, soundSpec, 0, false},
-		{capability.QueueTracing, hastySpec, 1, false},
-		{capability.Resync, soundSpec, 0, true},
-		{capability.Resync, countingSpec, 0, false},
-		{capability.CacheReads, soundSpec, 0, true},
-		{capability.CacheReads, hastySpec, 1, false},
-		{capability.LeakChecks, hastySpec, 1, true},
-	} {
-		t.Run(string(c.missing), func(t *testing.T) {
-			m := newModel(t, modelSpec{"spec", c.spec})
-			r := m.search(Options{Run: m.without(c.missing), Budget: ampleBudget})
-			racestest.ExpectEqual(t, "races", len(r.Races), c.races)
-			racestest.ExpectEqual(t, "has a verdict", r.NoVerdict == "", c.hasVerdict)
-			text := r.NoVerdict
-			for _, a := range r.Advice {
-				text += a.Text
-			}
-			racestest.ExpectEqual(t, "mentions", strings.Count(text, "the capability "+string(c.missing)), 1)
+// expectSearchWithout checks a search that lacks a capability, and that its report names the capability once.
+func expectSearchWithout(t *testing.T, missing capability.Capability, spec func(*play), races int, hasVerdict bool) {
+	m := newModel(t, modelSpec{"spec", spec})
+	r := m.search(Options{Run: m.without(missing), Budget: ampleBudget})
+	racestest.ExpectEqual(t, "races", len(r.Races), races)
+	racestest.ExpectEqual(t, "has a verdict", r.NoVerdict == "", hasVerdict)
+	text := r.NoVerdict
+	for _, a := range r.Advice {
+		text += a.Text
+	}
+	racestest.ExpectEqual(t, "mentions", strings.Count(text, "the capability "+string(missing)), 1)
+}
+
+func TestNoSinglePatchCostsTheVerdictOfASearch(t *testing.T) {
+	for _, p := range libraries.Patches {
+		if p.Necessity != patch.AddsCapability || p.StandsInFor != "" {
+			continue
+		}
+		t.Run(p.Name, func(t *testing.T) {
+			expectSearchWithout(t, p.Capability, hastySpec, 1, true)
+			expectSearchWithout(t, p.Capability, soundSpec, 0, true)
 		})
 	}
+}
+
+func TestASearchWithoutAnySpecHasNoVerdict(t *testing.T) {
+	expectSearchWithout(t, capability.Specs, hastySpec, 0, false)
 }
 
 func TestEvidenceSaysWhetherKeysWereEnqueued(t *testing.T) {
@@ -91,12 +90,14 @@ func TestReplayWithoutACapability(t *testing.T) {
 		want          nearby.ReplayStatus
 	}{
 		{capability.Specs, hastySpec, soundSpec, nearby.Absent},
-		{capability.WaitLimits, hastySpec, soundSpec, nearby.Absent},
+		{capability.SpecFailures, hastySpec, soundSpec, nearby.Passes},
+		{capability.SpecOrder, hastySpec, hastySpec, nearby.Fails},
+		{capability.WaitLimits, hastySpec, soundSpec, nearby.Passes},
 		{capability.WaitLimits, hastySpec, hastySpec, nearby.Fails},
 		{capability.QueueTracing, hastySpec, soundSpec, nearby.Passes},
 		{capability.QueueTracing, swallowingController, swallowingController, nearby.Absent},
 		{capability.Resync, swallowingController, swallowingController, nearby.Fails},
-		{capability.Resync, swallowingController, countingSpec, nearby.Absent},
+		{capability.Resync, swallowingController, countingSpec, nearby.Passes},
 	} {
 		t.Run(string(c.missing), func(t *testing.T) {
 			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()

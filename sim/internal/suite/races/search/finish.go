@@ -37,7 +37,7 @@ func Finish(ctx context.Context, built *suite.BuiltSuite, race *races.Race, o Op
 		if test == nil || test.Failure == nil || !r.HasVerdict() {
 			return
 		}
-		if races.MissingForSearch(r) != nil || r.Missing.Among(race.Schedule.NeededForSimilar()...) != nil { // a bug might be excused
+		if races.MissingForSearch(r) != nil {
 			return
 		}
 		s.runner.BoundBy(r)

@@ -1,0 +1,22 @@
+package recorder
+
+import (
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+)
+
+// makeUpForMissing replaces what a binary cannot report with the assumption under which no sound test fails.
+func makeUpForMissing(result *suite.SuiteResult) {
+	var specs []string
+	for _, test := range result.Tests {
+		test.Waits.AreUnknown = result.Missing.Contains(capability.WaitLimits)
+		if test.Kind == wire.Spec && test.State != wire.Skipped {
+			specs = append(specs, test.Name)
+		}
+	}
+	// A run that cannot leave out a spec behaves like one Ordered container.
+	if result.Missing.Contains(capability.SpecOrder) && len(specs) > 0 {
+		result.Order = [][]string{specs}
+	}
+}
