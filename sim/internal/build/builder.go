@@ -32,6 +32,8 @@ type Builder struct {
 	broken misfits
 	// withheld holds the patches that EnvWithoutPatches names.
 	withheld misfits
+	// hasTriedOtherGo reports that the builder has changed the toolchain, or has failed to.
+	hasTriedOtherGo bool
 	// record is the file of the patchRecord that the last SuiteCommand has relied on.
 	record string
 }

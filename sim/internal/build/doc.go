@@ -20,7 +20,7 @@
 //   - A patch that does not compile. After a failed build, the builder finds the first patched package that does not
 //     compile, and compiles that package with fewer patches. It blames a patch only if the package compiles without it.
 //     vmreplay test cannot repeat go test, so it first builds the suites once for each set of versions, and caches which
-//     patches compile.
+//     patches compile. If a required patch of Go is at fault, the builder starts again with a supported toolchain.
 //   - Modules. The go command refuses to overlay the module cache. A patched module therefore appears below
 //     $GOCACHE/vmreplay-modules, or in vmreplay's cache if GOCACHE is inside a module. The files exist only in the overlay,
 //     but the folders are real, because the go command starts vet in them. The overlay adds a replace directive to go.work,

@@ -44,13 +44,17 @@ func patchError(b *Builder, patches []*patch.Patch, misfit Misfit) *PatchError {
 	return &PatchError{Patches: patches, Version: b.versionOf(patches[0]), Misfit: misfit, toolchainAdvice: orSetToolchain(b.Go)}
 }
 
-// Cause says which patch fails and why, without advice.
-func (e *PatchError) Cause() string {
+func (e *PatchError) names() string {
 	var names []string
 	for _, p := range e.Patches {
 		names = append(names, p.Name)
 	}
-	return fmt.Sprintf("vmreplay's required patch %s %s %s: %s", strings.Join(names, " or "), e.Misfit.verb(), e.Version, e.Misfit.Detail)
+	return strings.Join(names, " or ")
+}
+
+// Cause says which patch fails and why, without advice.
+func (e *PatchError) Cause() string {
+	return fmt.Sprintf("vmreplay's required patch %s %s %s: %s", e.names(), e.Misfit.verb(), e.Version, e.Misfit.Detail)
 }
 
 func (e *PatchError) Error() string {

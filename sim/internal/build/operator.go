@@ -52,6 +52,14 @@ func (b *Builder) Operator(bound *binding.BindingFile, handlers []binding.Handle
 // Binary returns the binary with some files changed and with some wires, and whether it had to be built. variant describes
 // the changes to the user.
 func (o *OperatorBuild) Binary(changes ChangedFiles, wires tripwire.Wiring, variant string) (binary string, made bool, err error) {
+	err = o.Builder.withPatchableGo(func() (err error) {
+		binary, made, err = o.binaryWithSelectedGo(changes, wires, variant)
+		return err
+	})
+	return binary, made, err
+}
+
+func (o *OperatorBuild) binaryWithSelectedGo(changes ChangedFiles, wires tripwire.Wiring, variant string) (binary string, made bool, err error) {
 	key, unlisted := o.Key(changes)
 	key = o.keyWithWires(key, wires)
 	if unlisted != nil {

@@ -78,11 +78,13 @@ func (b *Builder) Suite(s SuiteTests, out string) error {
 		return err
 	}
 	defer end()
-	t, err := b.suiteTarget(s)
-	if err != nil {
-		return err
-	}
-	return b.compileSuite(t, s.Title, out)
+	return b.withPatchableGo(func() error {
+		t, err := b.suiteTarget(s)
+		if err != nil {
+			return err
+		}
+		return b.compileSuite(t, s.Title, out)
+	})
 }
 
 func (b *Builder) compileSuite(t *target, title, out string) error {
@@ -101,7 +103,16 @@ func (b *Builder) SuiteCommand(s SuiteTests, out string) (_ *exec.Cmd, done func
 	if err != nil {
 		return nil, nil, err
 	}
-	flags, err := b.suiteFlags(s, out)
+	var flags []string
+	findFlags := func() (err error) {
+		flags, err = b.suiteFlags(s, out)
+		return err
+	}
+	if s.RunsOutside { // such tests can do with the selected Go, unpatched
+		err = findFlags()
+	} else {
+		err = b.withPatchableGo(findFlags)
+	}
 	if err != nil {
 		end()
 		return nil, nil, err

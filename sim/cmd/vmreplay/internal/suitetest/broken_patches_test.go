@@ -81,15 +81,29 @@ func TestAnUnsupportedGoGivesWayToASupportedToolchain(t *testing.T) {
 	if !night.Enabled() {
 		t.Skip("nightly: downloads a toolchain, and compiles its standard library")
 	}
-	lostAnchor := breakages[0].requiredOfGo
-	goroot := buildtest.ChangedGo(t, map[string]func(string) string{lostAnchor.file: buildtest.Replacing(lostAnchor.old, lostAnchor.replacement)})
-	dir := moduleWithTests(t, map[string]string{"sound": ""})
-	test := func(toolchain string) testRun {
-		return vmreplayTest(t, dir, "--simulate", "-vet=off", "./sound").with("GOROOT="+goroot, "GOTOOLCHAIN="+toolchain)
-	}
-	test("auto").expect(exitOK, `builds with go1\.[\d.]+, because its patch sql-stubs does not match`, `1 passed`)
-	test("local").expect(exitBadInput, `GOTOOLCHAIN=go1\.`)
+	forEachBreakage(t, func(t *testing.T, b breakage) {
+		change := buildtest.Replacing(b.requiredOfGo.old, b.requiredOfGo.replacement)
+		goroot := buildtest.ChangedGo(t, map[string]func(string) string{b.requiredOfGo.file: change})
+		dir := moduleWithTests(t, map[string]string{"sound": ""})
+		write(t, dir, map[string]string{"sound/one_test.go": usesSQL})
+		test := func(toolchain string) testRun {
+			return vmreplayTest(t, dir, "--simulate", "-vet=off", "./sound").with("GOROOT="+goroot, "GOTOOLCHAIN="+toolchain)
+		}
+		test("auto").expect(exitOK, `builds with go1\.[\d.]+, because its patch sql-stubs `+b.verb, `1 passed`)
+		test("local").expect(exitBadInput, `GOTOOLCHAIN=go1\.`)
+	})
 }
+
+// usesSQL is a test that needs the package of breakage.requiredOfGo.
+const usesSQL = `package sound
+
+import (
+	"database/sql"
+	"testing"
+)
+
+func TestOne(t *testing.T) { t.Log(sql.Drivers()) }
+`
 
 func TestBrokenPatchThatEnvtestRequires(t *testing.T) {
 	forEachBreakage(t, func(t *testing.T, b breakage) {
