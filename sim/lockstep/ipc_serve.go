@@ -2,6 +2,7 @@ package lockstep
 
 import (
 	"cmp"
+	"crypto/fips140"
 	"errors"
 	"io"
 	"maps"
@@ -58,7 +59,15 @@ func connectToParent() *wire {
 // maxFileSize is far more than a controller writes to a file in one run.
 const maxFileSize = 1 << 30
 
+// errFIPS refuses FIPS mode, whose entropy source measures the jitter of the clock. Virtual time has no jitter, and the jitter
+// of the real clock does not repeat.
+var errFIPS = errors.New("expected FIPS mode to be off, because its random bytes come from the jitter of the real clock and no run would repeat, " +
+	"found it on: set GODEBUG=fips140=off, or remove GOFIPS140 and the setting fips140")
+
 func serve(t *testing.T, w *wire, programs map[string]Program) error {
+	if fips140.Enabled() {
+		return errFIPS
+	}
 	// A program that would fill the disk gets a "file too large" error instead. A suite has no limit, as under go test.
 	if !servesSuite {
 		_ = syscall.Setrlimit(syscall.RLIMIT_FSIZE, &syscall.Rlimit{Cur: maxFileSize, Max: maxFileSize})

@@ -105,6 +105,12 @@ import (
 func TestOne(t *testing.T) { t.Log(sql.Drivers()) }
 `
 
+func TestFIPSModeIsRefused(t *testing.T) {
+	dir := moduleWithTests(t, map[string]string{"sound": ""})
+	test := vmreplayTest(t, dir, "--simulate", "-vet=off", "./sound").with("GODEBUG=fips140=on")
+	test.expect(exitInconclusive, "expected FIPS mode to be off")
+}
+
 func TestBrokenPatchThatEnvtestRequires(t *testing.T) {
 	forEachBreakage(t, func(t *testing.T, b breakage) {
 		p := newStubbedProject(t, b.requiredOfEnvtest)
