@@ -6,6 +6,7 @@
 setup() {
   load helpers
   load gate
+  load latest
   mkdir -p "$tree"
   cd "$tree"
 }
@@ -83,6 +84,34 @@ END
   check_ginkgo
   MISTAKE='random name' under_ginkgo 1 --procs=2
   assert grep -q 'built different spec trees' <<<"$output$stderr"
+}
+
+@test "the latest ginkgo command works, with its batched builds, its plans and its failure for a data race" {
+  go mod init example.com/tools
+  pin_pprof
+  go get -tool github.com/onsi/ginkgo/v2/ginkgo@latest
+  cp -r "$checkout/fixtures/examples/suite/testdata/runner" .
+  check_ginkgo
+
+  cp -r runner second
+  cp -r runner third
+  mkdir .ginkgo
+  echo '{"plans": {"all": {"run": [{"packages": ["./..."], "procs": 2}]}}}' >.ginkgo/plans.jsonc
+  local flag
+  for flag in -r -plan=all; do
+    vmreplay test --simulate -- go tool ginkgo "$flag"
+    assert_exit 0
+    assert_stderr --regexp '3 suites .* 12 passed, 0 failed'
+    vmreplay test --simulate --budget 1 -- go tool ginkgo "$flag"
+    assert_stderr --partial 'searching 3 suites'
+  done
+
+  MISTAKE='data race' under_ginkgo 1 --race
+  assert_stderr --partial '3 passed, 1 failed'
+  MISTAKE='data race' vmreplay test --simulate -race --budget 2 ./runner
+  assert_exit 1
+  assert_output --partial 'has a data race'
+  refute_output --partial 'without a failed assertion'
 }
 
 @test "gotestsum reruns a failed test after a slow build, with the oldest Go" {

@@ -6,6 +6,7 @@
 setup() {
   load helpers
   load gate
+  load latest
   cp -r "$checkout/fixtures/examples/suite" "$tree"
   cd "$tree"
   binary=$BATS_TEST_TMPDIR/controller.test
@@ -73,7 +74,7 @@ cross_compile() {
   GOOS=$1 GOARCH=$2 CGO_ENABLED=0 fully_patched_test 0 -vet=off -c -o "$binary" ./controller
   local name
   for name in 'runtime.chooseMode' 'vmreplay/guest.Main' '(*Environment).vmreplaySimulate' \
-    '(*Suite).vmreplayReport' '(*AsyncAssertion).vmreplayWaits'; do
+    '(*vmreplayReporter).DidRun' '(*AsyncAssertion).vmreplayLimits'; do
     assert grep -qF "$name" "$binary"
   done
 }
@@ -93,6 +94,18 @@ bytes_at() { od -An -tx1 -j "$1" -N "$2" "$binary" | tr -d ' '; }
   check_suite
   check_search
   check_goroutines
+}
+
+# This test learns of a release before the users do, so it may fail without any change of vmreplay.
+@test "a suite, its search and its replays work with the latest releases of the libraries" {
+  use_versions newest
+  pin_pprof
+  go get github.com/onsi/{ginkgo/v2,gomega}@latest sigs.k8s.io/controller-runtime@latest \
+    k8s.io/{api,apiextensions-apiserver,apimachinery,client-go}@latest
+  go list -mod=mod -deps -test ./controller ./testdata/races >/dev/null # go mod tidy would also need the libraries' own tests
+  go list -m github.com/onsi/{ginkgo/v2,gomega} sigs.k8s.io/controller-runtime k8s.io/client-go | sed 's/^/# /' >&3
+  check_suite
+  check_search
 }
 
 @test "a patched suite compiles for linux/arm64" {
