@@ -20,6 +20,8 @@ var ginkgoOrder = &patch.Patch{
 
 import "github.com/onsi/ginkgo/v2/types"
 
+var vmreplayHasOrder = true
+
 var vmreplayOnOrder func(groups [][]int, text func(spec int) string) [][]int
 
 func OrderSpecs(specs Specs, config types.SuiteConfig) (arranged, serial GroupedSpecIndices) {

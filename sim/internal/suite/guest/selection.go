@@ -3,6 +3,7 @@ package guest
 import (
 	"slices"
 	"strings"
+	"sync"
 	_ "unsafe" // for go:linkname
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -17,6 +18,9 @@ var skipHook func(name string) bool
 //go:linkname orderHook github.com/onsi/ginkgo/v2/internal.vmreplayOnOrder
 var orderHook func(groups [][]int, text func(spec int) string) [][]int
 
+//go:linkname hasOrderHook github.com/onsi/ginkgo/v2/internal.vmreplayHasOrder
+var hasOrderHook bool
+
 // installSelection implements wire.SearchSettings.Tests, Skipped and RepeatsSpecs. It passes the texts of all specs to announce, in Ginkgo's order.
 //
 // Ginkgo's own filters would not do: its shuffle gives another order as soon as a container is added.
@@ -27,8 +31,12 @@ func installSelection(s *wire.SearchSettings, announce func(groups [][]string)) 
 	if !s.AsPlain {
 		warmUp = installWarmUp()
 	}
+	filter := sync.OnceFunc(func() { filterSpecs(tests, skipped) }) // the binary has parsed its flags before its first test
 	skipHook = func(name string) bool {
 		warmUp()
+		if !hasOrderHook {
+			filter()
+		}
 		if slices.Contains(skipped, name) {
 			return true
 		}

@@ -33,7 +33,7 @@ func TestTheExampleDoesWithoutEachOptionalPatch(t *testing.T) {
 			}
 			want := []string{`"An account gets the pull secret of its registry" fails +bug of the controller`, `accounts_test.go:22`}
 			if slices.Contains(patchesWithFallbacks, p.Name) {
-				want = append(want, "lacks the capability "+string(p.Capability), "3156fee2")
+				want = append(want, "lacks the capability "+string(p.Capability), "3156fee2", `Trigger +the watch event`)
 			}
 			test("./testdata/races", "-ginkgo.focus=pull secret", "--budget=12").expect(exitFailed, want...)
 		})

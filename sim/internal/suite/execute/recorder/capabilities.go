@@ -15,7 +15,7 @@ func makeUpForMissing(result *suite.SuiteResult) {
 			specs = append(specs, test.Name)
 		}
 	}
-	// A run that cannot leave out a spec behaves like one Ordered container.
+	// Any specs may belong to an Ordered container, and no run can change their order.
 	if result.Missing.Contains(capability.SpecOrder) && len(specs) > 0 {
 		result.Order = [][]string{specs}
 	}
