@@ -45,6 +45,10 @@ func patchError(b *Builder, patches []*patch.Patch, misfit Misfit) *PatchError {
 }
 
 func (e *PatchError) names() string {
+	const maxNames = 3 // most patches of Go change package runtime
+	if len(e.Patches) > maxNames {
+		return fmt.Sprintf("%s or one of %d others", e.Patches[0].Name, len(e.Patches)-1)
+	}
 	var names []string
 	for _, p := range e.Patches {
 		names = append(names, p.Name)
