@@ -243,10 +243,13 @@ prints_saved() {
 
 # The saved probes break each of the rules, in Ginkgo's specs and in a Go test.
 record_probes() {
+  local id
   begin probes
   cp -r "$checkout"/fixtures/examples/suite/{go.mod,go.sum,testdata/probes} .
   line "checkout fixtures/examples/suite"
-  exits 1 vmreplay test ./probes --budget 24 --jobs 1 "$fixed_date" --save >&2
+  for id in $(vmreplay test ./probes --probes --budget 24 --jobs 1 "$fixed_date" --format json | jq -r '.[].findings[].id'); do
+    exits 1 vmreplay test --replay "$id" --save >&2
+  done
   line "# Saved probes fail a plain run under their IDs, and pass with the fixes."
   step 1 test ./probes -vet=off "$fixed_date"
   prints_saved probes
@@ -256,7 +259,7 @@ record_probes() {
   line "# A search finds a probe's mistake under the same ID. It is advice until it is saved."
   line "mv probes/testdata saved"
   mv probes/testdata saved
-  step 0 test ./probes -run TestTenants -ginkgo.focus=gets.an.address --budget 8 --jobs 1 "$fixed_date" --format json
+  step 0 test ./probes --probes -run TestTenants -ginkgo.focus=gets.an.address --budget 8 --jobs 1 "$fixed_date" --format json
   report search.json
   mv saved probes/testdata
   finish probes search.json
@@ -308,8 +311,8 @@ func TestMayFail(t *testing.T) {
 }
 END
   for shard in 1/2 2/2; do
-    exits 0 vmreplay test ./... "$fixed_date" --shard "$shard" --out passed >&2
-    FAILS=1 vmreplay test ./... "$fixed_date" --shard "$shard" --out failed >&2 || (($? == 1))
+    exits 0 vmreplay test ./... "$fixed_date" --divide ./... --shard "$shard" --out passed >&2
+    FAILS=1 vmreplay test ./... "$fixed_date" --divide ./... --shard "$shard" --out failed >&2 || (($? == 1))
   done
   line "# The results of shards merge, and keep their verdict and their tests."
   step 0 merge passed
