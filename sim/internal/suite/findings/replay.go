@@ -19,6 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/clock"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/version"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 )
@@ -58,6 +59,11 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 	l.addKubernetes(s.Kubernetes)
 	for _, renamed := range r.Renamed {
 		l.note(NoteSaved, verdict.Passed, "%s", describeRename(f, renamed)+l.unlessSaving(updateHint(f)))
+	}
+	if r.Outcome == nearby.Passes && slices.ContainsFunc(f.Args, mask.HasStandIn) {
+		result := nearby.Untested.Result(l.policyFor(f.Race.ID))
+		l.note(NoteUntested, result, "%s was found with a flag whose value is masked, and passes without it: pass that flag again, or remove it from args in %s", f.Race.ID, userfile.Relative(f.Path))
+		return
 	}
 	isDecided := r.Outcome == nearby.Fails || r.Outcome == nearby.Passes
 	if f.Race.Advice != "" && isDecided {

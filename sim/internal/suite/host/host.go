@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/silence"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/startdate"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
@@ -103,6 +105,7 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	if err != nil {
 		return err
 	}
+	mask.PublicWithin(suite.NamesOf(slices.Concat(r.Begun, r.Skips))...) // shards and replays match tests by their names
 	record.SeededFiles = replaceSeededFiles(limited, t, first, r, s.UserTempDir)
 	if session.MayHaveFindings(".") && !r.OnlyListed() && s.ReplaysFindingsOf(".") {
 		if err := undivided.Keep(session.Suites, binary, args); err != nil {

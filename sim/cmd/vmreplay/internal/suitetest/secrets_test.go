@@ -250,7 +250,7 @@ func TestNoCommandForSuitesWritesASecret(t *testing.T) {
 	}
 	saved := p.onlyFile("testdata/vmreplay/*.yaml")
 	p.run(exitFailed, "test --simulate"+flag)
-	vmreplay(t, p.dir, "test", "--simulate", ".").with(p.variables...).expect(exitOK, `-password is masked in this file; .*pass that flag again`)
+	vmreplay(t, p.dir, "test", "--simulate", ".").with(p.variables...).expect(exitInconclusive, `-password is masked in this file; .*pass that flag again`)
 	p.variables = append(p.variables, "VMREPLAY_FLAG_PASSWORD="+strings.TrimPrefix(flag, " . -args -password="))
 	p.run(exitFailed, "show"+allReports+saved)
 }
