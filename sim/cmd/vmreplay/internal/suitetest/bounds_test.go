@@ -7,7 +7,7 @@ import "testing"
 // then through a slow one.
 func TestTheSearchOfTheREADMEGivesAVerdict(t *testing.T) {
 	search := func() string {
-		text, _ := vmreplayTest(t, suiteFixture, "./...", "--for=10m", "--budget=4", "--verbose").expect(exitOK,
+		text, _ := vmreplayTest(t, suiteFixture, "./...", "--for=10m", "--budget=4", "--probes", "--verbose").expect(exitOK,
 			`^probed +\./controller: ran 4 of 4 probes\b`)
 		return text
 	}
