@@ -21,7 +21,7 @@ import (
 
 // begin starts a command in a process of its own, and returns its warnings.
 func begin(t *testing.T, args ...string) *bytes.Buffer {
-	t.Setenv(envShared, "")
+	t.Setenv(EnvShared, "")
 	var warnings bytes.Buffer
 	Begin(args, "", &Stream{To: &warnings})
 	return &warnings
@@ -160,7 +160,7 @@ func TestARecordNeedsItsValues(t *testing.T) {
 }
 
 func TestProcessesShareWhatTheyLearn(t *testing.T) {
-	t.Setenv(envShared, "")
+	t.Setenv(EnvShared, "")
 	Begin(nil, t.TempDir(), nil)
 	first := known
 	Begin(nil, t.TempDir(), nil)

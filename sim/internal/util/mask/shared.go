@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 )
 
-// envShared names the file through which the processes of one command tell each other what they have learned. For example,
+// EnvShared names the file through which the processes of one command tell each other what they have learned. For example,
 // the process that hosts a suite sees its Secrets, and the first process writes the reports.
-const envShared = "VMREPLAY_SECRETS"
+const EnvShared = "VMREPLAY_SECRETS"
 
 // A sharedEntry is a line of that file. It has one of its fields.
 type sharedEntry struct {
@@ -32,7 +32,7 @@ type sharedFile struct {
 
 // openShared opens the file of the process that has started this one, or else creates one in a folder.
 func openShared(private string) (_ *sharedFile, isFirst bool) {
-	if file, err := os.OpenFile(os.Getenv(envShared), os.O_RDWR|os.O_APPEND, 0); err == nil {
+	if file, err := os.OpenFile(os.Getenv(EnvShared), os.O_RDWR|os.O_APPEND, 0); err == nil {
 		return &sharedFile{file: file}, false
 	}
 	if private == "" {
@@ -42,7 +42,7 @@ func openShared(private string) (_ *sharedFile, isFirst bool) {
 	if err != nil { // a command that starts processes needs other temporary files too, and reports the cause
 		return nil, true
 	}
-	_ = os.Setenv(envShared, file.Name()) // fails only for a bad name
+	_ = os.Setenv(EnvShared, file.Name()) // fails only for a bad name
 	return &sharedFile{file: file}, true
 }
 

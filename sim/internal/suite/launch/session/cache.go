@@ -15,10 +15,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // neutralVariables are those of vmreplay's variables that ask nothing of a run.
-var neutralVariables = []string{envSession, wire.EnvHost, diskcache.EnvLimit, isolation.EnvConsent}
+var neutralVariables = []string{envSession, wire.EnvHost, diskcache.EnvLimit, isolation.EnvConsent, mask.EnvShared}
 
 // MayUseCache reports whether a go test command with some variables may take results from the cache. Any other variable of
 // vmreplay's forbids that, because it may ask for a by-product of the run, as VMREPLAY_PROFILE does.
