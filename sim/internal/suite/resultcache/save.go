@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A HostSlot is the slot of a suite, as the host of its binary sees it.
@@ -53,6 +55,7 @@ func (s *HostSlot) Save(result any, inputs *RunInputs, testLog string) error {
 	if err != nil {
 		return err
 	}
+	stored.Result = []byte(mask.Text(string(stored.Result))) // a command that takes the result does not see the Secrets
 	text, err := json.Marshal(stored)
 	if err != nil {
 		return err
