@@ -141,15 +141,14 @@ vmreplay: passed"
   fi
 }
 
-@test "a full disk keeps the old report and leaves no partial one" {
+@test "a full disk leaves neither the old report, which may be green, nor a partial one" {
   mkdir "$out"
   echo old >"$out/r.html"
   # A file size limit of two blocks fails a write in the same way as a full disk.
   run --separate-stderr bash -c "trap '' XFSZ; ulimit -f 2; exec \"\$@\"" bash "$VMREPLAY" run "$file" --quiet --report "html=$out/r.html"
   assert_exit 2
   [[ $stderr == *"$out/r.html was not written: file too large"* ]] || fail "$stderr"
-  assert_equal "$(ls -A "$out")" r.html
-  assert_equal "$(<"$out/r.html")" old
+  assert_equal "$(ls -A "$out")" ""
 }
 
 # In sim/cmd/vmreplay, TestSkeletonsRun has every controller, and TestBadNewScenariosAreRejected the bad names.

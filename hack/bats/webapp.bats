@@ -31,7 +31,7 @@ setup() {
   assert_line --regexp 'wrong-type.yaml:12:25: .* is a number, but is compared with "1"'
   assert_line '4 runs: 0 as expected, 4 unexpected; 2 warnings'
   vmreplay run test/vacuous "${tree[@]}"
-  assert_line --regexp '^misspelled-name +[a-z]+ +untested '
+  assert_line 'UNEXPECTED misspelled-name, variant none: untested, expected pass'
   assert_line '4 runs: 0 as expected, 4 unexpected; 2 warnings'
   vmreplay explore test/vacuous/misspelled-field.yaml "${tree[@]}"
   assert_exit 2

@@ -94,6 +94,9 @@ func (row *Row) add(i int, r Result) {
 		c.Run = i
 	}
 	c.Ran, c.Red, c.Unexpected, c.value = true, c.Red || red, c.Unexpected || unexpected, oneLine(r.Value)
+	if r.IsUntested && c.value == "" {
+		c.value = untested
+	}
 	row.cells[r.Variant] = c
 }
 

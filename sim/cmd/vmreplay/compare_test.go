@@ -49,7 +49,7 @@ given: {fakes: [scheduler], settings: {scheduler.latency: 1s}}
 controllers: [{name: ports, type: kube-ovn}]
 until: 10s
 expect:
-  - {name: not-blue, never: 'configmap("default/second") != null && configmap("default/second").data.color == "blue" && secret("default/licence") != null'}
+  - {name: not-blue, allowAbsent: true, never: 'configmap("default/second") != null && configmap("default/second").data.color == "blue" && secret("default/licence") != null'}
 `
 
 // If the scenario and a tree's objects share a name, the scenario's object wins.
