@@ -161,6 +161,7 @@ func (g *Gate) applyExpectations(runs []page.Run, p *scenario.Plan, excusesUnfix
 		switch {
 		case g.isUnrated(sc.Pos.File):
 			expectUnpatchedFailures(own)
+			tolerateWarnings(own)
 			// A control of a pack's model may show a bug of the real program, which is not the fault of a patch.
 			isControl = isControl && !failsUnpatched(own)
 		case excusesUnfixed && sc.Verdicts.Pos.Line == 0 && !isControl:
@@ -193,6 +194,16 @@ func expectUnpatchedFailures(runs []page.Run) {
 		failsAnother := slices.ContainsFunc(run.Checks, func(c report.Check) bool { return !c.OK && !known[c.Name] })
 		if run.Status == "" && !failsAnother {
 			run.Expected, run.Unexpected = run.Verdict, ""
+		}
+	}
+}
+
+// tolerateWarnings keeps the verdicts of runs with warnings. The user has not written a pack's scenario, and cannot edit it.
+// The gate only demands that no patch breaks it, so it may be about a feature that this revision lacks.
+func tolerateWarnings(runs []page.Run) {
+	for _, run := range runs {
+		for i := range run.Warnings {
+			run.Warnings[i].LeavesNoVerdict = false
 		}
 	}
 }
