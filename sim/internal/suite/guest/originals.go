@@ -88,6 +88,9 @@ func (o *originals) keep(change int, name string) {
 		return
 	}
 	o.keepPath(path, replacesName)
+	if change == changeEntry {
+		o.add(wire.IsReplaced, path)
+	}
 }
 
 // writesReport reports whether package testing or Ginkgo changes a file by itself, as for a profile or a JUnit report.

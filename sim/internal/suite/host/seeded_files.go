@@ -24,7 +24,7 @@ func replaceSeededFiles(ctx context.Context, t *testing.T, first suite.Invocatio
 	}
 	files := &session.SeededFiles{Left: changes.Left}
 	var err error
-	if r.StartedPrograms() { // a program may have removed a file of the user's, of which the test has written the only copy
+	if r.StartedPrograms() || !changes.CanUndoAll() { // a file of the first run may be the only copy of one of the user's
 		files.Aside, err = os.MkdirTemp(userTempDir, "vmreplay-first-run-")
 		if err == nil {
 			err = changes.SetAside(files.Aside)
@@ -38,14 +38,25 @@ func replaceSeededFiles(ctx context.Context, t *testing.T, first suite.Invocatio
 		return files
 	}
 	if r.HasVerdict() {
-		_, _ = execute.Run(ctx, t, withRealRandomness(first)) // the files that this run does not write count as missing
+		if second, err := execute.Run(ctx, t, withRealRandomness(first)); err != nil || !endsAlike(r, second) {
+			files.Failure = "a second run with real randomness has ended in another way"
+			if err := changes.Undo(); err != nil { // that run may not have restored a file
+				files.Failure += ": " + err.Error()
+			}
+			return files
+		}
 	}
 	files.Missing = changes.Missing()
-	if len(files.Missing) == 0 && files.Aside != "" {
+	if len(files.Missing) == 0 && changes.CanUndoAll() && files.Aside != "" {
 		os.RemoveAll(files.Aside)
 		files.Aside = ""
 	}
 	return files
+}
+
+// endsAlike reports whether a second run has come as far as the first, which has a verdict.
+func endsAlike(first, second *suite.SuiteResult) bool {
+	return second.Ending == first.Ending && second.Passed() == first.Passed()
 }
 
 // withRealRandomness returns a silent plain run that leaves the reports and profiles of the first one alone.

@@ -38,26 +38,29 @@ type EndedRun struct {
 	StartedPrograms bool
 }
 
-// Changes reads what the run has recorded. The other files in a new or replaced folder count as new too, because the run may have
-// filled that folder under another name.
+// Changes reads what the run has recorded. The other files in a folder that it has renamed count as new too, because the run may
+// have filled that folder under its old name. In any other folder, they may belong to the tests of another package.
 func (r EndedRun) Changes() *RunChanges {
 	log, _ := os.ReadFile(filepath.Join(r.Originals, wire.OriginalsLog)) // a binary without a log has run no test
 	entries := strings.Split(string(log), wire.InputEnd)
 	c := &RunChanges{}
 	isListed := map[string]bool{}
+	isReplaced := map[string]bool{}
 	for i, entry := range entries[:len(entries)-1] { // the last one is empty or cut off
 		o := original{kind: wire.OriginalKind(entry[0]), path: entry[1:], copy: filepath.Join(r.Originals, strconv.Itoa(i))}
 		isListed[o.path] = true
 		switch o.kind {
 		case wire.DrewSecret:
 			c.drewSecret = true
+		case wire.IsReplaced:
+			isReplaced[o.path] = true
 		case wire.IsReport:
 		default:
 			c.originals = append(c.originals, o)
 		}
 	}
 	for _, o := range c.originals {
-		if o.kind != wire.WasAbsent && o.kind != wire.WasCopied {
+		if !o.isKnown() || !isReplaced[o.path] {
 			continue
 		}
 		_ = filepath.WalkDir(o.path, func(path string, e fs.DirEntry, err error) error { // most such paths are files, or gone
@@ -112,6 +115,8 @@ func hasGoFiles(folder string) bool {
 	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" })
 }
 
+func (o original) isKnown() bool { return o.kind == wire.WasAbsent || o.kind == wire.WasCopied }
+
 func (o original) isLeft() bool {
 	info, err := os.Lstat(o.path)
 	if err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
@@ -156,6 +161,14 @@ func hasKeyOfEnvtest(path string) bool {
 	}
 	text, _ := os.ReadFile(path) // envtest's files are readable
 	return bytes.Contains(text, []byte("PRIVATE KEY-----")) || bytes.Contains(text, []byte("client-key-data"))
+}
+
+// CanUndoAll reports whether the earlier state of each file of Left is known. It is not for a file that a program has changed, and
+// a second run may then overwrite the user's only copy, as "sed -i.bak" does.
+func (c *RunChanges) CanUndoAll() bool {
+	return !slices.ContainsFunc(c.originals, func(o original) bool {
+		return !o.isKnown() && slices.Contains(c.Left, o.path)
+	})
 }
 
 // Missing returns the files of Left that no longer exist.

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
+	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // The run has renamed the user's file old to new, and has drawn a secret.
@@ -30,5 +32,42 @@ func TestUndoLosesNoFileOfTheUser(t *testing.T) {
 		if len(entries) != 1 || string(text) != "the user's" {
 			t.Errorf("%c: expected only the file %s, found %v and the content %q", kind, survivor, entries, text)
 		}
+	}
+}
+
+// endedRun returns a run that has drawn a secret, and has left the file "out/file". It has logged the folder out with some kinds.
+func endedRun(t *testing.T, kinds ...wire.OriginalKind) (run EndedRun, file string) {
+	run = EndedRun{Originals: t.TempDir(), Dir: t.TempDir()}
+	file = filepath.Join(run.Dir, "out", "file")
+	log := string(rune(wire.DrewSecret)) + wire.InputEnd
+	for _, kind := range kinds {
+		log += string(rune(kind)) + filepath.Dir(file) + wire.InputEnd
+	}
+	testfiles.Write(t, filepath.Join(run.Originals, wire.OriginalsLog), log)
+	testfiles.Write(t, file, "text")
+	return run, file
+}
+
+func TestUndoRemovesAnUnlistedFileOnlyFromARenamedFolder(t *testing.T) {
+	for name, test := range map[string]struct {
+		kinds []wire.OriginalKind
+		stays bool
+	}{
+		"another package has written into a new folder": {[]wire.OriginalKind{wire.WasAbsent}, true},
+		"the run has renamed a full folder":             {[]wire.OriginalKind{wire.WasAbsent, wire.IsReplaced}, false},
+	} {
+		run, file := endedRun(t, test.kinds...)
+		changes := run.Changes()
+		if err := changes.Undo(); err != nil || !changes.CanUndoAll() || userfile.Exists(file) != test.stays {
+			t.Errorf("%s: expected a whole undo after which the file exists: %t, found the error %v", name, test.stays, err)
+		}
+	}
+}
+
+func TestTheWriteOfAProgramCannotBeUndone(t *testing.T) {
+	run, _ := endedRun(t)
+	run.StartedPrograms = true
+	if changes := run.Changes(); !changes.MayLeaveSecret() || changes.CanUndoAll() {
+		t.Errorf("expected a file whose earlier state is unknown, found %+v", changes)
 	}
 }

@@ -78,9 +78,19 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 
 // notesOnSeededFiles says what has become of the files that may have held a secret from the seed. files may be nil.
 func notesOnSeededFiles(files *session.SeededFiles, workDir string) (notes []string) {
-	if files == nil || files.Failure != "" { // the verdict names a failure
+	if files == nil {
 		return nil
 	}
+	if files.Failure == "" { // the verdict names a failure
+		notes = notesOnSecondRun(files, workDir)
+	}
+	if files.Aside != "" {
+		notes = append(notes, "the files of the first run are in "+files.Aside+": use no key from there")
+	}
+	return notes
+}
+
+func notesOnSecondRun(files *session.SeededFiles, workDir string) (notes []string) {
 	some := func(paths []string) string {
 		return render.Plural(len(paths), "file") + ", such as " + suite.RelativeTo(workDir, paths[0])
 	}
@@ -88,9 +98,6 @@ func notesOnSeededFiles(files *session.SeededFiles, workDir string) (notes []str
 		"vmreplay has undone those changes, so that only a second run with real randomness leaves its files")
 	if len(files.Missing) > 0 {
 		notes = append(notes, "no second run has written "+some(files.Missing))
-	}
-	if files.Aside != "" {
-		notes = append(notes, "the files of the first run are in "+files.Aside+": use no key from there")
 	}
 	return notes
 }

@@ -28,6 +28,8 @@ const (
 	WasUncopied OriginalKind = 'n'
 	// IsReport stands for a file of package testing or of Ginkgo, which holds no secret and has no copy.
 	IsReport OriginalKind = 'r'
+	// IsReplaced follows the entry of a path that the suite removes, or to which it renames another file or folder.
+	IsReplaced OriginalKind = 'p'
 	// DrewSecret has no path. It says that the suite's own code has drawn numbers from crypto/rand.
 	DrewSecret OriginalKind = 's'
 )

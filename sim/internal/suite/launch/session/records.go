@@ -110,7 +110,7 @@ type SeededFiles struct {
 	Left, Missing []string
 	// Aside, if set, is a folder with copies of the first run's files.
 	Aside string
-	// Failure says why the first run could not be undone, or is "".
+	// Failure says why the first run could not be undone or repeated, or is "".
 	Failure string
 }
 
