@@ -145,7 +145,7 @@ func TestBrokenPatchThatAddsACapability(t *testing.T) {
 		p.expect(tryOperator, exitOK, warning, "back-off could not be tested")
 
 		// The binary comes from the cache, so the builder is silent.
-		output := p.expect(runMain, exitNoVerdict, lack, "backs-off")
+		output := p.expect(runMain, exitInconclusive, lack, "backs-off")
 		expectNone(t, output, "is left out")
 		p.expect(runMain+" --strict", exitFailed, lack)
 
