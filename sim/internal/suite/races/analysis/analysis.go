@@ -30,6 +30,8 @@ type FailureAnalysis struct {
 	IsCutShort bool
 	// StuckRuns counts the runs that have had no verdict.
 	StuckRuns int
+	// LacksResync reports that the binary could not make a control run that enqueues keys again, which might have shown a bug.
+	LacksResync bool
 }
 
 // A smallestFailure is the smallest schedule that is known to fail.

@@ -43,6 +43,7 @@ func (a *FailureAnalysis) ShortPause() time.Duration {
 // cannot do that.
 func (a *FailureAnalysis) Resynced(s races.Schedule, at time.Duration, scope wire.ResyncScope) *suite.TestRun {
 	if a.Result.Missing.Contains(capability.Resync) {
+		a.LacksResync = true
 		return &suite.TestRun{}
 	}
 	return a.TestIn(a.RunChanged(s, Resyncing(at, scope)))

@@ -51,6 +51,9 @@ func Run(ctx context.Context, s *suite.BuiltSuite, saved *races.Race, run suite.
 	r.Race = saved
 	one := &replayer{runner: analysis.NewRunner(s, symptom.RunnerFor(s, saved, run))}
 	err = (&loop.Loop{Jobs: jobs}).Do(ctx, func(t *loop.T) { r = one.replay(t, saved) })
+	if r.Outcome == nearby.Passes && r.Lacks != nil { // a similar schedule has failed, and could not be judged
+		r.Outcome = nearby.Absent
+	}
 	return r, err
 }
 
@@ -139,6 +142,9 @@ func (s *replayer) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) 
 		outcome, counts := judgeSavedFailure(a, r.Race, failure)
 		if counts {
 			return r.failing(outcome, saved, failure)
+		}
+		if a.LacksResync {
+			return r.lacking(capability.MissingSet{capability.Resync})
 		}
 		r.Other = failure
 	}

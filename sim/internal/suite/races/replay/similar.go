@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -111,6 +112,8 @@ func (s *suiteSchedules) judgeFailure(schedule races.Schedule, result *suite.Sui
 		return nearby.Interrupted
 	case isSaved:
 		return nearby.ShowsBug
+	case a.LacksResync && v.Class != races.ControllerBug: // the missing control run might have shown the saved race
+		s.replayed.Lacks = capability.MissingSet{capability.Resync}
 	case v.Excuse == "":
 		s.replayed.Other = failure
 	}

@@ -214,6 +214,11 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 	stuckWhileShrinking := a.StuckRuns
 	v := classify.Review(a, classify.Judge(a))
 	lacksControlRun := a.StuckRuns > stuckWhileShrinking && !v.ClearsController()
+	mayHideBug := a.LacksResync && v.Class != races.ControllerBug
+	if mayHideBug && !a.IsCutShort {
+		s.denyVerdict("%q fails at %s, and only a control run that enqueues every key again could rule out a lost wake-up: see the advice on resync",
+			a.Failing.Name, races.SiteOf(a.Failing.Test, a.Failing.Failure))
+	}
 	mayRepeatKnownRace := slices.ContainsFunc(s.Races, races.IsOfFailingTest) && !s.meetsGoal(found)
 	needsWholeAnalysis := a.Schedule.HasErrors() || mayRepeatKnownRace
 	switch {
@@ -222,6 +227,8 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 		return
 	case a.IsCutShort:
 		v = classify.VerdictSoFar(a)
+	case v.Excuse != "" && mayHideBug && s.options.Goal == nil:
+		return
 	case v.Excuse != "" && lacksControlRun && s.options.Goal == nil:
 		s.denyVerdict("%q fails at %s, and a control run that might have excused the failure got stuck: look for a loop that never waits",
 			a.Failing.Name, races.SiteOf(a.Failing.Test, a.Failing.Failure))

@@ -54,6 +54,11 @@ func TestASearchWithoutAnySpecHasNoVerdict(t *testing.T) {
 	expectSearchWithout(t, capability.Specs, hastySpec, 0, false)
 }
 
+// Only the missing control run tells a spec that counts calls from a lost wake-up whose effect is outside the cluster.
+func TestAFailureThatOnlyAResyncCouldExplainHasNoVerdict(t *testing.T) {
+	expectSearchWithout(t, capability.Resync, countingSpec, 0, false)
+}
+
 func TestEvidenceSaysWhetherKeysWereEnqueued(t *testing.T) {
 	for _, c := range []struct {
 		keys    int
@@ -97,7 +102,8 @@ func TestReplayWithoutACapability(t *testing.T) {
 		{capability.QueueTracing, hastySpec, soundSpec, nearby.Passes},
 		{capability.QueueTracing, swallowingController, swallowingController, nearby.Absent},
 		{capability.Resync, swallowingController, swallowingController, nearby.Fails},
-		{capability.Resync, swallowingController, countingSpec, nearby.Passes},
+		{capability.Resync, swallowingController, countingSpec, nearby.Absent},
+		{capability.Resync, swallowingController, awaits("Service", 5*time.Second), nearby.Passes},
 	} {
 		t.Run(string(c.missing), func(t *testing.T) {
 			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
