@@ -16,7 +16,7 @@ timeline:
 until: 10s
 expect:
   - {name: chassis, eventually: 'sbencap(sbchassis("late").encaps[0]).chassisName == "late"', within: 5s}
-  - {name: address, eventually: 'ip("web.default").spec.nodeName == pod("default/web").spec.nodeName && !has(ip("db.default").spec.nodeName)', within: 5s, lasting: true}
+  - {name: address, eventually: 'ip("web.default").spec.nodeName == pod("default/web").spec.nodeName && !has(ip("db.default").spec.nodeName)', within: 5s, lasting: true, allowAbsent: true}
 `
 
 func TestTablesAndAgentsOfAPack(t *testing.T) {

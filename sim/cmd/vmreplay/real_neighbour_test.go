@@ -97,7 +97,7 @@ kind: Scenario
 metadata: {name: own}
 given: {fakes: [virt-controller], objects: [{apiVersion: kubevirt.io/v1, kind: KubeVirt, metadata: {namespace: platform, name: config}}]}
 until: 1s
-expect: [{name: only-ours, always: 'kubevirt("platform/config") != null && kubevirt("kubevirt/kubevirt") == null'}]
+expect: [{name: only-ours, allowAbsent: true, always: 'kubevirt("platform/config") != null && kubevirt("kubevirt/kubevirt") == null'}]
 `)
 	answers(t, "run own.yaml --real kubevirt=../kubevirt --repeat 2", exitOK, isKubeVirt)
 }

@@ -114,7 +114,7 @@ func live(process string) {
 	t.Setenv("NOTES", notes)
 	inTrees(t, map[string]string{"binding_test.go.txt": editedBinding(t, "live(env.Process())"), "maker/ctl/fate.go": fate, "copier/ctl/fate.go": fate})
 	answers(t, "explore copied.yaml --trees trees.yaml --jobs 1 --budget 30", exitInconclusive, "while it was running copier", "30 schedules")
-	for process, want := range map[string]int{"maker": 1, "copier": 2} {
+	for process, want := range map[string]int{"maker": 2, "copier": 3} { // the plain run has processes of its own
 		if found, _ := filepath.Glob(filepath.Join(notes, process+"-*")); len(found) != want {
 			t.Errorf("want %d processes of %s, found %v", want, process, found)
 		}

@@ -1,9 +1,12 @@
 package faults
 
 import (
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -20,7 +23,11 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 	isLasting := func(name string) bool {
 		return !consequence.HealingApplies(p.Story, name) || p.analyzer.FailsAnyway(name)
 	}
-	if len(failed) == 0 || slices.ContainsFunc(failed, isLasting) || !p.mayRetry(r) {
+	if len(failed) == 0 || slices.ContainsFunc(failed, isLasting) {
+		return r
+	}
+	retrying := p.retrying(r)
+	if len(retrying) == 0 {
 		return r
 	}
 	c.Aftermath.Wait = consequence.PastBackoff
@@ -30,7 +37,7 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 		return r
 	}
 	isUndecided := func(k check.Result) bool { return k.Vacuous && slices.Contains(failed, k.Name) }
-	if slices.ContainsFunc(later.Checks, isUndecided) {
+	if slices.ContainsFunc(later.Checks, isUndecided) || !retriesAfter(later.Trace, p.analyzer.FirstFailed(r).At, retrying) {
 		return r
 	}
 	repaired := *r
@@ -39,20 +46,44 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 	return &repaired
 }
 
-// mayRetry reports whether a retry may be due at the end of a failing run. The work queues tell a retry from a resync, which
-// would hide a missing requeue or watch. A controller without a traced queue may always be in its back-off.
-func (p *Player) mayRetry(r *run.Result) bool {
+// retrying returns the processes that may have a retry due at the end of a failing run. The work queues tell a retry from a
+// resync, which would hide a missing requeue or watch. A controller without a traced queue may always be in its back-off.
+func (p *Player) retrying(r *run.Result) map[string]bool {
 	if state := p.analyzer.Cause(r).State; state == check.KeyDropped || state == check.KeyLost {
-		return false
+		return nil
 	}
-	hasQueue := false
-	for id, key := range p.keysAtEnd(r.Trace) {
-		hasQueue = hasQueue || p.underTest[id.process]
+	keys := p.keysAtEnd(r.Trace)
+	processes := maps.Clone(p.underTest)
+	for id := range keys {
+		delete(processes, id.process)
+	}
+	for id, key := range keys {
 		if key.AwaitsRetry(p.reference.keys[id]) {
-			return true
+			processes[id.process] = true
 		}
 	}
-	return !hasQueue
+	return processes
+}
+
+// reactionTime is how long after a watch event a write counts as a reaction to that event.
+const reactionTime = 10 * time.Second
+
+// retriesAfter reports whether the first write of some processes after a deadline is a retry, and no reaction to a new event. A
+// neighbour's time-out may bring such an event, and so wake a controller that has dropped its work.
+func retriesAfter(t *engine.Trace, deadline time.Duration, processes map[string]bool) bool {
+	lastEvent := map[string]time.Duration{}
+	for i := range t.Steps {
+		s := &t.Steps[i]
+		switch {
+		case s.At < deadline || !processes[s.Point.Process]:
+		case cause.IsDelivery(s) && !check.Heartbeat(engine.Ref{Kind: s.Point.Kind}, nil):
+			lastEvent[s.Point.Process] = s.At
+		case run.IsSignificant(s):
+			at, hasEvent := lastEvent[s.Point.Process]
+			return !hasEvent || s.At-at > reactionTime
+		}
+	}
+	return false
 }
 
 // A queueKey identifies a key of a work queue in different runs.

@@ -52,3 +52,23 @@ func TestNoWatchStallsLongerThanAClientAllows(t *testing.T) {
 		t.Errorf("want stalls of up to %s, got %s", fault.LongestStall, longest)
 	}
 }
+
+func TestAReactionToAnEventIsNoRetry(t *testing.T) {
+	event := func(at time.Duration) engine.Step {
+		return engine.Step{At: at, Point: engine.Point{Process: "ctl", Verb: engine.VerbDeliver, Kind: "Pod", Detail: engine.Modified}}
+	}
+	write := engine.Step{At: 15 * time.Minute, Point: engine.Point{Process: "ctl", Verb: "update", Kind: "Pod"}, Changes: []engine.Change{{Ref: engine.Ref{Kind: "Pod"}}}}
+	for name, c := range map[string]struct {
+		steps   []engine.Step
+		isRetry bool
+	}{
+		"a write without an event": {[]engine.Step{event(time.Second), write}, true},
+		"long after an event":      {[]engine.Step{event(2 * time.Minute), write}, true},
+		"right after an event":     {[]engine.Step{event(write.At - time.Millisecond), write}, false},
+		"no write":                 {[]engine.Step{event(time.Second)}, false},
+	} {
+		if got := retriesAfter(&engine.Trace{Steps: c.steps}, time.Minute, map[string]bool{"ctl": true}); got != c.isRetry {
+			t.Errorf("%s: want %v, got %v", name, c.isRetry, got)
+		}
+	}
+}
