@@ -22,7 +22,7 @@ func TestTrySavesOnlyItsFindings(t *testing.T) {
 	expect(t, strings.Fields("run vmreplay/found --trees vmreplay/found/_operator/trees.yaml"), exitFailed, "1 run: 0 as expected")
 	expect(t, []string{"run"}, exitFailed, "1 run: 0 as expected")
 	expect(t, strings.Fields("run --label tour --quiet"), exitOK)
-	r.guard("mine", hasPart)
+	r.guard("mine", `configmaps().exists(c, c.metadata.name.startsWith("example-"))`)
 	expect(t, []string{"run"}, exitFailed, "2 runs: 1 as expected")
 	if err := os.RemoveAll("vmreplay/scenarios"); err != nil {
 		t.Fatal(err)
