@@ -3,7 +3,10 @@ package guest
 import (
 	"runtime"
 	"strings"
+	"syscall"
 	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // drawHook is called before each read of crypto/rand. If it returns false, the bytes come from the operating system.
@@ -11,18 +14,39 @@ import (
 //go:linkname drawHook crypto/internal/sysrand.vmreplayDraw
 var drawHook func() (isSeeded bool)
 
-// installDraws notices the first number that the suite's own code draws from crypto/rand. kept may be nil.
-func installDraws(kept *originals, isReal bool) {
+// installDraws keeps the numbers that the suite's own code draws from the seed out of the reach of programs, and notices
+// the first such number. kept may be nil.
+func installDraws(kept *originals, randomness wire.Randomness) {
 	drawHook = func() bool {
-		if kept == nil || !isOfSuite() || inSimulator() {
-			return !isReal
+		if randomness == wire.AllReal {
+			return false
+		}
+		mayBeSecret := kept != nil || randomness == wire.RealSecrets
+		if !mayBeSecret || !isOfSuite() || inSimulator() {
+			return true
 		}
 		enterSimulator()
 		defer leaveSimulator()
+		if randomness == wire.RealSecrets {
+			return !mayDrawSecret(cachedCallers())
+		}
 		if !kept.hasSecret && mayDrawSecret(cachedCallers()) {
 			kept.noteSecret()
 		}
-		return !isReal
+		return true
+	}
+	if kept == nil {
+		return
+	}
+	next := startHook
+	startHook = func(path string, args []string, attr *syscall.ProcAttr, start starter) (int, error) {
+		if isOfSuite() {
+			asSimulator(func() {
+				kept.endBeforeProgram()
+				randomness = wire.RealSecrets
+			})
+		}
+		return next(path, args, attr, start)
 	}
 }
 

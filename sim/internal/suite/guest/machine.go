@@ -38,7 +38,7 @@ func installMachine(h *host, s wire.MachineSettings) {
 	m := &machine{began: fileClockNow()}
 	m.watchPrograms()
 	times := installFileTimes(m)
-	kept := newOriginals(m, s.Originals)
+	kept := newOriginals(s.Originals)
 	changeHook = func(change int, name string) func() {
 		if !isOfSuite() {
 			return func() {}
@@ -48,7 +48,7 @@ func installMachine(h *host, s wire.MachineSettings) {
 		kept.keep(change, name)
 		return times.observe(change, name)
 	}
-	installDraws(kept, s.HasRealRandomness)
+	installDraws(kept, s.Randomness)
 	installPipeDeadlines(m)
 	installCertificateDates(h, m, s.StartsToday)
 	installLacks(h)

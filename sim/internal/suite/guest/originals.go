@@ -24,7 +24,6 @@ const (
 //
 // It must not change the run, so it has no map and makes plain system calls.
 type originals struct {
-	*machine
 	folder  string
 	log     int
 	tempDir string
@@ -33,17 +32,12 @@ type originals struct {
 	copied    int64
 	hasSecret bool
 	kept      []string // sorted
-	// intact holds the folders from which no program can have taken a file, each with the value of started at that finding.
-	intact []intactFolder
-}
-
-type intactFolder struct {
-	path     string
-	programs int
+	// hasEnded reports that a program has started, after which the run cannot be undone.
+	hasEnded bool
 }
 
 // newOriginals returns nil if folder is "", or cannot be written.
-func newOriginals(m *machine, folder string) *originals {
+func newOriginals(folder string) *originals {
 	if folder == "" {
 		return nil
 	}
@@ -51,12 +45,21 @@ func newOriginals(m *machine, folder string) *originals {
 	if err != nil {
 		return nil
 	}
-	return &originals{machine: m, folder: folder, log: log, tempDir: withoutLinks(os.TempDir())}
+	return &originals{folder: folder, log: log, tempDir: withoutLinks(os.TempDir())}
 }
 
 func (o *originals) noteSecret() {
 	o.hasSecret = true
 	o.add(wire.DrewSecret, "")
+}
+
+// endBeforeProgram ends the log. If the program could store a secret from the seed, it ends the run too, and the host starts it again.
+func (o *originals) endBeforeProgram() {
+	if o.hasSecret {
+		o.add(wire.StoppedBeforeProgram, "")
+		syscall.Exit(1)
+	}
+	o.hasEnded = true
 }
 
 func (o *originals) add(kind wire.OriginalKind, path string) {
@@ -66,7 +69,7 @@ func (o *originals) add(kind wire.OriginalKind, path string) {
 
 // keep records what a change is about to replace, if that is a file of the user's. o may be nil.
 func (o *originals) keep(change int, name string) {
-	if o == nil || change == changeTimes || name == "" || strings.Contains(name, wire.InputEnd) {
+	if o == nil || o.hasEnded || change == changeTimes || name == "" || strings.Contains(name, wire.InputEnd) {
 		return
 	}
 	if !filepath.IsAbs(name) {
@@ -133,35 +136,15 @@ func (o *originals) keepPath(path string, replacesName bool) {
 	}
 }
 
-// kindOf copies a file, unless a program may have changed it. A test may let a program damage a file, and then repair it.
+// kindOf copies the file, if there is one.
 func (o *originals) kindOf(path string, exists bool, info *syscall.Stat_t) wire.OriginalKind {
-	isFolder := info.Mode&syscall.S_IFMT == syscall.S_IFDIR
 	switch {
-	case !exists && o.isIntact(filepath.Dir(path)):
-		o.intact = append(o.intact, intactFolder{path: path, programs: o.started})
-		return wire.WasAbsent
 	case !exists:
-		return wire.WasUnknown
-	case !isFolder && o.started > 0 && changeTime(info) >= o.began:
-		return wire.WasUnknown
+		return wire.WasAbsent
 	case o.copy(path, info) != nil:
 		return wire.WasUncopied
 	}
 	return wire.WasCopied
-}
-
-// isIntact reports whether a folder still has all the entries that it had at the start of the run, as far as programs go.
-func (o *originals) isIntact(folder string) bool {
-	entry := intactFolder{path: folder, programs: o.started}
-	if o.started == 0 || slices.Contains(o.intact, entry) {
-		return true
-	}
-	var info syscall.Stat_t
-	if syscall.Stat(folder, &info) != nil || changeTime(&info) >= o.began {
-		return false
-	}
-	o.intact = append(o.intact, entry)
-	return true
 }
 
 // copy makes the copy for the next entry of the log.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/ending"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -89,24 +88,17 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	c := suite.Invocation{Options: s.Options, Binary: binary, Args: args, Stdout: streams.Stdout, Stderr: streams.Stderr}
 	first := c
 	first.InputLog = inputLog
-	first.Originals, err = os.MkdirTemp(s.Path(""), "originals")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(first.Originals)
 	sampleFile, endSamples := silence.Announce(s.Path(""), record.Package)
 	first.SampleFile = sampleFile
 	endSingleRun := singlerun.Begin()
-	began := time.Now()
-	r, err := execute.Run(limited, t, first)
-	took := time.Since(began)
+	r, seeded, err := runWithoutSeededFiles(limited, t, first, s.Path(""))
 	endSingleRun() // the control runs can share their work
 	endSamples()
 	if err != nil {
 		return err
 	}
 	mask.PublicWithin(suite.NamesOf(slices.Concat(r.Begun, r.Skips))...) // shards and replays match tests by their names
-	record.SeededFiles = replaceSeededFiles(limited, t, first, r, s.UserTempDir)
+	record.SeededFiles = seeded
 	if session.MayHaveFindings(".") && !r.OnlyListed() && s.ReplaysFindingsOf(".") {
 		if err := undivided.Keep(session.Suites, binary, args); err != nil {
 			return err
@@ -118,7 +110,7 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	}
 	if r.HasVerdict() && len(r.Failures) > 0 && !s.NoCluster { // the control runs delay requests
 		c.Module = traced.Module
-		record.Explanations = repeat.Failures(limited, t, c, r, took)
+		record.Explanations = repeat.Failures(limited, t, c, r, r.Took)
 	}
 	if !r.HasVerdict() { // the binary itself has printed nothing about its end
 		ending.Print(streams.Stderr, r, s.WorkDir, s.UserTempDir)

@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"os"
 	"testing"
@@ -9,36 +10,69 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/seededfiles"
-	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
-// replaceSeededFiles undoes a plain run that may have left a secret from the seed in the user's folders, and repeats it with real
-// randomness. The verdict stays that of the first run. The result is nil if the run has left no such file.
-func replaceSeededFiles(ctx context.Context, t *testing.T, first suite.Invocation, r *suite.SuiteResult, userTempDir string) *session.SeededFiles {
-	run := seededfiles.EndedRun{Originals: first.Originals, Dir: userfile.RealPath("."), Began: time.Now().Add(-r.Took), StartedPrograms: r.StartedPrograms()}
-	changes := run.Changes()
-	if !changes.MayLeaveSecret() {
-		return nil
+// runWithoutSeededFiles makes a plain run, and keeps its secrets from the seed out of the user's folders. The SeededFiles are nil
+// unless the run has left files that may hold such a secret.
+func runWithoutSeededFiles(ctx context.Context, t *testing.T, c suite.Invocation, tempDir string) (*suite.SuiteResult, *session.SeededFiles, error) {
+	if c.Args.GinkgoProcess() != nil { // the other processes use the same files, and the ginkgo command hands out each spec once
+		c.Randomness = wire.RealSecrets
+		r, err := execute.Run(ctx, t, c)
+		return r, nil, err
 	}
-	files := &session.SeededFiles{Left: changes.Left}
-	var err error
-	if r.StartedPrograms() || !changes.CanUndoAll() { // a file of the first run may be the only copy of one of the user's
-		files.Aside, err = os.MkdirTemp(userTempDir, "vmreplay-first-run-")
-		if err == nil {
-			err = changes.SetAside(files.Aside)
-		}
-	}
-	if err == nil {
-		err = changes.Undo()
-	}
+	originals, err := os.MkdirTemp(tempDir, "originals")
 	if err != nil {
+		return nil, nil, err
+	}
+	defer os.RemoveAll(originals)
+	first := c
+	first.Originals = originals
+	began := time.Now()
+	r, err := execute.Run(ctx, t, first)
+	if err != nil {
+		return nil, nil, err
+	}
+	changes := seededfiles.EndedRun{Originals: originals, Began: began}.Changes()
+	switch {
+	case changes.HasStopped:
+		r, err = startAgain(ctx, t, c, r, changes)
+		return r, nil, err
+	case changes.MayLeaveSecret() && !r.StartedPrograms():
+		return r, replaceSeededFiles(ctx, t, c, r, changes), nil
+	}
+	return r, nil, nil
+}
+
+// startAgain undoes a run that has stopped before its first program, and returns the result of a run with real secrets.
+func startAgain(ctx context.Context, t *testing.T, c suite.Invocation, stopped *suite.SuiteResult, changes *seededfiles.RunChanges) (*suite.SuiteResult, error) {
+	const reason = "a program could store keys and passwords that anyone can compute from the seed"
+	if err := changes.Undo(); err != nil {
+		stopped.Ending = suite.Abandoned
+		stopped.Detail = reason + ", and the suite cannot start again with real ones: " + err.Error()
+		return stopped, nil
+	}
+	fmt.Fprintln(c.Stderr, "\nvmreplay: the suite starts again with real randomness, because "+reason)
+	c.Randomness = wire.RealSecrets
+	r, err := execute.Run(ctx, t, c)
+	if err == nil && r.Passed() && len(stopped.Failures) > 0 {
+		r.Ending = suite.Abandoned
+		r.Detail = "a test has failed with the numbers that crypto/rand gives for this seed, and has passed with other ones"
+	}
+	return r, err
+}
+
+// replaceSeededFiles undoes a plain run, and repeats it with real randomness. The verdict stays that of the first run.
+func replaceSeededFiles(ctx context.Context, t *testing.T, c suite.Invocation, r *suite.SuiteResult, changes *seededfiles.RunChanges) *session.SeededFiles {
+	files := &session.SeededFiles{Left: changes.Left}
+	if err := changes.Undo(); err != nil {
 		files.Failure = err.Error()
 		return files
 	}
 	if r.HasVerdict() {
-		if second, err := execute.Run(ctx, t, withRealRandomness(first)); err != nil || !endsAlike(r, second) {
+		if second, err := execute.Run(ctx, t, withRealRandomness(c)); err != nil || !endsAlike(r, second) {
 			files.Failure = "a second run with real randomness has ended in another way"
 			if err := changes.Undo(); err != nil { // that run may not have restored a file
 				files.Failure += ": " + err.Error()
@@ -47,10 +81,6 @@ func replaceSeededFiles(ctx context.Context, t *testing.T, first suite.Invocatio
 		}
 	}
 	files.Missing = changes.Missing()
-	if len(files.Missing) == 0 && changes.CanUndoAll() && files.Aside != "" {
-		os.RemoveAll(files.Aside)
-		files.Aside = ""
-	}
 	return files
 }
 
@@ -69,5 +99,5 @@ func withRealRandomness(first suite.Invocation) suite.Invocation {
 	}
 	options := first.Options
 	options.Stuck *= 10 // the search for primes takes a hundred times as long as a key from the pool
-	return suite.Invocation{Options: options, Binary: first.Binary, Args: args, Stdout: io.Discard, Stderr: io.Discard, HasRealRandomness: true}
+	return suite.Invocation{Options: options, Binary: first.Binary, Args: args, Stdout: io.Discard, Stderr: io.Discard, Randomness: wire.AllReal}
 }

@@ -19,6 +19,8 @@ type RunChanges struct {
 	// originals are in the order of the first changes.
 	originals  []original
 	drewSecret bool
+	// HasStopped reports that the run has ended in place of starting a program.
+	HasStopped bool
 	// Left holds the files that are new or have another content, apart from empty ones.
 	Left []string
 }
@@ -32,10 +34,9 @@ type original struct {
 
 // An EndedRun is a plain run of a suite.
 type EndedRun struct {
-	// Originals is wire.MachineSettings.Originals, and Dir the folder of the suite's package, without links.
-	Originals, Dir  string
-	Began           time.Time
-	StartedPrograms bool
+	// Originals is wire.MachineSettings.Originals.
+	Originals string
+	Began     time.Time
 }
 
 // Changes reads what the run has recorded. The other files in a folder that it has renamed count as new too, because the run may
@@ -52,6 +53,8 @@ func (r EndedRun) Changes() *RunChanges {
 		switch o.kind {
 		case wire.DrewSecret:
 			c.drewSecret = true
+		case wire.StoppedBeforeProgram:
+			c.HasStopped = true
 		case wire.IsReplaced:
 			isReplaced[o.path] = true
 		case wire.IsReport:
@@ -60,7 +63,7 @@ func (r EndedRun) Changes() *RunChanges {
 		}
 	}
 	for _, o := range c.originals {
-		if !o.isKnown() || !isReplaced[o.path] {
+		if o.kind == wire.WasUncopied || !isReplaced[o.path] {
 			continue
 		}
 		_ = filepath.WalkDir(o.path, func(path string, e fs.DirEntry, err error) error { // most such paths are files, or gone
@@ -74,13 +77,6 @@ func (r EndedRun) Changes() *RunChanges {
 			return nil
 		})
 	}
-	if r.StartedPrograms && c.drewSecret {
-		for _, path := range r.modifiedFiles() {
-			if !isListed[path] {
-				c.originals = append(c.originals, original{kind: wire.WasUnknown, path: path})
-			}
-		}
-	}
 	for _, o := range c.originals {
 		if o.isLeft() {
 			c.Left = append(c.Left, o.path)
@@ -89,33 +85,10 @@ func (r EndedRun) Changes() *RunChanges {
 	return c
 }
 
-// modifiedFiles finds the files to which a program may have written a secret, which no hook sees. It leaves out the folders of
-// other packages, whose tests may run at the same time.
-func (r EndedRun) modifiedFiles() (paths []string) {
-	_ = filepath.WalkDir(r.Dir, func(path string, e fs.DirEntry, err error) error { // a program cannot write what cannot be read
-		switch {
-		case err != nil || path == r.Dir:
-		case e.IsDir() && (e.Name() == ".git" || hasGoFiles(path)):
-			return fs.SkipDir
-		case r.hasModified(e):
-			paths = append(paths, path)
-		}
-		return nil
-	})
-	return paths
-}
-
 func (r EndedRun) hasModified(e fs.DirEntry) bool {
 	info, err := e.Info()
 	return err == nil && info.ModTime().After(r.Began)
 }
-
-func hasGoFiles(folder string) bool {
-	entries, _ := os.ReadDir(folder) // the walk finds nothing there either
-	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" })
-}
-
-func (o original) isKnown() bool { return o.kind == wire.WasAbsent || o.kind == wire.WasCopied }
 
 func (o original) isLeft() bool {
 	info, err := os.Lstat(o.path)
@@ -161,14 +134,6 @@ func hasKeyOfEnvtest(path string) bool {
 	}
 	text, _ := os.ReadFile(path) // envtest's files are readable
 	return bytes.Contains(text, []byte("PRIVATE KEY-----")) || bytes.Contains(text, []byte("client-key-data"))
-}
-
-// CanUndoAll reports whether the earlier state of each file of Left is known. It is not for a file that a program has changed, and
-// a second run may then overwrite the user's only copy, as "sed -i.bak" does.
-func (c *RunChanges) CanUndoAll() bool {
-	return !slices.ContainsFunc(c.originals, func(o original) bool {
-		return !o.isKnown() && slices.Contains(c.Left, o.path)
-	})
 }
 
 // Missing returns the files of Left that no longer exist.

@@ -5,4 +5,7 @@
 // leaves a new or changed file, the host puts the files back as they were, and lets a second run write them with real randomness.
 // Nothing has to recognize a password, and a generator that reuses an existing key finds none of the first run's. A file that does
 // not depend on the secret comes out the same again.
+//
+// Nothing can undo what a started program does, so no program may meet such a secret. From its first program on, a run has real
+// secrets. If it has drawn one before, it stops in place of starting the program, is undone, and starts again with real secrets.
 package seededfiles

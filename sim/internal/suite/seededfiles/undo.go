@@ -13,12 +13,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// Undo puts the user's files back as they were before the run. It leaves a file whose earlier state is unknown. If a file without a
-// copy is gone, Undo changes nothing and fails, because one of the new files may be the only copy.
+// Undo puts the user's files back as they were before the run. If the run has changed a file of which there is no copy, Undo
+// changes nothing and fails, because a new file may be the only copy, or a second run may overwrite it.
 func (c *RunChanges) Undo() error {
 	for _, o := range c.originals {
-		if _, err := os.Lstat(o.path); o.kind == wire.WasUncopied && err != nil {
-			return fmt.Errorf("the suite has moved or removed %s, of which vmreplay has no copy", o.path)
+		if o.kind == wire.WasUncopied && isFileOrGone(o.path) {
+			return fmt.Errorf("the suite has changed %s, of which vmreplay has no copy", o.path)
 		}
 	}
 	// The originals come back first, so that an error or a signal loses none of them.
@@ -43,6 +43,12 @@ func (c *RunChanges) Undo() error {
 		}
 	}
 	return errors.Join(failures...)
+}
+
+// isFileOrGone is false for a named pipe or a device, which has no content to restore.
+func isFileOrGone(path string) bool {
+	info, err := os.Lstat(path)
+	return err != nil || info.Mode().IsRegular()
 }
 
 func (o original) restore() error {
@@ -83,14 +89,4 @@ func copyFile(from, to string) error {
 		return err
 	}
 	return cmp.Or(os.Chmod(to, info.Mode().Perm()), os.Chtimes(to, time.Time{}, info.ModTime()))
-}
-
-// SetAside copies the files of Left below a folder, with their whole paths.
-func (c *RunChanges) SetAside(folder string) error {
-	for _, path := range c.Left {
-		if err := copyFile(path, filepath.Join(folder, path)); err != nil {
-			return err
-		}
-	}
-	return nil
 }

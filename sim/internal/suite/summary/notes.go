@@ -78,19 +78,9 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 
 // notesOnSeededFiles says what has become of the files that may have held a secret from the seed. files may be nil.
 func notesOnSeededFiles(files *session.SeededFiles, workDir string) (notes []string) {
-	if files == nil {
+	if files == nil || files.Failure != "" { // the verdict names a failure
 		return nil
 	}
-	if files.Failure == "" { // the verdict names a failure
-		notes = notesOnSecondRun(files, workDir)
-	}
-	if files.Aside != "" {
-		notes = append(notes, "the files of the first run are in "+files.Aside+": use no key from there")
-	}
-	return notes
-}
-
-func notesOnSecondRun(files *session.SeededFiles, workDir string) (notes []string) {
 	some := func(paths []string) string {
 		return render.Plural(len(paths), "file") + ", such as " + suite.RelativeTo(workDir, paths[0])
 	}

@@ -28,19 +28,21 @@ func simulatedCopy(t *testing.T, dir string, args ...string) testRun {
 	return vmreplay(t, dir, append([]string{"test", "--simulate", "-vet=off", "."}, args...)...)
 }
 
-func TestNoSecretFromTheSeedStays(t *testing.T) {
+// expectRealSecrets runs some tests of knownkeys in two copies. The files of secrets must differ, and the others have their content.
+func expectRealSecrets(t *testing.T, selection, output string, secrets []string, others map[string]string) {
+	t.Helper()
 	seen := map[string]bool{}
 	for range 2 {
-		dir := copyOfPackage(t, "knownkeys", map[string]string{"current/password": "the user's", "settings": "intact"})
-		simulatedCopy(t, dir).expect(exitOK, `7 passed`, `only a second run with real randomness`)
-		for _, name := range []string{"out/rsa.pem", "out/ed25519.pem", "out/password", "reused", "piped", "current/password"} {
+		dir := copyOfPackage(t, "knownkeys", map[string]string{"current/password": "the user's", "settings": "intact", "rotated": "the user's"})
+		simulatedCopy(t, dir, selection).expect(exitOK, output)
+		for _, name := range secrets {
 			secret := contentOf(t, filepath.Join(dir, name))
 			if secret == "" || seen[secret] {
 				t.Errorf("expected a new secret in %s, found %q", name, secret)
 			}
 			seen[secret] = true
 		}
-		for name, want := range map[string]string{"previous/password": "the user's", "settings": "intact", "golden": "expected"} {
+		for name, want := range others {
 			if got := contentOf(t, filepath.Join(dir, name)); got != want {
 				t.Errorf("expected %q in %s, found %q", want, name, got)
 			}
@@ -48,15 +50,20 @@ func TestNoSecretFromTheSeedStays(t *testing.T) {
 	}
 }
 
-func TestAProgramLeavesNoSecretFromTheSeed(t *testing.T) {
-	dir := copyOfPackage(t, "knownkeys", nil)
-	password := func() string {
-		simulatedCopy(t, dir, "-run=Through").expect(exitOK)
-		return contentOf(t, filepath.Join(dir, "piped"))
-	}
-	if first, second := password(), password(); first == second {
-		t.Errorf("expected two passwords, found %q twice", first)
-	}
+var secretsOfGoCode = []string{"out/rsa.pem", "out/ed25519.pem", "out/password", "reused", "current/password"}
+
+func TestNoSecretFromTheSeedStays(t *testing.T) {
+	expectRealSecrets(t, "-skip=Program", `only a second run with real randomness`, secretsOfGoCode,
+		map[string]string{"previous/password": "the user's", "golden": "expected"})
+}
+
+func TestASuiteWithASecretStartsAgainBeforeItsFirstProgram(t *testing.T) {
+	expectRealSecrets(t, "-run=.", `8 passed`, append([]string{"piped", "rotated"}, secretsOfGoCode...),
+		map[string]string{"previous/password": "the user's", "rotated.bak": "the user's", "settings": "intact"})
+}
+
+func TestSecretsAreRealAfterAProgram(t *testing.T) {
+	expectRealSecrets(t, "-run=Rotates", `1 passed`, []string{"rotated"}, map[string]string{"rotated.bak": "the user's"})
 }
 
 func TestASuiteThatLeavesNoSecretRunsOnce(t *testing.T) {

@@ -5,10 +5,22 @@ type MachineSettings struct {
 	// StartsToday reports that the user has not chosen the date of the run.
 	StartsToday bool
 	// Originals, if set, is an empty folder in which the binary keeps the user's files as they were before it changed them.
-	Originals string
-	// HasRealRandomness makes crypto/rand read from the operating system, and RSA keys come from a search for primes.
-	HasRealRandomness bool
+	// Nothing can undo what a program does, so the first program changes Seeded to RealSecrets.
+	Originals  string
+	Randomness Randomness
 }
+
+// Randomness says which reads of crypto/rand come from the operating system. Their RSA keys come from a search for primes.
+type Randomness int
+
+// The values of Randomness.
+const (
+	// Seeded is for runs whose files stay private, or can be undone.
+	Seeded Randomness = iota
+	// RealSecrets leaves only the draws to the seed that every suite has, such as those of TLS.
+	RealSecrets
+	AllReal
+)
 
 // OriginalsLog is the file in MachineSettings.Originals that lists the user's files. Each entry has an OriginalKind, an absolute
 // path without links, and InputEnd. The copy for an entry is named after the entry's index.
@@ -22,8 +34,6 @@ const (
 	WasAbsent OriginalKind = 'a'
 	// WasCopied stands for a file, a link or a folder. The copy of a folder is empty, and its entries follow.
 	WasCopied OriginalKind = 'c'
-	// WasUnknown stands for a path that a started program may have changed first.
-	WasUnknown OriginalKind = 'u'
 	// WasUncopied stands for a file or folder that is too large to copy, or cannot be read.
 	WasUncopied OriginalKind = 'n'
 	// IsReport stands for a file of package testing or of Ginkgo, which holds no secret and has no copy.
@@ -32,6 +42,8 @@ const (
 	IsReplaced OriginalKind = 'p'
 	// DrewSecret has no path. It says that the suite's own code has drawn numbers from crypto/rand.
 	DrewSecret OriginalKind = 's'
+	// StoppedBeforeProgram has no path. The run has ended in place of starting a program that could have stored such a secret.
+	StoppedBeforeProgram OriginalKind = 'x'
 )
 
 // The kinds of Remark about the machine.

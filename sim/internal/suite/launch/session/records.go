@@ -108,8 +108,6 @@ type SuiteRecord struct {
 type SeededFiles struct {
 	// Left holds the files of the first run, and Missing those among them that no second run has written again.
 	Left, Missing []string
-	// Aside, if set, is a folder with copies of the first run's files.
-	Aside string
 	// Failure says why the first run could not be undone or repeated, or is "".
 	Failure string
 }
