@@ -60,7 +60,7 @@ func (s *suiteFlags) prepareShard(f *pflag.FlagSet, o *gotest.Options) (err erro
 func absolutePatterns(flag string, patterns []string) (absolute []string, _ error) {
 	for _, pattern := range patterns {
 		if folder := strings.TrimSuffix(pattern, "/..."); !userfile.Exists(folder) {
-			return nil, fmt.Errorf("%s: expected a folder such as ./internal/controller or ./test/..., found %q", flag, pattern)
+			return nil, fmt.Errorf("%s: expected a folder such as ./internal/controller or ./test/..., found %q, which does not exist", flag, pattern)
 		}
 		absolute = append(absolute, userfile.Absolute(pattern))
 	}
