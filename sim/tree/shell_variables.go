@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -15,6 +16,9 @@ import (
 // takeShellVariables returns the pod without the variables whose values come from the shell. The children inherit those,
 // so that no file of the cache holds them. It also has the pod's credentials masked.
 func (s *Subject) takeShellVariables(pod lockstep.Pod) (lockstep.Pod, error) {
+	if err := mask.CheckShellMentions(pod.Args, pod.Env); err != nil {
+		return pod, err
+	}
 	values, err := mask.ShellVariables(pod.Env)
 	pod.Env = maps.Clone(pod.Env)
 	for _, name := range slices.Sorted(maps.Keys(values)) {
@@ -46,7 +50,8 @@ func checkShellVariables(c story.Controller, timeline []story.Event) error {
 	}
 	for _, mode := range modes {
 		mask.LearnPod(mode.Args, mode.Env)
-		if _, err := mask.ShellVariables(mode.Env); err != nil {
+		_, unset := mask.ShellVariables(mode.Env)
+		if err := cmp.Or(mask.CheckShellMentions(mode.Args, mode.Env), unset); err != nil {
 			return fmt.Errorf("%s: %w", c.Pos, err)
 		}
 	}

@@ -14,7 +14,7 @@ and the files that git tracks or the build reads. "vmreplay try FILE" searches t
 file on a machine that has the same version of vmreplay, and neither Go, git nor a checkout.
 A later version needs Go, to build the programs again from the sources in the file.
 
-Outside git, a bundle has the code, charts and manifests, and only those Secrets that it needs.
+Outside git, a bundle has the code, charts and manifests, but no manifest of a Secret.
 A bundle leaves out vendor and files over 16 MB. It does not support patches, debug or --write.
 
 GOOS and GOARCH select the platform. CGO_ENABLED is 0 unless it is set, so that the programs

@@ -57,7 +57,7 @@ func Bundle(ctx context.Context, o *pipeline.Options, file string) error {
 	if err := b.addPrograms(p); err != nil {
 		return err
 	}
-	if err := b.addFiles(false); err != nil {
+	if err := b.addFiles(); err != nil {
 		return err
 	}
 	done, err := b.addRelease()
@@ -65,13 +65,7 @@ func Bundle(ctx context.Context, o *pipeline.Options, file string) error {
 		return err
 	}
 	defer done()
-	err = b.write(file)
-	if errors.Is(err, errIncomplete) && !b.isTracked {
-		if err = b.addFiles(true); err == nil {
-			err = b.write(file)
-		}
-	}
-	return err
+	return b.write(file)
 }
 
 // describe fills in the manifest, except for the programs and the release.
@@ -103,8 +97,8 @@ func (b *bundler) findRepository() error {
 }
 
 // addFiles adds the files that git tracks, the inputs of the programs' builds, and vmreplay's own files. Outside git, it
-// adds the sources, and the Secrets among them only if withSecrets is set.
-func (b *bundler) addFiles(withSecrets bool) error {
+// adds the sources.
+func (b *bundler) addFiles() error {
 	subject := b.head.Subject
 	var sources []string
 	for _, program := range b.manifest.Programs {
@@ -132,7 +126,7 @@ func (b *bundler) addFiles(withSecrets bool) error {
 	for _, inImage := range subject.Operator.Pod.Image {
 		listed = append(listed, b.untracked.Within(filepath.Join(subject.Operator.Dir, subject.Operator.Programs[0].Dir, inImage))...)
 	}
-	return b.packer.AddRepository("repository", b.root, append(listed, b.untracked.Sources(withSecrets)...))
+	return b.packer.AddRepository("repository", b.root, append(listed, b.untracked.Sources()...))
 }
 
 // addPrograms builds the programs of a pipeline, and the companions of the installations that a search may prefer.
@@ -244,7 +238,7 @@ func (b *bundler) write(file string) error {
 }
 
 // errIncomplete means that a bundle lacks a file.
-var errIncomplete = errors.New("the search needs a file that git does not track (run git add), that is outside the repository, or that is larger than 16 MB")
+var errIncomplete = errors.New("the search needs a file that git does not track (run git add, after git init if there is no repository), that is outside the repository, or that is larger than 16 MB")
 
 // verify checks that discovery finds the same in a bundle as in the checkout.
 func (b *bundler) verify(file string) error {

@@ -90,12 +90,14 @@ var (
 	// sourceFile matches the files other than manifests in which discovery looks for the program and its installation.
 	sourceFile   = regexp.MustCompile(`\.(go|mk)$|(Docker|Container)file|^(Makefile|PROJECT|\.ko\.yaml|\.helmignore|[Kk]ustomization(\.ya?ml)?)$`)
 	manifestFile = regexp.MustCompile(`\.(ya?ml|json)$`)
+	secretKind   = regexp.MustCompile(`(?m)(^|[{,]|^\s*-)\s*"?kind"?: *["']?Secret\b`)
+	dataField    = regexp.MustCompile(`\b(data|stringData)"?:`)
 	kindOfObject = regexp.MustCompile(`\bkind"?: *["']?(\w+)`)
 )
 
 // Sources returns what stands for the tracked files of a folder that git does not know: code, charts, kustomizations and
-// manifests. Without withSecrets, it leaves out the manifests of Secrets, scripts, and the other files of kustomizations.
-func (u Untracked) Sources(withSecrets bool) []string {
+// manifests. It leaves out the manifests of Secrets, and whatever kustomize may make a Secret from.
+func (u Untracked) Sources() []string {
 	charts := map[string]bool{}
 	kustomizations := ""
 	for _, name := range u.Files {
@@ -116,25 +118,23 @@ func (u Untracked) Sources(withSecrets bool) []string {
 		if sourceFile.MatchString(name) || u.isWithin(file, charts) {
 			return true
 		}
-		kinds := kindsIn(file)
+		if !manifestFile.MatchString(file) {
+			return false
+		}
+		text, _ := os.ReadFile(file) // a file that cannot be read is no manifest
+		kinds := kindsIn(text)
 		switch {
 		case slices.Equal(kinds, []string{"Config"}): // a kubeconfig
 			return false
-		case slices.Contains(kinds, "Secret"):
-			return withSecrets
 		case len(kinds) > 0:
-			return true
+			return !secretKind.Match(text) || !dataField.Match(text)
 		}
-		mayBeNeeded := slices.Contains(mentioned, name) || filepath.Ext(name) == ".sh"
-		return withSecrets && mayBeNeeded
+		isPatch := slices.Contains(mentioned, name) && !slices.Contains(mentioned, "secretGenerator:")
+		return isPatch
 	})
 }
 
-func kindsIn(file string) (kinds []string) {
-	if !manifestFile.MatchString(file) {
-		return nil
-	}
-	text, _ := os.ReadFile(file) // a file that cannot be read is no manifest
+func kindsIn(text []byte) (kinds []string) {
 	for _, m := range kindOfObject.FindAllSubmatch(text, -1) {
 		kinds = append(kinds, string(m[1]))
 	}

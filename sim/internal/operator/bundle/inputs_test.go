@@ -2,7 +2,6 @@ package bundle
 
 import (
 	"path/filepath"
-	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -14,17 +13,16 @@ func TestOnlyInputsAreChosenAmongUntrackedFiles(t *testing.T) {
 	u := Untracked{Root: testfiles.New(t, map[string]string{
 		"go.mod": "", "cmd/main.go": "//go:embed pages \"a b.txt\"\n", "cmd/a b.txt": "", "cmd/pages/index.html": "", "cmd/pages/.env": "", "cmd/token.txt": "",
 		"notes/scratch.go": "", ".env": "", "kubeconfig": "kind: Config", "admin.yaml": "kind: Config", "credentials.json": `{"key": "dummy"}`,
-		"config/kustomization.yaml": "secretGenerator: [{envs: [login.env]}]", "config/login.env": "", "config/login.yaml": "kind: Secret", "config/role.yaml": "kind: Role",
-		"chart/Chart.yaml": "", "chart/values.yaml": "", "chart/.env": "",
+		"config/kustomization.yaml": "secretGenerator: [{envs: [login.env]}]", "config/login.env": "", "config/login.yaml": "kind: Secret\ndata: {}", "config/role.yaml": "kind: Role",
+		"chart/Chart.yaml": "", "chart/values.yaml": "", "chart/.env": "", "login.sh": "",
 	})}
 	var err error
 	u.Files, err = allFiles(u.Root)
 	must(t, err)
 	sources := []string{"chart/Chart.yaml", "chart/values.yaml", "cmd/main.go", "config/kustomization.yaml", "config/role.yaml", "notes/scratch.go"}
 	for name, c := range map[string]struct{ got, want []string }{
-		"the build":    {u.BuildInputs([]string{filepath.Join(u.Root, "cmd/main.go")}), []string{"cmd/a b.txt", "cmd/main.go", "cmd/pages/index.html", "go.mod"}},
-		"sources":      {u.Sources(false), sources},
-		"with Secrets": {u.Sources(true), slices.Sorted(slices.Values(append([]string{"config/login.env", "config/login.yaml"}, sources...)))},
+		"the build": {u.BuildInputs([]string{filepath.Join(u.Root, "cmd/main.go")}), []string{"cmd/a b.txt", "cmd/main.go", "cmd/pages/index.html", "go.mod"}},
+		"sources":   {u.Sources(), sources},
 	} {
 		if diff := cmp.Diff(c.want, c.got); diff != "" {
 			t.Errorf("%s (-want +got)\n%s", name, diff)

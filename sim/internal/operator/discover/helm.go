@@ -12,6 +12,8 @@ import (
 	"helm.sh/helm/v3/pkg/chart"
 	"helm.sh/helm/v3/pkg/chartutil"
 	"helm.sh/helm/v3/pkg/engine"
+
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // A renderedChart is what `helm install` would create from a chart with its default values and the user's.
@@ -139,6 +141,7 @@ var templateError = regexp.MustCompile(`(?s)([^\s(]+/templates/[^\s:)]+)[:\d]*\)
 // product, such as the password of a web UI, and the controller runs without them. If a template
 // fails, execute tries workAround, and otherwise leaves the template out.
 func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.Values) (map[string]string, error) {
+	mask.LearnFields(c.Values) // a template may make a credential a part of another value
 	var logged strings.Builder
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(&logged)

@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -165,6 +166,20 @@ func TestDamagedFilesAreReportedAndKept(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), c[2]) || !strings.HasPrefix(err.Error(), path+":") {
 				t.Errorf("with %q: got %v, want the place and %q", c[1], err, c[2])
 			}
+		}
+	}
+}
+
+func TestSavingAgainRemovesACredential(t *testing.T) {
+	const arg = "-password=dummy-flag-0815"
+	s, race := sample(t, "rings")
+	s.Args = append(s.Args, arg)
+	t.Cleanup(func() { mask.Begin(nil, "", nil) })
+	for _, knows := range [][]string{nil, {arg}} { // the first is an earlier release
+		mask.Begin(knows, "", nil)
+		path, err := Of(s, race).Save()
+		if text, _ := os.ReadFile(path); err != nil || strings.Contains(string(text), arg) != (knows == nil) {
+			t.Errorf("knowing %q: got %v and\n%s", knows, err, text)
 		}
 	}
 }

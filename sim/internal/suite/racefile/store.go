@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -76,7 +77,9 @@ func (f *RaceFile) Save() (string, error) {
 			return "", err
 		}
 		kept.Accepted = cmp.Or(earlier.Accepted, f.Accepted)
-		if kept.Text() == earlier.Text() { // the user's comments stay
+		text, _ := os.ReadFile(path) // open has just read it
+		hasSecret := mask.Text(string(text)) != string(text)
+		if kept.Text() == earlier.Text() && !hasSecret { // the user's comments stay
 			return path, nil
 		}
 	}

@@ -105,6 +105,7 @@ func (f *RaceFile) Text() string {
 		mask.PublicWithin(e.Name)
 	}
 	mask.PublicWithin(f.Package)
+	mask.NameFlags(f.Args)
 	d := document{
 		APIVersion: story.APIVersion, Kind: kind, ID: r.ID, Accepted: text(f.Accepted), Class: r.Class, Package: f.Package,
 		BuildFlags: f.BuildFlags, Args: f.Args, Fakes: f.Fakes.Names, Nodes: f.Fakes.HasObjects, Date: f.Start.UTC(),

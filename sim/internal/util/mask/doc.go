@@ -19,7 +19,7 @@
 //	masked-password-5d41402a    any other secret, in a scenario: the repository has it beside the word "password"
 //
 // Capitals after "masked" name the escapes of the value. Restore puts the values back when a file is read, so a saved
-// finding replays. A scenario keeps a value that no file of the repository has, such as one that Helm has computed,
+// finding replays. A scenario keeps a value that no file of the repository has, such as a hash that Helm has computed,
 // because nothing could restore that value.
 //
 // # Ordinary values

@@ -1,7 +1,9 @@
 package mask
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -132,7 +134,14 @@ func restoreOrWarn(path, text, undone string) string {
 }
 
 // HasStandIn reports whether a text lacks a value that Restore could not put back.
-func HasStandIn(text string) bool { return standIn.MatchString(text) }
+func HasStandIn(text string) bool { return standIn.MatchString(text) || strings.Contains(text, hidden) }
+
+// Lacking returns, by path, what to do about each variable and flag that a restored file needs and this command lacks.
+func Lacking() map[string][]string {
+	mutex.Lock()
+	defer mutex.Unlock()
+	return maps.Clone(known.lacking)
+}
 
 // restore also returns advice for each missing value. undone lists the escapes of which a parser has undone the last.
 func (r *registry) restore(path, text, undone string) (restored string, missing []string) {
@@ -144,6 +153,7 @@ func (r *registry) restore(path, text, undone string) (restored string, missing 
 				value, advice := r.valueOf(path, "masked"+strings.TrimPrefix(match, "masked"+groups[1]), groups[2], groups[4])
 				if value == "" {
 					missing = append(missing, advice)
+					r.noteLacking(path, origin(groups[4]), advice)
 					return match
 				}
 				letters := groups[1]
@@ -160,6 +170,14 @@ func (r *registry) restore(path, text, undone string) (restored string, missing 
 	}
 	restored = within(text, maxNesting)
 	return restored, missing
+}
+
+// noteLacking leaves out a value of the repository, whose stand-in serves as a dummy once that value has changed.
+func (r *registry) noteLacking(path string, from origin, advice string) {
+	isGiven := from == fromVariable || from == fromFlag
+	if isGiven && !slices.Contains(r.lacking[path], advice) {
+		r.lacking[path] = append(r.lacking[path], advice)
+	}
 }
 
 // encodedMarks holds, for each number of encodings, the parts of the base64 of "masked" that no neighbour changes.
@@ -198,7 +216,10 @@ func (r *registry) valueOf(path, plain, name, source string) (value, advice stri
 		}
 		return r.named[plain], fmt.Sprintf("the value of %s is masked in this file; set that variable if the replay needs it", name)
 	case fromFlag:
-		return r.named[plain], fmt.Sprintf("the value of the flag -%s is masked in this file; if the replay needs it, pass that flag again, or set %s",
+		if given := r.flags[plain]; r.named[plain] == "" && len(given) >= minMasked {
+			r.add(&secret{Value: given, Origin: fromFlag, Name: name, IsCredential: true})
+		}
+		return cmp.Or(r.named[plain], r.flags[plain]), fmt.Sprintf("the value of the flag -%s is masked in this file; if the replay needs it, pass that flag again, or set %s",
 			strings.ReplaceAll(name, "_", "-"), flagPrefix+strings.ToUpper(name))
 	}
 	value = r.origins.valuesBeside(path, name)[source]

@@ -37,6 +37,9 @@ func Begin(args []string, private string, warnings io.Writer) {
 }
 
 func (r *registry) learnNamed(from origin, name, value string) {
+	if from == fromFlag {
+		r.flags[(&secret{Origin: fromFlag, Name: name}).standIn("")] = value
+	}
 	isCredential := IsCredentialName(name)
 	if isCredential && from != fromCluster {
 		_, err := os.Lstat(value)
@@ -64,6 +67,32 @@ func (r *registry) learnArguments(from origin, args []string) {
 			r.learnNamed(from, strings.TrimLeft(name, "-"), strings.Trim(args[i+1], `"'`))
 		}
 	}
+}
+
+// NameFlags makes a secret of its own of each flag that holds the value of a Secret. A saved file then names the flag, and a
+// replay can take the value from its command.
+func NameFlags(args []string) {
+	for i, arg := range args {
+		name, value, hasValue := strings.Cut(arg, "=")
+		if !hasValue && i+1 < len(args) {
+			value = args[i+1]
+			arg += " " + value
+		}
+		isFlag := strings.HasPrefix(name, "-") && len(value) >= minMasked
+		if !isFlag || strings.Contains(arg, hidden) || !strings.Contains(Text(arg), hidden) {
+			continue
+		}
+		isNextFlag := !hasValue && strings.HasPrefix(value, "-")
+		if !isNextFlag {
+			addFlag(strings.TrimLeft(name, "-"), value)
+		}
+	}
+}
+
+func addFlag(name, value string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	known.add(&secret{Value: value, Origin: fromFlag, Name: name, IsCredential: true})
 }
 
 // LearnPod learns the credentials among the arguments and variables of an operator.

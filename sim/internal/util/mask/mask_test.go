@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"html"
+	"maps"
 	"math/rand/v2"
 	"net/url"
 	"os"
@@ -146,6 +147,44 @@ func TestASavedScenarioGetsItsValuesBack(t *testing.T) {
 	}
 }
 
+func TestFilesAndBlocksOfTheRepositoryAreRestored(t *testing.T) {
+	const line = "ZHVtbXkgbGluZSBvbmUgb2YgYSBrZXkh"
+	const key = "-----BEGIN PRIVATE KEY-----\n" + line + "\n" + line + "Two2\n-----END PRIVATE KEY-----\n"
+	block := "tls.key: |\n  " + strings.ReplaceAll(strings.TrimSpace(key), "\n", "\n  ") + "\n"
+	dir := testfiles.New(t, map[string]string{"go.mod": "", "login.txt": "dummy-of-a-file\n", "tls.yaml": block, "values.yaml": "password: dummy-of-a-chart\n"})
+	t.Chdir(dir)
+	begin(t)
+	learn("login.txt", "dummy-of-a-file\n")
+	learn("tls.key", key)
+	LearnFields(map[string]any{"password": "dummy-of-a-chart"})
+	learn("auth", "admin:dummy-of-a-chart")
+	text := fmt.Sprintf("a: %s\nb: %s\nc: %s\n%s", spell("dummy-of-a-file\n", "B"), spell(key, "B"), spell("admin:dummy-of-a-chart", "B"), block)
+	saved := File("found.yaml", []byte(text))
+	if masked := Text(string(saved)); masked != string(saved) || strings.Contains(masked, line) {
+		t.Errorf("want no value in\n%s", saved)
+	}
+	begin(t)
+	if got, want := restoredYAML(t, "found.yaml", saved), restoredYAML(t, "found.yaml", []byte(text)); !maps.Equal(got, want) {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
+
+func TestAFlagWithTheValueOfASecretIsNamed(t *testing.T) {
+	const arg = "-bucket=my-test-bucket"
+	begin(t)
+	learn("bucket", "my-test-bucket")
+	NameFlags([]string{"-v", arg})
+	saved := []byte(Text(arg))
+	begin(t)
+	if got := Restore("a.yaml", saved); !HasStandIn(string(got)) || len(Lacking()["a.yaml"]) != 1 {
+		t.Errorf("want a flag that is lacking, got %s and %q", got, Lacking())
+	}
+	begin(t, arg)
+	if got := Restore("a.yaml", saved); string(got) != arg || len(Lacking()) > 0 {
+		t.Errorf("want %s from %s, got %s", arg, saved, got)
+	}
+}
+
 func TestARecordNeedsItsValues(t *testing.T) {
 	begin(t, "-token=dummy-flag-0815")
 	record := []byte("\x00\x0fdummy-flag-0815\xff")
@@ -182,6 +221,17 @@ func TestAListedVariableIsMaskedWhateverItsName(t *testing.T) {
 	}
 	if _, err := ShellVariables(map[string]string{"NOT_IN_THE_SHELL": FromShell}); err == nil {
 		t.Error("want an error for a variable that the shell lacks")
+	}
+}
+
+func TestTheShellGivesOnlyWholeValues(t *testing.T) {
+	for value, isValid := range map[string]bool{FromShell: true, "$(shellfish)": true, "x-" + FromShell: false, "$(shell echo hi)": false} {
+		if err := CheckShellMentions(nil, map[string]string{"A": value}); (err == nil) != isValid {
+			t.Errorf("%s: got %v", value, err)
+		}
+	}
+	if CheckShellMentions([]string{"--token=" + FromShell}, nil) == nil {
+		t.Error("want an error for an argument")
 	}
 }
 

@@ -21,6 +21,10 @@ type registry struct {
 	seen map[[2]string]bool
 	// public holds the values that hide nothing although a Secret may hold them.
 	public map[string]bool
+	// flags holds the values of all flags of the command, by stand-in. A saved file may name one that looks like no credential.
+	flags map[string]string
+	// lacking holds, by path, what to do about each variable and flag that a file needs and the command lacks.
+	lacking map[string][]string
 	// listed holds the variables that an operator takes from the shell.
 	listed map[string]bool
 
@@ -44,6 +48,7 @@ func newRegistry() *registry {
 	r := &registry{
 		secrets: map[string]*secret{}, named: map[string]string{}, seen: map[[2]string]bool{},
 		public: map[string]bool{}, listed: map[string]bool{}, warned: map[string]bool{},
+		flags: map[string]string{}, lacking: map[string][]string{},
 	}
 	for _, value := range ownValues {
 		r.public[value] = true

@@ -17,12 +17,14 @@ import (
 const (
 	maxEntries  = 50_000
 	maxFileSize = 1 << 20
+	// maxValueSize is the limit for a file that is one value, such as a key.
+	maxValueSize = 16 << 10
 )
 
 // repositories finds the values that a saved scenario has copied from the user's other files, such as a manifest, the values
 // of a chart or the scenario that was searched.
 type repositories struct {
-	// files lists the manifests and settings below each root.
+	// files lists the manifests, settings and small other files below each root.
 	files map[string][]string
 	// values maps a root and a word to the values beside that word, by digest.
 	values map[[2]string]map[string]string
@@ -31,13 +33,16 @@ type repositories struct {
 // digest tells nothing to a reader of a saved scenario, who has the repository with the value too.
 func digest(value string) string { return fmt.Sprintf("%.4x", sha256.Sum256([]byte(value))) }
 
+// wholeValue is the word for a value that is a whole file, or that has several lines in a YAML file.
+const wholeValue = "file"
+
 var nameWord = regexp.MustCompile(`[a-z0-9]+`)
 
 // wordBeside returns a word by which valuesBeside finds a secret, or "".
 func (r *repositories) wordBeside(path string, s *secret) string {
 	words := nameWord.FindAllString(strings.ToLower(s.Name), -1)
 	slices.SortStableFunc(words, func(a, b string) int { return len(b) - len(a) })
-	for _, word := range append(words[:min(len(words), 1)], "pass", "token", "secret", "key") {
+	for _, word := range append(words[:min(len(words), 1)], "pass", "token", "secret", "key", wholeValue) {
 		if r.valuesBeside(path, word)[digest(s.Value)] == s.Value {
 			return word
 		}
@@ -63,8 +68,17 @@ func (r *repositories) valuesBeside(path, word string) map[string]string {
 			r.files[root] = settingsBelow(root)
 		}
 		for _, file := range r.files[root] {
+			isSettings := settingsFile.MatchString(filepath.Base(file))
+			if !isSettings && word != wholeValue {
+				continue
+			}
 			text, _ := os.ReadFile(file) // no value was copied from a file that cannot be read
-			maps.Copy(r.values[key], valuesIn(string(text), word))
+			if isSettings {
+				maps.Copy(r.values[key], valuesIn(string(text), word))
+			}
+			if word == wholeValue {
+				maps.Copy(r.values[key], wholeValuesIn(string(text), isSettings))
+			}
 		}
 	}
 	return r.values[key]
@@ -100,8 +114,12 @@ func settingsBelow(root string) (files []string) {
 			return fs.SkipAll
 		case entry.IsDir() && slices.Contains([]string{".git", ".cache", "vendor", "node_modules"}, entry.Name()):
 			return fs.SkipDir
-		case entry.Type().IsRegular() && settingsFile.MatchString(entry.Name()):
-			if info, err := entry.Info(); err == nil && info.Size() <= maxFileSize {
+		case entry.Type().IsRegular() && filepath.Ext(path) != ".go":
+			limit := int64(maxValueSize)
+			if settingsFile.MatchString(entry.Name()) {
+				limit = maxFileSize
+			}
+			if info, err := entry.Info(); err == nil && info.Size() <= limit {
 				files = append(files, path)
 			}
 		}
@@ -140,4 +158,62 @@ func valuesIn(text, word string) map[string]string {
 		isBeside = hasWord
 	}
 	return values
+}
+
+// blockStart matches the line before a text of several lines in YAML.
+var blockStart = regexp.MustCompile(`: [|>][-+]?\s*$`)
+
+// wholeValuesIn returns a small file itself, the blocks of a YAML file, and the parts of each.
+func wholeValuesIn(text string, mayHaveBlocks bool) map[string]string {
+	var texts []string
+	if len(text) <= maxValueSize {
+		texts = append(texts, text)
+	}
+	isCRD := strings.Contains(text, "kind: CustomResourceDefinition") && !strings.Contains(text, "kind: Secret\n")
+	if mayHaveBlocks && !isCRD {
+		texts = append(texts, blocksIn(text)...)
+	}
+	values := map[string]string{}
+	for _, one := range texts {
+		candidates := []string{one}
+		if decoded, err := base64.StdEncoding.DecodeString(strings.TrimSpace(one)); err == nil {
+			candidates = append(candidates, string(decoded))
+		}
+		for line := range strings.Lines(one) {
+			if isKeyLine(strings.TrimSpace(line)) {
+				candidates = append(candidates, line)
+			}
+		}
+		for _, value := range candidates {
+			value = strings.TrimSpace(value)
+			values[digest(value)] = value
+		}
+	}
+	return values
+}
+
+// blocksIn reads the blocks line by line, which also works for a template.
+func blocksIn(text string) (blocks []string) {
+	lines := slices.Collect(strings.Lines(text))
+	for i, line := range lines {
+		if !strings.ContainsAny(line, "|>") || !blockStart.MatchString(line) || i+1 == len(lines) {
+			continue
+		}
+		first := lines[i+1]
+		indent := first[:len(first)-len(strings.TrimLeft(first, " "))]
+		if indent == "" {
+			continue
+		}
+		var block strings.Builder
+		for _, next := range lines[i+1:] {
+			rest, isInside := strings.CutPrefix(next, indent)
+			isBlank := strings.TrimSpace(next) == ""
+			if !isInside && !isBlank {
+				break
+			}
+			block.WriteString(rest)
+		}
+		blocks = append(blocks, block.String())
+	}
+	return blocks
 }

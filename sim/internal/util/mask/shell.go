@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 )
 
@@ -29,6 +30,23 @@ func ShellVariables(env map[string]string) (map[string]string, error) {
 		known.learnVariable(name)
 	}
 	return values, nil
+}
+
+// shellMention matches FromShell, and the function of make that it resembles.
+var shellMention = regexp.MustCompile(`\$\(shell[ )]`)
+
+// CheckShellMentions fails if FromShell stands where the operator would get it as it is.
+func CheckShellMentions(args []string, env map[string]string) error {
+	texts := slices.Clone(args)
+	for _, name := range slices.Sorted(maps.Keys(env)) {
+		if env[name] != FromShell {
+			texts = append(texts, name+"="+env[name])
+		}
+	}
+	if i := slices.IndexFunc(texts, shellMention.MatchString); i >= 0 {
+		return fmt.Errorf("expected %s only as the whole value of a variable, found %q: set the whole value in your shell, and write NAME: %[1]s under env", FromShell, texts[i])
+	}
+	return nil
 }
 
 func (r *registry) learnVariable(name string) {
