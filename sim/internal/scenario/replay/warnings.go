@@ -34,6 +34,7 @@ func Review(replayed nearby.ScenarioReplay) vacuity.Review {
 		ignored.Warnings[i].LeavesNoVerdict = true
 	}
 	review.Warnings, review.Notes = append(ignored.Warnings, review.Warnings...), ignored.Notes
+	review.Warnings = append(review.Warnings, maskedInputs(r.Story)...)
 	if f := replayed.UntestedFault(); f != nil {
 		const problem = "the fault had no effect, and the run has no similar request or event; if that is meant, add optional: true to the fault"
 		review.Warnings = append(review.Warnings, vacuity.Warning{Pos: f.Pos, Message: problem, LeavesNoVerdict: true})
