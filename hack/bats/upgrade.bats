@@ -140,10 +140,6 @@ assert_note() {
   use_compiled_versions
   # The name of a binding is part of a binary. With one name, all commands share their binaries.
   cp fixtures/bindings/portmover_test.go.txt binding_test.go
-  # One check is about a key that never exists. The step of docs/upgrading.md declares that.
-  old_command 'hack/gate.sh --tree fixtures/tree ' 3 '--binding binding_test.go'
-  assert_output --partial 'add allowAbsent: true'
-  sed -i 's/^  - name: no-set-up$/&\n    allowAbsent: true/' fixtures/tree/scenarios/same-node.yaml
   old_command 'hack/gate.sh --tree fixtures/tree ' 0 '--binding binding_test.go'
   assert_rows 'hack/gate.sh --tree fixtures/tree ' 6
   cp -r fixtures/tree/scenarios fixtures/patches "$HOME/portmover" .

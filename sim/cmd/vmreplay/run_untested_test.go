@@ -84,3 +84,18 @@ func TestASearchWaitsForARetry(t *testing.T) {
 	write(t, ".", map[string]string{"main.go": withoutRetry})
 	expect(t, strings.Fields("explore order.yaml --budget 30 --jobs 1 --first"), exitFailed, "ServiceAccount a is not created")
 }
+
+func TestAMissingKeyLeavesAVerdictUnlessItIsMisspelled(t *testing.T) {
+	const check = `eventually: 'configmap("default/shopp") == null', within: 30s`
+	for condition, code := range map[string]int{
+		`configmap("default/shop").metadata.labels.blocked == "a"`:                                       exitOK,
+		`configmap("default/shop").metadata.labels.colour == "a"`:                                        exitInconclusive,
+		`configmap("default/shop").metadata.labels.blocked == "a" || configmap("default/shopp") != null`: exitInconclusive,
+	} {
+		t.Run(condition, func(t *testing.T) {
+			enterUntested(t, check, "never: '"+condition+"'", "{name: shop,", "{name: shop, labels: {color: red},")
+			expect(t, strings.Fields("run misspelled.yaml"), code, "1 warning")
+			expect(t, strings.Fields("run --strict misspelled.yaml"), exitFailed)
+		})
+	}
+}

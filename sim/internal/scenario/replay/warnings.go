@@ -27,8 +27,8 @@ func Review(replayed nearby.ScenarioReplay) vacuity.Review {
 	}
 	// The bug of one variant may keep a check from applying. The variants that pass then say whether that check can fail.
 	leavesItToOthers := r.Red() && len(r.Story.Verdicts.Green) > 0
-	for i := range review.Warnings {
-		review.Warnings[i].LeavesNoVerdict = !leavesItToOthers && isNeededCheck(r.Story, review.Warnings[i].Pos)
+	for i, w := range review.Warnings {
+		review.Warnings[i].LeavesNoVerdict = !leavesItToOthers && !w.CouldFail && isNeededCheck(r.Story, w.Pos)
 	}
 	for i := range ignored.Warnings {
 		ignored.Warnings[i].LeavesNoVerdict = true

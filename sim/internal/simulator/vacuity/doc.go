@@ -15,7 +15,8 @@
 //
 // # Warnings
 //
-// A warning about a check or an ignored input leaves the run without a verdict. That of a stub fails only with --strict.
+// A warning about a check or an ignored input leaves the run without a verdict. That of a stub fails only with --strict,
+// and so does that of a key which an object never had, unless the run has a similar key.
 //
 // In diff, an expression has to fit only one of the two revisions, so a check can read a field that the fix adds. These
 // get a warning:

@@ -22,6 +22,9 @@ type premise struct {
 	impossible bool
 	// slip is set if the premise is about a wrong value or type, which a declared absence does not excuse.
 	slip bool
+	// isKey is set for the key of an object that exists. A controller could add such a key, so the check could have failed,
+	// unless the hint shows a misspelling.
+	isKey bool
 	// remedy, if not empty, says how to declare that a slip is meant.
 	remedy string
 	// onlyIf, if not empty, is an expression that must have held at some time for the premise to matter.
@@ -184,6 +187,7 @@ func (f *premiseFinder) field(operand ast.Expr, name string) {
 		p.never = fmt.Sprintf("%s is %s, and has no field %q", text, is, name)
 	default:
 		p.impossible, p.never = false, fmt.Sprintf("%s never had the key %q", text, name)
+		p.isKey = true
 		p.hint = func(run *recording) string { return suggestion(name, run.namesIn(f.reads, fieldName(operand)), "") }
 	}
 	f.add(p)

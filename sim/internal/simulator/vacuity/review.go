@@ -18,6 +18,8 @@ type Warning struct {
 	Message string
 	// IsIgnoredInput is set for an object or event of the scenario. Such a warning belongs to the run even if Pos is in a fixture.
 	IsIgnoredInput bool
+	// CouldFail is set for a check that only reads a key which never existed, and which resembles no other.
+	CouldFail bool
 	// LeavesNoVerdict is set if the run's pass may be wrong. Other warnings, such as that of an unused stub, fail only with --strict.
 	LeavesNoVerdict bool
 }
@@ -71,11 +73,12 @@ func (a *Analysis) Review(r *run.Result, generated bool) (review Review) {
 		if at < 0 || (c.AllowAbsent || generated) && c.Demand.Traits().Condition.Source == "" {
 			continue
 		}
-		problem := a.problemOf(c, r.Checks[at], r)
-		if problem != "" {
-			problem = fmt.Sprintf("check %q: %s", c.Name, problem)
+		problem, couldFail := a.problemOf(c, r.Checks[at], r)
+		if problem == "" {
+			review.Add(c.Pos, "")
+			continue
 		}
-		review.Add(c.Pos, problem)
+		review.Warnings = append(review.Warnings, Warning{Pos: c.Pos, Message: fmt.Sprintf("check %q: %s", c.Name, problem), CouldFail: couldFail})
 	}
 	reviewStubs(&review, r, generated)
 	return review
@@ -87,24 +90,39 @@ const (
 	tooEarly = "; add lasting: true, or name a later trigger with of"
 )
 
-// problemOf returns the first reason why a check could not have failed in a run, or "".
-func (a *Analysis) problemOf(c *check.Check, result check.Result, r *run.Result) string {
+// problemOf returns the first reason why a check could not have failed in a run, or "". couldFail is as in Warning.
+func (a *Analysis) problemOf(c *check.Check, result check.Result, r *run.Result) (problem string, couldFail bool) {
 	if _, onlyReports := c.Demand.(*check.Sometimes); onlyReports || !result.OK {
-		return ""
+		return "", false
 	}
 	run, source := a.recordingOf(r.Trace), c.Demand.Traits().Condition.Source
 	if r.Story.Grace > 0 && result.Vacuous && !c.Demand.Traits().End {
-		return "" // with a grace period, the faults may keep a check from applying
+		return "", false // with a grace period, the faults may keep a check from applying
 	}
 	if source == "" {
-		return problemWithoutExpression(c.Demand, result, run)
+		return problemWithoutExpression(c.Demand, result, run), false
 	}
+	missingKey := ""
 	for _, p := range a.premisesOf(source) {
-		if problem := a.unmet(p, run, c, result); problem != "" {
-			return problem
+		if missingKey != "" && p.notYet == "" { // only an object or a list is independent of that key
+			continue
+		}
+		switch unmet := a.unmet(p, run, c, result); {
+		case unmet == "":
+		case p.isKey && p.hint(run) == "":
+			missingKey = unmet
+		default:
+			return unmet, false
 		}
 	}
-	program := a.program(source)
+	if missingKey != "" {
+		return missingKey, true
+	}
+	return problemOfWhole(c, a.program(source), run), false
+}
+
+// problemOfWhole is problemOf for an expression whose premises have all held.
+func problemOfWhole(c *check.Check, program *expr.Program, run *recording) string {
 	if c.AllowAbsent {
 		return ""
 	}

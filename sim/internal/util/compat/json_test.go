@@ -63,7 +63,8 @@ func missing(at string, released, current any) string {
 		}
 	default:
 		fixed := slices.Contains(fixedFields, path.Base(at)) || path.Base(path.Dir(at)) == "cells" // "cells" holds the results in a matrix report
-		if fixed && released != current {
+		isCount := strings.HasSuffix(at, "/skipped/of") // the number of single faults, and not of shards
+		if fixed && !isCount && released != current {
 			return fmt.Sprintf("%s: expected %v, found %v", at, released, current)
 		}
 	}
