@@ -91,7 +91,7 @@ func TestReportedLineIsReached(t *testing.T) {
 }
 
 // TestRacesOfMigrations checks that a search finds the two races in Kube-OVN's released handler,
-// and what remains of them under each patch.
+// and that each patch ends one. No stall of a watch is long enough to make a patch's back-off miss the deadline.
 func TestRacesOfMigrations(t *testing.T) {
 	const noPod, noNode = "no pod with label", "has no spec.nodeName"
 	tests := []struct {
@@ -99,15 +99,15 @@ func TestRacesOfMigrations(t *testing.T) {
 		whys    []string // expected findings, in any order
 	}{
 		{"none", []string{"dropped " + noPod, "dropped " + noNode}},
-		{"scheduling-retry", []string{"dropped " + noPod, "waits " + noNode}},
-		{"target-pod-retry", []string{"waits " + noPod, "dropped " + noNode}},
-		{"both", []string{"waits " + noPod, "waits " + noNode}},
+		{"scheduling-retry", []string{"dropped " + noPod}},
+		{"target-pod-retry", []string{"dropped " + noNode}},
+		{"both", nil},
 		{"wake", nil},
 	}
 	for _, test := range tests {
 		t.Run(test.variant, func(t *testing.T) {
 			if !night.Enabled() && strings.HasSuffix(test.variant, "-retry") {
-				t.Skip("nightly: the variants none and both have the same two races")
+				t.Skip("nightly: the variant none has the same two races, and both has the two fixes")
 			}
 			r := searched(t, "scenarios/ovn/live-migration.yaml", test.variant, search.Options{Budget: 45, Depth: 1})
 			for _, why := range test.whys {
