@@ -49,6 +49,7 @@ var realFixtures = []realFixture{
 		folder: "testdata/earlier", env: []string{"FIXED=all"},
 		leftOut: map[string]string{"TestVersionStaysNear": "a real server's own writes decide it at random"},
 	},
+	{folder: "testdata/hostiletext", leftOut: map[string]string{"TestText": "it has a race, which a real server decides at random"}},
 	{folder: "testdata/hotloop", sample: ".", failing: []string{"TestStaysQuiet"}},
 	{
 		folder: "testdata/lookalikes", args: []string{"-ginkgo.label-filter=sound || advice"},
@@ -69,6 +70,7 @@ var realFixtures = []realFixture{
 	{folder: "testdata/scale", env: []string{"SPECS=10", "OBJECTS=10"}},
 	{folder: "testdata/shardhides", failing: []string{"TestSecond"}},
 	{folder: "testdata/stamps", args: []string{"-ginkgo.skip=the object before"}}, // that spec has a race, which the real clock decides
+	{folder: "testdata/tokensaved", leftOut: map[string]string{"TestOrderGetsTheToken": "it has a race, which a real server decides at random"}},
 	{
 		folder: "testdata/troubles", sample: "JobThatCycles",
 		env: []string{"REPORT_FILE=" + scratchFolder + "/report", "CONTAINER_LOG=" + scratchFolder + "/containers"},
