@@ -42,8 +42,11 @@ status: {phase: Running}
 	got := with(loaded.Content(), "spec", map[string]any{"nodeName": child(loaded.Content(), "spec")["nodeName"]})
 	want["spec"] = map[string]any{"nodeName": "node-a"} // the defaults are not compared
 	child(want, "status")["qosClass"] = "BestEffort"
-	if diff := cmp.Diff(want, got); diff != "" {
+	if diff := cmp.Diff(want, withManagedFields(got, nil)); diff != "" {
 		t.Errorf("loaded (-want +got):\n%s", diff)
+	}
+	if entries := managedEntriesOf(got); len(entries) != 1 || text(asMap(entries[0]), "manager") != directManager {
+		t.Errorf("want the one manager %s, got %v", directManager, entries)
 	}
 	if now := string(kind.AppendJSON(nil, given)); now != untouched {
 		t.Errorf("Load modified its argument: %s", now)
@@ -60,7 +63,7 @@ status: {phase: Running}
 	wantMeta := map[string]any{"name": "p", "namespace": "default", "labels": map[string]any{"a": "b"}, "resourceVersion": "3",
 		"uid": "11111111-1111-4111-8111-111111111111", "creationTimestamp": "2029-01-01T00:00:00Z",
 		"deletionTimestamp": "2029-01-02T00:00:00Z", "deletionGracePeriodSeconds": int64(30), "generation": int64(5)}
-	if diff := cmp.Diff(wantMeta, replaced.meta()); diff != "" {
+	if diff := cmp.Diff(wantMeta, with(replaced.meta(), "managedFields", nil)); diff != "" {
 		t.Errorf("metadata after a replacement (-want +got):\n%s", diff)
 	}
 	if text(child(replaced.content, "status"), "phase") != "Running" {
