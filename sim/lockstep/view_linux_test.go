@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"errors"
 	"net"
 	"os"
 	"os/exec"
@@ -84,6 +85,47 @@ func checkFromWithinView(t *testing.T, folder string) {
 	}
 	if has, _, _ := syscall.RawSyscall(syscall.SYS_PRCTL, syscall.PR_CAPBSET_READ, capSysAdmin, 0); has != 0 {
 		t.Error("a program could undo the mounts")
+	}
+}
+
+// envBesideMount names the folder in which the test binary mounts a volume, within a mount namespace of its own.
+const envBesideMount = "TEST_BESIDE_MOUNT"
+
+// A container has such volumes beside the checkout.
+func TestAViewCanBeWrittenBesideAMount(t *testing.T) {
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(self, "-test.run=^"+t.Name()+"$")
+	folder := os.Getenv(envBesideMount)
+	switch {
+	case folder == "":
+		cmd.Env = append(cmd.Environ(), envBesideMount+"="+t.TempDir())
+		cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNS}
+		if os.Geteuid() != 0 {
+			cmd.SysProcAttr.Cloneflags = syscall.CLONE_NEWUSER
+			cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
+			cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
+		}
+	case isInView():
+		if err := os.WriteFile(filepath.Join(folder, "new"), nil, 0o600); err != nil {
+			t.Error(err)
+		}
+		return
+	default:
+		volume := filepath.Join(folder, "volume")
+		if err := errors.Join(os.Mkdir(volume, 0o700), mount("tmpfs", volume, "tmpfs", 0, "")); err != nil {
+			t.Fatal(err)
+		}
+		release, err := IsolateCommand(cmd)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer release()
+	}
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v: %s", err, out)
 	}
 }
 

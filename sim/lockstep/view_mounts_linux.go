@@ -144,6 +144,10 @@ func (b *viewBuilder) overlay(folder string, below []string) error {
 	}
 	defer makeRemovable(work) // the kernel creates folders with mode 0 there
 	b.mirror(b.upper, folder)
+	// A mounted overlay would not see the folders that a later one adds to its copies, and would fail to create them itself.
+	for _, inner := range b.pending {
+		b.mirror(b.upper, inner)
+	}
 	layers := []string{work, b.upper + folder, b.stubs + folder}
 	if isFolder(b.masks + folder) {
 		layers = append(layers, b.masks+folder)

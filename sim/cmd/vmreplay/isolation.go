@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"strconv"
@@ -59,7 +60,7 @@ func (consentValue) Set(text string) error {
 	isGiven, err := strconv.ParseBool(text)
 	switch {
 	case err != nil:
-		return err
+		return errors.New("expected true or false")
 	case isGiven:
 		return os.Setenv(isolation.EnvConsent, "1")
 	}

@@ -3,6 +3,7 @@ package isolation
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -16,7 +17,10 @@ const ConsentFlag = "allow-programs"
 const EnvConsent = "VMREPLAY_ALLOW_PROGRAMS"
 
 // HasConsent reports whether the user has passed ConsentFlag.
-func HasConsent() bool { return os.Getenv(EnvConsent) != "" }
+func HasConsent() bool {
+	isGiven, _ := strconv.ParseBool(os.Getenv(EnvConsent)) // any other value is no consent
+	return isGiven
+}
 
 // DescribeRefusal tells the user why a program has not started, and how to let it start.
 func DescribeRefusal(program, cause string) string {
