@@ -26,8 +26,6 @@
 //     versions.
 //   - The schema of a custom resource (package crd) is enforced on requests if a CRD was given, but
 //     not on what fakes write.
-//   - Field managers are tracked from an object's first server-side apply. Earlier ownership is
-//     reconstructed from the object's history.
 //   - In a run, a watch ends only when one side closes it: timeoutSeconds is ignored.
 //
 // The controllers of kube-controller-manager are in package cluster.
