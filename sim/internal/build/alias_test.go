@@ -30,8 +30,8 @@ func TestEditsInEveryLayout(t *testing.T) {
 		"testdata/api.json": "{}",
 	}))
 	patches := []*patch.Patch{
-		{Module: module, Edits: []patch.SourceEdit{patch.File("a.go").Replace(`"os"`, `"cmp"`)}, Adds: map[string]string{"vmreplay_a.go": "package deep\n"}},
-		{Module: module, Edits: []patch.SourceEdit{patch.File("b.go").Replace(`"fmt"`, `"io"`)}},
+		{Name: "a", Module: module, Edits: []patch.SourceEdit{patch.File("a.go").Replace(`"os"`, `"cmp"`)}, Adds: map[string]string{"vmreplay_a.go": "package deep\n"}},
+		{Name: "b", Module: module, Edits: []patch.SourceEdit{patch.File("b.go").Replace(`"fmt"`, `"io"`)}},
 	}
 	for name, c := range map[string]struct{ mod, work, vendor, goflags, flags, want string }{
 		"module":                      {want: first},
