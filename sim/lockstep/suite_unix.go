@@ -119,6 +119,9 @@ func (u *unixSockets) bind(name string) (socketID, error) {
 	if err := syscall.Stat(u.hostPath(useRead, filepath.Dir(name)), new(syscall.Stat_t)); err != nil {
 		return socketID{}, err
 	}
+	if isInView() {
+		u.removeForeign(name)
+	}
 	if err := makeSocketFile(u.hostPath(useWriteEntry, name)); err != nil {
 		return socketID{}, err
 	}
@@ -127,6 +130,13 @@ func (u *unixSockets) bind(name string) (socketID, error) {
 		u.hideOnHost(name)
 	}
 	return u.identify(name)
+}
+
+// removeForeign removes from a view the socket that a plain run of the same suite may have at a path. The host keeps it.
+func (u *unixSockets) removeForeign(name string) {
+	if id, err := u.identify(name); err == nil && u.listeners[id] == nil {
+		_ = syscall.Unlink(name) // on failure, the address is in use
+	}
 }
 
 // hideOnHost hides the socket that a plain run of the same suite may have at a path. That socket would appear when the

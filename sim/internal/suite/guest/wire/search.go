@@ -44,8 +44,7 @@ type SearchSettings struct {
 	Probe *PlannedProbe `json:",omitempty"`
 	// Folder is where the runs of one binary share work.
 	Folder string
-	// Confined is for a suite that the user has not chosen to run. The run ends if the suite asks for an existing cluster, and
-	// the suite can start programs only if those have no network.
+	// Confined is for a suite that the user has not chosen to run. The run ends if the suite asks for an existing cluster.
 	Confined bool `json:",omitempty"`
 }
 
