@@ -148,7 +148,7 @@ func (p *Player) setReference(r *run.Result, faults fault.Schedule) {
 	}
 	w.hashes, _ = orderHashes(r.Trace)
 	if p.AwaitsRetries {
-		w.keys = p.keysAtEnd(r.Trace)
+		w.keys = keysAtEnd(p.Story, r.Trace)
 	}
 	p.reference = w
 	p.analyzer = cause.New(r, faults).Among(p.programs())

@@ -26,7 +26,7 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 	if len(failed) == 0 || slices.ContainsFunc(failed, isLasting) {
 		return r
 	}
-	retrying := p.retrying(r)
+	retrying := retryingProcesses(p.analyzer.Cause(r).State, keysAtEnd(p.Story, r.Trace), p.reference.keys, p.underTest)
 	if len(retrying) == 0 {
 		return r
 	}
@@ -46,19 +46,18 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 	return &repaired
 }
 
-// retrying returns the processes that may have a retry due at the end of a failing run. The work queues tell a retry from a
+// retryingProcesses returns the processes that may have a retry due at the end of a failing run. The work queues tell a retry from a
 // resync, which would hide a missing requeue or watch. A controller without a traced queue may always be in its back-off.
-func (p *Player) retrying(r *run.Result) map[string]bool {
-	if state := p.analyzer.Cause(r).State; state == check.KeyDropped || state == check.KeyLost {
+func retryingProcesses(state check.State, keys, withoutFaults map[queueKey]*check.Key, underTest map[string]bool) map[string]bool {
+	if state == check.KeyDropped || state == check.KeyLost {
 		return nil
 	}
-	keys := p.keysAtEnd(r.Trace)
-	processes := maps.Clone(p.underTest)
+	processes := maps.Clone(underTest)
 	for id := range keys {
 		delete(processes, id.process)
 	}
 	for id, key := range keys {
-		if key.AwaitsRetry(p.reference.keys[id]) {
+		if key.AwaitsRetry(withoutFaults[id]) {
 			processes[id.process] = true
 		}
 	}
@@ -90,9 +89,9 @@ func retriesAfter(t *engine.Trace, deadline time.Duration, processes map[string]
 type queueKey struct{ process, queue, name string }
 
 // keysAtEnd returns the keys in all work queues, because a controller may also wait for the retry of a neighbour.
-func (p *Player) keysAtEnd(t *engine.Trace) map[queueKey]*check.Key {
+func keysAtEnd(s *run.Story, t *engine.Trace) map[queueKey]*check.Key {
 	keys := map[queueKey]*check.Key{}
-	for _, key := range check.Keys(t, t.End, check.Limiters(p.Story.Expect)...) {
+	for _, key := range check.Keys(t, t.End, check.Limiters(s.Expect)...) {
 		keys[queueKey{key.Process, key.Queue, key.Name}] = key
 	}
 	return keys

@@ -216,7 +216,7 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 	lacksControlRun := a.StuckRuns > stuckWhileShrinking && !v.ClearsController()
 	mayHideBug := a.LacksResync && v.Class != races.ControllerBug
 	if mayHideBug && !a.IsCutShort {
-		s.denyVerdict("%q fails at %s, and only a control run that enqueues every key again could rule out a lost wake-up: see the advice on resync",
+		denyVerdict(s, "%q fails at %s, and only a control run that enqueues every key again could rule out a lost wake-up: see the advice on resync",
 			a.Failing.Name, races.SiteOf(a.Failing.Test, a.Failing.Failure))
 	}
 	mayRepeatKnownRace := slices.ContainsFunc(s.Races, races.IsOfFailingTest) && !s.meetsGoal(found)
@@ -230,7 +230,7 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 	case v.Excuse != "" && mayHideBug && s.options.Goal == nil:
 		return
 	case v.Excuse != "" && lacksControlRun && s.options.Goal == nil:
-		s.denyVerdict("%q fails at %s, and a control run that might have excused the failure got stuck: look for a loop that never waits",
+		denyVerdict(s, "%q fails at %s, and a control run that might have excused the failure got stuck: look for a loop that never waits",
 			a.Failing.Name, races.SiteOf(a.Failing.Test, a.Failing.Failure))
 		return
 	case v.Excuse != "":

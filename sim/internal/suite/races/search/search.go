@@ -170,7 +170,7 @@ func (s *suiteSearch) prepare(t *loop.T) bool {
 		}
 	}
 	for _, test := range r.SkipsForLack() {
-		s.denyVerdict("%q skips itself after %s: %s", test.Name, r.LackOf(test), r.RemedyFor(test, s.Suite.NoCluster))
+		denyVerdict(s, "%q skips itself after %s: %s", test.Name, r.LackOf(test), r.RemedyFor(test, s.Suite.NoCluster))
 	}
 	s.chooseTests(r)
 	s.fileDataRaces(t, s.referenceRound(), r)
@@ -340,7 +340,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 		}
 	}
 	if !hasSuspect {
-		s.noteFailureOutsideTests(of, r)
+		noteFailureOutsideTests(s, of, r)
 	}
 	if left := len(of.Covers); left > 0 && left < dealt {
 		s.awaitAnalysts(t)

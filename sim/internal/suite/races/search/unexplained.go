@@ -63,7 +63,7 @@ func listOnce(r *races.SuiteReport) {
 }
 
 // denyVerdict records the first thing that no analysis can decide. A search for a reported failure answers only for that failure.
-func (s *suiteSearch) denyVerdict(format string, args ...any) {
+func denyVerdict(s *suiteSearch, format string, args ...any) {
 	if s.NoVerdict == "" && s.options.Goal == nil {
 		s.NoVerdict = fmt.Sprintf(format, args...)
 	}
@@ -71,15 +71,15 @@ func (s *suiteSearch) denyVerdict(format string, args ...any) {
 
 // noteFailureOutsideTests accounts for a round that has failed or crashed, although none of the searched tests has failed.
 // A failed assertion of the set-up or the clean-up has its own entry, and so has a data race.
-func (s *suiteSearch) noteFailureOutsideTests(of planning.SearchRound, r *suite.SuiteResult) {
+func noteFailureOutsideTests(s *suiteSearch, of planning.SearchRound, r *suite.SuiteResult) {
 	if !r.HasVerdict() || r.ExitCode == 0 || len(s.Broken) > 0 {
 		return
 	}
 	hasFailure := func(test *suite.TestRun) bool { return test.Failure != nil }
 	isListed := len(r.DataRaces) > 0 || slices.ContainsFunc(r.Tests, hasFailure)
 	if line, isOfController := recorded.FatalLine(r, s.Suite.Module); isOfController {
-		s.denyVerdict("in schedule %d, the code at %s ends the process outside the searched tests, where no analysis is possible: check how that line handles late and failed requests", of.Number, line)
+		denyVerdict(s, "in schedule %d, the code at %s ends the process outside the searched tests, where no analysis is possible: check how that line handles late and failed requests", of.Number, line)
 	} else if !isListed {
-		s.denyVerdict("schedule %d fails outside the tests with exit code %d, where no analysis is possible: check what TestMain demands after m.Run, such as that no goroutine is left", of.Number, r.ExitCode)
+		denyVerdict(s, "schedule %d fails outside the tests with exit code %d, where no analysis is possible: check what TestMain demands after m.Run, such as that no goroutine is left", of.Number, r.ExitCode)
 	}
 }
