@@ -205,8 +205,15 @@ func TestNoCommandForOperatorsWritesASecret(t *testing.T) {
 	p.run(exitFailed, "run "+p.onlyFile("explored/*.yaml"), `checked`)
 
 	write(t, p.dir, map[string]string{"cmd/leak.go": strings.Replace(leakingSource, "v1 ", "v2 ", 1)})
-	p.run(exitOK, "diff HEAD --save --budget 1 --format summary"+allReports, `v2 masked-secret`)
+	p.run(exitFailed, "diff HEAD --save --budget 1 --format summary"+allReports, `v2 masked-secret`)
+
+	p.run(exitFailed, "reproduce config/samples/widget.yaml --symptom configmaps().size()>0 --budget 2 --out reproduced"+allReports+flag)
+	p.run(exitFailed, "try --out faultless --budget 1 --histories 6"+flag+" -mistake=order") // export refuses a finding with a fault
+	p.run(exitOK, "export --out faultless.sh "+p.onlyFile("faultless/*-repairs-*.yaml"))
+
 	p.run(exitOK, "init --budget 1"+flag)
+	write(t, p.dir, map[string]string{"patches/note.diff": "--- /dev/null\n+++ b/cmd/note.go\n@@ -0,0 +1 @@\n+package main\n"})
+	p.run(exitFailed, "gate --patches patches/*.diff --scenarios fails.yaml --out out/gate.md --format markdown"+allReports)
 }
 
 const leakingTest = `package tickets
