@@ -130,7 +130,7 @@ func (b *viewBuilder) mountFolder(folder string) error {
 	}
 	// Some file systems, such as FAT, can be no layer. The folder stays empty if the user cannot reach it either.
 	if mount(folder, b.root+folder, "", syscall.MS_BIND, "") != nil {
-		return nil
+		return nil //nolint:nilerr // the folder stays empty
 	}
 	return setMount(b.root+folder, 0, mountReadOnly|mountNoDevices)
 }

@@ -32,7 +32,7 @@ func prepareRename(name string, writes bool) string {
 
 func moveTree(from, to string) error {
 	var info syscall.Stat_t
-	if err := syscall.Rename(from, to); err != syscall.EXDEV || syscall.Lstat(from, &info) != nil { //nolint:errorlint // package syscall does not wrap errors
+	if err := syscall.Rename(from, to); err != syscall.EXDEV || syscall.Lstat(from, &info) != nil {
 		return err
 	}
 	if err := syscall.Mkdir(to, uint32(os.FileMode(info.Mode).Perm())); err != nil {

@@ -52,7 +52,7 @@ func startAgain(ctx context.Context, t *testing.T, c suite.Invocation, stopped *
 	if err := changes.Undo(); err != nil {
 		stopped.Ending = suite.Abandoned
 		stopped.Detail = reason + ", and the suite cannot start again with real ones: " + err.Error()
-		return stopped, nil
+		return stopped, nil //nolint:nilerr // the result names the error
 	}
 	fmt.Fprintln(c.Stderr, "\nvmreplay: the suite starts again with real randomness, because "+reason)
 	c.Randomness = wire.RealSecrets

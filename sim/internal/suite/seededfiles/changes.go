@@ -68,7 +68,7 @@ func (r EndedRun) Changes() *RunChanges {
 		}
 		_ = filepath.WalkDir(o.path, func(path string, e fs.DirEntry, err error) error { // most such paths are files, or gone
 			if err != nil || isListed[path] {
-				return nil
+				return nil //nolint:nilerr // the run cannot have filled a folder that cannot be read
 			}
 			if o.kind == wire.WasAbsent || r.hasModified(e) {
 				c.originals = append(c.originals, original{kind: wire.WasAbsent, path: path})

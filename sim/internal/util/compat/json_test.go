@@ -63,7 +63,7 @@ func missing(at string, released, current any) string {
 		}
 	default:
 		fixed := slices.Contains(fixedFields, path.Base(at)) || path.Base(path.Dir(at)) == "cells" // "cells" holds the results in a matrix report
-		isCount := strings.HasSuffix(at, "/skipped/of") // the number of single faults, and not of shards
+		isCount := strings.HasSuffix(at, "/skipped/of")                                            // the number of single faults, and not of shards
 		if fixed && !isCount && released != current {
 			return fmt.Sprintf("%s: expected %v, found %v", at, released, current)
 		}

@@ -211,6 +211,11 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 			return
 		}
 	}
+	judgeShrunk(s, t, a, found)
+}
+
+// judgeShrunk makes the control runs of a suspect whose shrunk schedule repeats, and enters the result.
+func judgeShrunk(s *suiteSearch, t *loop.T, a *analysis.FailureAnalysis, found *suspect) {
 	stuckWhileShrinking := a.StuckRuns
 	v := classify.Review(a, classify.Judge(a))
 	lacksControlRun := a.StuckRuns > stuckWhileShrinking && !v.ClearsController()
