@@ -137,7 +137,7 @@ linters:
         linters: [funlen, nestif, forbidigo, unparam, errcheck]
       # Only the simulator itself must avoid the wall clock. Code that runs inside a
       # synctest bubble uses package time, which is virtual there.
-      - path-except: ^sim/(engine|apiserver|cluster|story|search|report|internal/(run|oracle|simulator|finding|search/(loop|looptest|simulate|faults)|history/(generate|values|upgrade|behaviour|setup/(supply|diagnose))))/|^sim/internal/history/[^/]*$
+      - path-except: ^sim/(engine|apiserver|cluster|story|report|internal/(run|oracle|simulator|finding|search/(loop|looptest|simulate|faults)|history/(generate|values|upgrade|behaviour|setup/(supply|diagnose))))/|^sim/internal/history/[^/]*$
         linters: [forbidigo]
         text: engine's clock
       # serve and confirm run a cluster in real time, and time limits follow the wall clock.
@@ -147,10 +147,6 @@ linters:
       - path: ^(hack|sim/cmd)/
         linters: [forbidigo]
         text: io.Writer
-      # Some released names were never meant for users. Their notice is for other modules, and
-      # every other deprecation is still reported.
-      - linters: [staticcheck]
-        text: "^SA1019: .* is deprecated: Only vmreplay itself is meant to use this name"
 
 formatters:
   enable: [gofmt]

@@ -4,6 +4,8 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -14,14 +16,14 @@ import (
 func RESTConfig(env *lockstep.Env) *rest.Config { return simulator.RESTConfig(env) }
 
 // Logger returns a logger that records the process's log lines in the trace.
-func Logger(env *lockstep.Env) logr.Logger { return logr.FromSlogHandler(env.LogHandler()) }
+func Logger(env *lockstep.Env) logr.Logger { return simulator.Logger(env) }
 
-// Queue returns a client-go rate-limiting work queue with the default rate limiter, and records its
-// operations in the trace. The name is not passed to client-go, because a named queue updates its metrics
-// twice a second.
+// Queue returns a client-go work queue with the default rate limiter, which records its operations in the trace.
 func Queue(env *lockstep.Env, name string) workqueue.TypedRateLimitingInterface[string] {
-	return lockstep.Queue(env, name, workqueue.NewTypedRateLimitingQueueWithConfig(
-		workqueue.DefaultTypedControllerRateLimiter[string](),
-		workqueue.TypedRateLimitingQueueConfig[string]{},
-	))
+	return simulator.Queue(env, name)
+}
+
+// PriorityQueue returns a controller-runtime priority queue that records its operations in the trace.
+func PriorityQueue(env *lockstep.Env, name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) priorityqueue.PriorityQueue[reconcile.Request] {
+	return simulator.PriorityQueue(env, name, limiter)
 }

@@ -9,8 +9,7 @@
 // that scenarios run. A controller connects to a run with [RESTConfig], [Queue] or [PriorityQueue], and
 // [Logger]. [Judge] is like [Run], but also verifies that a failure is reproducible.
 //
-// Most types here are aliases of types in sim/internal/simulator and sim/internal/run. Their fields and
-// methods are public API, and are documented in full there:
+// The types here are aliases, whose fields and methods are documented in sim/internal:
 //
 //	go doc github.com/vmreplay/vmreplay/sim/internal/simulator.Options
 //	go doc github.com/vmreplay/vmreplay/sim/internal/run.Result
@@ -23,16 +22,5 @@
 //   - apiserver, apiserver/fake and apiserver/crd: the simulated kube-apiserver, also behind a fake clientset.
 //   - packs: the products that ship with this module.
 //
-// The other packages are implementation details, as their first sentences say, although their released names keep
-// working. These are the largest (see docs/contributing/architecture.md):
-//
-//   - story: the scenario language, with one file for each event, fault and check.
-//   - engine: the event loop, which grants one request or watch event at a time.
-//   - cluster: fakes of the standard cluster components, and a toolkit for writing more.
-//   - search: finds schedules that make a scenario fail, and shrinks them.
-//   - report: renders results as tables, JUnit and HTML, and traces as text.
-//   - tree: builds and runs a controller from its own source tree, with patches.
-//
-// Only the packs, the command and the conformance tests may refer to a product, and imports between these
-// packages have no cycle. The tests of internal/util/layout enforce both rules.
+// All other packages are implementation details, which may change in any release: see docs/contributing/architecture.md.
 package sim

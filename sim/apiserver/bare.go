@@ -48,8 +48,6 @@ var optionalPlugins = []string{
 //
 // Options.Cluster means that fakes of Kubernetes' controllers run. The flags replace Options.RBAC and
 // Options.ServiceAccounts, and the server always offers protobuf.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func NewBare(o Options, flags map[string]string) (s *Server, ignored []string) {
 	c, ignored := newBareConfig(flags, o.Cluster)
 	o.Cluster = true
@@ -75,8 +73,6 @@ func newBareConfig(flags map[string]string, hasControllers bool) (c *bareConfig,
 
 // SetAggregator passes each authorized request of a bare server to aggregate, as kube-apiserver passes it to its
 // aggregation layer. The function "local" serves the request as the server would without that layer.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (s *Server) SetAggregator(aggregate func(r *engine.Request, sender user.Info, local func() *engine.Response) *engine.Response) {
 	s.aggregate = aggregate
 }

@@ -10,8 +10,6 @@ import (
 // AddInstance configures another kube-apiserver on the storage of a bare server: one that restarts with new flags, or one
 // that shares its etcd with others. The names of the flags have no dashes, and ignored has those that the server does not honour.
 // After a call of activate, the server behaves like that kube-apiserver, until another is activated.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (s *Server) AddInstance(flags map[string]string) (activate func(), ignored []string) {
 	c, ignored := newBareConfig(flags, s.bare.controllers)
 	if !slices.Equal(c.serviceRanges, s.bare.serviceRanges) { // the ServiceCIDR of the first server cannot change

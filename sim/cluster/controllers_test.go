@@ -9,16 +9,17 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
 // load compiles a scenario, given without its header, that runs all simulated cluster components.
-func load(t testing.TB, text string) *sim.Story {
+func load(t testing.TB, text string) *run.Story {
 	t.Helper()
 	return loadIn(t, "cluster", text)
 }
 
-func loadIn(t testing.TB, standIns, text string) *sim.Story {
+func loadIn(t testing.TB, standIns, text string) *run.Story {
 	t.Helper()
 	header := "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: works}\ngiven:\n  standIns: " + standIns
 	file := filepath.Join(t.TempDir(), "works.yaml")
@@ -50,8 +51,8 @@ func passRepeatedly(t *testing.T, text string, runs int) *sim.Result {
 	first := passTwice(t, text)
 	scenario := load(t, text)
 	for range runs - 2 {
-		r := sim.Confirm(first, sim.Run(t, scenario, "none", sim.Options{Seed: 7}))
-		if r.Status != sim.Judged {
+		r := run.Confirm(first, sim.Run(t, scenario, "none", sim.Options{Seed: 7}))
+		if r.Status != run.Judged {
 			t.Fatal(r.Status, r.Detail)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
 
 // TestScenarios runs each scenario in testdata twice. All its checks must pass and be exercised.
@@ -34,7 +35,7 @@ func TestScenarios(t *testing.T) {
 	}
 }
 
-func loadScenario(file string) (*sim.Story, error) {
+func loadScenario(file string) (*run.Story, error) {
 	simulator, err := sim.New()
 	if err != nil {
 		return nil, err
@@ -47,10 +48,10 @@ func loadScenario(file string) (*sim.Story, error) {
 }
 
 // runTwice runs a scenario twice, and fails the test if the runs differ.
-func runTwice(t *testing.T, scenario *sim.Story) *sim.Result {
+func runTwice(t *testing.T, scenario *run.Story) *sim.Result {
 	t.Helper()
 	first, second := sim.Run(t, scenario, "none", sim.Options{Seed: 7}), sim.Run(t, scenario, "none", sim.Options{Seed: 7})
-	if r := sim.Confirm(first, second); r.Status != sim.Judged {
+	if r := run.Confirm(first, second); r.Status != run.Judged {
 		t.Fatal(r.Status, r.Detail)
 	}
 	return first
@@ -68,7 +69,7 @@ func userSteps(r *sim.Result) (all []string) {
 }
 
 // inline loads a scenario, given without its header, that runs all simulated cluster components.
-func inline(t *testing.T, text string) (*sim.Story, error) {
+func inline(t *testing.T, text string) (*run.Story, error) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "inline.yaml")
 	const header = "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: inline}\ngiven: {fakes: cluster}\n"

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster/garbage"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -22,7 +23,7 @@ const (
 // exclusionReason returns why a scenario cannot run on a real server, or "" if it can. Withholding
 // or delaying an informer's events, or injecting a fault, forces an order of events that a real
 // server does not guarantee.
-func exclusionReason(scenario *sim.Story) string {
+func exclusionReason(scenario *run.Story) string {
 	if len(scenario.Informers) > 0 || len(scenario.Schedule) > 0 {
 		return excludedForced
 	}

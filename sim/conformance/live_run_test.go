@@ -10,15 +10,17 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A liveHost drives a scenario run (sim.World) in real time. One goroutine handles everything that
+// A liveHost drives a scenario run (simulator.SimulatedCluster) in real time. One goroutine handles everything that
 // arrives from the network, as the engine requires. The processes are ordinary clients, and the
 // engine never delays them.
 type liveHost struct {
-	world     *sim.World
+	world     *simulator.SimulatedCluster
 	api       *liveAPI
 	programs  map[string]lockstep.Program
 	processes map[string]*liveProcess
@@ -38,17 +40,17 @@ const jitter = 100 * time.Millisecond
 
 // runLive runs a scenario on a real server for the given length of time. It assumes that nothing
 // happens between then and the end of the scenario.
-func runLive(ctx context.Context, p *controlPlane, scenario *sim.Story, variant string, length time.Duration) (*sim.Result, error) {
+func runLive(ctx context.Context, p *controlPlane, scenario *run.Story, variant string, length time.Duration) (*sim.Result, error) {
 	from, err := p.clear(ctx)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	h := &liveHost{programs: sim.Programs(scenario, variant), processes: map[string]*liveProcess{},
+	h := &liveHost{programs: simulator.Programs(scenario, variant), processes: map[string]*liveProcess{},
 		answers: map[uint64]chan lockstep.Action{}, wake: make(chan struct{}, 1)}
 	start := time.Now()
-	h.world, err = sim.NewWorld(scenario, variant, start, sim.Options{Server: func(clock engine.Clock) (sim.API, sim.State) {
+	h.world, err = simulator.NewWorld(scenario, variant, start, sim.Options{Server: func(clock engine.Clock) (simulator.API, simulator.State) {
 		h.api = newLiveAPI(ctx, p, h, clock, start)
 		return h.api, realtime.EtcdState{ServerAPI: h.api.ServerAPI}
 	}})

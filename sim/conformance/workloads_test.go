@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
 
 // A workload is a case that changes objects in a namespace of its own. In its YAML, NS is replaced
@@ -136,7 +137,7 @@ func (w *workload) filled(tb testing.TB, lines string, offset time.Duration) (al
 
 // workloadScenario returns one scenario for several cases. The argument "apart" is the interval
 // between their starts.
-func workloadScenario(tb testing.TB, fakes []string, apart time.Duration, all ...workload) *sim.Story {
+func workloadScenario(tb testing.TB, fakes []string, apart time.Duration, all ...workload) *run.Story {
 	tb.Helper()
 	_, objects := cluster.Working()
 	given := map[string]any{"standIns": fakes, "objects": objects}

@@ -29,12 +29,8 @@ type Config struct {
 	// RestartCallee makes the containers of that pod exit, and reports whether it did. It may be nil.
 	RestartCallee func(*Request) bool
 	// SystemsAt returns the names of the external systems that may answer such a request. It may be nil.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	SystemsAt func(*Request) []string
 	// StartArgs returns the arguments with which a process would start now. It may be nil.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	StartArgs func(process string) []string
 	// Local reports whether the client answers a call from its own cache. Such a call takes no
 	// virtual time. It may be nil.
@@ -49,8 +45,6 @@ type Config struct {
 	Schedule []Fault
 	// Inject chooses a fault for each decision that is raised, in place of a Schedule. It gets the request, if the decision
 	// is one, and returns the zero value for no fault. It may be nil.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Inject func(Point, *Request) Fault
 	// Kill stops a process, either a controller or a fake cluster component, and restarts it after
 	// the given delay. It may be nil.

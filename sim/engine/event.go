@@ -29,8 +29,6 @@ type Event struct {
 	// Frame returns the event in its wire encoding, which is computed on demand.
 	Frame func() []byte
 	// JSON returns the event as JSON if its wire encoding is protobuf. Otherwise it is nil.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	JSON func() []byte
 }
 
@@ -71,13 +69,9 @@ type Response struct {
 	Body   []byte
 	Watch  Watch
 	// JSON returns Body as JSON if it is protobuf. Otherwise it is nil.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	JSON func() []byte
 	// FromJSON converts a body, or an event of Watch, from JSON to protobuf. It is nil if the response
 	// is not in protobuf.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	FromJSON func([]byte) []byte
 	// Version is the resourceVersion of the returned object, if there is one.
 	Version uint64

@@ -11,8 +11,6 @@ import (
 // OpAwaitOutage is an operation of every external system, for a binding that holds connections to the system. The call
 // returns when the system is down, with the remaining time of the outage in nanoseconds. Until then the call is no
 // decision, so a run without an outage has no step for it.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 const OpAwaitOutage = "await-outage"
 
 // systemOutages is the state of the downtimes of external systems.
@@ -22,8 +20,6 @@ type systemOutages struct {
 }
 
 // StopSystem takes an external system down for the given duration. The system refuses all calls, and keeps its state.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (e *Engine) StopSystem(system string, lasts time.Duration) {
 	o := &e.systemOutages
 	if o.until == nil {
@@ -35,16 +31,12 @@ func (e *Engine) StopSystem(system string, lasts time.Duration) {
 }
 
 // WasDownSince reports whether an external system has been down at any time since the given one.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (e *Engine) WasDownSince(system string, since time.Duration) bool {
 	return since < e.systemOutages.until[system]
 }
 
 // StopCallee takes the external system that a call is for down, just before the call. The fault counts as healed once
 // the system's clients have had the time recovery to reconnect.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (d *Decision) StopCallee(lasts, recovery time.Duration) Outcome {
 	_, systems := d.engine.partiesOf(d.item)
 	if len(systems) == 0 {

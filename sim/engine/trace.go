@@ -30,8 +30,6 @@ type Step struct {
 	// Invalid holds what is wrong with each field, if the API server rejected the step's object as invalid.
 	Invalid map[string]string
 	// Worker is the reconcile that sent the request or call, as in lockstep.Arrival.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Worker string
 }
 
@@ -73,8 +71,6 @@ type Note struct {
 	// Callers is the call stack in the program's own code, innermost first.
 	Callers []string
 	// Worker is the reconcile that logged the line or used the queue, as in lockstep.Arrival.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Worker string
 }
 
@@ -99,15 +95,11 @@ type Trace struct {
 	// Recovered holds the panics that a library recovered: Text is the value, and Callers the stack.
 	Recovered []Note
 	// MissingCapabilities holds what the binary of each started Process was built without: Text is the capability's name.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	MissingCapabilities []Note
 	// Hash covers time, point, outcome and resourceVersion of every step.
 	Hash uint64
 	// End is the virtual time at which the run ended.
 	End time.Duration
 	// Matches holds, for each Fault.Point that is a pattern, the decisions that matched, up to the one with its number.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Matches map[string][]Point
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -67,8 +68,8 @@ func TestClockOffset(t *testing.T) {
 				if test.clock != 0 {
 					o.Schedule = []engine.Fault{{Point: start, Effect: fault.Clock(test.clock)}}
 				}
-				r := sim.Confirm(sim.Run(t, s, "none", o), sim.Run(t, s, "none", o))
-				if r.Status != sim.Judged || len(r.Unapplied) > 0 {
+				r := run.Confirm(sim.Run(t, s, "none", o), sim.Run(t, s, "none", o))
+				if r.Status != run.Judged || len(r.Unapplied) > 0 {
 					t.Fatal(summary(r), r.Unapplied)
 				}
 				ages := map[string]string{}

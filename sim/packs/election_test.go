@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -42,15 +43,15 @@ func runElection(t *testing.T, schedule ...engine.Fault) *sim.Result {
 		return nil
 	}
 	o := sim.Options{Seed: 1, Schedule: schedule, Subjects: []sim.Subject{{Type: "kube-ovn", Variants: []string{"none"}, Run: work}}}
-	r := sim.Confirm(sim.Run(t, scenario, "none", o), sim.Run(t, scenario, "none", o))
-	if r.Status != sim.Judged {
+	r := run.Confirm(sim.Run(t, scenario, "none", o), sim.Run(t, scenario, "none", o))
+	if r.Status != run.Judged {
 		t.Fatal(summary(r))
 	}
 	return r
 }
 
 // replicated returns a scenario with two replicas that elect a leader.
-func replicated(t *testing.T, lease string) *sim.Story {
+func replicated(t *testing.T, lease string) *run.Story {
 	t.Helper()
 	sc := parseScenario(t, "until: 120s\n")
 	sc.Expect = []check.Check{{Name: "one-leads", Demand: &check.LeaderOnly{Lease: lease}}}
@@ -147,7 +148,7 @@ func TestNothingToSteal(t *testing.T) {
 // TestElectionInATree checks that a controller from a source tree may name its Lease.
 func TestElectionInATree(t *testing.T) {
 	sc := parseScenario(t, "until: 10s\n")
-	sc.Controllers = []story.Controller{{Name: "c", Type: sim.TypeTree, Lease: "default/c", Pos: story.Pos{File: "x.yaml", Line: 3, Column: 5}}}
+	sc.Controllers = []story.Controller{{Name: "c", Type: run.TypeTree, Lease: "default/c", Pos: story.Pos{File: "x.yaml", Line: 3, Column: 5}}}
 	if _, err := packs.Simulator().Compile(sc); err != nil {
 		t.Errorf("error %v", err)
 	}

@@ -10,17 +10,18 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // withFaults runs a scenario twice with the given faults. It fails the test if the two runs differ,
 // a fault does not apply, or the result equals that of the run without faults.
-func withFaults(t *testing.T, s *sim.Story, variant string, schedule ...engine.Fault) *sim.Result {
+func withFaults(t *testing.T, s *run.Story, variant string, schedule ...engine.Fault) *sim.Result {
 	t.Helper()
 	o := sim.Options{Seed: 1, Schedule: schedule, Bound: time.Minute}
-	r := sim.Confirm(sim.Run(t, s, variant, o), sim.Run(t, s, variant, o))
-	if r.Status != sim.Judged {
+	r := run.Confirm(sim.Run(t, s, variant, o), sim.Run(t, s, variant, o))
+	if r.Status != run.Judged {
 		t.Fatal(summary(r))
 	}
 	if len(r.Unapplied) > 0 {

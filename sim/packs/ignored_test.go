@@ -17,6 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
@@ -42,7 +43,7 @@ func connects(ctx context.Context, env *lockstep.Env) error {
 }
 
 // ignoredIn runs a scenario twice with a program in place of its controller, and returns what the simulation ignores.
-func ignoredIn(t *testing.T, s *sim.Story, program lockstep.Program) vacuity.Ignored {
+func ignoredIn(t *testing.T, s *run.Story, program lockstep.Program) vacuity.Ignored {
 	t.Helper()
 	first := simulator.IgnoredInputs(runProgram(t, s, program), true)
 	if diff := cmp.Diff(first, simulator.IgnoredInputs(runProgram(t, s, program), true)); diff != "" {
@@ -63,7 +64,7 @@ func wantWarnings(t *testing.T, got vacuity.Ignored, want ...string) {
 	}
 }
 
-func loadFile(t *testing.T, path string) *sim.Story {
+func loadFile(t *testing.T, path string) *run.Story {
 	t.Helper()
 	all, err := packs.Simulator().Load(path)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -66,7 +67,7 @@ func TestSampledVerdictsOfOldRelease(t *testing.T) { checkOldRelease(t, true) }
 // sampledVariants returns the variants under which the sample runs the scenario with an index. Every third scenario
 // runs, and they take the two sets of fixtures in turn, and also the variants. A corrected scenario runs with both sets
 // under a changed variant.
-func sampledVariants(s *sim.Story, index int, oldFixtures bool) []string {
+func sampledVariants(s *run.Story, index int, oldFixtures bool) []string {
 	variants := s.Variants()
 	if c, corrected := corrections[s.Metadata.Name]; corrected {
 		if c.variants != nil {
@@ -107,7 +108,7 @@ func checkOldVerdicts(t *testing.T, dir string, oldFixtures, sample bool) {
 				}
 				want = c.failed
 			}
-			if r := sim.Run(t, s, variant, sim.Options{Seed: 1}); r.Status != sim.Judged || !slices.Equal(r.Failed(), want) {
+			if r := sim.Run(t, s, variant, sim.Options{Seed: 1}); r.Status != run.Judged || !slices.Equal(r.Failed(), want) {
 				t.Errorf("%s, variant %s: %s, failed %v, want %v", s.Metadata.Name, variant, r.Status, r.Failed(), want)
 			}
 		}

@@ -7,19 +7,20 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // machineScenarios loads the scripted scenarios in testdata/machine. They run Deckhouse's VM controller
 // without any fake components.
-func machineScenarios(tb testing.TB) []*sim.Story {
+func machineScenarios(tb testing.TB) []*run.Story {
 	tb.Helper()
 	names, err := filepath.Glob("testdata/machine/*.yaml")
 	if err != nil || len(names) == 0 {
 		tb.Fatalf("no scenarios in testdata/machine: %v", err)
 	}
-	var all []*sim.Story
+	var all []*run.Story
 	for _, name := range names {
 		loaded, err := story.Load(os.DirFS("."), name, fixtures.FS, packs.Simulator().Catalog())
 		if err != nil {
@@ -47,7 +48,7 @@ func TestScriptedMachines(t *testing.T) {
 						t.Logf("%s ok=%v %s", c.Name, c.OK, c.Message)
 					}
 				}
-				if r := sim.Confirm(first, sim.Run(t, s, variant, sim.Options{Seed: 1})); r.Status != sim.Judged {
+				if r := run.Confirm(first, sim.Run(t, s, variant, sim.Options{Seed: 1})); r.Status != run.Judged {
 					t.Errorf("%s: %s", r.Status, r.Detail)
 				}
 			})
@@ -64,8 +65,8 @@ func TestLevelUnderFaults(t *testing.T) {
 	for _, s := range all {
 		t.Run(s.Metadata.Name, func(t *testing.T) {
 			o := sim.Options{Seed: *s.Seed}
-			r := sim.Confirm(sim.Run(t, s, "level", o), sim.Run(t, s, "level", o))
-			if r.Status != sim.Judged || r.Red() {
+			r := run.Confirm(sim.Run(t, s, "level", o), sim.Run(t, s, "level", o))
+			if r.Status != run.Judged || r.Red() {
 				t.Errorf("expected a pass, found the status %s %s and the failed checks %v", r.Status, r.Detail, r.Failed())
 			}
 		})

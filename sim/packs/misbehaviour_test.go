@@ -11,6 +11,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -26,7 +27,7 @@ func TestControllersThatMisbehave(t *testing.T) {
 		name    string
 		program lockstep.Program
 		check   string // the check that fails; empty if the run has no verdict
-		status  sim.Status
+		status  run.Status
 		says    []string
 	}{
 		{
@@ -106,7 +107,7 @@ func TestControllersThatMisbehave(t *testing.T) {
 				<-outside
 				return nil
 			},
-			status: sim.Hung, says: []string{"a channel that was created outside the simulated run", "misbehaviour_test.go"},
+			status: run.Hung, says: []string{"a channel that was created outside the simulated run", "misbehaviour_test.go"},
 		},
 	}
 	for _, test := range tests {
@@ -124,7 +125,7 @@ func TestControllersThatMisbehave(t *testing.T) {
 	}
 	t.Run("later runs are unaffected", func(t *testing.T) {
 		r := runProgram(t, compileScenario(t, idle), func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
-		if r.Red() || r.Status != sim.Judged {
+		if r.Red() || r.Status != run.Judged {
 			t.Error(summary(r))
 		}
 	})

@@ -7,8 +7,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/scenarios"
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/kubevirtcheckout"
@@ -19,8 +20,8 @@ import (
 )
 
 // All returns the built-in packs. To add one, create its package and list it here.
-func All() []sim.Pack {
-	return []sim.Pack{
+func All() []simulator.Pack {
+	return []simulator.Pack{
 		kubevirt.Pack(),
 		deckhouse.Pack(),
 		ovn.Pack(),
@@ -34,9 +35,9 @@ var profiles = sync.OnceValue(func() []*operator.Profile {
 })
 
 // Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.
-var Simulator = sync.OnceValue(func() *sim.Simulator {
-	library := sim.Pack{Name: "stories", Library: story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS, Renames: Renames()}}
-	s, err := sim.New(append(All(), library)...)
+var Simulator = sync.OnceValue(func() *run.Simulator {
+	library := simulator.Pack{Name: "stories", Library: story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS, Renames: Renames()}}
+	s, err := simulator.New(append(All(), library)...)
 	if err != nil {
 		panic("packs: " + err.Error())
 	}

@@ -16,7 +16,7 @@ import (
 const simDir = ".."
 
 // productAware lists the folders of sim that may name a product.
-var productAware = []string{"packs", "cmd", "conformance", "scenario"}
+var productAware = []string{"packs", "cmd", "conformance"}
 
 // productWords returns the names of the packs and of their kinds, processes and controllers, in lower case, and a
 // pattern that matches them at the start of a word.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -80,8 +81,8 @@ expect: [{name: time-passes, never: 1 == 2}]
 		t.Run(test.name, func(t *testing.T) {
 			s := compileScenario(t, fmt.Sprintf(scenario, test.setting))
 			o := sim.Options{Subjects: []sim.Subject{{Type: "kube-ovn", Variants: []string{"none"}, Run: reportStatefulSet}}, Schedule: test.schedule, Exchanges: true}
-			r := sim.Confirm(sim.Run(t, s, "none", o), sim.Run(t, s, "none", o))
-			if r.Status != sim.Judged || len(r.Unapplied) > 0 {
+			r := run.Confirm(sim.Run(t, s, "none", o), sim.Run(t, s, "none", o))
+			if r.Status != run.Judged || len(r.Unapplied) > 0 {
 				t.Fatal(summary(r), r.Unapplied)
 			}
 			var got []string

@@ -12,6 +12,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
@@ -57,11 +58,11 @@ func TestChildRunsTheSame(t *testing.T) {
 				r := remote(t, variant)
 				for range 2 { // the second run reuses the child
 					out := sim.Run(t, s, variant, sim.Options{Seed: 7, Runner: r.Run})
-					if out.Status != sim.Judged {
+					if out.Status != run.Judged {
 						t.Fatalf("status is %q: %s", out.Status, out.Detail)
 					}
 					if in.Trace.Hash != out.Trace.Hash {
-						t.Fatal(sim.Difference(in.Trace, out.Trace))
+						t.Fatal(run.Difference(in.Trace, out.Trace))
 					}
 					if diff := gocmp.Diff(text(t, in), text(t, out)); diff != "" {
 						t.Fatalf("the timelines differ (-in process +child):\n%s", diff)
@@ -104,7 +105,7 @@ func BenchmarkOneMinuteSideBySide(b *testing.B) {
 					there := sim.Run(t, s, "both", sim.Options{Seed: 1, Runner: r.Run})
 					in, out = in+middle.Sub(begin), out+time.Since(middle)
 					parent += processorTime(b, syscall.RUSAGE_SELF) - used
-					if there.Status != sim.Judged || here.Trace.Hash != there.Trace.Hash {
+					if there.Status != run.Judged || here.Trace.Hash != there.Trace.Hash {
 						b.Fatalf("status %q: %s, hashes %x and %x", there.Status, there.Detail, here.Trace.Hash, there.Trace.Hash)
 					}
 					steps += len(there.Trace.Steps)

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -28,7 +29,7 @@ func TestRunRepeats(t *testing.T) {
 				for range 2 {
 					again := sim.Run(t, s, variant, sim.Options{Seed: 7})
 					if first.Trace.Hash != again.Trace.Hash {
-						t.Fatal(sim.Difference(first.Trace, again.Trace))
+						t.Fatal(run.Difference(first.Trace, again.Trace))
 					}
 					if diff := cmp.Diff(text(t, first), text(t, again)); diff != "" {
 						t.Fatalf("the timelines differ (-first +second):\n%s", diff)
@@ -52,7 +53,7 @@ func TestRunsSideBySideRepeat(t *testing.T) {
 			t.Parallel()
 			for range 5 {
 				if again := sim.Run(t, s, "none", sim.Options{Seed: 7}); first.Trace.Hash != again.Trace.Hash {
-					t.Fatal(sim.Difference(first.Trace, again.Trace))
+					t.Fatal(run.Difference(first.Trace, again.Trace))
 				}
 			}
 		})
@@ -195,8 +196,8 @@ func TestJudgeFindsNondeterminism(t *testing.T) {
 		<-ctx.Done()
 		return nil
 	})
-	if runs != 2 || r.Status != sim.Nondeterministic {
-		t.Fatalf("status is %q after %d runs, want %q after two", r.Status, runs, sim.Nondeterministic)
+	if runs != 2 || r.Status != run.Nondeterministic {
+		t.Fatalf("status is %q after %d runs, want %q after two", r.Status, runs, run.Nondeterministic)
 	}
 	wantLines(t, r.Detail, "two runs diverge at step 2:", "get Pod default/p1 #1", "get Pod default/p2 #1")
 }
@@ -242,7 +243,7 @@ func TestCompileRefusesObjects(t *testing.T) {
 // as hung.
 func TestLongRunIsNotHung(t *testing.T) {
 	r := runProgram(t, compileScenario(t, "until: 720h\n"), func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
-	if r.Status != sim.Judged || r.Red() {
+	if r.Status != run.Judged || r.Red() {
 		t.Error(summary(r))
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -14,7 +15,7 @@ import (
 
 // targetPod returns the name of the step at which Kube-OVN's cache receives the target pod in the
 // basic live migration. The pod's name is generated, so it has to be looked up.
-func targetPod(t *testing.T, s *sim.Story) string {
+func targetPod(t *testing.T, s *run.Story) string {
 	t.Helper()
 	for _, step := range sim.Run(t, s, "none", sim.Options{}).Trace.Steps {
 		if p := step.Point.String(); strings.HasPrefix(p, "kube-ovn-controller: deliver Pod") && strings.HasSuffix(p, "ADDED #1") {
@@ -38,7 +39,7 @@ func TestOneLateDeliveryBreaksTheMigration(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.variant, func(t *testing.T) {
 			r := sim.Judge(t, s, test.variant, sim.Options{Schedule: late})
-			if r.Status != sim.Judged || r.Red() != test.red {
+			if r.Status != run.Judged || r.Red() != test.red {
 				t.Error(summary(r))
 			}
 		})
@@ -102,7 +103,7 @@ func TestCrashByPoint(t *testing.T) {
 			t.Run(when+" "+point, func(t *testing.T) {
 				o := sim.Options{Bound: time.Minute, Schedule: []engine.Fault{{Point: point, Effect: fault.Crash{When: when, Restart: time.Second}}}}
 				r := sim.Judge(t, s, "wake", o)
-				if r.Status != sim.Judged || r.Red() {
+				if r.Status != run.Judged || r.Red() {
 					t.Error(summary(r))
 				}
 			})

@@ -13,30 +13,33 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
-// playerOf returns a search.Player for a built-in scenario.
-func playerOf(t *testing.T, path, variant string) *search.Player {
+// playerOf returns a faults.Player for a built-in scenario.
+func playerOf(t *testing.T, path, variant string) *faults.Player {
 	t.Helper()
 	loaded, err := packs.Simulator().Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := search.NewPlayer(t, search.Setting{Story: loaded[0], Variant: variant, Seed: 1})
+	p, err := faults.Open(nil, faults.Setting{Story: loaded[0], Variant: variant, Seed: 1}, simulate.Programs(t))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return p
 }
 
-func searched(t *testing.T, path, variant string, o search.Options) *search.Report {
+func searched(t *testing.T, path, variant string, o faults.Options) *finding.Report {
 	t.Helper()
 	p := playerOf(t, path, variant)
-	r, err := search.NewSearch(p, p.Runner(), o).Do(context.Background())
+	r, err := faults.NewSearch(p, p.Runner(), o).Do(context.Background())
 	if err != nil || len(r.NoVerdict) > 0 {
 		t.Fatalf("error %v; runs without a verdict: %v", err, r.NoVerdict)
 	}
@@ -47,7 +50,7 @@ func searched(t *testing.T, path, variant string, o search.Options) *search.Repo
 // controller never recovers as one root cause, however the request fails and whatever is logged.
 func TestOneFailedRequestIsOneCause(t *testing.T) {
 	p := playerOf(t, "scenarios/deckhouse/node-selector-edited-after.yaml", "placement")
-	causes := map[string]search.Cause{}
+	causes := map[string]cause.Cause{}
 	for _, effect := range []engine.Effect{fault.Status(500), fault.Status(409), fault.Reset(true)} {
 		o := p.PlayOne(fault.Schedule{{Point: "virtualization-controller: delete Pod default/virt-launcher-vm-9xrkr #1", Effect: effect}})
 		if !o.Red {
@@ -64,7 +67,7 @@ func TestOneFailedRequestIsOneCause(t *testing.T) {
 // already fails. A hot loop is a separate finding, described by what it repeats and not by
 // everything that the run lacks afterwards.
 func TestFailingBaselineRun(t *testing.T) {
-	r := searched(t, "scenarios/deckhouse/node-selector-edited-while.yaml", "placement", search.Options{Budget: 30, Depth: 1})
+	r := searched(t, "scenarios/deckhouse/node-selector-edited-while.yaml", "placement", faults.Options{Budget: 30, Depth: 1})
 	var written, loops int
 	for _, f := range r.Findings {
 		switch why := strings.Join(f.Why, "\n"); {
@@ -84,7 +87,7 @@ func TestFailingBaselineRun(t *testing.T) {
 // TestReportedLineIsReached checks that the source line reported for a finding is one that the
 // failing run executes.
 func TestReportedLineIsReached(t *testing.T) {
-	r := searched(t, "scenarios/ovn/live-migration.yaml", "none", search.Options{Budget: 8, First: true})
+	r := searched(t, "scenarios/ovn/live-migration.yaml", "none", faults.Options{Budget: 8, First: true})
 	if at := r.Findings[0].Code[0].At[0]; !strings.HasSuffix(at, "(*Controller).drop") {
 		t.Errorf("want where the key is dropped, found %s", at)
 	}
@@ -109,10 +112,10 @@ func TestRacesOfMigrations(t *testing.T) {
 			if !night.Enabled() && strings.HasSuffix(test.variant, "-retry") {
 				t.Skip("nightly: the variant none has the same two races, and both has the two fixes")
 			}
-			r := searched(t, "scenarios/ovn/live-migration.yaml", test.variant, search.Options{Budget: 45, Depth: 1})
+			r := searched(t, "scenarios/ovn/live-migration.yaml", test.variant, faults.Options{Budget: 45, Depth: 1})
 			for _, why := range test.whys {
 				state, text, _ := strings.Cut(why, " ")
-				i := slices.IndexFunc(r.Findings, func(f search.Finding) bool {
+				i := slices.IndexFunc(r.Findings, func(f finding.Finding) bool {
 					return string(f.Cause.State) == state && strings.Contains(f.Cause.Why, text)
 				})
 				if i < 0 {
@@ -138,7 +141,7 @@ func TestRacesBeyondTheRetries(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.scenario, func(t *testing.T) {
-			r := searched(t, "scenarios/ovn/"+test.scenario+".yaml", "both", search.Options{Budget: 10, Depth: 1, First: true})
+			r := searched(t, "scenarios/ovn/"+test.scenario+".yaml", "both", faults.Options{Budget: 10, Depth: 1, First: true})
 			if len(r.Findings) != 1 || len(r.Findings[0].Schedule) > 2 {
 				t.Fatalf("%d findings", len(r.Findings))
 			}
@@ -153,7 +156,7 @@ func TestRacesBeyondTheRetries(t *testing.T) {
 // leader election.
 func TestSearchesOfReplicasRepeat(t *testing.T) {
 	text := func() string {
-		report, err := json.Marshal(searched(t, "scenarios/ovn/leader-election.yaml", "wake", search.Options{Budget: 12, Depth: 1}))
+		report, err := json.Marshal(searched(t, "scenarios/ovn/leader-election.yaml", "wake", faults.Options{Budget: 12, Depth: 1}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -191,17 +194,17 @@ func TestRacesOfPlacement(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.variant, func(t *testing.T) {
 			p := playerOf(t, path, test.variant)
-			pool, err := search.NewPool(2, search.Task{Path: path, Variant: test.variant, Seed: 1}, worker)
+			pool, err := faults.NewPool(2, faults.Assignment{Path: path, Variant: test.variant, Seed: 1}, worker)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer pool.Close()
-			r, err := search.NewSearch(p, pool.Runner(), search.Options{Budget: 1000}).Do(context.Background())
+			r, err := faults.NewSearch(p, pool.Runner(), faults.Options{Budget: 1000}).Do(context.Background())
 			if err != nil || len(r.NoVerdict) > 0 {
 				t.Fatalf("error %v; runs without a verdict: %v", err, r.NoVerdict)
 			}
 			for _, why := range test.whys {
-				i := slices.IndexFunc(r.Findings, func(f search.Finding) bool { return strings.Contains(f.Cause.String(), why) })
+				i := slices.IndexFunc(r.Findings, func(f finding.Finding) bool { return strings.Contains(f.Cause.String(), why) })
 				if i < 0 {
 					t.Errorf("no finding says %q", why)
 				} else if f := r.Findings[i]; len(f.Schedule) > 2 || f.Cause.Check != "starts" || f.Cause.Key != "default/vm" {
@@ -210,7 +213,7 @@ func TestRacesOfPlacement(t *testing.T) {
 			}
 			// The same update fails here, but in a different race that takes more faults: the key
 			// is requeued and still makes no progress.
-			if test.variant == "placement" && !slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return strings.Contains(f.Cause.String(), conflicts) }) {
+			if test.variant == "placement" && !slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return strings.Contains(f.Cause.String(), conflicts) }) {
 				t.Errorf("no finding says %q", conflicts)
 			}
 		})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -37,8 +38,8 @@ func TestStaleList(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			s := compileScenario(t, staleScenario+"schedule: [{point: '"+list+"', stale: "+test.stale.String()+"}]\n")
-			r := sim.Confirm(sim.Run(t, s, "none", sim.Options{}), sim.Run(t, s, "none", sim.Options{}))
-			if applied := len(r.Unapplied) == 0; r.Status != sim.Judged || applied != test.applies {
+			r := run.Confirm(sim.Run(t, s, "none", sim.Options{}), sim.Run(t, s, "none", sim.Options{}))
+			if applied := len(r.Unapplied) == 0; r.Status != run.Judged || applied != test.applies {
 				t.Fatalf("applied: %v, want %v: %s", applied, test.applies, summary(r))
 			}
 			seen := strings.Join(linesOf(r, added), "\n")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -18,7 +19,7 @@ import (
 )
 
 // compileScenario compiles a scenario from a standard header and the body that a test provides.
-func compileScenario(t *testing.T, body string) *sim.Story {
+func compileScenario(t *testing.T, body string) *run.Story {
 	t.Helper()
 	scenario, err := packs.Simulator().Compile(parseScenario(t, body))
 	if err != nil {
@@ -46,7 +47,7 @@ verdicts:
 }
 
 // runProgram runs a scenario with program in place of the controller.
-func runProgram(t *testing.T, scenario *sim.Story, program lockstep.Program) *sim.Result {
+func runProgram(t *testing.T, scenario *run.Story, program lockstep.Program) *sim.Result {
 	t.Helper()
 	subject := sim.Subject{Type: "kube-ovn", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
 		return program(ctx, env)

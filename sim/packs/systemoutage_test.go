@@ -11,10 +11,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -110,11 +111,11 @@ controllers: [{name: operator, type: tree}]
 timeline: [{name: begun, at: 1ms, mark: true}]
 expect: [{name: created, eventually: 'record("instances/a") != null', within: 5s}]`})
 	subject := run.RunnableController{Type: run.TypeTree, Variants: []string{"none"}, Run: givesUp}
-	p, err := search.NewPlayer(t, search.Setting{Story: loadFile(t, filepath.Join(dir, "cloud.yaml")), Variant: "none", Seed: 1, Subjects: []run.RunnableController{subject}})
+	p, err := faults.Open(nil, faults.Setting{Story: loadFile(t, filepath.Join(dir, "cloud.yaml")), Variant: "none", Seed: 1, Subjects: []run.RunnableController{subject}}, simulate.Programs(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := search.NewSearch(p, p.Runner(), search.Options{Budget: 4}).Do(t.Context())
+	r, err := faults.NewSearch(p, p.Runner(), faults.Options{Budget: 4}).Do(t.Context())
 	if err != nil || len(r.Findings) != 1 {
 		t.Fatalf("want one finding, got %+v, %v", r, err)
 	}

@@ -8,10 +8,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/kubevirtcheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // A user of try has not read the pack's scenarios, so the name and the expression of a check explain nothing.
@@ -47,7 +47,7 @@ func checkPlainWords(t *testing.T, sc operator.ProfileScenario) {
 }
 
 func TestFindingWithFaultsHasThePlainWordsOfItsCheck(t *testing.T) {
-	r := searched(t, "scenarios/ovn/live-migration.yaml", "scheduling-retry", search.Options{Budget: 12, First: true})
+	r := searched(t, "scenarios/ovn/live-migration.yaml", "scheduling-retry", faults.Options{Budget: 12, First: true})
 	if len(r.Findings) == 0 {
 		t.Fatal("want a finding, got none")
 	}

@@ -110,8 +110,6 @@ func (s *Subject) buildAs(name, patches string) error {
 }
 
 // RunBeside lets the programs of a cast run the controllers that have a fixed variant. The caller builds and closes the cast.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (s *Subject) RunBeside(cast Cast) error {
 	s.cast = cast
 	for _, a := range cast {
@@ -179,7 +177,7 @@ func (s *Subject) role(c story.Controller, set string) lockstep.Role {
 // controller model asks for it.
 func (s *Subject) Elects() bool { return s.binding.Elects }
 
-// Runner returns the function, for sim.Options, that runs a scenario's controllers with a patch
+// Runner returns the function, for simulator.Options, that runs a scenario's controllers with a patch
 // set. The set must have been built.
 func (s *Subject) Runner(set string, controllers ...story.Controller) func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report {
 	return s.ensemble(set, controllers).Run

@@ -63,8 +63,6 @@ func (s *Subject) wire(set Set, changes build.ChangedFiles) *wiredSet {
 // Observe calls play once, which makes all runs of a scenario with a patch set through the Runner and Alone of its argument.
 // Observe returns the sets with fewer patches that would have given the same runs, because no run has reached the code in
 // which they differ. The set must have been built. Calls may be concurrent.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (s *Subject) Observe(scenario, set string, play func(*Subject)) (sameRuns []string) {
 	w := s.wired[set]
 	if w == nil { // the binary of a bundle

@@ -9,13 +9,9 @@ import (
 )
 
 // ErrNoMain means that a controller cannot be built as an ordinary program.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 var ErrNoMain = errors.New("expected an operator that runs from its own main function, with its source")
 
 // An Ordinary is a controller's program as go build makes it: with the unpatched runtime, and with nothing of vmreplay.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 type Ordinary struct {
 	Binary string
 	// Pod has the paths of its image relative to Dir.
@@ -24,8 +20,6 @@ type Ordinary struct {
 }
 
 // BuildOrdinary builds the program of a controller with a patch set, or finds it in the cache.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (s *Subject) BuildOrdinary(c story.Controller, setName string) (*Ordinary, error) {
 	from, setName := s.treeOf(c, setName)
 	switch {

@@ -36,8 +36,6 @@ type Config struct {
 	// Debug, if not nil, builds for a debugger.
 	Debug *Debug
 	// Isolation is for vmreplay's own commands. See docs/reference/limits.md#isolation for what holds without it.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Isolation isolation.Settings
 }
 

@@ -44,14 +44,10 @@ type Resource struct {
 	// Views are the other versions in which the kind is served.
 	Views []View
 	// Converter is the conversion webhook of a CRD with several versions, if it has one.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Converter Webhook
 	// Conform returns a copy of content without the fields that the schema of a CRD lacks, and with the
 	// schema's defaults if defaults is set. It is nil for kinds without a CRD. Unlike Rules, it compiles
 	// no validation.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Conform func(content map[string]any, defaults bool) (map[string]any, error)
 	// Field resolves a field selector label other than name and namespace. It is nil if the kind
 	// supports no others.
@@ -90,8 +86,6 @@ type View struct {
 	Converter Webhook
 	// Resource is this version of a CRD, with its own rules and subresources. The server then uses it
 	// instead of the fields above. If it is nil, the rules of the storage version apply.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Resource *Resource
 }
 

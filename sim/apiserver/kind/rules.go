@@ -50,8 +50,6 @@ type Code struct {
 	Types func() managedfields.TypeConverter
 	// FromCRD is set for a version of a CRD. Its strategy gets the old object of an update without the
 	// version's defaults, and never reads the clock.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	FromCRD bool
 }
 

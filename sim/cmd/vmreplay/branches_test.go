@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // twoTries retries a failed write once. Both requests look alike, so only branch coverage reveals
@@ -51,11 +51,11 @@ expect: [{name: is-made, eventually: 'configmap("default/first") != null', withi
 `
 
 // firstFinding searches a source tree with the given code, until the first finding.
-func firstFinding(t *testing.T, code string) *search.Report {
+func firstFinding(t *testing.T, code string) *finding.Report {
 	t.Helper()
 	inTrees(t, map[string]string{"maker/ctl/ctl.go": code, "made.yaml": isMade})
 	_, out, said := call(t, strings.Fields("explore made.yaml --tree maker --package ./ctl --binding binding_test.go.txt --budget 200 --first --jobs 1 --format json")...)
-	var reports []search.Report
+	var reports []finding.Report
 	if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports[0].Findings) != 1 {
 		t.Fatalf("want one finding: %v\n%s%s", err, out, said)
 	}

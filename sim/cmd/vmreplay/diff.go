@@ -26,7 +26,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const diffHelp = `diff shows what the working tree changes, compared with the git revision BASE. The default is
@@ -185,7 +184,7 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 // concludeUnchanged ends a comparison of the base with itself, in a project without scenarios. It passes, because the equal code
 // proves that nothing differs.
 func (a *app) concludeUnchanged(o *diffOptions, base revision.Revision, write func(io.Writer, *explore.SessionResult) error) error {
-	empty := &explore.SessionResult{Reports: []*search.Report{}, Summary: search.Summarize(nil)}
+	empty := &explore.SessionResult{Reports: []*finding.Report{}, Summary: finding.Summarize(nil)}
 	empty.Require("the working tree is the base", verdict.Passed, "")
 	answer := effect.NewSheet(&coverage.ChangedCode{}).Report()
 	return a.concludeSearch(o.Search, empty, false, o.writer(write, behaviour.NewChanges(base.Commit), answer))

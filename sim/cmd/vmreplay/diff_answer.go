@@ -8,11 +8,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // answer adds the answer about the change to a result, and applies the flags that judge or save that answer.
@@ -59,7 +59,7 @@ func (o *diffOptions) writer(write func(io.Writer, *explore.SessionResult) error
 			behaviour.Changes
 			explore.JSONOutcome
 			Change  *effect.ChangeReport `json:"change"`
-			Reports []*search.Report     `json:"reports"`
+			Reports []*finding.Report    `json:"reports"`
 		}{c, r.Outcome, answer, r.Reports})
 	}
 }

@@ -8,9 +8,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // The exit codes that the manual documents.
@@ -90,7 +90,7 @@ func TestReportFilesAgreeWithTheExitCode(t *testing.T) {
 func TestMergeHasNoVerdictAfterAnInterruptedShard(t *testing.T) {
 	enterIdleTree(t, idleScenario)
 	whole := expect(t, strings.Fields("explore --variant both --budget 2 --jobs 1 --format json "+idleFile), exitOK)
-	reports, err := search.ReadReports([]byte(whole))
+	reports, err := finding.ReadReports([]byte(whole))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const exploreHelp = `explore runs a scenario under many schedules of injected faults: late watch events, broken
@@ -66,7 +66,7 @@ func (a *app) exploreCommand() *cobra.Command {
 			return a.explore(c, s, paths, format)
 		},
 	}
-	a.searchFlags(c, s, search.DefaultBudget, &format)
+	a.searchFlags(c, s, finding.DefaultBudget, &format)
 	saveFlag(c, s)
 	failOnFlag(c, s, false)
 	f := c.Flags()
@@ -75,9 +75,9 @@ func (a *app) exploreCommand() *cobra.Command {
 	f.IntVar(&s.Histories, "histories", 0, fmt.Sprintf("the number of runs without faults for each object; implies --vary, which runs %d", pipeline.DefaultVariations))
 	f.BoolVar(&s.Options.ByMistake, "by-mistake", false, "for a source tree, report the causes that one change of the code would fix as one finding, with the ID that try gives it")
 	f.BoolVar(&s.Options.First, "first", false, "stop at the first finding that is not in the baseline")
-	f.IntVar(&s.Options.Depth, "depth", search.DefaultDepth, "how many faults are combined systematically: 1 for single faults, 2 for pairs too")
+	f.IntVar(&s.Options.Depth, "depth", finding.DefaultDepth, "how many faults are combined systematically: 1 for single faults, 2 for pairs too")
 	f.Uint64Var(&s.Seed, "seed", 1, "the seed of all randomness in the search and its runs")
-	f.DurationVar(&s.Bound, "bound", search.DefaultBound, "the virtual time after the last fault within which every check must hold; with this flag, a later retry does not count")
+	f.DurationVar(&s.Bound, "bound", finding.DefaultBound, "the virtual time after the last fault within which every check must hold; with this flag, a later retry does not count")
 	f.StringVar(&shard, "shard", "1/1", "run the i-th of n equal parts of the budget (see: vmreplay merge)")
 	f.BoolVar(&expectRed, "expect-red", false, "save findings with verdicts that expect the failure, so that their replay passes while the bug is there")
 	f.StringVar(&s.Coverage, "coverage", "", "an empty folder for coverage counters; lists the code that no schedule reached (needs make build-cover)")

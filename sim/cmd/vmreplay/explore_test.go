@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // Every report format agrees with the exit code, and shows what the baseline says.
@@ -17,7 +17,7 @@ func TestBaselineInReports(t *testing.T) {
 	dir := t.TempDir()
 	args := []string{"explore", "scenarios/ovn/" + scenario + ".yaml", "--variant=none", "--budget=1", "--format=json"}
 	_, out, _ := call(t, args...)
-	found, err := search.ReadReports([]byte(out))
+	found, err := finding.ReadReports([]byte(out))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,16 +9,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // varyFindings runs explore, checks its exit code unless that is negative, and returns the findings.
-func varyFindings(t *testing.T, code int, line string, more ...string) (all []search.Finding) {
+func varyFindings(t *testing.T, code int, line string, more ...string) (all []finding.Finding) {
 	t.Helper()
 	got, out, said := call(t, slices.Concat([]string{"explore", "--format=json"}, strings.Fields(line), more)...)
-	reports, err := search.ReadReports([]byte(out))
+	reports, err := finding.ReadReports([]byte(out))
 	if err != nil || got != code && code >= 0 || got > exitFailed {
 		t.Fatalf("%s %s: got exit code %d, want %d: %v\n%s%s", line, more, got, code, err, out, said)
 	}
@@ -28,8 +28,8 @@ func varyFindings(t *testing.T, code int, line string, more ...string) (all []se
 	return all
 }
 
-func findingWithCause(all []search.Finding, text string) *search.Finding {
-	if i := slices.IndexFunc(all, func(f search.Finding) bool { return strings.Contains(f.Cause.Why, text) }); i >= 0 {
+func findingWithCause(all []finding.Finding, text string) *finding.Finding {
+	if i := slices.IndexFunc(all, func(f finding.Finding) bool { return strings.Contains(f.Cause.Why, text) }); i >= 0 {
 		return &all[i]
 	}
 	return nil
@@ -116,7 +116,7 @@ func TestVaryStopsAtTheFirstFinding(t *testing.T) {
 
 func TestVaryWithWorkersAndReports(t *testing.T) {
 	page, junit := filepath.Join(t.TempDir(), "found.html"), filepath.Join(t.TempDir(), "found.xml")
-	ids := func(all []search.Finding) (ids []string) {
+	ids := func(all []finding.Finding) (ids []string) {
 		for _, f := range all {
 			ids = append(ids, f.ID)
 		}

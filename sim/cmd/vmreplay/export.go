@@ -8,9 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/export"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
@@ -49,7 +50,7 @@ kubectl cannot see it, export writes nothing, says why, and exits with code 2.`,
 				return fmt.Errorf("%s: export takes one scenario and one variant, found %d runs: name a file", args[0], len(p.Cases))
 			}
 			c := &p.Cases[0]
-			run := func(story *sim.Story) *sim.Result { return sim.Run(a.t, story, c.Variant, c.Options(seed)) }
+			run := func(story *run.Story) *run.Result { return simulator.Run(a.t, story, c.Variant, c.Options(seed)) }
 			var text string
 			exported, err := export.Rehearse(run(c.Scenario), run)
 			if err == nil {

@@ -5,22 +5,23 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // reportWith writes the report of a search with one finding, and returns its path.
-func reportWith(t *testing.T, f search.Finding) string {
+func reportWith(t *testing.T, f finding.Finding) string {
 	t.Helper()
 	f.ID, f.Cause.Check, f.Runs, f.Until = "3f9a12c4", "same-end", 1, "1m0s"
-	f.Schedule, f.Story, f.Why, f.Code = fault.Schedule{}, []string{}, []string{}, search.Code{}
+	f.Schedule, f.Story, f.Why, f.Code = fault.Schedule{}, []string{}, []string{}, cause.Suspects{}
 	r := explore.SingleRun("web", "web.yaml", "none", 1)
-	r.Findings = []search.Finding{f}
+	r.Findings = []finding.Finding{f}
 	var text strings.Builder
-	if err := report.WriteJSON(&text, []*search.Report{r}); err != nil {
+	if err := report.WriteJSON(&text, []*finding.Report{r}); err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
@@ -29,16 +30,16 @@ func reportWith(t *testing.T, f search.Finding) string {
 }
 
 func TestFailOn(t *testing.T) {
-	minor := reportWith(t, search.Finding{Consequence: consequence.Minor, Rank: consequence.NeverRecovers})
+	minor := reportWith(t, finding.Finding{Consequence: consequence.Minor, Rank: consequence.NeverRecovers})
 	expect(t, []string{"merge", minor}, exitFailed, "minor   3f9a12c4", "Trigger")
 	expect(t, []string{"merge", minor, "--verbose"}, exitFailed, "Trigger", "the state never recovers")
 	expect(t, []string{"merge", minor, "--fail-on", "minor"}, exitFailed)
 	expect(t, []string{"merge", minor, "--fail-on", "wrong-status"}, exitOK, "lets 1 new finding of a lower rank pass")
 
-	earlier := reportWith(t, search.Finding{Rank: consequence.UntilRestart})
+	earlier := reportWith(t, finding.Finding{Rank: consequence.UntilRestart})
 	expect(t, []string{"merge", earlier, "--fail-on", "drift"}, exitFailed, "drift   3f9a12c4")
 	expect(t, []string{"merge", earlier, "--fail-on", "outage"}, exitOK)
-	expect(t, []string{"merge", reportWith(t, search.Finding{}), "--fail-on", "outage"}, exitFailed)
+	expect(t, []string{"merge", reportWith(t, finding.Finding{}), "--fail-on", "outage"}, exitFailed)
 }
 
 func TestFailOnWithBadInput(t *testing.T) {

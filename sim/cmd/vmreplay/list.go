@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -61,7 +61,7 @@ func variantList(s *scenario.Selection) [][]string {
 	return rows
 }
 
-func scenarioList(scenarios []*sim.Story) [][]string {
+func scenarioList(scenarios []*run.Story) [][]string {
 	rows := [][]string{{"SCENARIO", "CONTROLLER", "LABELS", "DESCRIPTION"}}
 	for _, s := range scenarios {
 		rows = append(rows, []string{s.Metadata.Name, cmp.Or(s.Type(), "-"), cmp.Or(strings.Join(s.Metadata.Labels, ","), "-"), report.Title(s.Description)})

@@ -19,7 +19,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const mergeHelp = `merge gives the verdict of a sharded test run or search. It needs every shard of the same run.
@@ -61,14 +60,14 @@ func (a *app) mergeCommand() *cobra.Command {
 			if len(ofTests) > 0 {
 				return a.mergeTests(c, paths, ofTests)
 			}
-			var merged []*search.Report
+			var merged []*finding.Report
 			if !slices.ContainsFunc(paths, holdsJournals) {
 				if merged, err = a.mergeFiles(paths); err != nil {
 					return err
 				}
 			}
 			switch {
-			case slices.ContainsFunc(merged, func(r *search.Report) bool { return r.Suite != nil }):
+			case slices.ContainsFunc(merged, func(r *finding.Report) bool { return r.Suite != nil }):
 				if c.Flags().Changed("fail-on") && !gate.isClass {
 					return fmt.Errorf("--fail-on: expected controller for the reports of vmreplay test, found %s", o.Search.FailOn)
 				}
@@ -129,7 +128,7 @@ func rejectJournalFlags(c *cobra.Command, path string, allowed ...string) error 
 	return nil
 }
 
-func (a *app) mergeSuites(ctx context.Context, s *explore.Session, merged []*search.Report, format string) error {
+func (a *app) mergeSuites(ctx context.Context, s *explore.Session, merged []*finding.Report, format string) error {
 	judging, err := a.judging(s, format)
 	if err != nil {
 		return err
@@ -163,7 +162,7 @@ func (a *app) mergeJournals(c *cobra.Command, o *pipeline.Options, paths []strin
 	})
 }
 
-func (a *app) mergeReports(merged []*search.Report, format string, gate search.Consequence) error {
+func (a *app) mergeReports(merged []*finding.Report, format string, gate consequence.Level) error {
 	write, err := a.searchWriter(format)
 	if err != nil {
 		return err
@@ -171,12 +170,12 @@ func (a *app) mergeReports(merged []*search.Report, format string, gate search.C
 	return a.concludeSearch(&explore.Session{FailOn: gate}, explore.Merged(merged), false, write)
 }
 
-func readReports(file string) ([]*search.Report, error) {
+func readReports(file string) ([]*finding.Report, error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	reports, err := search.ReadReports(text)
+	reports, err := finding.ReadReports(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: expected a report of vmreplay explore --format json: %w", file, err)
 	}
@@ -184,8 +183,8 @@ func readReports(file string) ([]*search.Report, error) {
 }
 
 // mergeFiles merges the JSON reports of shards, and records those that have no verdict.
-func (a *app) mergeFiles(files []string) ([]*search.Report, error) {
-	var all []*search.Report
+func (a *app) mergeFiles(files []string) ([]*finding.Report, error) {
+	var all []*finding.Report
 	for _, file := range files {
 		reports, err := readReports(file)
 		if err != nil {
@@ -197,5 +196,5 @@ func (a *app) mergeFiles(files []string) ([]*search.Report, error) {
 	for _, e := range a.record.Objections() {
 		fmt.Fprintln(a.err, "warning:", e.Explain())
 	}
-	return search.Merge(all)
+	return finding.Merge(all)
 }

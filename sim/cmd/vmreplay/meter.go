@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 )
 
 // A meter shows the progress of a search on standard error: one line that is redrawn on a terminal,
@@ -20,7 +20,7 @@ type meter struct {
 	width    int
 	began    time.Time
 	shown    time.Time
-	last     search.Progress
+	last     faults.SearchProgress
 }
 
 // Intervals between two updates of the meter.
@@ -31,8 +31,8 @@ const (
 
 // meter returns the progress display for a session's searches. With total, each search ends with
 // a line that gives its duration and rate.
-func (a *app) meter(total bool) func(string, time.Duration) (func(search.Progress), func()) {
-	return func(name string, limit time.Duration) (func(search.Progress), func()) {
+func (a *app) meter(total bool) func(string, time.Duration) (func(faults.SearchProgress), func()) {
+	return func(name string, limit time.Duration) (func(faults.SearchProgress), func()) {
 		m := &meter{w: a.err, name: name, limit: limit, began: time.Now(), shown: time.Now()}
 		if a.quiet {
 			m.w = io.Discard
@@ -43,7 +43,7 @@ func (a *app) meter(total bool) func(string, time.Duration) (func(search.Progres
 	}
 }
 
-func (m *meter) show(p search.Progress) {
+func (m *meter) show(p faults.SearchProgress) {
 	m.last = p
 	every := onLines
 	if m.terminal {
@@ -80,7 +80,7 @@ func rate(n int, took time.Duration) float64 { return float64(n) / max(took.Seco
 
 // meterLine renders a bar with the number and rate of schedules, the decision points covered, the
 // failures and the remaining time.
-func meterLine(name string, p search.Progress, took, limit time.Duration) string {
+func meterLine(name string, p faults.SearchProgress, took, limit time.Duration) string {
 	share := float64(p.Done) / float64(max(p.Total, 1))
 	left := time.Duration(float64(took) * (1 - share) / max(share, 1e-9))
 	if limit > 0 && limit-took < left {

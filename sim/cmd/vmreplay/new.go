@@ -9,11 +9,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -61,7 +61,7 @@ NAME may be a path. An existing file is never overwritten.`,
 			}
 			chosen := kind+o.Choice.Main+o.Choice.Installation != ""
 			_, pack := checkout.OfPack() // its checkout has no binding for the skeleton
-			if process == "" && (controller == "" || controller == sim.TypeTree && (chosen || pack != nil)) {
+			if process == "" && (controller == "" || controller == run.TypeTree && (chosen || pack != nil)) {
 				if err := a.newStarter(o, path, kind); chosen || !errors.Is(err, command.ErrNoOperator) {
 					return err
 				}
@@ -74,9 +74,9 @@ NAME may be a path. An existing file is never overwritten.`,
 	s.Flags().StringVar(&kind, "kind", "", "the kind whose sample the scenario creates (default: the first that the operator reads)")
 	s.Flags().StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong")
 	s.Flags().StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart, OLM bundle or manifest that installs the operator, if the guess is wrong")
-	s.Flags().StringVar(&controller, "controller", "", "the type of controller: "+strings.Join(scenario.ControllerTypes(), ", ")+", or "+sim.TypeTree+" for one in its own source tree; none by default")
+	s.Flags().StringVar(&controller, "controller", "", "the type of controller: "+strings.Join(scenario.ControllerTypes(), ", ")+", or "+run.TypeTree+" for one in its own source tree; none by default")
 	s.Flags().StringVar(&process, "process", "", "the name of the controller's process; for a source tree, a name that its binding serves")
-	completeWords(s, "controller", append(scenario.ControllerTypes(), sim.TypeTree)...)
+	completeWords(s, "controller", append(scenario.ControllerTypes(), run.TypeTree)...)
 	c.AddCommand(s)
 	return c
 }
@@ -108,12 +108,12 @@ func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
 func (a *app) newSkeleton(path, name, controller, process string) error {
 	variants, known := packs.Simulator().Catalog().Controllers[controller]
 	if !known && controller != "" {
-		return scenario.UnknownValue("--controller", "type of controller", controller, append(scenario.ControllerTypes(), sim.TypeTree))
+		return scenario.UnknownValue("--controller", "type of controller", controller, append(scenario.ControllerTypes(), run.TypeTree))
 	}
-	run := "vmreplay run " + report.Quote(path)
-	if controller == sim.TypeTree {
+	howToRun := "vmreplay run " + report.Quote(path)
+	if controller == run.TypeTree {
 		variants = []string{tree.None, tree.All} // every patch series has these sets
-		run = "vmreplay run --tree DIR --package ./PKG --binding FILE " + report.Quote(path)
+		howToRun = "vmreplay run --tree DIR --package ./PKG --binding FILE " + report.Quote(path)
 	}
 	if process != "" && !scenarioName.MatchString(process) {
 		return fmt.Errorf("--process: %q: expected a name of lower-case letters, digits, dots and dashes", process)
@@ -125,6 +125,6 @@ func (a *app) newSkeleton(path, name, controller, process string) error {
 	if err := wholefile.Create(path, text); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.out, "wrote %s\n%s\n", path, run)
+	_, err = fmt.Fprintf(a.out, "wrote %s\n%s\n", path, howToRun)
 	return err
 }

@@ -10,14 +10,17 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // withOracles returns a built-in scenario with the five oracles in place of its checks.
-func withOracles(t *testing.T, path string, until time.Duration) *sim.Story {
+func withOracles(t *testing.T, path string, until time.Duration) *run.Story {
 	t.Helper()
 	all, err := packs.Simulator().Load("../../../scenarios/" + path + ".yaml")
 	if err != nil {
@@ -48,7 +51,7 @@ func TestOraclesFindTheProductsBugs(t *testing.T) {
 	} {
 		s := withOracles(t, test.path, test.until)
 		r := sim.Judge(t, s, "none", sim.Options{Exchanges: true})
-		if r.Status != sim.Judged || !slices.Equal(r.Failed(), []string{test.fails}) {
+		if r.Status != run.Judged || !slices.Equal(r.Failed(), []string{test.fails}) {
 			t.Fatalf("want only %s to fail, found %s %s %+v", test.fails, r.Status, r.Detail, r.Checks)
 		}
 		wantLines(t, r.Checks[slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == test.fails })].Message, test.lines...)
@@ -60,12 +63,12 @@ func TestOraclesFindTheProductsBugs(t *testing.T) {
 
 func TestSearchWithOnlyOracles(t *testing.T) {
 	s := withOracles(t, "ovn/live-migration", 2*time.Minute)
-	find := func(variant string) *search.Report {
-		player, err := search.NewPlayer(t, search.Setting{Story: s, Variant: variant, Seed: 1})
+	find := func(variant string) *finding.Report {
+		player, err := faults.Open(nil, faults.Setting{Story: s, Variant: variant, Seed: 1}, simulate.Programs(t))
 		if err != nil {
 			t.Fatal(err)
 		}
-		report, err := search.NewSearch(player, player.Runner(), search.Options{Budget: 40, First: true}).Do(t.Context())
+		report, err := faults.NewSearch(player, player.Runner(), faults.Options{Budget: 40, First: true}).Do(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -74,7 +77,7 @@ func TestSearchWithOnlyOracles(t *testing.T) {
 	if report := find("none"); len(report.Findings) != 1 {
 		t.Errorf("got %d findings, want 1", len(report.Findings))
 	} else {
-		wantLines(t, search.Text([]*search.Report{report}, true, 0), "1. Only a restart of", oracle.RestartChangesNothing, "recovers only when the operator restarts")
+		wantLines(t, finding.Text([]*finding.Report{report}, true, 0), "1. Only a restart of", oracle.RestartChangesNothing, "recovers only when the operator restarts")
 	}
 	if report := find("wake"); len(report.Findings) > 0 {
 		t.Errorf("got a finding for the fixed controller:\n%s", report.FindingText(&report.Findings[0]))

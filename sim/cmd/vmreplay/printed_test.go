@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/search"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 )
 
 // A printedCase is a command line, its exit code, and patterns that its output does and does not match. In the line,
@@ -197,12 +197,12 @@ func TestMeterPrintsALineAtEachInterval(t *testing.T) {
 	var out strings.Builder
 	now := time.Now()
 	m := &meter{w: &out, name: "idle", began: now.Add(-onLines), shown: now.Add(-onLines)}
-	m.show(search.Progress{Done: 5, Total: 10})
+	m.show(faults.SearchProgress{Done: 5, Total: 10})
 	if m.shown.Before(now) {
 		t.Error("the next interval has not begun")
 	}
 	m.shown = now.Add(time.Hour)
-	m.show(search.Progress{Done: 6, Total: 10})
+	m.show(faults.SearchProgress{Done: 6, Total: 10})
 	if !regexp.MustCompile(`^idle \[#{10}\.{10}\] .*: 5 schedules, .* left\n$`).MatchString(out.String()) {
 		t.Errorf("got %q, want one line for 5 of 10 schedules", out.String())
 	}

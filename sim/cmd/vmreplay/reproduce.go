@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
@@ -22,10 +23,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/flake"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const reproduceHelp = `reproduce searches for a run that fails as a bug report says. REPORT is the text of an issue as
@@ -206,7 +207,7 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 			return report.WriteJSON(w, struct {
 				directed.Reproduction
 				explore.JSONOutcome
-				Reports []*search.Report `json:"reports"`
+				Reports []*finding.Report `json:"reports"`
 			}{result.Outcome, r.Outcome, r.Reports})
 		}
 	}
@@ -255,9 +256,9 @@ func (o *reproduceOptions) chooseScenarios(c *cobra.Command) error {
 // meterFromFirstRun shows the progress of the whole search, without the time of the build. done ends the display.
 func (o *reproduceOptions) meterFromFirstRun() (done func()) {
 	meter := o.Search.Meter
-	show, end := func(search.Progress) {}, func() {}
+	show, end := func(faults.SearchProgress) {}, func() {}
 	o.Budget, o.Search.Meter = o.Search.Options.Budget, nil
-	o.OnProgress = func(p search.Progress) {
+	o.OnProgress = func(p faults.SearchProgress) {
 		if p.Done == 1 {
 			show, end = meter("search", o.Search.For)
 		}
@@ -271,7 +272,7 @@ func (o *reproduceOptions) run(ctx context.Context, file string) (*command.Repro
 		o.Search.Histories = campaign.HistoriesByBudget
 		return command.Reproduce(ctx, o.Options, &o.LogQuery, file)
 	}
-	o.Search.Bound, o.Search.Options.Regression, o.Search.Options.ByMistake = search.DefaultBound, true, true
+	o.Search.Bound, o.Search.Options.Regression, o.Search.Options.ByMistake = finding.DefaultBound, true, true
 	return command.ReproduceFromScenarios(ctx, o.Search, o.scenarios, &o.LogQuery)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
@@ -24,7 +25,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // The flags of reproduce that apply only to the log of a test, and those that apply to any input. Each other flag says that
@@ -169,7 +169,7 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 		}
 		return report.WriteJSON(a.out, struct {
 			flake.FlakeOutcome
-			Reports []*search.Report `json:"reports"`
+			Reports []*finding.Report `json:"reports"`
 		}{r.Outcome, r.Reports})
 	}))
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const runSearchHelp = `With --for or --budget, run searches each scenario for the delays, errors and crashes that
@@ -36,8 +36,8 @@ var (
 
 // takesSearch makes run search instead if --for or --budget is given. The other arguments hold the values of run's flags.
 func (a *app) takesSearch(c *cobra.Command, selection *scenario.Selection, r *replay.PlanRunner, format *string) {
-	s := &explore.Session{T: a.t, Meter: a.meter(true), Bound: search.DefaultBound, AwaitsRetries: true}
-	s.Options.Depth = search.DefaultDepth
+	s := &explore.Session{T: a.t, Meter: a.meter(true), Bound: finding.DefaultBound, AwaitsRetries: true}
+	s.Options.Depth = finding.DefaultDepth
 	s.Options.Shard, s.Options.Shards = 1, 1
 	s.Options.Regression = true
 	f := c.Flags()

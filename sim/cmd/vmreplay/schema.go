@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -22,7 +22,7 @@ var schemas = map[string]func() []byte{
 	"project":  func() []byte { return project.JSONSchema(packs.Simulator().Catalog()) },
 	"results":  report.JSONSchema,
 	"matrix":   report.MatrixSchema,
-	"explore":  search.JSONSchema,
+	"explore":  finding.JSONSchema,
 	"gate":     tree.JSONSchema,
 }
 

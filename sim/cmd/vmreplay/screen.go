@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 // logTo makes a command that takes an operator print all its notices and findings to w.
@@ -39,8 +39,8 @@ func (a *app) calmScreen(command string, w io.Writer, o *pipeline.Options) {
 	if m, ok := o.BuildProgress.(*buildMeter); ok {
 		m.report = a.pulse.report
 	}
-	o.Search.Meter = func(name string, _ time.Duration) (func(search.Progress), func()) {
-		show := func(p search.Progress) { a.pulse.report(name + ", " + render.Plural(p.Done, "schedule")) }
+	o.Search.Meter = func(name string, _ time.Duration) (func(faults.SearchProgress), func()) {
+		show := func(p faults.SearchProgress) { a.pulse.report(name + ", " + render.Plural(p.Done, "schedule")) }
 		return show, func() { a.pulse.report("searching") }
 	}
 }

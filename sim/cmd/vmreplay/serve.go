@@ -14,10 +14,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
 	"github.com/vmreplay/vmreplay/sim/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -146,16 +147,16 @@ func (a *app) serve(ctx context.Context, f *serveFlags) error {
 }
 
 // cluster builds the cluster to serve.
-func (f *serveFlags) cluster() (*sim.Live, error) {
+func (f *serveFlags) cluster() (*simulator.Live, error) {
 	scenario, err := f.loadScenario()
 	if err != nil {
 		return nil, err
 	}
-	return sim.NewLive(scenario, f.at, sim.Options{Seed: 1})
+	return simulator.NewLive(scenario, f.at, simulator.Options{Seed: 1})
 }
 
 // loadScenario returns the scenario whose cluster is served.
-func (f *serveFlags) loadScenario() (*sim.Story, error) {
+func (f *serveFlags) loadScenario() (*run.Story, error) {
 	m, err := f.source.Simulator()
 	if err != nil {
 		return nil, err

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
@@ -19,7 +20,7 @@ func BenchmarkTwoTrees(b *testing.B) {
 	}
 	defer chosen.Close()
 	c := chosen.Cases[0]
-	scenarios := []*sim.Story{c.Scenario}
+	scenarios := []*run.Story{c.Scenario}
 	for i := range c.Scenario.Controllers {
 		one := *c.Scenario.Scenario
 		one.Controllers, one.Expect = one.Controllers[i:i+1], one.Expect[i:i+1]
@@ -34,7 +35,7 @@ func BenchmarkTwoTrees(b *testing.B) {
 		for i, s := range scenarios {
 			begin := time.Now()
 			for range inARow {
-				if r := sim.Run(nil, s, c.Variant, c.Options(1)); r.Status != sim.Judged || r.Red() {
+				if r := sim.Run(nil, s, c.Variant, c.Options(1)); r.Status != run.Judged || r.Red() {
 					b.Fatal(r.Detail, r.Failed())
 				}
 			}

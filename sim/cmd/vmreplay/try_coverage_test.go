@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 func TestTryDoesNotPassAnOperatorThatDoesNothing(t *testing.T) {
@@ -25,7 +25,7 @@ func TestTryMeasuresCoverage(t *testing.T) {
 	r := newPlainRepository(t, "")
 	profile := filepath.Join(t.TempDir(), "cover.out")
 	measure := func(flags string, code int, texts ...string) *coverage.Measurement {
-		reports, err := search.ReadReports([]byte(r.try("--scenario widget-created --format json "+flags, code, texts...)))
+		reports, err := finding.ReadReports([]byte(r.try("--scenario widget-created --format json "+flags, code, texts...)))
 		if err != nil || reports[0].Exercised == nil {
 			t.Fatalf("want coverage in the first report: %v", err)
 		}

@@ -6,12 +6,12 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/search"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -22,7 +22,9 @@ func newDialingRepository(t *testing.T, mistake string) *repository {
 	r := newPlainRepository(t, mistake)
 	r.write("cmd/ledger.go", `package main
 
-import "net"
+import (
+	"net"
+)
 
 func (o *operator) register() error {
 	conn, err := net.Dial("tcp", "ledger.example:7000")
@@ -45,11 +47,11 @@ func TestTryListsADoubtfulFindingApartAndFailsNoGate(t *testing.T) {
 	for _, format := range []string{"junit", "markdown", "html"} {
 		flags += " --report " + format + "=" + filepath.Join(dir, format)
 	}
-	reports, err := search.ReadReports([]byte(r.try(flags, exitOK)))
+	reports, err := finding.ReadReports([]byte(r.try(flags, exitOK)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	var found []search.Finding
+	var found []finding.Finding
 	schedules := 0
 	for _, report := range reports {
 		found = append(found, report.Findings...)

@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/search"
 )
 
 const replayLabel = "   Replay   "
@@ -116,7 +116,9 @@ func TestTryFindsNoHistoryThatBreaksACorrectOperator(t *testing.T) {
 // throttle makes a request, and then waits twenty times as long as the request took.
 const throttle = `package main
 
-import "time"
+import (
+	"time"
+)
 
 func throttled(method, path string, in, out any) error {
 	defer func(began time.Time) { time.Sleep(20 * time.Since(began)) }(time.Now())
@@ -157,7 +159,7 @@ func TestTryFormats(t *testing.T) {
 			t.Errorf("two searches differ:\n%s", diff)
 		}
 	})
-	reports, err := search.ReadReports([]byte(out))
+	reports, err := finding.ReadReports([]byte(out))
 	if err != nil || len(reports[0].Findings) != 1 {
 		t.Fatalf("want one finding in the first scenario: %v\n%s", err, out)
 	}

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 )
@@ -51,7 +51,7 @@ different types.`,
 }
 
 // valid returns the message for scenarios that are all valid.
-func (a *app) valid(scenarios []*sim.Story) string {
+func (a *app) valid(scenarios []*run.Story) string {
 	if a.quiet {
 		return ""
 	}

@@ -1,6 +1,5 @@
 // Package finding makes findings, merges those of one mistake, and holds the reports that list them and the baseline that
-// accepts some of them for now. Package sim/search exposes its types, so an exported field or method of Finding or Report
-// is released API. What only vmreplay needs is therefore a function.
+// accepts some of them for now.
 //
 // Suppose that an operator forgets to record a pod that it has created. A history with a restart ends with two pods,
 // and so does a schedule that loses a response.

@@ -4,9 +4,6 @@
 // Package simulator implements the Simulator and makes the runs. Code that only plans or judges runs imports this package
 // instead. For example, a test of package narrate builds a Result by hand, and so links no Kubernetes component.
 //
-// Package sim re-exports most types of this package. Their exported fields and methods are therefore public, and must
-// stay compatible with earlier releases. That is why some operations on them are functions and not methods.
-//
 // The subfolders hold the other data of a run:
 //
 //   - action is the model of histories: what happens to an object, and when.

@@ -5,8 +5,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -30,8 +30,8 @@ type PlannedRun struct {
 }
 
 // Options returns the options for one run of the case.
-func (c *PlannedRun) Options(seed uint64) sim.Options {
-	return sim.Options{Seed: seed, Runner: c.Runner, Second: c.Isolated, Definition: c.Definition}
+func (c *PlannedRun) Options(seed uint64) simulator.Options {
+	return simulator.Options{Seed: seed, Runner: c.Runner, Second: c.Isolated, Definition: c.Definition}
 }
 
 // A Plan is the list of cases that a command line selects. The caller must close it.

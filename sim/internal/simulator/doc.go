@@ -6,9 +6,6 @@
 // virtual time, and each of their requests becomes a step of the engine. At the end, the SimulatedCluster
 // evaluates the checks, and Run makes the further runs that the oracles need. The run.Result holds the trace and the checks.
 //
-// Package sim re-exports this package's API. Every exported type, field and method here is therefore
-// public, and must stay compatible with earlier releases.
-//
 // The subfolders are:
 //
 //   - envtest provides fake kube-apiserver and etcd binaries for controller-runtime's envtest.

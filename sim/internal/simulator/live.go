@@ -19,16 +19,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// World is the released name of a SimulatedCluster. Live embeds it by this name, because users read the field Live.World.
-type World = SimulatedCluster
-
 // A Live is a simulated cluster that serves external clients over HTTP. Its clock follows real time
 // while Run runs, and is stopped otherwise. It has the objects, fakes and events of its scenario,
 // but not the scenario's controllers: start those separately, as ordinary clients. Kubernetes' own
 // controllers run while the clock does.
 type Live struct {
 	*httpapi.Handler
-	*World
+	*SimulatedCluster
 	started time.Time     // when Run was called
 	before  time.Duration // the virtual time that had passed before Run
 	waiting []string      // names of the cluster components that are due to start
@@ -45,7 +42,7 @@ func NewLive(story *run.Story, at time.Duration, o Options) (*Live, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Live{World: w, before: at}
+	l := &Live{SimulatedCluster: w, before: at}
 	// Webhook certificates belong to the client under test, and are not verified.
 	l.mail.Client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
 	w.Connect(l.post)

@@ -3,13 +3,13 @@ package deckhouse
 import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/eviction"
 )
 
 // protects models KubeVirt's eviction webhook with the default strategy that Deckhouse configures for the whole cluster
 // (kubevirt.md#evictions). Every run has all packs, so only a Deckhouse VM shows that the cluster is Deckhouse's.
-func protects(state sim.State, pod map[string]any) string {
+func protects(state simulator.State, pod map[string]any) string {
 	if len(state.List(VirtualMachine, "")) == 0 {
 		return ""
 	}

@@ -14,9 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/vmreplay/vmreplay/fixtures"
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/machine"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
@@ -29,19 +30,19 @@ import (
 var binding string
 
 // Pack returns the Deckhouse pack. It requires the KubeVirt pack.
-func Pack() sim.Pack {
-	return sim.Pack{
+func Pack() simulator.Pack {
+	return simulator.Pack{
 		Name:        "deckhouse",
 		Kinds:       kinds(),
 		Funcs:       map[string]string{VirtualMachine: "dvm", v1alpha2.VirtualMachineClassKind: "dvmclass"},
-		Controllers: []sim.Subject{subject()},
+		Controllers: []run.RunnableController{subject()},
 		Bindings:    map[string]string{"deckhouse": binding},
 		Protects:    protects,
 	}
 }
 
-func subject() sim.Subject {
-	s := sim.Subject{Type: "deckhouse", Run: run, About: map[string]string{}}
+func subject() run.RunnableController {
+	s := run.RunnableController{Type: "deckhouse", Run: runController, About: map[string]string{}}
 	for _, v := range machine.Variants() {
 		s.Variants = append(s.Variants, string(v))
 		s.About[string(v)] = v.About()
@@ -49,13 +50,13 @@ func subject() sim.Subject {
 	return s
 }
 
-// run runs the model of the VM controller as one simulated process.
-func run(ctx context.Context, env *lockstep.Env, variant string) error {
-	c, err := machine.New(sim.RESTConfig(env), machine.Options{
+// runController runs the model of the VM controller as one simulated process.
+func runController(ctx context.Context, env *lockstep.Env, variant string) error {
+	c, err := machine.New(simulator.RESTConfig(env), machine.Options{
 		Variant: machine.Variant(variant),
-		Logger:  sim.Logger(env),
+		Logger:  simulator.Logger(env),
 		NewQueue: func(name string, limiter machine.Limiter) machine.Queue {
-			return sim.PriorityQueue(env, name, limiter)
+			return simulator.PriorityQueue(env, name, limiter)
 		},
 	})
 	if err != nil {

@@ -6,21 +6,21 @@ import (
 
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/eviction"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
 // protects models the eviction webhook with KubeVirt's own default strategy (kubevirt.md#evictions).
-func protects(state sim.State, pod map[string]any) string {
+func protects(state simulator.State, pod map[string]any) string {
 	return eviction.Denial(state, pod, kubevirtv1.EvictionStrategyNone)
 }
 
 // refuses models the webhooks that validate a new migration, and that allow no change to a migration's spec
 // (kubevirt.md#admission-of-migrations). It finds the VM's other migrations by label.
-func refuses(state sim.State, object map[string]any) (reason string) {
+func refuses(state simulator.State, object map[string]any) (reason string) {
 	if object["kind"] != facts.KindMigration {
 		return ""
 	}
@@ -46,7 +46,7 @@ func refuses(state sim.State, object map[string]any) (reason string) {
 
 // whyImmovable returns the reason why a VMI cannot get a migration, or "" if it can. Like KubeVirt, it accepts a VMI
 // that lacks the condition LiveMigratable.
-func whyImmovable(state sim.State, namespace, name string) string {
+func whyImmovable(state simulator.State, namespace, name string) string {
 	for _, stored := range state.List(facts.KindVMI, namespace) {
 		if stored.Ref().Name != name {
 			continue

@@ -7,16 +7,16 @@ package kubevirt
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"
 )
 
 // Pack returns the KubeVirt pack.
-func Pack() sim.Pack {
-	return sim.Pack{
+func Pack() simulator.Pack {
+	return simulator.Pack{
 		Name:     "kubevirt",
 		Kinds:    facts.Kinds(),
 		Funcs:    map[string]string{facts.KindVM: "vm", facts.KindVMI: "vmi", facts.KindMigration: "vmim"},

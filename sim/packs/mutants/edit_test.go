@@ -6,7 +6,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"maps"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -74,10 +73,9 @@ var mutant = os.Getenv("` + Variable + `")
 `
 
 // Overlay writes the mutated sources to dir and returns a file for `go build -overlay` that
-// includes them and the files in others. root is the module's directory.
-func Overlay(root, dir string, subjects []Subject, others map[string]string) (file string, err error) {
+// includes them. root is the module's directory.
+func Overlay(root, dir string, subjects []Subject) (file string, err error) {
 	replace := map[string]string{}
-	maps.Copy(replace, others)
 	for _, s := range subjects {
 		texts, err := s.edited(root)
 		if err != nil {

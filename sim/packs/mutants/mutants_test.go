@@ -81,7 +81,7 @@ func TestMutants(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	binary := build(t, root, nil, "build", "./sim/cmd/vmreplay")
+	binary := build(t, root)
 	var all []planted
 	for _, s := range selected(t) {
 		if f := searchFor(t, root, binary, s, Mutant{}); f != nil {
@@ -152,17 +152,16 @@ func checkFindings(t *testing.T, root string, all []planted, findings []*finding
 	return found, named
 }
 
-// build compiles a binary that contains all mutants, disabled, and the given additional files.
-func build(t testing.TB, root string, files map[string]string, command ...string) string {
+// build compiles a vmreplay that contains all mutants, disabled.
+func build(t testing.TB, root string) string {
 	t.Helper()
 	dir := t.TempDir()
-	overlay, err := Overlay(root, dir, Subjects(), files)
+	overlay, err := Overlay(root, dir, Subjects())
 	if err != nil {
 		t.Fatal(err)
 	}
 	binary := filepath.Join(dir, "vmreplay")
-	last := len(command) - 1
-	cmd := exec.Command("go", append(command[:last:last], "-ldflags=-s -w", "-overlay", overlay, "-o", binary, command[last])...)
+	cmd := exec.Command("go", "build", "-ldflags=-s -w", "-overlay", overlay, "-o", binary, "./sim/cmd/vmreplay")
 	cmd.Dir = root
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -14,9 +14,10 @@ import (
 
 	"k8s.io/client-go/util/workqueue"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster/codec"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncni"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
@@ -31,14 +32,14 @@ import (
 var binding string
 
 // Pack returns the Kube-OVN pack. It requires the KubeVirt pack.
-func Pack() sim.Pack {
-	return sim.Pack{
+func Pack() simulator.Pack {
+	return simulator.Pack{
 		Name:     "ovn",
 		Kinds:    northbound.Resources(),
 		Funcs:    map[string]string{northbound.Kind: "port"},
 		StandIns: []standin.Definition{northbound.StandIn, ovncni.StandIn},
 		Agents:   []string{ovncni.Name},
-		Systems: []sim.System{{
+		Systems: []simulator.System{{
 			Name:   northbound.System,
 			IsRead: northbound.IsRead,
 			Call: func(api standin.API, op string, args []string) ([]byte, error) {
@@ -51,12 +52,12 @@ func Pack() sim.Pack {
 				return ovsdbstore.New(api).Call
 			},
 		}},
-		Controllers: []sim.Subject{subject()},
+		Controllers: []run.RunnableController{subject()},
 		Bindings:    map[string]string{"kube-ovn": binding},
 	}
 }
 
-var skeleton = sim.Skeleton{
+var skeleton = run.Skeleton{
 	Process:  "kube-ovn-controller",
 	Fixtures: []string{"ovn/vm-on-node-a", "ovn/pending-migration"},
 	Event: `patch:
@@ -67,8 +68,8 @@ var skeleton = sim.Skeleton{
 	Seen: `vmim("default/migration").status.phase == "Scheduling"`,
 }
 
-func subject() sim.Subject {
-	s := sim.Subject{Type: "kube-ovn", Run: run, Skeleton: &skeleton, About: map[string]string{}}
+func subject() run.RunnableController {
+	s := run.RunnableController{Type: "kube-ovn", Run: runController, Skeleton: &skeleton, About: map[string]string{}}
 	for _, v := range migration.Variants() {
 		s.Variants = append(s.Variants, string(v))
 		s.About[string(v)] = v.About()
@@ -76,15 +77,15 @@ func subject() sim.Subject {
 	return s
 }
 
-// run runs the model of the migration handler as one simulated process.
-func run(ctx context.Context, env *lockstep.Env, variant string) error {
-	c, err := migration.New(sim.RESTConfig(env), client{env}, migration.Options{
+// runController runs the model of the migration handler as one simulated process.
+func runController(ctx context.Context, env *lockstep.Env, variant string) error {
+	c, err := migration.New(simulator.RESTConfig(env), client{env}, migration.Options{
 		Variant:   migration.Variant(variant),
-		Logger:    sim.Logger(env),
+		Logger:    simulator.Logger(env),
 		Codecs:    codec.Remember,
 		Restarted: env.Restarted(),
 		NewQueue: func(name string) workqueue.TypedRateLimitingInterface[string] {
-			return sim.Queue(env, name)
+			return simulator.Queue(env, name)
 		},
 	})
 	if err != nil {

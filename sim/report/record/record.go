@@ -25,8 +25,6 @@ type Record struct {
 	// Blobs holds each distinct object revision and JSON request or response body once. The data of Secrets is hidden.
 	Blobs []json.RawMessage `json:"blobs"`
 	// Tester is the process that stands for the test in the run of a suite. It is empty for a scenario.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Tester string `json:"tester,omitempty"`
 }
 
@@ -70,25 +68,15 @@ type Step struct {
 	Fault string `json:"fault,omitempty"`
 	Held  bool   `json:"held,omitempty"`
 	// Worker is that of the Attempt that sent the request.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Worker string `json:"worker,omitempty"`
 
 	// Only the run of a suite has the remaining fields. Name is the step's decision point within its test.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Name string `json:"name,omitempty"`
 	// Race describes a step that is one of the operations that race.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Race string `json:"race,omitempty"`
 	// Remark names the test that begins, or counts the repetitions that are left out.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Remark string `json:"remark,omitempty"`
 	// Local reports that the step does not reach the API server, like a read from a cache.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Local bool `json:"local,omitempty"`
 }
 
@@ -130,8 +118,6 @@ type Note struct {
 	Key     string  `json:"key,omitempty"`
 	Text    string  `json:"text,omitempty"`
 	// Worker is that of the Attempt that logged the line.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Worker string `json:"worker,omitempty"`
 }
 
@@ -161,8 +147,6 @@ type Attempt struct {
 	FirstStep int `json:"firstStep"`
 	LastStep  int `json:"lastStep"`
 	// Worker tells the attempt's own steps and log lines from those of concurrent attempts.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Worker string `json:"worker,omitempty"`
 }
 

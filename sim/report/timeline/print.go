@@ -43,8 +43,6 @@ type Options struct {
 func Print(w io.Writer, t *engine.Trace, o Options) error { return PrintWithRemarks(w, t, o, nil) }
 
 // PrintWithRemarks is like Print, and writes the lines of remarks[i] below step i.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func PrintWithRemarks(w io.Writer, t *engine.Trace, o Options, remarks map[int][]string) error {
 	p := printer{w: &bytes.Buffer{}, options: o}
 	p.measure(t)

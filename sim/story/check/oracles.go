@@ -15,7 +15,7 @@ const (
 )
 
 // An Oracle is a check that needs no specification: it compares the end of a run with further runs.
-// A Monitor sees only one run, so it reports the check as untested, and sim.Run evaluates it.
+// A Monitor sees only one run, so it reports the check as untested, and simulator.Run evaluates it.
 type Oracle struct {
 	// Name is one of the names of the oracles.
 	Name   string

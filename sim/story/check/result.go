@@ -31,8 +31,6 @@ type Result struct {
 	// For ExpressionsFitSchemas, it identifies the part of the expression.
 	Symptom string `json:",omitempty"`
 	// DroppedKeys holds the keys that concern the check and were dropped with work left, also those that Message omits.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	DroppedKeys state.KeySet `json:"-"`
 }
 

@@ -21,8 +21,6 @@ const maxParts = 5
 
 // Differences describes where the two sides of each == and != differ in w, if they are too long to compare by eye. It omits a
 // comparison that uses the variable of a loop.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (p *Program) Differences(w World) (lines []string) {
 	for _, c := range p.comparisons() {
 		left, right := c.left.valueIn(w), c.right.valueIn(w)

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -123,7 +123,7 @@ func (r *Replay) run(scenario *run.Story) *run.Result {
 	c := &r.normal.Cases[0]
 	o := c.Options(r.options.Seed)
 	o.Runner, o.Exchanges = c.Isolated, true
-	return sim.Run(r.options.T, scenario, c.Variant, o)
+	return simulator.Run(r.options.T, scenario, c.Variant, o)
 }
 
 // check returns an error if a run has nothing to stop at. step is the index of the step that

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -150,5 +149,5 @@ func (r *Replay) observe(seen *observer) *run.Result {
 			return seen
 		}, options)
 	}
-	return sim.Run(r.options.T, c.Scenario, c.Variant, o)
+	return simulator.Run(r.options.T, c.Scenario, c.Variant, o)
 }

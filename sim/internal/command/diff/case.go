@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -38,7 +38,7 @@ func (c scenarioCase) Run(t *loop.T, of coverage.Side, attempt uint64) *behaviou
 	}
 	o := one.Options(s.session.Seed + attempt)
 	o.Latency, o.Exchanges = behaviour.LatencyOf(attempt), true
-	return behaviour.ObservationOf(sim.Run(s.session.T, sc, one.Variant, o))
+	return behaviour.ObservationOf(simulator.Run(s.session.T, sc, one.Variant, o))
 }
 
 // RecordBodies implements effect.RecordingCase. Run always records them.

@@ -10,7 +10,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
@@ -19,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -60,7 +60,7 @@ func (s *side) run(i int, seed uint64) (*run.Result, error) {
 // judge runs an adapted form of the scenario with the index i.
 func (s *side) judge(i int, sc *run.Story, seed uint64) *run.Result {
 	c := &s.cases[i]
-	return sim.Judge(s.session.T, sc, c.Variant, s.session.Reports.Options(c.Options(seed)))
+	return simulator.Judge(s.session.T, sc, c.Variant, s.session.Reports.Options(c.Options(seed)))
 }
 
 // install records how the installation of this revision differs from that of the other.

@@ -65,7 +65,4 @@
 //     patch changes are not read.
 //   - Failures in generated files and in other modules are identified only by their call stacks.
 //   - The path through the code does not say which object a reconcile is for.
-//
-// Package sim/search re-exports several types, such as Cause, WriteDifference, Suspects, Mark and Diagnosis, so their
-// exported fields and methods are public API.
 package cause

@@ -34,13 +34,9 @@ type Diagnosis struct {
 	// Mistake is zero if the failure's Cause identifies it better, as for a recovered panic.
 	Mistake Mistake
 	// Former, if not zero, is the mistake by which release 9a7be061 identifies the failure in baselines.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Former Mistake
 	Mark   Mark
 	// Writer marks the code that has to write the object of an oracle's violation. For other failures, it equals Mark.
-	//
-	// Deprecated: Only vmreplay itself is meant to use this name.
 	Writer Mark
 	// Affects names the permission, the kind or the field that the failure is about. It is set if one
 	// mistake can affect several of these.
@@ -205,8 +201,6 @@ func (m Mark) about(s *engine.Step) Mark {
 }
 
 // IsAbout reports whether a step makes the mark's Request.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (m Mark) IsAbout(s *engine.Step) bool { return m.Request == requestName(s) }
 
 // lastPosition is the fallback if no diagnosis yields a mark. It finds the reconciler that made the last

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -21,6 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -115,7 +115,7 @@ func (vd Varied) command(start *explore.Seed) string {
 
 // run runs the scenario or one of its variations without faults.
 func (v *variedSearch) run(start *explore.Seed, c loop.Case) *run.Result {
-	return simulate.Case(v.session.T, start.Scenario, start.Variant, sim.Options{Runner: v.programs, References: v.references}, c)
+	return simulate.Case(v.session.T, start.Scenario, start.Variant, simulator.Options{Runner: v.programs, References: v.references}, c)
 }
 
 // runHistories runs the histories of the scenario's objects, and says in the result what they exercised.

@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
@@ -14,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 )
 
 // CaseSettings holds the settings that all runs of a command share.
@@ -90,6 +90,6 @@ func (l *Loaded) Load(c loop.Case) func() loop.CaseResult {
 
 func (l *Loaded) variant() string { return l.plan.Cases[0].Variant }
 
-func (l *Loaded) simulate(o sim.Options, c loop.Case) *run.Result {
+func (l *Loaded) simulate(o simulator.Options, c loop.Case) *run.Result {
 	return simulate.Case(l.runner.T, l.Story, l.variant(), o, c)
 }

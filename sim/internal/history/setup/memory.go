@@ -7,12 +7,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 )
 
 // A Memory holds the results of runs by their inputs. Each shard of a search records its runs, and the merge then
@@ -37,7 +37,7 @@ type Recorder interface {
 }
 
 // keyOfRun returns the key of a run. ok is false if the run is not recorded.
-func keyOfRun(scenario shard.RunKey, variant string, o sim.Options, confirm bool) (_ shard.RunKey, ok bool) {
+func keyOfRun(scenario shard.RunKey, variant string, o simulator.Options, confirm bool) (_ shard.RunKey, ok bool) {
 	if o.Exchanges {
 		return shard.RunKey{}, false
 	}
@@ -66,7 +66,7 @@ func (m *Memory) Outcome(key shard.RunKey, play func() (*faults.ScheduleOutcome,
 func (m *Memory) Counts() (recalled, made int) { return int(m.recalled.Load()), int(m.made.Load()) }
 
 // recall returns the recorded result of a case. If there is none, it runs the case and records the result.
-func (m *Memory) recall(l *Loaded, o sim.Options, c loop.Case) *run.Result {
+func (m *Memory) recall(l *Loaded, o simulator.Options, c loop.Case) *run.Result {
 	key, ok := keyOfRun(*l.key, l.variant(), simulate.Options(o, c), c.Confirm)
 	if !ok {
 		return l.simulate(o, c)

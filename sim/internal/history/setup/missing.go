@@ -31,7 +31,7 @@ func (m *missingCRDs) find(kind schema.GroupResource) string {
 // findingCRD serializes the searches for CRDs in the operator's source.
 var findingCRD sync.Mutex
 
-// definition implements sim.Options.Definition. Concurrent runs may call it.
+// definition implements simulator.Options.Definition. Concurrent runs may call it.
 func (m *missingCRDs) definition(kind schema.GroupResource) string {
 	findingCRD.Lock()
 	defer findingCRD.Unlock()

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -14,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -46,7 +46,7 @@ func (s *Session) runPlain(ctx context.Context, c scenario.PlannedRun) plainRun 
 	}
 	o := c.Options(s.Seed)
 	o.Bound = s.Bound
-	relaxed := sim.Run(s.T, c.Scenario, c.Variant, o)
+	relaxed := simulator.Run(s.T, c.Scenario, c.Variant, o)
 	if relaxed.Status == run.Aborted {
 		return plainRun{}
 	}

@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/fixtures"
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
@@ -25,6 +24,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -83,13 +83,13 @@ func (t *ScenarioTest) Run(path string) (verdict.ItemResult, error) {
 	}
 	isolated := t.ensemble()
 	isolated.Alone = true
-	o, printed := sim.Options{Seed: 1, Runner: t.ensemble().Run, Second: isolated.Run}, &output{}
+	o, printed := simulator.Options{Seed: 1, Runner: t.ensemble().Run, Second: isolated.Run}, &output{}
 	if t.Verbose {
 		o.Runner = t.recording(printed)
 	}
-	r := sim.Judge(t.T, s, tree.None, o)
+	r := simulator.Judge(t.T, s, tree.None, o)
 	printed.printTo(t.Log)
-	replayed := nearby.Search(r, nil, func(similar *run.Story) *run.Result { return sim.Judge(t.T, similar, tree.None, o) })
+	replayed := nearby.Search(r, nil, func(similar *run.Story) *run.Result { return simulator.Judge(t.T, similar, tree.None, o) })
 	for _, remark := range replayed.Remarks() {
 		fmt.Fprintln(t.Log, remark)
 	}

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -18,7 +18,7 @@ func (s *Session) Runs(start *Seed, found *finding.Report) []page.Run {
 	if len(s.Reports.Files) == 0 {
 		return nil
 	}
-	o := s.Reports.Options(sim.Options{Seed: s.Seed, Bound: s.Bound})
+	o := s.Reports.Options(simulator.Options{Seed: s.Seed, Bound: s.Bound})
 	if start.Tree != nil {
 		var err error
 		if o.Runner, err = start.Tree.Runner(start.Variant); err != nil {
@@ -27,7 +27,7 @@ func (s *Session) Runs(start *Seed, found *finding.Report) []page.Run {
 	}
 	// The scenario's verdicts apply to its own time limits, which a search replaces.
 	run := func() *run.Result {
-		r := sim.Run(s.T, start.Scenario, start.Variant, o)
+		r := simulator.Run(s.T, start.Scenario, start.Variant, o)
 		if r.Status == run.Aborted { // the report still lists the run, without its timeline
 			r.Status = run.Judged
 		}

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -109,19 +109,19 @@ func (r *PlanRunner) Replay(ctx context.Context, c *scenario.PlannedRun) *nearby
 
 // evaluate runs a case as often as Repeat says, and then similar schedules if a fault no longer applies.
 // It returns nil if ctx ends first.
-func (r *PlanRunner) evaluate(ctx context.Context, c *scenario.PlannedRun, o sim.Options) *nearby.ScenarioReplay {
-	result := sim.Judge(r.T, c.Scenario, c.Variant, o)
+func (r *PlanRunner) evaluate(ctx context.Context, c *scenario.PlannedRun, o simulator.Options) *nearby.ScenarioReplay {
+	result := simulator.Judge(r.T, c.Scenario, c.Variant, o)
 	for i := 1; i < r.Repeat && result.Status == run.Judged; i++ {
 		if ctx.Err() != nil {
 			return nil
 		}
-		result = run.Confirm(result, sim.Run(r.T, c.Scenario, c.Variant, o))
+		result = run.Confirm(result, simulator.Run(r.T, c.Scenario, c.Variant, o))
 	}
 	replayed := nearby.Search(result, nil, func(similar *run.Story) *run.Result {
 		if ctx.Err() != nil {
 			return &run.Result{Status: run.Aborted}
 		}
-		return sim.Judge(r.T, similar, c.Variant, o)
+		return simulator.Judge(r.T, similar, c.Variant, o)
 	})
 	if replayed.Run.Status == run.Aborted {
 		return nil

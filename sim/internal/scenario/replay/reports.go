@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/recent"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -33,7 +33,7 @@ type Reports struct {
 }
 
 // Options adds what the reports need to the options of a run.
-func (o *Reports) Options(run sim.Options) sim.Options {
+func (o *Reports) Options(run simulator.Options) simulator.Options {
 	run.Exchanges = o.Files.NeedsRecords()
 	run.Value = o.Value
 	return run

@@ -13,7 +13,7 @@ import (
 
 // A ScheduleOutcome holds what a search needs to know about one run.
 type ScheduleOutcome struct {
-	// Status is empty for a conclusive run. Otherwise it is run.Hung or sim.Nondeterministic, and
+	// Status is empty for a conclusive run. Otherwise it is run.Hung or run.Nondeterministic, and
 	// Detail explains it.
 	Status, Detail string
 	// Red is true if the code under test failed a check. Cause then identifies the failure.

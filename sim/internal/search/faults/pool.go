@@ -107,8 +107,6 @@ func (p *Pool) Runner() WorkerSet {
 }
 
 // Kill kills the workers, which makes their schedules fail with an error. Unlike Close, it may be called while they run.
-//
-// Deprecated: Only vmreplay itself is meant to use this name.
 func (p *Pool) Kill() { p.kill() }
 
 // Close kills the workers.

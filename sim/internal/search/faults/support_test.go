@@ -107,7 +107,7 @@ func workerProcess(env ...string) func() (*exec.Cmd, error) {
 	}
 }
 
-// NewPlayer is the function of package search, which these tests cannot import.
+// NewPlayer opens a Player whose runs are simulated in this process.
 func NewPlayer(t *testing.T, s Setting) (*Player, error) {
 	return Open(nil, s, simulate.Programs(t))
 }

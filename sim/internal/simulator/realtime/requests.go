@@ -71,7 +71,7 @@ func (a *ServerAPI) Bind(pod engine.Ref, node string) error {
 	})
 }
 
-// Evict implements sim.API.
+// Evict implements simulator.API.
 func (a *ServerAPI) Evict(pod engine.Ref, opts metav1.DeleteOptions) error {
 	return a.post(pod, "eviction", map[string]any{
 		"apiVersion": "policy/v1", "kind": "Eviction", "metadata": namesOf(pod), "deleteOptions": opts,

@@ -18,7 +18,7 @@ const simPath, simDir = "github.com/vmreplay/vmreplay/sim", "../../.."
 
 // productAware lists the components that may import a product's packages. TestGeneralPackagesNameNoProduct in
 // sim/packs checks that no other component names a product.
-var productAware = []string{"packs", "cmd", "conformance", "scenario"}
+var productAware = []string{"packs", "cmd", "conformance"}
 
 // layers lists the components from the bottom up. A component must not depend on one in a higher
 // layer, directly or indirectly. A helper package need not be listed: the components that import it
@@ -33,14 +33,14 @@ var layers = []struct {
 		"internal/oracle", "internal/simulator",
 	}},
 	{"analysis", []string{
-		"project", "report", "search", "tree", "internal/operator/bugreport", "internal/operator/bundle", "internal/operator/coverage",
+		"project", "report", "tree", "internal/operator/bugreport", "internal/operator/bundle", "internal/operator/coverage",
 		"internal/operator/discover", "internal/operator/logmatch", "internal/finding", "internal/finding/cause",
 		"internal/finding/consequence", "internal/finding/narrate", "internal/finding/render", "internal/search/faults",
 		"internal/search/loop", "internal/history", "internal/history/generate", "internal/history/upgrade", "internal/history/values",
 		"internal/history/setup/diagnose", "internal/history/setup/replies",
 	}},
 	{"application", []string{
-		"cmd", "conformance", "packs", "scenario", "internal/search/triage",
+		"cmd", "conformance", "packs", "internal/search/triage",
 		"internal/scenario", "internal/scenario/explore", "internal/scenario/replay",
 		"internal/suite/gotest", "internal/suite/flake", "internal/suite/findings", "internal/suite/judge", "internal/suite/shards", "internal/suite/summary",
 		"internal/suite/host", "internal/suite/launch", "internal/suite/launch/packages", "internal/suite/launch/session",
@@ -181,7 +181,7 @@ func TestRestrictedImports(t *testing.T) {
 			case dir == "cmd/vmreplay" && (to == "engine" || to == "story/check"):
 				t.Errorf("sim/%s imports sim/%s: want only flags and printing there; move the logic to sim/internal", dir, to)
 			case to == "packs" && layerOf(from) != layerOf("packs"):
-				t.Errorf("sim/%s imports the list of packs: want that only in the application layer; take a *sim.Simulator instead", dir)
+				t.Errorf("sim/%s imports the list of packs: want that only in the application layer; take a *run.Simulator instead", dir)
 			case strings.HasPrefix(to, "packs/") && !slices.Contains(productAware, from):
 				t.Errorf("sim/%s imports the product package %s: want that only in %v", dir, imported, productAware)
 			}

@@ -13,12 +13,12 @@ import (
 )
 
 // findingLiterals returns the composite literals in a file that make a finding.Finding, also as elements of a slice
-// or a map. They may name the type by its alias in package search.
+// or a map.
 func findingLiterals(file *ast.File) (all []*ast.CompositeLit) {
 	names := map[string]bool{}
 	for _, spec := range file.Imports {
 		imported := strings.Trim(spec.Path.Value, `"`)
-		if imported != simPath+"/internal/finding" && imported != simPath+"/search" {
+		if imported != simPath+"/internal/finding" {
 			continue
 		}
 		if spec.Name != nil {
@@ -65,7 +65,7 @@ func findingLiterals(file *ast.File) (all []*ast.CompositeLit) {
 
 func TestOnlyPackageFindingMakesFindings(t *testing.T) {
 	files := token.NewFileSet()
-	sample := `package p; import s "` + simPath + `/search"; var a, b, c, d = &s.Finding{}, []*s.Finding{{}}, []s.Finding{}, s.Report{}`
+	sample := `package p; import s "` + simPath + `/internal/finding"; var a, b, c, d = &s.Finding{}, []*s.Finding{{}}, []s.Finding{}, s.Report{}`
 	if file, err := parser.ParseFile(files, "", sample, 0); err != nil || len(findingLiterals(file)) != 2 {
 		t.Fatalf("want two literals to be found in %s: %v", sample, err)
 	}

@@ -12,7 +12,7 @@ import (
 
 // userPackages lists the directories of sim that the manual or a binding imports.
 var userPackages = []string{
-	".", "packs", "scenario",
+	".", "packs",
 	"lockstep", "lockstep/replaytest", "election",
 	"apiserver", "apiserver/crd", "apiserver/fake",
 }

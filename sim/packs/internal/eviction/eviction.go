@@ -8,14 +8,14 @@ import (
 
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
 // Denial returns the reason why KubeVirt denies the eviction of a pod, or "" if KubeVirt grants it. clusterDefault is
 // the strategy of a VMI that sets none.
-func Denial(state sim.State, pod map[string]any, clusterDefault kubevirtv1.EvictionStrategy) string {
+func Denial(state simulator.State, pod map[string]any, clusterDefault kubevirtv1.EvictionStrategy) string {
 	vmi := instanceOf(state, pod)
 	if vmi == nil || facts.Final(standin.String(pod, "status", "phase")) || !isProtected(vmi, clusterDefault) {
 		return ""
@@ -29,7 +29,7 @@ func Denial(state sim.State, pod map[string]any, clusterDefault kubevirtv1.Evict
 }
 
 // instanceOf returns the VMI that a launcher was created for, or nil.
-func instanceOf(state sim.State, pod map[string]any) *facts.VMI {
+func instanceOf(state simulator.State, pod map[string]any) *facts.VMI {
 	uid := standin.String(pod, "metadata", "labels", facts.LabelCreatedBy)
 	if uid == "" {
 		return nil
