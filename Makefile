@@ -27,8 +27,6 @@ ROWS ?= 15
 FUZZ_TIME ?= 10s
 BENCH ?= .
 BENCH_TIME ?= 1s
-# STORY_TIME is an alias.
-SCENARIO_TIME ?= $(STORY_TIME)
 
 CACHE := .cache
 RESULTS := $(CACHE)/results

@@ -81,6 +81,7 @@ func (a *app) diffCommand() *cobra.Command {
 	}
 	takesOperator(c, o.Options, &o.Upgrade.From, func() error { return a.diff(c, o) })
 	a.searchFlags(c, o.Search, diff.DefaultBudget, &o.format)
+	baselineFlag(c, o.Search)
 	failOnFlag(c, o.Search, true)
 	a.treeFlags(c, &o.Search.Selection)
 	f := c.Flags()
@@ -98,25 +99,12 @@ func (a *app) diffCommand() *cobra.Command {
 	f.IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
 	f.Lookup("for").Usage = "stop after this time for each revision, not counting the builds"
-	for _, name := range []string{"resume", "update-baseline"} {
-		f.Lookup(name).Hidden = true
-	}
 	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
 	return c
 }
 
-// checkFlags refuses the shared flags that diff cannot use, and a real neighbour that is no such checkout.
-func (o *diffOptions) checkFlags(c *cobra.Command) error {
-	for _, name := range []string{"resume", "update-baseline"} {
-		if c.Flags().Changed(name) {
-			return fmt.Errorf("--%s does not apply to diff: see vmreplay diff --help", name)
-		}
-	}
-	return o.Search.Selection.Trees.RealChoice().Check()
-}
-
 func (a *app) diff(c *cobra.Command, o *diffOptions) error {
-	if err := o.checkFlags(c); err != nil {
+	if err := o.Search.Selection.Trees.RealChoice().Check(); err != nil {
 		return err
 	}
 	if c.Flags().Changed("prove") {

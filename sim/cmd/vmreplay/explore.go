@@ -67,6 +67,8 @@ func (a *app) exploreCommand() *cobra.Command {
 		},
 	}
 	a.searchFlags(c, s, finding.DefaultBudget, &format)
+	baselineFlags(c, s)
+	resumeFlag(c, s)
 	saveFlag(c, s)
 	failOnFlag(c, s, false)
 	f := c.Flags()

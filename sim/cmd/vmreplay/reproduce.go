@@ -58,9 +58,6 @@ type reproduceOptions struct {
 	date      string
 }
 
-// notForReproduce are the flags of other searches that do not apply to a search for one bug.
-var notForReproduce = []string{"baseline", "update-baseline", "resume"}
-
 func (a *app) reproduceCommand() *cobra.Command {
 	o := &reproduceOptions{Options: a.tryOptions()}
 	c := &cobra.Command{
@@ -105,9 +102,6 @@ func (a *app) reproduceCommand() *cobra.Command {
 	f.Lookup("package").Usage += "; for a test's log, that of the test"
 	f.Lookup("budget").Usage = "the number of histories and schedules to run"
 	f.Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
-	for _, name := range notForReproduce {
-		f.Lookup(name).Hidden = true
-	}
 	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
 	completeVariants(c)
 	return c
@@ -136,11 +130,6 @@ func commandLine(c *cobra.Command, args []string) string {
 }
 
 func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) error {
-	for _, name := range notForReproduce {
-		if c.Flags().Changed(name) {
-			return fmt.Errorf("--%s does not apply to reproduce: see vmreplay reproduce --help", name)
-		}
-	}
 	in := &bugreport.ReportFiles{Paths: files, Options: bugreport.Options{Stdin: os.Stdin}}
 	in.NeedsText = o.Symptom == "" // a symptom alone can direct a search
 	defer in.Close()

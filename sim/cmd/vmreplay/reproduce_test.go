@@ -88,7 +88,7 @@ func TestReproduceRefusesBadInput(t *testing.T) {
 		"no dump":           {cniReport, append([]string{"--from-dump"}, model...), "found no live object"},
 		"a flag of try":     {cniReport, append([]string{"--kind=Gear"}, model...), "--kind does not apply to written scenarios"},
 		"a flag of explore": {cniReport, []string{"--variant=none"}, "--variant needs a scenario to start from"},
-		"a baseline":        {cniReport, []string{"--baseline=a.yaml"}, "--baseline does not apply to reproduce"},
+		"a baseline":        {cniReport, []string{"--baseline=a.yaml"}, "unknown flag: --baseline"},
 		"a missing file":    {cniReport, append([]string{"missing.log"}, model...), "missing.log"},
 		"a test's name":     {cniReport, []string{"TestOrder"}, "echo TestOrder | vmreplay reproduce -"},
 	} {

@@ -41,10 +41,12 @@ func (a *app) searchFlags(c *cobra.Command, s *explore.Session, budget int, form
 	f.DurationVar(&s.For, "for", 0, "stop searching each scenario after this time; without --budget, search until then")
 	f.IntVar(&s.Jobs, "jobs", runtime.NumCPU(), jobsUsage)
 	f.StringVar(&s.Out, "out", "", outUsage)
-	baselineFlags(c, s)
-	f.BoolVar(&s.Resume, "resume", false, "continue an interrupted search; needs --out and the same flags")
 	searchFormatFlag(c, format)
 	a.reportFlag(c)
+}
+
+func resumeFlag(c *cobra.Command, s *explore.Session) {
+	c.Flags().BoolVar(&s.Resume, "resume", false, "continue an interrupted search; needs --out and the same flags")
 }
 
 // saveFlag adds --save to a command that searches scenarios or an operator.
@@ -70,8 +72,13 @@ func checkSave(f *pflag.FlagSet, s *explore.Session) error {
 	return nil
 }
 
-func baselineFlags(c *cobra.Command, s *explore.Session) {
+func baselineFlag(c *cobra.Command, s *explore.Session) {
 	c.Flags().StringVar(&s.Baseline, "baseline", "", "a file of known findings; only other findings fail the search")
+}
+
+// baselineFlags adds --baseline and --update-baseline.
+func baselineFlags(c *cobra.Command, s *explore.Session) {
+	baselineFlag(c, s)
 	c.Flags().BoolVar(&s.UpdateBaseline, "update-baseline", false, "add new findings to the baseline, remove those that are gone, and let no finding fail the command")
 }
 

@@ -90,8 +90,6 @@ func (f *serveFlags) clusterFlags(flags *pflag.FlagSet) {
 	crdFlag(flags, &f.source)
 	flags.BoolVar(&f.bare, "bare", false, "serve only an API server, as envtest does: no nodes and no controllers")
 	flags.StringVar(&f.scenario, "scenario", "", "serve the cluster of this scenario file")
-	flags.StringVar(&f.scenario, "story", "", "the former name of --scenario")
-	flags.Lookup("story").Hidden = true
 	flags.StringVar(&f.time, "time", timeRunning, "running: time follows the wall clock; still: time is frozen, so only your writes change the cluster")
 	flags.DurationVar(&f.at, "at", 0, "fast-forward the cluster to this virtual time before serving it")
 }

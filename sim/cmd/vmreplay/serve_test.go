@@ -42,7 +42,7 @@ func TestServe(t *testing.T) {
 		{"--bare --scenario x.yaml", "use one of them"},
 		{"--isolate", "expected a command after --"},
 		{"true", `expected -- before a command, found "true"`},
-		{"--story ../../../scenarios/ovn", "serve takes one scenario"},
+		{"--scenario ../../../scenarios/ovn", "serve takes one scenario"},
 	} {
 		code, out, err := call(t, append([]string{"serve", "--for", "1ms"}, strings.Fields(wrong.args)...)...)
 		if code != exitBadInput || out != "" || !strings.Contains(err, wrong.text) {

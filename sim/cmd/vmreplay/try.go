@@ -60,6 +60,8 @@ func (a *app) tryCommand() *cobra.Command {
 	tryResultFlags(c, o)
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
 	a.searchFlags(c, o.Search, campaign.DefaultBudget, &format)
+	baselineFlags(c, o.Search)
+	resumeFlag(c, o.Search)
 	c.Flags().IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	c.Flags().Uint64Var(&o.Search.Seed, "seed", 1, "the seed of all randomness in the search and its runs; 0 counts as 1")
 	c.Flags().Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"

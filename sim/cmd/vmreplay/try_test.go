@@ -40,9 +40,9 @@ func TestTrySavesARegressionTest(t *testing.T) {
 	replay := lineAfter(t, out, replayLabel)
 	shell(t, replay+" --repeat 2", exitFailed)
 
-	// The folder still has the layout and the binding of the last release.
-	write(t, kept, map[string]string{"stories/pods.yaml": statefulSetScenario})
-	expect(t, []string{"run", filepath.Join(kept, "stories/pods.yaml"), "--tree", r.dir, "--package", "./cmd", "--binding", filepath.Join(kept, "operator_test.go")}, exitOK)
+	// The kept binding also runs a scenario that the user writes.
+	write(t, kept, map[string]string{"scenarios/pods.yaml": statefulSetScenario})
+	expect(t, []string{"run", filepath.Join(kept, "scenarios/pods.yaml"), "--tree", r.dir, "--package", "./cmd", "--binding", filepath.Join(kept, "operator_test.go")}, exitOK)
 
 	r.replace("cmd/widgets.go", `o.mistake == "stale" || `, "")
 	shell(t, replay, exitOK)

@@ -159,9 +159,6 @@ func (s *Scenario) OnlyCreates() bool {
 	return len(s.History.Steps) == 0 && !s.Generated && !s.SampleFirst && !s.Slow
 }
 
-// Plain is the former name of OnlyCreates.
-func (s *Scenario) Plain() bool { return s.OnlyCreates() }
-
 // Redundant reports whether the scenario would do no more than create the sample, which another
 // scenario does already. That is so if the sample refers to no object that could be created later
 // or changed.

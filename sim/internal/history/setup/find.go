@@ -19,8 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
-// The names of the folder of generated scenarios. FormerScenariosFolder is the name that release 1c90397 used. It
-// remains as a link.
+// The names of the folder of generated scenarios. A project that has FormerScenariosFolder, from release 1c90397,
+// keeps it.
 const (
 	ScenariosFolder       = "scenarios"
 	FormerScenariosFolder = "stories"

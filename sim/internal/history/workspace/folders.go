@@ -190,10 +190,6 @@ func (w *Folders) exportText(name string, text []byte) error {
 	if w.Exported == nil {
 		w.Exported = map[string]string{}
 	}
-	if len(w.Exported) == 0 && !w.Subject.Installing && w.Subject.Tree == nil { // without a project file, scripts name the folder
-		// The link fails if the former folder exists, or if the file system has no links.
-		_ = os.Symlink(setup.ScenariosFolder, filepath.Join(w.Keep, setup.FormerScenariosFolder))
-	}
 	w.Exported[name] = path
 	return nil
 }
