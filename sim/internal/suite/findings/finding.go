@@ -103,17 +103,29 @@ func Report(found *races.SuiteReport, name, command string) *finding.Report {
 	return r
 }
 
+// countTrials fills the report's counts. Stalls and the clock have fields of their own, and all other kinds share one.
+func countTrials(s *finding.SuiteDetails, all map[races.KindName]races.TrialCount) {
+	for kind, count := range all {
+		switch kind {
+		case races.OfStalls:
+			s.StallTrials = count.Planned
+			s.StallsTried = count.Tried
+		case races.OfClock:
+			s.ClockTrials = count.Planned
+			s.ClocksTried = count.Tried
+		default:
+			s.Trials += count.Planned
+			s.Tried += count.Tried
+		}
+	}
+}
+
 func countSearch(r *finding.Report, found *races.SuiteReport, command string) {
 	s := r.Suite
 	r.Schedules.Random, s.Command = found.Rounds, command
 	s.Tests = len(found.Searched)
 	s.Stuck = found.Stuck
-	s.Trials = found.Trials[races.OfRequests].Planned + found.Trials[races.OfVersions].Planned
-	s.Tried = found.Trials[races.OfRequests].Tried + found.Trials[races.OfVersions].Tried
-	s.StallTrials = found.Trials[races.OfStalls].Planned
-	s.StallsTried = found.Trials[races.OfStalls].Tried
-	s.ClockTrials = found.Trials[races.OfClock].Planned
-	s.ClocksTried = found.Trials[races.OfClock].Tried
+	countTrials(s, found.Trials)
 	s.Probes = found.Probes.Planned
 	s.ProbesTried = found.Probes.Tried
 	s.FurtherProbes = found.Probes.Further

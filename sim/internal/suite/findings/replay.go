@@ -16,8 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/clock"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/version"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -145,7 +144,7 @@ func raceNow(r replay.Replayed) *races.Race {
 	if r.Outcome == nearby.FailsNearby && len(r.Schedule.Faults()) > 0 {
 		race.Trigger = nil
 		for _, f := range r.Schedule.Faults() {
-			race.Trigger = append(race.Trigger, cmp.Or(clock.DescribePoint(f), version.DescribePoint(f), cause.DescribeFault(f)))
+			race.Trigger = append(race.Trigger, cmp.Or(kinds.DescribePoint(f), cause.DescribeFault(f)))
 		}
 	}
 	if !slices.EqualFunc(r.Race.Schedule.Faults(), r.Schedule.Faults(), func(a, b engine.Fault) bool { return a.Point == b.Point }) {

@@ -1,2 +1,2 @@
-// Package kinds lists the kinds of fault. To add one, implement FaultKind in a subfolder and append it to All.
+// Package kinds lists the kinds of fault. To add one, implement FaultKind in a subfolder and add a row to All.
 package kinds

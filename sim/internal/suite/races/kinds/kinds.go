@@ -1,15 +1,10 @@
 package kinds
 
 import (
-	"slices"
-
+	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/clock"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/request"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/stall"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/version"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
 
@@ -43,15 +38,8 @@ type FaultKind interface {
 	Similar(saved *analysis.FailureAnalysis, isUnapplied bool) (similar []races.Schedule, ok bool)
 }
 
-// All lists the kinds. A later kind decides before an earlier one, and the first decides whatever no other does.
-var All = []FaultKind{request.RequestKind{}, stall.StallKind{}, clock.ClockKind{}, version.VersionKind{}}
-
-// Of returns the kind that decides about a schedule.
-func Of(s races.Schedule) FaultKind {
-	for _, kind := range slices.Backward(All[1:]) {
-		if kind.Decides(s) {
-			return kind
-		}
-	}
-	return All[0]
+// A pointDescriber is a kind whose saved faults are neither delays nor errors.
+type pointDescriber interface {
+	// DescribePoint returns the clause for a fault of the kind, or "" for any other fault.
+	DescribePoint(engine.Fault) string
 }

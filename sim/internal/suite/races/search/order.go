@@ -8,8 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 )
 
-// This file divides the rounds among the kinds of fault. Requests come first and get most, because they find most for each CPU
-// second: docs/results.md has the figures, and vmreplay test --verbose prints them for any suite.
+// This file divides the rounds among the kinds of fault, by the shares in kinds.All.
 
 // requestRounds is how many rounds of several tests go to requests before any other kind.
 const requestRounds = 16
@@ -52,42 +51,39 @@ func (all *rounds) kindsThat(matches func(planning.Planner) bool, besides ...rac
 	return names
 }
 
-// kindInCycle reserves a share of every cycle for each kind. The last round of a cycle is one of chance. While requests have
-// trials, stalls get two rounds of a cycle and the clock gets one. After that, stalls get half and the clock a quarter. Any
-// further kind gets the last round but one. Requests get all rounds that another kind has no use for.
+// phase returns the column of kinds.All that applies now, and the length of its cycle.
+func (all *rounds) phase() (_ kinds.SearchPhase, cycle int) {
+	switch {
+	case !all.requests.HasRandomFaults():
+		return kinds.NoRequests, planning.ChanceInterval
+	case all.requests.HasTrials():
+		return kinds.Early, all.requests.WholeInterval()
+	}
+	return kinds.Late, planning.ChanceInterval
+}
+
+// kindInCycle returns the kind whose share includes a round. The last round of a cycle is one of chance. A round for which
+// no kind has a use goes to requests, or to any other kind if the suite sends none.
 func (all *rounds) kindInCycle(number int) races.KindName {
-	hasRequests := all.requests.HasRandomFaults()
-	if hasRequests && number <= requestRounds {
+	phase, cycle := all.phase()
+	position := number % cycle
+	isOpening := phase != kinds.NoRequests && number <= requestRounds
+	if isOpening || position == 0 {
 		return races.OfRequests
 	}
-	canStall := all.planners[races.OfStalls].HasRandomFaults()
-	cycle := all.requests.WholeInterval()
-	position := number % cycle
-	further := all.kindsThat(planning.Planner.HasTrials, races.OfRequests, races.OfStalls, races.OfClock)
-	if position == cycle-1 && len(further) > 0 {
-		return further[0]
+	candidates := all.kindsThat(canFillRound)
+	for _, row := range slices.Backward(kinds.All) {
+		if row.Shares[phase].Has(position, cycle) && slices.Contains(candidates, row.Name()) {
+			return row.Name()
+		}
 	}
-	var isForStalls, isForClock bool
-	switch {
-	case position == 0:
-	case !hasRequests:
-		isForStalls = true
-		isForClock = position%4 == 3 || !canStall
-	case all.requests.HasTrials():
-		isForStalls = position == 1 || position == 1+cycle/2
-		isForClock = position == 3
-	default:
-		isForStalls = position%2 == 1
-		isForClock = position%4 == 2
+	if len(candidates) == 0 {
+		return races.OfRequests
 	}
-	switch {
-	case isForClock && all.planners[races.OfClock].HasTrials():
-		return races.OfClock
-	case isForStalls && canStall:
-		return races.OfStalls
-	}
-	return races.OfRequests
+	return candidates[0]
 }
+
+func canFillRound(p planning.Planner) bool { return p.HasTrials() || p.HasRandomFaults() }
 
 func (s *suiteSearch) hasUntriedTrials() bool {
 	all := s.AllTrials()
@@ -103,23 +99,25 @@ func roundsLeft(s *suiteSearch) int {
 	return left
 }
 
-// left estimates how many rounds the trials need that have not been dealt, given the shares of kindInCycle.
+// left estimates how many rounds the trials need that have not been dealt, given the shares of the kinds.
 func (all *rounds) left() int {
 	total := 0
 	for _, p := range all.planners {
 		total += p.RoundsLeft()
 	}
 	withTrials := planning.DivideUp(total*planning.ChanceInterval, planning.ChanceInterval-1)
-	requests := all.requests.RoundsLeft()
-	forStalls := 2 * all.planners[races.OfStalls].RoundsLeft()
-	forClock := 4 * all.planners[races.OfClock].RoundsLeft()
-	if all.requests.HasRandomFaults() { // random faults of requests keep their share
-		return max(withTrials, requests+forStalls, requests+forClock)
+	if len(all.kindsThat(planning.Planner.HasRandomFaults)) == 0 {
+		return withTrials
 	}
-	if all.planners[races.OfStalls].HasRandomFaults() {
-		return max(withTrials, forClock)
+	phase := kinds.NoRequests
+	if all.requests.HasRandomFaults() {
+		phase = kinds.Late
 	}
-	return withTrials
+	slowest := 0 // random faults keep their share, so each kind's trials need whole cycles
+	for _, row := range kinds.All[1:] {
+		slowest = max(slowest, all.planners[row.Name()].RoundsLeft()*planning.ChanceInterval/row.Shares[phase].Weight)
+	}
+	return max(withTrials, all.requests.RoundsLeft()+slowest)
 }
 
 // hasRunAllTrials reports whether the rounds with trials are over. Unlike the count of trials, it holds even if some were lost,

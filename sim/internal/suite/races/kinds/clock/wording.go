@@ -55,7 +55,7 @@ func explainClock(a *analysis.FailureAnalysis, r *races.Race) {
 }
 
 // DescribePoint describes an entry of a schedule without the help of a run. It returns "" for other faults than the clock's.
-func DescribePoint(f engine.Fault) string {
+func (ClockKind) DescribePoint(f engine.Fault) string {
 	point, isOfClock := wire.ParseClockPoint(f.Point)
 	reading := fmt.Sprintf("%s #%d", point.Reading.Name, point.Reading.N)
 	switch {

@@ -22,7 +22,7 @@ func (VersionKind) Describe(test *suite.TestRun, _ bool) (clauses []string) {
 }
 
 // DescribePoint describes an entry of a schedule without the help of a run. It returns "" for a fault of another kind.
-func DescribePoint(f engine.Fault) string {
+func (VersionKind) DescribePoint(f engine.Fault) string {
 	write, isOfVersion := suite.WriteAfterDigit(f)
 	if !isOfVersion {
 		return ""
