@@ -16,7 +16,7 @@ type requestLimit struct {
 
 // LimitRequests makes the requests of a process wait as they do behind client-go's rate limiter, which allows a burst of
 // requests at once and perSecond from then on. A limiter inside the process would serve its goroutines in random order.
-func LimitRequests(e *Engine, process string, perSecond, burst int) {
+func (e *Engine) LimitRequests(process string, perSecond, burst int) {
 	if e.requestLimits == nil {
 		e.requestLimits = map[string]*requestLimit{}
 	}

@@ -11,7 +11,7 @@ import (
 
 func TestRequestsBeyondTheBurstWaitForTokens(t *testing.T) {
 	e, _ := newEngine(nil)
-	engine.LimitRequests(e, "a", 10, 2)
+	e.LimitRequests("a", 10, 2)
 	drive(e, map[time.Duration][]lockstep.Arrival{
 		0:           {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/x"), request(3, "a", "/Pod/x"), request(4, "a", "/Pod/x"), request(5, "b", "/Pod/x")},
 		time.Second: {request(6, "a", "/Pod/x")},

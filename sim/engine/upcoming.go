@@ -11,7 +11,7 @@ const (
 // UpcomingEvents returns the watch events that the next calls of Quiesced deliver, one in each call, if no time passes,
 // nothing arrives and the run goes on. After each of them a further decision is due at once. A run that may have faults
 // gets no forecast.
-func UpcomingEvents(e *Engine) (actions []lockstep.Action) {
+func (e *Engine) UpcomingEvents() (actions []lockstep.Action) {
 	if e.ended || e.schedule != nil || len(e.rules) > 0 || e.outage.until > 0 {
 		return nil
 	}

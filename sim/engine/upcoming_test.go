@@ -64,7 +64,7 @@ func TestUpcomingEvents(t *testing.T) {
 			}
 			now := e.Elapsed()
 			var letters []byte
-			for _, want := range engine.UpcomingEvents(e) {
+			for _, want := range e.UpcomingEvents() {
 				turn = e.Quiesced(now, nil)
 				if len(turn.Actions) != 1 || turn.Actions[0].ID != want.ID || turn.Actions[0].Body[0] != want.Body[0] || turn.Until != now {
 					t.Fatalf("expected only %+v, found %+v", want, turn)

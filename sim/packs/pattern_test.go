@@ -45,7 +45,7 @@ func TestAFaultNamesItsObjectByPatternOrOwner(t *testing.T) {
 		"deliver ConfigMap * ADDED owned by VirtualMachine vm #1":  "deliver ConfigMap default/part-b ADDED #1",
 	} {
 		r := result(pattern)
-		if got := run.ExactSchedule(r)[0].Point; r.Red() || got != process+exact || r.Trace.Hash != result(exact).Trace.Hash {
+		if got := r.ExactSchedule()[0].Point; r.Red() || got != process+exact || r.Trace.Hash != result(exact).Trace.Hash {
 			t.Errorf("%s: want the run of a fault at %s, got one at %s: %s", pattern, exact, got, summary(r))
 		}
 	}

@@ -41,7 +41,7 @@ type File struct {
 	// Kubernetes is the version that the API servers of suites emulate, such as "1.35", or "".
 	Kubernetes string
 	// Answers add to what vmreplay try discovers about the operator.
-	Answers operator.AnswerSection
+	Answers operator.List
 	story.Around
 }
 

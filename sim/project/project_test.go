@@ -9,7 +9,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -83,7 +82,7 @@ exec: [{command: ls}]
 			}},
 		},
 	}
-	if diff := cmp.Diff(want, got, cmpopts.IgnoreTypes(syntax.Pos{}), cmpopts.IgnoreUnexported(tree.Tree{}), cmp.AllowUnexported(operator.AnswerSection{})); diff != "" {
+	if diff := cmp.Diff(want, got, cmpopts.IgnoreTypes(syntax.Pos{}), cmpopts.IgnoreUnexported(tree.Tree{})); diff != "" {
 		t.Errorf("project (-want +got):\n%s", diff)
 	}
 }

@@ -67,10 +67,10 @@ func (c *OperatorPair) decide(candidate triage.Arrival) triage.Decision {
 		c.shared[f.ID], f.Known = true, &finding.Known{ID: f.ID}
 		return triage.Withhold
 	case found == introduced:
-		finding.MarkIntroduced(f)
+		f.MarkIntroduced()
 	case f.Doubt != "":
 	case c.Head.Scope.Interrupted():
-		finding.DoubtNovelty(f)
+		f.DoubtNovelty()
 	default:
 		f.Doubt, f.Remedy = "a run of the base that tells whether it is new", "check whether vmreplay try reports it on the base too"
 	}
@@ -131,7 +131,7 @@ func replayOn(p *pipeline.Pipeline, text []byte, f *finding.Finding) replayOutco
 			l.Story.Schedule = nil
 		}
 		switch r := loop.Run(p.Scope.Context(), loop.Case{World: l, Seed: p.Runner.Seed}); {
-		case r.Status != run.Judged, slices.Contains(run.UntracedChecks(r.Result), f.Cause.Check):
+		case r.Status != run.Judged, slices.Contains(r.Result.UntracedChecks(), f.Cause.Check):
 			return replayUnfit
 		case slices.Contains(r.Failed(), f.Cause.Check):
 			return replayFails

@@ -107,7 +107,7 @@ func (r *Report) Compare(known []Known) {
 		found := false
 		for i := range r.Findings {
 			f := &r.Findings[i]
-			if !HasID(f, k.ID) {
+			if !f.HasID(k.ID) {
 				continue
 			}
 			found = true

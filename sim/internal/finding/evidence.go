@@ -138,7 +138,7 @@ func (f *Finding) describeWritten(e *Evidence) {
 	r, c := e.Run, e.Check
 	f.Cause, f.Account = cause.FaultFreeCause(c), narrate.AsWritten(r, c, f.Marked)
 	f.ID = f.Cause.ID()
-	NameAfterMistake(f)
+	f.NameAfterMistake()
 	if e.Diagnosis != nil {
 		f.Consequence = consequence.Of(r, c.Name, e.Diagnosis.Rank, e.Healing)
 	}
@@ -168,7 +168,7 @@ func (f *Finding) describeSearched(e *Evidence) {
 		f.Consequence, f.mistakeIDs = consequence.Of(r, s.Cause.Check, f.Rank, e.Healing), mistakeIDs(e.Diagnosis)
 	}
 	if s.ByMistake {
-		NameAfterMistake(f)
+		f.NameAfterMistake()
 	}
 	near := s.Nearest
 	differs, _ := near.Compare(r)
@@ -202,7 +202,7 @@ func (f *Finding) nameCulprit(c cause.BlamedProgram) {
 // addClaim adds what the histories know about a failure beyond its own run.
 func (f *Finding) addClaim(known *Claim) {
 	f.ID, f.Cause = known.ID, known.Cause
-	NameAfterMistake(f)
+	f.NameAfterMistake()
 	if known.Title != "" {
 		f.Account.Title = strings.ToUpper(known.Title[:1]) + known.Title[1:]
 	}
@@ -216,12 +216,12 @@ func (f *Finding) addClaim(known *Claim) {
 
 // NameAfterMistake gives a finding the ID of its mistake. The ID that the finding has becomes a former one, or stays if
 // the diagnosis shows no mistake.
-func NameAfterMistake(f *Finding) {
+func (f *Finding) NameAfterMistake() {
 	f.ID, f.FormerIDs = ids.Succession(f.ID, mistakeIDs(f.Diagnosis)...)
 }
 
 // Rename gives a finding another ID, and keeps its present one as a former ID.
-func Rename(f *Finding, id string) {
+func (f *Finding) Rename(id string) {
 	current, former := ids.Succession(f.ID, id)
 	f.ID, f.FormerIDs = current, append(f.FormerIDs, former...)
 }
@@ -241,7 +241,7 @@ func mistakeIDs(d *cause.Diagnosis) (all []string) {
 
 // DoubtNovelty makes a finding doubtful because it may be a known one under another ID: the search was stopped before
 // it had shrunk and diagnosed the failure. As a new finding, it could fail a gate for a bug that is accepted.
-func DoubtNovelty(f *Finding) {
+func (f *Finding) DoubtNovelty() {
 	f.Doubt, f.Remedy = "more time to tell whether it is new", "give --for more time, or let the command finish"
 }
 

@@ -46,7 +46,7 @@ func TestAPanicWithAMistakeKeepsItsReleasedIDs(t *testing.T) {
 	for released, d := range map[string]*cause.Diagnosis{"ca94ded9": {Mistake: now}, former.ID(): {Mistake: now, Former: former}} {
 		f := &Finding{ID: "ca94ded9"}
 		f.Diagnosis = d
-		if NameAfterMistake(f); f.ID != now.ID() || !slices.Contains(f.FormerIDs, released) {
+		if f.NameAfterMistake(); f.ID != now.ID() || !slices.Contains(f.FormerIDs, released) {
 			t.Errorf("want %s, formerly %s, got %s, formerly %v", now.ID(), released, f.ID, f.FormerIDs)
 		}
 	}

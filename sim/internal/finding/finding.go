@@ -90,28 +90,28 @@ type Variant struct {
 }
 
 // Attach lets a finding carry what the task that has found it needs later, for example to save its scenario.
-func Attach(f *Finding, value any) { f.attachment = value }
+func (f *Finding) Attach(value any) { f.attachment = value }
 
 // Attachment returns the value that Attach has given to a finding, or nil.
-func Attachment(f *Finding) any { return f.attachment }
+func (f *Finding) Attachment() any { return f.attachment }
 
 // SetRealFlags makes the replay command of a finding name the real programs of its search. flags are quoted for a shell.
-func SetRealFlags(f *Finding, flags string) { f.realFlags = flags }
+func (f *Finding) SetRealFlags(flags string) { f.realFlags = flags }
 
 // MarkGuarded records that a scenario of the project fails with this finding, as the scenario is written.
-func MarkGuarded(f *Finding) { f.guarded = true }
+func (f *Finding) MarkGuarded() { f.guarded = true }
 
 // IsGuarded reports whether MarkGuarded has been called. JSON does not keep that mark.
-func IsGuarded(f *Finding) bool { return f.guarded }
+func (f *Finding) IsGuarded() bool { return f.guarded }
 
 // MarkIntroduced records that the base of a comparison does not have this finding.
-func MarkIntroduced(f *Finding) { f.introduced = true }
+func (f *Finding) MarkIntroduced() { f.introduced = true }
 
 // IsIntroduced reports whether MarkIntroduced has been called. JSON does not keep that mark.
-func IsIntroduced(f *Finding) bool { return f.introduced }
+func (f *Finding) IsIntroduced() bool { return f.introduced }
 
 // HasID reports whether a baseline entry with the given ID is about a finding.
-func HasID(f *Finding, id string) bool {
+func (f *Finding) HasID(id string) bool {
 	return id == f.ID || slices.Contains(f.mistakeIDs, id) || slices.Contains(f.FormerIDs, id)
 }
 

@@ -99,7 +99,7 @@ func (g *Group) merge(r *Report, f *Finding, w way) SetUpdate {
 
 // show makes f the failure that the finding shows. The finding keeps its ID, its number and its baseline entry.
 func (g *Group) show(r *Report, f *Finding, w way) {
-	Rename(f, g.Shown.ID)
+	f.Rename(g.Shown.ID)
 	f.Account.Number, f.Known, f.guarded = g.Shown.Account.Number, g.Shown.Known, g.Shown.guarded
 	if g.seen == nil {
 		g.seen = map[way]bool{}

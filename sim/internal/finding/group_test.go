@@ -24,7 +24,7 @@ func TestCausesOfOneMistakeAreOneFindingInAnyShards(t *testing.T) {
 	twice := update
 	twice.Runs = 2
 	whole := report(1, 1, create, twice, other)
-	GroupByID(whole)
+	whole.GroupByID()
 	whole.Compare(baseline)
 	if f := whole.Findings[0]; len(whole.Findings) != 2 || whole.New() != 1 || f.Runs != 3 || len(f.FormerIDs) != 2 || len(f.Also) != 1 || len(whole.Gone) > 0 {
 		t.Fatalf("want a known finding with two causes, and a new one, got %+v", whole)

@@ -63,9 +63,9 @@ func (f *Finding) completeRace(view *render.Description) {
 	view.Class = cmp.Or(f.Race.Label, f.Cause.Check)
 	view.BadLuck = f.Race.BadLuck
 	view.Faults = 0
-	view.IsAdvice = IsAdvice(f)
+	view.IsAdvice = f.IsAdvice()
 	if f.Race.Rule != "" {
-		render.WordAsQuestion(view)
+		view.WordAsQuestion()
 		view.Class = render.ProbeClass
 		view.Check = render.ProbeClass
 	}
@@ -94,7 +94,7 @@ func (r *Report) addCallers(f *Finding, view *render.Description) {
 		}
 		for _, caller := range side.At[i+1:] {
 			at, function := r.locate(caller)
-			render.AddCaller(view, at, function)
+			view.AddCaller(at, function)
 		}
 		return
 	}
@@ -154,4 +154,4 @@ func (r *RaceDetails) with(o *RaceDetails) *RaceDetails {
 
 // IsAdvice reports whether a finding fails no command until the user saves it. Once the baseline accepts such a finding, it is
 // known instead.
-func IsAdvice(f *Finding) bool { return f.Race != nil && f.Race.IsAdvice && f.Known == nil }
+func (f *Finding) IsAdvice() bool { return f.Race != nil && f.Race.IsAdvice && f.Known == nil }

@@ -83,7 +83,7 @@ func (r *foldedRace) mayStandFor(other *foldedRace) bool {
 	}
 	classesAgree := r.Race.Class == other.Race.Class || other.isUndecided()
 	isEquallyKnown := (r.Known == nil) == (other.Known == nil)
-	return classesAgree && isEquallyKnown && r.Doubt == other.Doubt && IsAdvice(r.Finding) == IsAdvice(other.Finding)
+	return classesAgree && isEquallyKnown && r.Doubt == other.Doubt && r.Finding.IsAdvice() == other.Finding.IsAdvice()
 }
 
 // haveOneFix compares culprits only within a suite, because a culprit may name an object, and each suite has its own cluster.

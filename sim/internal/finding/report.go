@@ -131,8 +131,6 @@ func (s SkippedFaults) Total() int { return s.Shared + s.Unread + s.NoOp + s.Sam
 
 // PCT holds the parameters from which PCT schedules are generated.
 type PCT struct {
-	_ [0]func() // the released type is not comparable
-
 	Threads   int `json:"threads"`   // n: the number of watches and processes that get a priority
 	Decisions int `json:"decisions"` // k: the number of decision points in the run without faults
 	Depth     int `json:"depth"`     // d: the number of ordering constraints that a bug may need

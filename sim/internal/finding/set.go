@@ -34,7 +34,7 @@ const (
 
 // GroupByID merges the findings of a report that have the same ID. A shard keeps one finding for each cause until it is
 // merged, so that the result does not depend on the number of shards.
-func GroupByID(r *Report) {
+func (r *Report) GroupByID() {
 	s := Set{ofOneSearch: true}
 	for _, f := range r.Findings {
 		s.Add(r, &f, r.Scenario)

@@ -63,7 +63,7 @@ func TestAnAnnouncedFindingShowsItsWorstFailure(t *testing.T) {
 
 func TestShardsKeepTheUndoubtedFindingOfACause(t *testing.T) {
 	doubtful, undoubted := causeOf("m", "create", 1), causeOf("m", "create", 2)
-	DoubtNovelty(&doubtful)
+	doubtful.DoubtNovelty()
 	for _, all := range [][2]Finding{{doubtful, undoubted}, {undoubted, doubtful}} {
 		merged, err := Merge([]*Report{{Shards: []int{1}, Of: 2, Findings: all[:1]}, {Shards: []int{2}, Of: 2, Findings: all[1:]}})
 		if err != nil || merged[0].New() != 1 || merged[0].Findings[0].Runs != 2 {

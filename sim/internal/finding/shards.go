@@ -31,7 +31,7 @@ func Merge(reports []*Report) ([]*Report, error) {
 			return nil, fmt.Errorf("%s, variant %s: expected the reports of %d shards, found only shards %s", r.Path, r.Variant, r.Of, joinInts(r.Shards))
 		}
 		slices.SortFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(a.First, b.First) })
-		GroupByID(r)
+		r.GroupByID()
 		r.Source = ""
 	}
 	return out, nil

@@ -25,7 +25,7 @@ func DropTemporary(r *report.Result, temp string) {
 }
 
 // DropTemporaryText removes the folder temp from the texts of a finding.
-func DropTemporaryText(f *Finding, temp string) {
+func (f *Finding) DropTemporaryText(temp string) {
 	f.Message, f.Account.Effect = withoutFolder(f.Message, temp), slices.Clone(f.Account.Effect)
 	for i, line := range f.Account.Effect {
 		f.Account.Effect[i] = withoutFolder(line, temp)

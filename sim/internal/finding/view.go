@@ -72,7 +72,7 @@ func (f *Finding) trigger() []string {
 }
 
 // SearchCommand returns the command that finds a finding of a report again.
-func SearchCommand(r *Report, f *Finding) string {
+func (r *Report) SearchCommand(f *Finding) string {
 	if f.Account.Search != "" {
 		return f.Account.Search
 	}
@@ -92,7 +92,7 @@ func (r *Report) portableReplay(f *Finding) string {
 	if f.Replay != "" && f.Account.Search == "" { // the file is part of the repository
 		return f.Replay
 	}
-	return SearchCommand(r, f) + "; " + render.ReplayByID(f.ID)
+	return r.SearchCommand(f) + "; " + render.ReplayByID(f.ID)
 }
 
 // SavedName returns the name of the finding's saved scenario, which ends with its ID.

@@ -15,12 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
-// An AnswerSection holds the answers of a project file. It is opaque, because the project file is a part of the public API.
-type AnswerSection struct{ list List }
-
-// AnswersOf returns the answers in a section.
-func AnswersOf(s AnswerSection) List { return s.list }
-
 // A reader reads the answers of a project file in the folder dir.
 type reader struct {
 	r   *syntax.Reader
@@ -28,12 +22,12 @@ type reader struct {
 }
 
 // AnswersField declares the answers of a project file in dir.
-func AnswersField(r *syntax.Reader, dir string, to *AnswerSection) syntax.Field {
+func AnswersField(r *syntax.Reader, dir string, to *List) syntax.Field {
 	d := reader{r, dir}
 	about := "what the repository does not tell about the operator; each entry adds to what try discovers"
-	return syntax.List(r, AnswersKey, about, (*[]Answer)(&to.list), d.answer).Then(func(*yaml.Node) {
-		d.checkConflicts(to.list)
-		to.list.tellMask()
+	return syntax.List(r, AnswersKey, about, (*[]Answer)(to), d.answer).Then(func(*yaml.Node) {
+		d.checkConflicts(*to)
+		to.tellMask()
 	}).Explained(
 		`When a kind is blocked, vmreplay try asks a question and prints the entry to write. No vmreplay init is needed. Paths of the repository are relative to this file. try names an answer that no run used.`,
 		`answers:

@@ -17,12 +17,12 @@ import (
 
 // read reads the entries of a project file in dir.
 func read(dir string, entries ...string) (List, error) {
-	var all AnswerSection
+	var all List
 	scope := syntax.NewScope(syntax.Catalog{})
 	r := scope.Open(fstest.MapFS{"p.yaml": {Data: []byte("answers:\n- " + strings.Join(entries, "\n- "))}}, "p.yaml")
 	r.Read(r.Root, syntax.Mapping{What: "the project", Fields: syntax.Fields{AnswersField(r, dir, &all)}})
 	CheckBlanks(r, r.Root)
-	return AnswersOf(all), scope.Finish("p.yaml")
+	return all, scope.Finish("p.yaml")
 }
 
 func TestBadAnswers(t *testing.T) {

@@ -64,7 +64,7 @@ func (d *Denial) Text() string {
 }
 
 // FirstDenial returns the denial that fails the no-forbidden check of a run, or nil.
-func FirstDenial(r *Result) *Denial {
+func (r *Result) FirstDenial() *Denial {
 	if i := slices.IndexFunc(r.Denials, func(d Denial) bool { return !d.Tolerated }); i >= 0 && r.Status == Judged {
 		return &r.Denials[i]
 	}

@@ -19,16 +19,7 @@ type NeighbourSetup struct {
 	Singletons []string
 }
 
-// WithNeighbours returns a simulator with real neighbours. It loads each scenario from the source that rewrite returns.
-// It is no method, because the methods are public.
-func WithNeighbours(m *Simulator, all []NeighbourSetup, rewrite func(story.Source) story.Source) (*Simulator, error) {
-	return m.loader.(interface {
-		WithNeighbours([]NeighbourSetup, func(story.Source) story.Source) (*Simulator, error)
-	}).WithNeighbours(all, rewrite)
-}
-
 // HasRealNeighbour reports whether a scenario runs the program of a NeighbourSetup.
-func HasRealNeighbour(s *Story) bool {
-	c, knows := s.compiled.(interface{ HasRealNeighbour() bool })
-	return knows && c.HasRealNeighbour()
+func (s *Story) HasRealNeighbour() bool {
+	return s.compiled != nil && s.compiled.HasRealNeighbour()
 }

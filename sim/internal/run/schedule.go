@@ -19,7 +19,7 @@ func ExactPoint(t *engine.Trace, point string) string {
 }
 
 // ExactSchedule returns the schedule of a run's scenario, with the selected decisions in the place of patterns.
-func ExactSchedule(r *Result) []story.Fault {
+func (r *Result) ExactSchedule() []story.Fault {
 	all := slices.Clone(r.Story.Schedule)
 	for i := range all {
 		if r.Trace != nil && !slices.Contains(r.Unapplied, all[i].Point) {

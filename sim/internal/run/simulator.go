@@ -34,7 +34,11 @@ type loader interface {
 	// WithReal returns a simulator in which a real program replaces the named fake or controller type.
 	// The objects in the manifests are installed with it. A replaced fake's process becomes one of the
 	// scenario's controllers, and Options.Runner must run it.
-	WithReal(part string, manifests ...string) (*Simulator, error)
+	WithReal(part string, manifests ...string) (*Simulator, error) // WithSetups returns a simulator that finds the setups of given.operator in a folder.
+	WithSetups(dir string) *Simulator
+	// WithNeighbours returns a simulator with real neighbours. It loads each scenario from the source that rewrite returns.
+	WithNeighbours(all []NeighbourSetup, rewrite func(story.Source) story.Source) (*Simulator, error)
+
 	// Catalog returns the controllers, kinds, fakes and settings that scenarios may refer to.
 	Catalog() story.Catalog
 	// Resources returns the kinds that the simulated API server knows.
@@ -48,10 +52,4 @@ type loader interface {
 	// NamedCRDs is like CRDs, but leaves out those added by ByDefault. A path that both the project and the
 	// scenario name is listed once.
 	NamedCRDs() []string
-}
-
-// WithSetups returns a simulator that finds the setups of given.operator in a folder. It is no method, because the methods
-// are public.
-func WithSetups(m *Simulator, dir string) *Simulator {
-	return m.loader.(interface{ WithSetups(string) *Simulator }).WithSetups(dir)
 }

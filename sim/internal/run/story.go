@@ -25,6 +25,8 @@ const WholeCluster = "cluster"
 type Compiled interface {
 	// SharesJitter reports whether all runs in this process draw the jitter of their retries from one source.
 	SharesJitter() bool
+	// HasRealNeighbour reports whether the scenario runs the program of a NeighbourSetup.
+	HasRealNeighbour() bool
 }
 
 // NewStory returns the Story of a scenario that a simulator has compiled.
@@ -33,14 +35,14 @@ func NewStory(s *story.Scenario, by *Simulator, c Compiled) *Story {
 }
 
 // WithText returns a copy of a Story that keeps the text from which it was loaded, because that file will be replaced.
-func WithText(s *Story, text []byte) *Story {
+func (s *Story) WithText(text []byte) *Story {
 	own := *s
 	own.text = text
 	return &own
 }
 
-// TextOf returns the text of a Story's file.
-func TextOf(s *Story) ([]byte, error) {
+// FileText returns the text of a Story's file.
+func (s *Story) FileText() ([]byte, error) {
 	if s.Expanded != nil {
 		return s.Expanded, nil
 	}
@@ -50,8 +52,8 @@ func TextOf(s *Story) ([]byte, error) {
 	return os.ReadFile(s.Pos.File)
 }
 
-// CompiledOf returns the parts that NewStory was given.
-func CompiledOf(s *Story) Compiled { return s.compiled }
+// Compiled returns the parts that NewStory was given.
+func (s *Story) Compiled() Compiled { return s.compiled }
 
 // Simulator returns the simulator that compiled the scenario.
 func (s *Story) Simulator() *Simulator { return s.simulator }

@@ -40,5 +40,5 @@ func (u *StubUse) Ask(request string) {
 	}
 }
 
-// StubUseOf returns the record of a run. It is no method, because Result is a part of the public API.
-func StubUseOf(r *Result) *StubUse { return &r.stubs }
+// StubUse returns the record of a run.
+func (r *Result) StubUse() *StubUse { return &r.stubs }

@@ -7,8 +7,8 @@ import (
 )
 
 // UntracedChecks returns the names of the checks that a run could not evaluate, because a binary lacks the capability to trace
-// its work queues. It is no method, because Result is a part of the public API.
-func UntracedChecks(r *Result) (names []string) {
+// its work queues.
+func (r *Result) UntracedChecks() (names []string) {
 	if r.Trace == nil || len(r.Trace.MissingCapabilities) == 0 {
 		return nil
 	}

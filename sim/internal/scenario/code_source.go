@@ -51,7 +51,7 @@ func (s *CodeSource) Simulator() (*run.Simulator, error) {
 	if err != nil || s.Setups == "" {
 		return m, err
 	}
-	return run.WithSetups(m, s.Setups), nil
+	return m.WithSetups(s.Setups), nil
 }
 
 func (s *CodeSource) withCRDs() (*run.Simulator, error) {

@@ -147,7 +147,7 @@ func (r RealChoice) withNeighbours(m *run.Simulator) (*run.Simulator, error) {
 		}
 	}
 	rewriter := &neighbour.Rewriter{Checkouts: checkouts, Catalog: m.Catalog(), FolderOf: r.folderOf, Varied: r.trees.Dir, TreePlaysModel: len(r.trees.As) > 0}
-	return run.WithNeighbours(m, slices.Concat(ofModels, ofFakes), rewriter.Source)
+	return m.WithNeighbours(slices.Concat(ofModels, ofFakes), rewriter.Source)
 }
 
 // folderOf returns the folder of one of the project's trees, or of the selected tree if name is "". It returns "" if there is none.

@@ -137,7 +137,7 @@ func (t *Trees) Config() (*project.Tree, error) {
 		return nil, errors.New("--tree: expected the folder of a controller's source, found nothing, and no " + project.Name + " that names one: vmreplay init writes it")
 	}
 	if c.Main != nil && c.Name == answeredTree(p) {
-		c.Main = new(operator.AnswersOf(p.Answers).Apply(*c.Main, filepath.Join(c.Tree.Dir, c.Tree.Package)))
+		c.Main = new(p.Answers.Apply(*c.Main, filepath.Join(c.Tree.Dir, c.Tree.Package)))
 	}
 	c.Tree.Dir = t.revised(c.Tree.Dir)
 	return t.overridden(c)
@@ -206,7 +206,7 @@ func (t *Trees) overridden(c project.Tree) (*project.Tree, error) {
 // answeredTree returns the name of the tree that the project's answers are about. As in try, that is the first tree
 // with a main function, unless an answer names another package.
 func answeredTree(p *project.File) string {
-	main := operator.AnswersOf(p.Answers).Main().Main
+	main := p.Answers.Main().Main
 	for _, t := range p.Trees {
 		if t.Main != nil && (main == "" || userfile.RealPath(userfile.Absolute(filepath.Join(t.Tree.Dir, t.Tree.Package))) == userfile.RealPath(main)) {
 			return t.Name

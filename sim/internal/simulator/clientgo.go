@@ -102,7 +102,7 @@ const controllerRate, controllerBurst = 20, 30
 func LimitRequests(e *engine.Engine, fakes []standin.Definition) {
 	for _, d := range fakes {
 		if d.Run != nil && strings.HasSuffix(d.Process, "-controller") || d.Name == "garbage-collector" {
-			engine.LimitRequests(e, d.Process, controllerRate, controllerBurst)
+			e.LimitRequests(d.Process, controllerRate, controllerBurst)
 		}
 	}
 }

@@ -48,7 +48,7 @@ func (s *simulator) Usually(settings map[string]string, around story.Around) (*r
 	return publicOf(more.build())
 }
 
-// WithSetups implements run.WithSetups.
+// WithSetups implements run.Simulator.
 func (s *simulator) WithSetups(dir string) *run.Simulator {
 	more := *s
 	more.public, more.setups, more.catalog.Setups = run.NewSimulator(&more), dir, dir

@@ -12,7 +12,7 @@ import (
 // IgnoredInputs returns the inputs of a run that its fakes and databases do not implement: see vacuity.Analysis.Ignored.
 func IgnoredInputs(r *run.Result, isAuthored bool) vacuity.Ignored {
 	story := compiledOf(r.Story)
-	return story.sim.vacuity.Ignored(r, story.statements(run.StubUseOf(r).Systems), isAuthored)
+	return story.sim.vacuity.Ignored(r, story.statements(r.StubUse().Systems), isAuthored)
 }
 
 // statements returns what the components of a run implement. The systems that the controllers have called come first,

@@ -16,7 +16,7 @@ type realNeighbours struct {
 	before *simulator
 }
 
-// WithNeighbours implements run.WithNeighbours.
+// WithNeighbours implements run.Simulator.
 func (s *simulator) WithNeighbours(all []run.NeighbourSetup, rewrite func(story.Source) story.Source) (*run.Simulator, error) {
 	more := s.clone()
 	more.neighbours = realNeighbours{setups: all, rewrite: rewrite}
@@ -91,7 +91,7 @@ func (s *compiled) processesOf(tree string) (names []string) {
 	return names
 }
 
-// HasRealNeighbour implements run.HasRealNeighbour.
+// HasRealNeighbour implements run.Compiled.
 func (s *compiled) HasRealNeighbour() bool {
 	return slices.ContainsFunc(s.sim.neighbours.setups, func(n run.NeighbourSetup) bool { return len(s.processesOf(n.Tree)) > 0 })
 }

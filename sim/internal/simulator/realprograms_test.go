@@ -57,7 +57,7 @@ func TestRealNeighbourHasTheLatencyOfItsFake(t *testing.T) {
 	asTree.Type = run.TypeTree
 	text := strings.Replace(kept, "controllers: [", "controllers: [{name: binder, tree: theirs, variant: all}, ", 1)
 	for neighbour, want := range map[string]time.Duration{"theirs": 7 * time.Millisecond, "another": 2 * time.Millisecond} {
-		m, err := run.WithNeighbours(plain, []run.NeighbourSetup{{Tree: neighbour, Plays: "scheduler"}}, nil)
+		m, err := plain.WithNeighbours([]run.NeighbourSetup{{Tree: neighbour, Plays: "scheduler"}}, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

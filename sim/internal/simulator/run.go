@@ -173,7 +173,7 @@ func (w *SimulatedCluster) result(r *run.Result, o *Options) {
 	r.Value = w.value(o.Value)
 	r.Unapplied = w.Engine.Unapplied()
 	r.Advice = w.advice()
-	*run.StubUseOf(r) = w.stubUse
+	*r.StubUse() = w.stubUse
 	r.Exits = w.exits()
 	r.Denials = w.denials()
 	if server, simulated := w.API.(*apiserver.Server); simulated && o.Grants {

@@ -35,7 +35,7 @@ type compiled struct {
 // compiledOf returns a copy of the parts of a Story. The copy refers to s, because a caller may have copied the Story
 // that Compile returned in order to replace its Scenario.
 func compiledOf(s *run.Story) *compiled {
-	c := *run.CompiledOf(s).(*compiled)
+	c := *s.Compiled().(*compiled)
 	c.Story = s
 	return &c
 }

@@ -181,7 +181,7 @@ func (b *bundling) add(i int, r Run) int {
 		b.at[key] = at
 		b.all = append(b.all, newBundle())
 	}
-	b.all[at].records = append(b.all[at].records, member{i, r.Record, overview.ObjectsOf(r.Evidence)})
+	b.all[at].records = append(b.all[at].records, member{i, r.Record, r.Evidence.Objects()})
 	return at
 }
 

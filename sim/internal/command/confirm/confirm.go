@@ -88,7 +88,7 @@ func (o *Options) onRealServers(ctx context.Context, p *scenario.Plan, simulated
 	r := &replayer{Options: o, simulated: simulated}
 	config := realtime.Config{Assets: o.Assets, Story: simulated.Story, Kinds: kindsOf(simulated), Started: r.started, Stepped: r.stepped}
 	var points []string
-	for _, f := range run.ExactSchedule(simulated) {
+	for _, f := range simulated.ExactSchedule() {
 		points = append(points, f.Point)
 	}
 	config.Aliases = realtime.AliasesFor(simulated.Trace, points)

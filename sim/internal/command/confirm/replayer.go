@@ -34,7 +34,7 @@ const retargets = 2
 // are about time. An error may have to be logged for minutes, and a shortened wait may skip the Job that meets a
 // deadline. With an error, replay returns the outcome of the last run that has ended, or nil.
 func (r *replayer) replay() (outcome *Confirmation, _ error) {
-	original := stretched(run.ExactSchedule(r.simulated))
+	original := stretched(r.simulated.ExactSchedule())
 	schedule, tried := original, map[string]bool{}
 	for attempt := 0; ; attempt++ {
 		actual, err := r.run(schedule)

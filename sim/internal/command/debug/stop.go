@@ -90,7 +90,7 @@ func (c *chooser) name(step int) string {
 func (c *chooser) faults() (steps []int) {
 	for i := range c.run.Trace.Steps {
 		point := c.run.Trace.Steps[i].Point.String()
-		if slices.ContainsFunc(run.ExactSchedule(c.run), func(f story.Fault) bool { return f.Fault.Point == point }) {
+		if slices.ContainsFunc(c.run.ExactSchedule(), func(f story.Fault) bool { return f.Fault.Point == point }) {
 			steps = append(steps, i)
 		}
 	}

@@ -58,7 +58,7 @@ func judge(base, head *run.Result) outcome {
 		return redOnBoth
 	case head.Red():
 		return inverted
-	case !base.Red() && len(run.UntracedChecks(base)) > 0:
+	case !base.Red() && len(base.UntracedChecks()) > 0:
 		return untraced
 	case !base.Red():
 		return greenOnBoth
@@ -75,7 +75,7 @@ func differsByUntracedCheck(base, head *run.Result) bool {
 	failsAny := func(r *run.Result, names []string) bool {
 		return slices.ContainsFunc(r.Failed(), func(name string) bool { return slices.Contains(names, name) })
 	}
-	return failsAny(base, run.UntracedChecks(head)) || failsAny(head, run.UntracedChecks(base))
+	return failsAny(base, head.UntracedChecks()) || failsAny(head, base.UntracedChecks())
 }
 
 // failsToStart reports whether a process has not begun its work on the base. The run on the working tree shows whether that

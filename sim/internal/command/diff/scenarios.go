@@ -123,7 +123,7 @@ func (c *comparison) addVerdict(of *scenario.PlannedRun, both replays) {
 
 	failed := slices.DeleteFunc(slices.Clone(after.Checks), func(k check.Result) bool { return k.OK })
 	broken := slices.IndexFunc(failed, func(k check.Result) bool {
-		return baseIsJudged && !slices.Contains(before.Failed(), k.Name) && !slices.Contains(run.UntracedChecks(before), k.Name)
+		return baseIsJudged && !slices.Contains(before.Failed(), k.Name) && !slices.Contains(before.UntracedChecks(), k.Name)
 	})
 	unexpected := slices.IndexFunc(failed, func(k check.Result) bool { return !slices.Contains(after.Story.Expected(of.Variant), k.Name) })
 	switch {
@@ -133,7 +133,7 @@ func (c *comparison) addVerdict(of *scenario.PlannedRun, both replays) {
 		about.NoVerdict = append(about.NoVerdict, finding.NoVerdict{Status: string(before.Status), Detail: before.Detail, Schedule: fault.Schedule{}})
 	case broken >= 0:
 		c.report(about, of, both.head, &failed[broken], "The change breaks "+name)
-	case baseIsJudged && differsByUntracedCheck(before, after), !after.Red() && len(run.UntracedChecks(after)) > 0:
+	case baseIsJudged && differsByUntracedCheck(before, after), !after.Red() && len(after.UntracedChecks()) > 0:
 		about.NoVerdict = append(about.NoVerdict, finding.NoVerdict{Status: string(untraced), Detail: explanations[untraced], Schedule: fault.Schedule{}})
 	case after.Red():
 		c.failing = append(c.failing, name+": "+strings.Join(after.Failed(), ", "))

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
@@ -140,7 +139,7 @@ func staleObjects(steps []engine.Step, process string) map[engine.Ref]bool {
 
 // kindsOf describes the objects that are stale or missing in a cache by kind, without their names.
 // Cause IDs are hashes of this text.
-func kindsOf(unknown map[engine.Ref]bool) string {
+func kindsOf(unknown map[engine.Ref]bool) UnknownKinds {
 	kinds := map[string]bool{}
 	for ref, old := range unknown {
 		if old {
@@ -149,5 +148,5 @@ func kindsOf(unknown map[engine.Ref]bool) string {
 			kinds["a "+ref.Kind] = true
 		}
 	}
-	return strings.Join(slices.Sorted(maps.Keys(kinds)), kindSeparator)
+	return slices.Sorted(maps.Keys(kinds))
 }

@@ -35,7 +35,11 @@ func (c Cause) ID() string { return c.frozen().ID() }
 
 // frozen returns the cause as package ids digests it.
 func (c Cause) frozen() ids.CauseKey {
-	return ids.CauseKey{Check: c.Check, Queue: c.Queue, Key: c.Key, State: string(c.State), Why: c.Why, Difference: (*ids.DifferenceKey)(c.Difference)}
+	key := ids.CauseKey{Check: c.Check, Queue: c.Queue, Key: c.Key, State: string(c.State), Why: c.Why}
+	if c.Difference != nil {
+		key.Difference = new(c.Difference.frozen())
+	}
+	return key
 }
 
 // isLogged reports whether a log line of the key is what identifies the cause.

@@ -23,8 +23,8 @@ type WriteDifference struct {
 	Omitted bool `json:"omitted,omitempty"`
 	// Unknown lists, by kind, what was missing or stale in the process's cache. If nothing was,
 	// Failed is the request of the process that failed.
-	Unknown string `json:"unknown,omitempty"`
-	Failed  string `json:"failed,omitempty"`
+	Unknown UnknownKinds `json:"unknown,omitempty"`
+	Failed  string       `json:"failed,omitempty"`
 	// Unheard is the watch event that precedes the write in the passing run, such as "Pod DELETED",
 	// if the failing run never delivers it. That counts as one race, whichever crash or failure
 	// lost the event.
@@ -134,17 +134,41 @@ func firstUnmatched(all, others []write) *write {
 }
 
 // String describes the difference in the words that the ID of a Cause digests.
-func (d WriteDifference) String() string { return ids.DifferenceKey(d).String() }
+func (d WriteDifference) String() string { return d.frozen().String() }
+
+// frozen returns the difference as package ids digests it.
+func (d WriteDifference) frozen() ids.DifferenceKey {
+	return ids.DifferenceKey{Process: d.Process, Write: d.Write, Omitted: d.Omitted, Unknown: d.Unknown.String(), Failed: d.Failed, Unheard: d.Unheard}
+}
 
 // Widens reports whether wide is narrow with further kinds that were stale or missing. Either may be nil.
 func Widens(wide, narrow *WriteDifference) bool {
-	if wide == nil || narrow == nil || narrow.Unknown == "" {
+	if wide == nil || narrow == nil || len(narrow.Unknown) == 0 {
 		return false
 	}
-	same, kinds := *wide, strings.Split(wide.Unknown, kindSeparator)
+	same := *wide
 	same.Unknown = narrow.Unknown
-	return same == *narrow && !slices.ContainsFunc(strings.Split(narrow.Unknown, kindSeparator), func(k string) bool { return !slices.Contains(kinds, k) })
+	isLacking := func(kind string) bool { return !slices.Contains(wide.Unknown, kind) }
+	return same.frozen() == narrow.frozen() && !slices.ContainsFunc(narrow.Unknown, isLacking)
 }
 
-// kindSeparator joins the entries of WriteDifference.Unknown, which is a released field and therefore no list.
+// UnknownKinds lists what a cache lacks, such as "a Pod" and "the newest state of a Node". Reports and journals store the
+// list as one text.
+type UnknownKinds []string
+
 const kindSeparator = " and "
+
+// String returns the words that the ID of a Cause digests.
+func (u UnknownKinds) String() string { return strings.Join(u, kindSeparator) }
+
+// MarshalText implements encoding.TextMarshaler.
+func (u UnknownKinds) MarshalText() ([]byte, error) { return []byte(u.String()), nil }
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (u *UnknownKinds) UnmarshalText(text []byte) error {
+	*u = nil
+	if len(text) > 0 {
+		*u = strings.Split(string(text), kindSeparator)
+	}
+	return nil
+}

@@ -70,7 +70,7 @@ func (a *Analyzer) compareWrites(failing *run.Result, suspects func(ours, theirs
 	}
 	d.narrow(passing)
 	d.Unknown = kindsOf(d.unknown)
-	if d.Unknown == "" {
+	if len(d.Unknown) == 0 {
 		d.Failed, d.failedForGood = a.firstFailure(steps, d.Process)
 	}
 	return d, true

@@ -43,7 +43,7 @@ func (a *Analyzer) explainDifference(failing *run.Result, cause Cause) (lines []
 		}
 		return nil
 	}
-	if len(a.reference.faults) == 0 && cause.Difference != nil && *cause.Difference == d.WriteDifference {
+	if len(a.reference.faults) == 0 && cause.Difference != nil && cause.Difference.frozen() == d.frozen() {
 		return explainUnknown(steps, d) // describe only the cache; Cause.Summary describes the rest
 	}
 	when := "in a run without faults"
@@ -131,8 +131,8 @@ func (d WriteDifference) explanation() string {
 	switch {
 	case d.Unheard != "":
 		text += " because it never receives the event " + d.Unheard
-	case d.Unknown != "":
-		text += " while its cache is stale (it lacks " + d.Unknown + ")"
+	case len(d.Unknown) > 0:
+		text += " while its cache is stale (it lacks " + d.Unknown.String() + ")"
 	case d.Failed != "":
 		text += " after a failed request (" + d.Failed + ")"
 	}
@@ -155,11 +155,11 @@ func TypicalFix(c Cause, d WriteDifference) string {
 		return "watch the object that the reconcile waits for, instead of relying on the back-off"
 	case d.Unheard != "":
 		return "reconcile from the current state, not from an event, which may never arrive"
-	case d.Omitted && d.Unknown != "":
-		return "enqueue the key when the cache receives " + d.Unknown
+	case d.Omitted && len(d.Unknown) > 0:
+		return "enqueue the key when the cache receives " + d.Unknown.String()
 	case d.Omitted && d.Failed != "":
 		return "retry after the failure, and let the retry complete the partial work"
-	case d.Unknown != "" || d.Failed != "":
+	case len(d.Unknown) > 0 || d.Failed != "":
 		return "use a fixed name or a resourceVersion precondition, so that such a write fails"
 	}
 	return ""

@@ -82,7 +82,7 @@ func (q omissionInquiry) unfinished(omitted *engine.Step) (Diagnosis, bool) {
 		d = q.skipped(omitted)
 	}
 	d.Mistake, d.Former = Mistake{ids.MissesEvent, reconciler.name(), missed.Point.Kind}, Mistake{}
-	d.Mark.Stale = kindsOf(map[engine.Ref]bool{{Kind: missed.Point.Kind}: missed.Point.Detail != engine.Added})
+	d.Mark.Stale = kindsOf(map[engine.Ref]bool{{Kind: missed.Point.Kind}: missed.Point.Detail != engine.Added}).String()
 	return d, true
 }
 

@@ -71,7 +71,7 @@ func (q *inquiry) duplicate(i int) Diagnosis {
 	if failed != nil {
 		d.Mark.Failed = requestName(failed)
 	} else {
-		d.Mark.Stale = kindsOf(stale)
+		d.Mark.Stale = kindsOf(stale).String()
 	}
 	lacksObject := slices.Contains(slices.Collect(maps.Values(stale)), false)
 	interrupted := slices.ContainsFunc(q.Faults, func(f engine.Fault) bool { return f.Effect != nil })

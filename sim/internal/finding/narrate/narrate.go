@@ -34,7 +34,7 @@ type FailingRun struct {
 // AsWritten describes a check that fails in a scenario as it is written. mark may be zero.
 func AsWritten(r *run.Result, failed *check.Result, mark cause.Mark) render.Account {
 	failure := FailingRun{Run: r, Check: failed, Mark: mark}
-	for _, injected := range run.ExactSchedule(r) {
+	for _, injected := range r.ExactSchedule() {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
 	return failure.Account()

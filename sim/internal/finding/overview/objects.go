@@ -32,9 +32,8 @@ type PageWrite struct {
 	Before, After json.RawMessage
 }
 
-// WithObjects returns a copy of evidence, which may be nil, that has the objects of its run. It is a function because
-// the exported fields and methods of PageEvidence are released API.
-func WithObjects(e *PageEvidence, objects *PageObjects) *PageEvidence {
+// WithObjects returns a copy of evidence, which may be nil, that has the objects of its run.
+func (e *PageEvidence) WithObjects(objects *PageObjects) *PageEvidence {
 	var out PageEvidence
 	if e != nil {
 		out = *e
@@ -43,8 +42,8 @@ func WithObjects(e *PageEvidence, objects *PageObjects) *PageEvidence {
 	return &out
 }
 
-// ObjectsOf returns what WithObjects has added, or nil.
-func ObjectsOf(e *PageEvidence) *PageObjects {
+// Objects returns what WithObjects has added, or nil.
+func (e *PageEvidence) Objects() *PageObjects {
 	if e == nil {
 		return nil
 	}

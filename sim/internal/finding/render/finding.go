@@ -68,12 +68,11 @@ type Description struct {
 	Locations []Location
 }
 
-// WordAsQuestion makes the title of a finding a question in texts for people. It is no method, because public signatures reach
-// the type, and would make a method a released name.
-func WordAsQuestion(f *Description) { f.isQuestion = true }
+// WordAsQuestion makes the title of a finding a question in texts for people.
+func (f *Description) WordAsQuestion() { f.isQuestion = true }
 
-// AddCaller adds the next caller of the marked line. It is no method, for the reason of WordAsQuestion.
-func AddCaller(f *Description, at Location, function string) {
+// AddCaller adds the next caller of the marked line.
+func (f *Description) AddCaller(at Location, function string) {
 	f.callers = append(f.callers, &Excerpt{File: at.File, Line: at.Line, Function: function})
 }
 

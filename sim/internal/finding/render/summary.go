@@ -151,7 +151,7 @@ func (s *Summary) Counts() (fresh, known, doubtful int) {
 }
 
 // CountAdvice returns the number of findings that Counts leaves out, because they are advice.
-func CountAdvice(s *Summary) (advice int) {
+func (s *Summary) CountAdvice() (advice int) {
 	for i := range s.Findings {
 		if s.Findings[i].IsAdvice {
 			advice++
@@ -170,7 +170,7 @@ func (s *Summary) Headline() string {
 	if doubtful > 0 {
 		text += fmt.Sprintf(", %d doubtful", doubtful)
 	}
-	if advice := CountAdvice(s); advice > 0 {
+	if advice := s.CountAdvice(); advice > 0 {
 		text += fmt.Sprintf(", %d as advice", advice)
 	}
 	if slices.ContainsFunc(s.Searches, func(s SearchSummary) bool { return len(s.Inconclusive) > 0 }) {

@@ -14,7 +14,7 @@ const maxUnlistedBytes = 2 << 20
 
 // AddTo returns a run's evidence, which may be nil, with the objects for a page that has all steps.
 func (l *ObjectLog) AddTo(e *overview.PageEvidence) *overview.PageEvidence {
-	return overview.WithObjects(e, pageObjects(l.Writes, maxUnlistedBytes))
+	return e.WithObjects(pageObjects(l.Writes, maxUnlistedBytes))
 }
 
 // AddPartTo is like AddTo, for a page that has only the steps with some indices, which ascend. The objects at those
@@ -31,7 +31,7 @@ func (l *ObjectLog) AddPartTo(e *overview.PageEvidence, kept []int, leftOutNotes
 	objects := pageObjects(writes, maxUnlistedBytes)
 	objects.LeftOutSteps = len(l.Steps) - len(kept)
 	objects.LeftOutNotes = leftOutNotes
-	return overview.WithObjects(e, objects)
+	return e.WithObjects(objects)
 }
 
 func pageObjects(writes []WrittenRevision, limit int) *overview.PageObjects {

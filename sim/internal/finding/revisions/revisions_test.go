@@ -101,7 +101,7 @@ func TestAPageGetsTheLastWriteOfEachGap(t *testing.T) {
 	var s statetest.ObjectStore
 	l := logOf([]engine.Change{s.Write(t, "Secret", "login", "data: {password: hunter2}")},
 		s.Write(t, "Pod", "a", "size: 1"), s.Write(t, "Pod", "a", "size: 2"), s.Write(t, "Pod", "a", "size: 3"), s.Delete("Secret", "login"), s.Write(t, "Pod", "a", "size: 4"))
-	objects := overview.ObjectsOf(l.AddPartTo(nil, []int{0, 4}, 0))
+	objects := l.AddPartTo(nil, []int{0, 4}, 0).Objects()
 	if want := []string{"0 ADDED login 0s", "1 MODIFIED a 3s", "1 DELETED login 4s"}; !slices.Equal(describe(objects), want) || objects.LeftOutSteps != 3 {
 		t.Errorf("got %q without %d steps, want %q without 3", describe(objects), objects.LeftOutSteps, want)
 	}

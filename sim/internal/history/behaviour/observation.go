@@ -47,7 +47,7 @@ func ObservationOf(r *run.Result) *Observation {
 		return nil
 	}
 	result := &Observation{Trace: r.Trace, Blocks: r.Blocks, Outcomes: outcomesOf(r.Checks)}
-	untraced := run.UntracedChecks(r)
+	untraced := r.UntracedChecks()
 	result.Outcomes = slices.DeleteFunc(result.Outcomes, func(o Passing) bool { return slices.Contains(untraced, o.check) })
 	result.Unapplied = slices.DeleteFunc(slices.Clone(r.Unapplied), func(point string) bool {
 		return slices.ContainsFunc(r.Story.Schedule, func(f story.Fault) bool { return f.Point == point && f.Optional })

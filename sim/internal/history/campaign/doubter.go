@@ -47,7 +47,7 @@ func (j doubter) doubtAbout(v *loop.Violation, f *finding.Finding) doubt.Doubt {
 	}
 	run := f.Diagnosis.Run
 	if program := st.Subject.AbsentComponent(run); program != "" && consequence.HealingApplies(run.Story, f.Cause.Check) {
-		finding.Rename(f, ids.OfMistake(ids.AbsentComponent, program, ""))
+		f.Rename(ids.OfMistake(ids.AbsentComponent, program, ""))
 		return doubt.Doubt{Needs: program, Remedy: "run that program too, or add a neighbour that removes its finalizer"}
 	}
 	failure := &doubt.SampleFailure{Run: run, Check: f.Cause.Check, Faulted: len(f.Schedule) > 0, Mark: f.Diagnosis.Writer, Healing: f.Healing, NeedsTiming: v.NeedsTiming}

@@ -80,7 +80,7 @@ func (k *SampleHistories) complete(t *loop.T, sc *history.Scenario, v *loop.Viol
 	if v.Claim == nil || !v.Claim.Evident {
 		v.Notes = hs.Guesses.Notes(sc, r)
 	}
-	if d := run.FirstDenial(r); d != nil && hs.Permissions.Allow(d) {
+	if d := r.FirstDenial(); d != nil && hs.Permissions.Allow(d) {
 		v.Message, v.Notes = d.Text(), append(v.Notes, hs.Permissions.GrantedNote())
 	}
 	v.Study = triage.Examine(t, v.Case, r, v.Check, isState)

@@ -95,7 +95,7 @@ func (hs *Histories) Observe(t *loop.T, c loop.Case, r loop.CaseResult) (again b
 	result.of.creationSteps = cmp.Or(result.of.creationSteps, len(r.Trace.Steps))
 	hs.Coverage.addFaultFree(r.Blocks)
 	hs.Permissions.Observe(r.Result)
-	if d := run.FirstDenial(r.Result); d != nil && hs.Permissions.Excuses(d) && hs.Permissions.Allow(d) {
+	if d := r.Result.FirstDenial(); d != nil && hs.Permissions.Excuses(d) && hs.Permissions.Allow(d) {
 		return true
 	}
 	return result.of.Subject.Spent() <= CommonHistories && hs.Repairer.AddCRDs(result.result) && t.Check(hs.Loader.Scratch.WriteInputs())

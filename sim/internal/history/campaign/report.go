@@ -6,7 +6,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -41,7 +40,7 @@ func (st *Stages) reportCase(t *loop.T, v loop.Violation) loop.Disposition {
 	case st.Folders.ReplacedByUser(w.Scenario.Name): // the user's own file runs in place of this scenario
 		return loop.Disposition{}
 	}
-	sc, d := w.Scenario, run.FirstDenial(v.Run) // the other denials follow, one by one
+	sc, d := w.Scenario, v.Run.FirstDenial() // the other denials follow, one by one
 	v.About, v.Processes, v.Trigger, v.Message = st.NewReport(sc), []string{d.Process}, TriggerOf(sc), d.Text()
 	v.Notes = append(setup.SampleNotes(sc.Sample), st.Permissions.GrantedNote())
 	verdict := st.Report(t, v)

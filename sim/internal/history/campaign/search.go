@@ -234,7 +234,7 @@ func (one *faultSearch) report(running *faults.Search, f *finding.Finding) error
 		return nil // the saved scenario would have other CRDs than the failing run, and the next search has those
 	}
 	s.Triage.Budget = max(s.Triage.Budget, one.round.Budget)
-	finding.NameAfterMistake(f)
+	f.NameAfterMistake()
 	if sc != nil {
 		if why := s.FaultFree.unfounded(one.task, sc, f); why != "" {
 			if s.Log.FirstTime([2]string{sc.Name, why}) {

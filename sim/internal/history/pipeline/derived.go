@@ -94,7 +94,7 @@ func (d *Derivation) save(running *faults.Search, start *explore.Seed, added Add
 	described := *f // the running search knows the finding by its own ID
 	added.describe(&described)
 	described.Account.Search = d.command
-	finding.DropTemporaryText(&described, d.Dir)
+	described.DropTemporaryText(d.Dir)
 	err := d.session.Save(running, start, &described)
 	described.ID, described.Cause, described.Story = f.ID, f.Cause, f.Story
 	*f = described

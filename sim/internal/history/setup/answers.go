@@ -25,7 +25,7 @@ type Answers struct {
 
 // AnswersOf returns the answers in the project file of a subject.
 func AnswersOf(s *OperatorUnderTest) Answers {
-	return Answers{operator.AnswersOf(s.Project.Answers), s}
+	return Answers{s.Project.Answers, s}
 }
 
 // An AnsweredObject is an object that one of the user's answers adds to the cluster.

@@ -57,7 +57,7 @@ func (rn *CaseSettings) Load(selection scenario.Selection, path string) (*Loaded
 		return nil, err
 	}
 	text, err := os.ReadFile(path)
-	return &Loaded{Story: run.WithText(p.Cases[0].Scenario, text), runner: *rn, plan: p}, err
+	return &Loaded{Story: p.Cases[0].Scenario.WithText(text), runner: *rn, plan: p}, err
 }
 
 // Remember lets the Memory, if there is one, hold the scenario's runs. key identifies the files in the folder temp.

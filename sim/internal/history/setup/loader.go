@@ -94,7 +94,7 @@ func (ld *Loader) read(sc *history.Scenario) (*Loaded, error) {
 	} else if err != nil {
 		return nil, invalidError{err}
 	}
-	text, err := run.TextOf(l.Story)
+	text, err := l.Story.FileText()
 	l.References = ld.References()
 	l.Remember(ld.keyOf(text), ld.Scratch.Dir)
 	return l, err

@@ -104,7 +104,7 @@ func (pm *Permissions) Grant(t *loop.T, w SampleWorld, seed uint64, r *run.Resul
 	if pm.Subject.Operator.RBAC == nil {
 		return false
 	}
-	if pm.Observe(r); run.FirstDenial(r) == nil {
+	if pm.Observe(r); r.FirstDenial() == nil {
 		return false
 	}
 	before := w.Identify(nil)
@@ -114,7 +114,7 @@ func (pm *Permissions) Grant(t *loop.T, w SampleWorld, seed uint64, r *run.Resul
 		}
 		c := loop.Case{World: w, Seed: seed, Confirm: true, Stacks: true} // a saved finding has to fail under the normal conditions
 		denied := t.One(c).Result
-		if d := run.FirstDenial(denied); d != nil && pm.Allow(d) && !pm.Excuses(d) {
+		if d := denied.FirstDenial(); d != nil && pm.Allow(d) && !pm.Excuses(d) {
 			t.Report(loop.Violation{Case: c, Run: denied, Check: check.NoForbidden})
 		}
 	})

@@ -132,7 +132,7 @@ func (w *Folders) save(about *finding.Report, f *finding.Finding, draft finding.
 
 // Standalone returns the scenario of a run under a new name, with its seed and without fixtures.
 func Standalone(r *run.Result, name string) ([]byte, error) {
-	text, err := run.TextOf(r.Story)
+	text, err := r.Story.FileText()
 	if err != nil {
 		return nil, err
 	}

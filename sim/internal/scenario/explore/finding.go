@@ -15,7 +15,7 @@ import (
 func (t *ScenarioTest) findings(r *run.Result) (all []*render.Description) {
 	failure := cause.TracedFailure{Run: simulator.Run(t.T, r.Story, tree.None, simulator.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
 	failure.Source = cause.SourceIn(moduleFolder())
-	for _, injected := range run.ExactSchedule(r) {
+	for _, injected := range r.ExactSchedule() {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
 	about := finding.Report{Scenario: r.Story.Metadata.Name, Variant: tree.None, Module: moduleFolder()}

@@ -88,8 +88,8 @@ func fails(r *finding.Report, f *finding.Finding, gate consequence.Level) bool {
 	reaches := f.Graded().Reaches(gate)
 	if gate == consequence.Regression {
 		isUpgradeHazard := r.Scenario == ids.UpgradeScenario && f.Graded().Reaches(consequence.WrongStatus)
-		isNewOutage := finding.IsIntroduced(f) && f.Graded().Reaches(consequence.Outage)
-		reaches = finding.IsGuarded(f) || isUpgradeHazard || isNewOutage
+		isNewOutage := f.IsIntroduced() && f.Graded().Reaches(consequence.Outage)
+		reaches = f.IsGuarded() || isUpgradeHazard || isNewOutage
 	}
-	return f.Known == nil && f.Doubt == "" && !finding.IsAdvice(f) && reaches
+	return f.Known == nil && f.Doubt == "" && !f.IsAdvice() && reaches
 }

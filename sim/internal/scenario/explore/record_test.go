@@ -28,7 +28,7 @@ func TestTheRecordOfASearch(t *testing.T) {
 	introduced := func(add func(*finding.Report)) func(*finding.Report) {
 		return func(r *finding.Report) {
 			add(r)
-			finding.MarkIntroduced(&r.Findings[0])
+			r.Findings[0].MarkIntroduced()
 		}
 	}
 	regression := Session{FailOn: consequence.Regression}

@@ -97,7 +97,7 @@ func (t *ScenarioTest) Run(path string) (verdict.ItemResult, error) {
 	if r.Status != run.Judged || r.Red() {
 		return t.explain(r)
 	}
-	if untraced := run.UntracedChecks(r); len(untraced) > 0 {
+	if untraced := r.UntracedChecks(); len(untraced) > 0 {
 		missing := capability.MissingSet{capability.QueueTracing}
 		fmt.Fprintf(t.Log, "no verdict: %s could not be evaluated, because %s\n", strings.Join(untraced, " and "), missing.Explain())
 		return verdict.Unreliable, nil

@@ -64,7 +64,7 @@ func (s *Session) Describe(r *report.Result, found *finding.Report, f *finding.F
 	r.Scenario += ", " + f.ID
 	r.Detail, r.Cause, r.Why, r.Baseline = f.Title(), f.ID, f.Why, f.Baseline()
 	r.Doubt = found.View(f).DoubtLines()
-	if finding.IsAdvice(f) {
+	if f.IsAdvice() {
 		r.Advice = "advice, which fails nothing: " + f.Title()
 	}
 	r.CodeFile, r.CodeLine = found.Line(f)

@@ -15,7 +15,7 @@ func (s *Session) Save(running *faults.Search, start *Seed, f *finding.Finding) 
 	running.Quote(f)
 	s.DropEditedSource(f)
 	record := s.RecordOf(start)
-	finding.SetRealFlags(f, s.Selection.Trees.RealChoice().Flags())
+	f.SetRealFlags(s.Selection.Trees.RealChoice().Flags())
 	if s.Out != "" {
 		if err := running.Write(f, start.Source, s.Out); err != nil {
 			return err

@@ -90,7 +90,7 @@ func (s *Session) planStarts(paths []string) (starts []Seed, _ *scenario.Plan, _
 func (s *Session) subjectTree(subject *tree.Subject, scenario *run.Story) *faults.Tree {
 	sets, trees := map[string]tree.Set{}, s.Selection.Trees
 	t := &faults.Tree{Flags: s.Selection.Trees.Flags(), Module: run.SeenFrom(".", subject.Module())}
-	faults.SetPrograms(t, programsOf(scenario, subject.SourceOf))
+	t.SetPrograms(programsOf(scenario, subject.SourceOf))
 	for _, set := range subject.Sets {
 		sets[set.Name] = set
 		t.Sets = append(t.Sets, set.Name)
@@ -117,7 +117,7 @@ func (s *Session) castTree(cast tree.Cast, c scenario.PlannedRun) *faults.Tree {
 			return s.Selection.Trees.Stoppable(e.Run), err
 		},
 	}
-	faults.SetPrograms(t, programsOf(c.Scenario, func(process story.Controller) (module, pkg string) {
+	t.SetPrograms(programsOf(c.Scenario, func(process story.Controller) (module, pkg string) {
 		if actor, _ := cast.Of(process, c.Variant); actor != nil {
 			return actor.SourceOf(story.Controller{}) // the actor's own source
 		}

@@ -37,7 +37,7 @@ func (s *Seed) searchFrom() time.Duration {
 // starting at the scenario's first event.
 func startUpOfNeighbours(sc *run.Story) (longest time.Duration) {
 	times := eventTimes(sc.Scenario)
-	if !run.HasRealNeighbour(sc) || len(times) == 0 {
+	if !sc.HasRealNeighbour() || len(times) == 0 {
 		return 0
 	}
 	for _, c := range sc.Controllers {

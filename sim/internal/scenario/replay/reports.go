@@ -64,7 +64,7 @@ func (o *Reports) Replayed(r nearby.ScenarioReplay) page.Run {
 
 func recordOf(r *run.Result, schedule []engine.Fault) *record.Record {
 	s := record.Source{Trace: r.Trace, Checks: r.Checks, Limiters: check.Limiters(r.Story.Expect), Schedule: schedule}
-	for _, f := range run.ExactSchedule(r) {
+	for _, f := range r.ExactSchedule() {
 		s.Schedule = append(s.Schedule, f.Fault)
 	}
 	for _, c := range r.Story.Informers {

@@ -118,7 +118,7 @@ func (s *LogSearch) describeNearest(ctx context.Context) *Nearest {
 	a.start = cmp.Or(a.judgedIn, a.start)
 	trigger := append([]string{}, a.start.Trigger...)
 	if len(a.schedule) > 0 {
-		faults.Detach(a.start.player)
+		a.start.player.Detach()
 		a.schedule = faults.Shrink(a.schedule, func(t fault.Schedule) bool {
 			if ctx.Err() != nil {
 				return false

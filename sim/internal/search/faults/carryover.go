@@ -39,6 +39,6 @@ func (c *Carryover) keep(s *Search) {
 	for i := range c.findings {
 		from := originOf(&c.findings[i])
 		from.reduced = reduction{} // it holds whole runs
-		finding.Attach(&c.findings[i], from)
+		c.findings[i].Attach(from)
 	}
 }

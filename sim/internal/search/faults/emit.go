@@ -53,7 +53,7 @@ func (s *Search) render(f *finding.Finding, source story.Source, path string, ke
 		return nil, err
 	}
 	expanded := s.player.Story.Expanded
-	keepOperator = keepOperator && !run.HasRealNeighbour(s.player.Story) // only the expanded text names the neighbour
+	keepOperator = keepOperator && !s.player.Story.HasRealNeighbour() // only the expanded text names the neighbour
 	if expanded != nil && !keepOperator {
 		text = expanded
 	}
@@ -151,7 +151,7 @@ func given(root *yaml.Node) *yaml.Node {
 // header returns the comment at the top of a saved finding.
 func (s *Search) header(f *finding.Finding) string {
 	r := s.report
-	foundBy := cmp.Or(s.player.test(r.Path), finding.SearchCommand(r, f))
+	foundBy := cmp.Or(s.player.test(r.Path), r.SearchCommand(f))
 	view := r.View(f)
 	view.Replay, view.Notes, view.Known = "", nil, false
 	text := "Found by\n  " + foundBy + "\n\n" + view.Text() + "\n"

@@ -26,7 +26,7 @@ func TestAcceptedCauseCoversItsMistake(t *testing.T) {
 	causeOf := func(mistake, write string) finding.Finding {
 		c := cause.Cause{Check: "ready", Difference: &cause.WriteDifference{Write: write}}
 		f := finding.Finding{ID: mistake, Cause: c, FormerIDs: []string{c.ID()}}
-		finding.Attach(&f, origin{causeID: c.ID()})
+		f.Attach(origin{causeID: c.ID()})
 		return f
 	}
 	create, update, other := causeOf("m", "create"), causeOf("m", "update"), causeOf("n", "delete")

@@ -39,7 +39,7 @@ func (s *Search) finishReport() {
 		s.report.Findings[i].Runs = s.failures[originOf(&s.report.Findings[i]).causeID].runs
 	}
 	if (s.o.ByMistake || s.stopped()) && s.o.Shards == 1 { // otherwise all IDs differ
-		finding.GroupByID(s.report)
+		s.report.GroupByID()
 	}
 }
 
@@ -66,7 +66,7 @@ type origin struct {
 
 // originOf returns the zero value for a finding that no search of this process has found.
 func originOf(f *finding.Finding) origin {
-	o, _ := finding.Attachment(f).(origin)
+	o, _ := f.Attachment().(origin)
 	return o
 }
 
@@ -98,7 +98,7 @@ func (s *Search) addFinding(f *failure) {
 	e.Searched.Schedule, e.Searched.Dropped, e.Searched.Until = f.schedule, from.reduced.dropped, from.reduced.story.Until
 	repeats := e.Run != nil && s.examine(e, from.reduced.player)
 	found := finding.New(e)
-	finding.Attach(found, from)
+	found.Attach(from)
 	if (e.Omitted != 0 || s.aborted()) && !repeats {
 		repeats = s.placeUnshrunk(found)
 	}
@@ -178,13 +178,13 @@ func (s *Search) examine(e *finding.Evidence, p *Player) (repeats bool) {
 func (s *Search) placeUnshrunk(f *finding.Finding) (repeats bool) {
 	for i := range s.report.Findings {
 		if earlier := &s.report.Findings[i]; finding.LookAlike(earlier, f) {
-			finding.Rename(f, earlier.ID)
+			f.Rename(earlier.ID)
 			f.Doubt, f.Remedy, f.Consequence = earlier.Doubt, earlier.Remedy, earlier.Consequence
 			return true
 		}
 	}
-	if len(s.o.Baseline) > 0 && !slices.ContainsFunc(s.o.Baseline, func(k finding.Known) bool { return finding.HasID(f, k.ID) }) {
-		finding.DoubtNovelty(f)
+	if len(s.o.Baseline) > 0 && !slices.ContainsFunc(s.o.Baseline, func(k finding.Known) bool { return f.HasID(k.ID) }) {
+		f.DoubtNovelty()
 	}
 	return false
 }

@@ -107,7 +107,7 @@ func TestAnUnshrunkFailureJoinsTheFindingThatLooksTheSame(t *testing.T) {
 		t.Fatal("want only the failure with the same title to repeat the finding")
 	}
 	s.report.Findings = append(s.report.Findings, *same, *other)
-	finding.GroupByID(s.report)
+	s.report.GroupByID()
 	if all := s.report.Findings; len(all) != 2 || all[0].ID != "a" || all[0].Runs != 2 || all[1].ID != "c" {
 		t.Errorf("want the findings a in two runs and c, got %+v", all)
 	}

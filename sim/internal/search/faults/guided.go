@@ -26,7 +26,7 @@ func (p *Player) Probe(s fault.Schedule, detailed bool) (r *run.Result, cause st
 }
 
 // Detach lets a player make its runs outside the loop, after its task has ended.
-func Detach(p *Player) { p.task = nil }
+func (p *Player) Detach() { p.task = nil }
 
 // Next returns the faults that can be added to s, whose run is r, in the order in which a search would try them.
 // Of the options, it uses Windows and Longest.

@@ -59,7 +59,7 @@ type Tree struct {
 
 // SetPrograms says from which source each process of a tree is built. If there are several programs, a finding blames one of
 // them, and its source positions are relative to the working directory, so that each path names its checkout.
-func SetPrograms(t *Tree, programs cause.ProcessSources) { t.programs = programs }
+func (t *Tree) SetPrograms(programs cause.ProcessSources) { t.programs = programs }
 
 // A Simulator runs a case on a scenario, with the built-in controllers or the programs that it is given.
 type Simulator = func(scenario *run.Story, variant string, builtIn []run.RunnableController, programs run.Runner, c loop.Case) *run.Result

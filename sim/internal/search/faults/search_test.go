@@ -182,7 +182,7 @@ func TestVerdictsOfOtherVariants(t *testing.T) {
 		{{Point: "user: apply Pod default/a #1", Delay: time.Hour}},
 	} {
 		f := &finding.Finding{Schedule: s}
-		finding.Attach(f, origin{reduced: reduction{story: p.Story}})
+		f.Attach(origin{reduced: reduction{story: p.Story}})
 		v, err := NewSearch(p, p.Runner(), small).verdicts(f)
 		if err != nil {
 			t.Fatal(err)

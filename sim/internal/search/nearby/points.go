@@ -39,7 +39,7 @@ func stepOf(f story.Fault, r *run.Result) *engine.Step {
 
 // freePoints returns the decision points of a run that have no fault and that a function selects.
 func freePoints(r *run.Result, selects func(engine.Point) bool) (points []engine.Point) {
-	schedule := run.ExactSchedule(r)
+	schedule := r.ExactSchedule()
 	for i := range r.Trace.Steps {
 		point := r.Trace.Steps[i].Point
 		isAtPoint := func(other story.Fault) bool { return other.Point == point.String() }

@@ -18,7 +18,7 @@ func (t *Triage) collect(v *loop.Violation, f *finding.Finding) error {
 	t.Findings.joinKin(f)
 	v.Judge(v, f)
 	if f.Doubt == "" && t.mayBeKnown(f) {
-		finding.DoubtNovelty(f)
+		f.DoubtNovelty()
 	}
 	decision := t.decide(about, f, draft)
 	switch {

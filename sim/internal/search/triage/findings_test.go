@@ -22,7 +22,7 @@ func failureOf(write, function string) *finding.Finding {
 		f.Diagnosis.Mistake = cause.Mistake{Class: "decides", Where: function}
 	}
 	f.ID = f.Cause.ID()
-	finding.NameAfterMistake(f)
+	f.NameAfterMistake()
 	return f
 }
 

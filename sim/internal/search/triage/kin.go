@@ -8,7 +8,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -29,7 +28,7 @@ func kinshipOf(f *finding.Finding) (_ kinship, ok bool) {
 	m, result := f.Marked, f.Diagnosis.Run
 	position := fmt.Sprintf("%s:%d", m.File, m.Line)
 	writer, kept := f.Diagnosis.Writer, keptAfterRemoval(f)
-	switch d := run.FirstDenial(result); {
+	switch d := result.FirstDenial(); {
 	case kept != "" && writer.File != "" && m.Act != cause.IgnoresEvent && m.Act != cause.Skips:
 		// The marked lines build the fields, but the one update that they all pass is what fails to remove them.
 		return kinship{ids.RemovalIgnored, fmt.Sprintf("%s:%d", writer.File, writer.Line), kept}, true
@@ -74,7 +73,7 @@ func (c *Findings) joinKin(f *finding.Finding) {
 		return
 	}
 	if first := c.WithID(c.kin[k]); first != nil {
-		finding.Rename(f, first.Shown.ID)
+		f.Rename(first.Shown.ID)
 		return
 	}
 	if c.kin == nil {

@@ -18,7 +18,7 @@ import (
 // collectOwn records a file of the project that does not go as it expects. The file itself is the saved scenario.
 func (t *Triage) collectOwn(v *loop.Violation, f *finding.Finding) error {
 	about, r := v.About, v.Run
-	for _, injected := range run.ExactSchedule(r) {
+	for _, injected := range r.ExactSchedule() {
 		f.Story = append(f.Story, cause.DescribeFault(injected.Fault))
 		f.Schedule = append(f.Schedule, injected.Fault)
 	}
@@ -41,7 +41,7 @@ func (t *Triage) collectOwn(v *loop.Violation, f *finding.Finding) error {
 		t.Workspace.Adopt(f, about.Path)
 		return nil
 	})
-	finding.MarkGuarded(&g.Shown)
+	g.Shown.MarkGuarded()
 	t.Findings.failedAsWritten(about, f, t.Workspace.PageRuns(r))
 	if change == finding.Repeated || change == finding.Worse {
 		t.Log.Notifyf(render.Ran, "%s: still fails, as finding %s", about.Path, g.Shown.ID)

@@ -128,7 +128,7 @@ func (t *Triage) publish(about *finding.Report, f *finding.Finding, scenario str
 	}
 	about.Quote(f)
 	t.Workspace.DropEditedSource(f)
-	finding.DropTemporaryText(f, t.TempDir)
+	f.DropTemporaryText(t.TempDir)
 	err := save()
 	if err == nil && replaced != f.File {
 		err = t.Workspace.Discard(replaced)

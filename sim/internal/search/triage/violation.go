@@ -54,7 +54,7 @@ func (t *Triage) evidenceOf(v *loop.Violation) *finding.Evidence {
 		e.Check = &v.Run.Checks[i]
 	}
 	failure := cause.TracedFailure{Run: v.Run, Check: e.Check, Passing: v.Passing, Typical: v.Typical, Source: cause.SourceIn(t.Workspace.Module())}
-	for _, injected := range run.ExactSchedule(v.Run) {
+	for _, injected := range v.Run.ExactSchedule() {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
 	e.Diagnosis, e.Message = new(cause.Diagnose(failure)), cmp.Or(v.Message, WithoutHarness(e.Check.Message))

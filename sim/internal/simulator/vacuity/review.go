@@ -62,7 +62,7 @@ func (a *Analysis) Review(r *run.Result, generated bool) (review Review) {
 	if r.Status != run.Judged || slices.Contains(r.Failed(), check.ExpressionsFitSchemas) {
 		return review
 	}
-	untraced := run.UntracedChecks(r)
+	untraced := r.UntracedChecks()
 	for i := range r.Story.Expect {
 		c := &r.Story.Expect[i]
 		at := slices.IndexFunc(r.Checks, func(result check.Result) bool { return result.Name == c.Name })

@@ -39,7 +39,7 @@ func (r *Review) AddInputs(inputs []AnswerInput, result *run.Result) {
 // reviewStubs adds the stubs of a run to its review. A stub that matches nothing often hides the bug: the request falls
 // through to a general route, and never gets the answer that the scenario is about.
 func reviewStubs(review *Review, r *run.Result, generated bool) {
-	use, given := run.StubUseOf(r), &r.Story.Given
+	use, given := r.StubUse(), &r.Story.Given
 	add := func(at story.Pos, optional bool, what, pattern string) {
 		switch {
 		case slices.Contains(use.Used, at):

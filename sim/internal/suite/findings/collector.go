@@ -145,7 +145,7 @@ func (l *SuiteCollector) add(f *finding.Finding, run failingRun) {
 	if file := l.fileOf(f.ID); file != nil && file.Accepted != "" {
 		f.Known = &finding.Known{ID: f.ID, Scenario: l.report.Scenario, Reason: file.Accepted, Budget: 1, Depth: 1}
 	}
-	finding.Attach(f, run)
+	f.Attach(run)
 	l.report.Findings = append(l.report.Findings, *f)
 }
 

@@ -122,7 +122,7 @@ func followTests(r *finding.Report, known []finding.Known) {
 			failsTest := f.Race.Test == k.Test || slices.Contains(f.Race.OtherTests, k.Test)
 			if !failsTest {
 				f.FormerIDs = slices.DeleteFunc(f.FormerIDs, func(id string) bool { return id == k.ID })
-			} else if k.ID == f.Race.Alias && !finding.HasID(f, k.ID) {
+			} else if k.ID == f.Race.Alias && !f.HasID(k.ID) {
 				f.FormerIDs = append(f.FormerIDs, k.ID)
 			}
 		}
@@ -211,7 +211,7 @@ func (out *SearchOutcome) runs(ctx context.Context) (all []page.Run) {
 // runsOf returns the failing run of a finding. If a report file needs timelines and the suite is at hand, that run has one,
 // and the run without faults follows.
 func (out *SearchOutcome) runsOf(ctx context.Context, f *finding.Finding) []page.Run {
-	failing, isAtHand := finding.Attachment(f).(failingRun)
+	failing, isAtHand := f.Attachment().(failingRun)
 	if !isAtHand || !out.Judging.Files.NeedsRecords() {
 		return make([]page.Run, 1)
 	}

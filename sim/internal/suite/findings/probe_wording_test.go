@@ -72,7 +72,7 @@ func TestOnlyAnUnsavedAndUnknownProbeIsAdvice(t *testing.T) {
 		out := searchedInState(t, state, newProbeFinding("aaaaaaaa", ignoresError))
 		want := state == "advice"
 		for view, got := range map[string]bool{
-			"count": render.CountAdvice(out.Summary) == 1,
+			"count": out.Summary.CountAdvice() == 1,
 			"page":  out.Overview().Findings[0].IsAdvice,
 			"JUnit": out.runs(t.Context())[0].Advice != "",
 		} {

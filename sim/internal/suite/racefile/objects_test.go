@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
@@ -86,7 +85,7 @@ func TestTwoClustersKeepTheirOwnObjects(t *testing.T) {
 	v := viewOf(test)
 	expectObjects(t, v, "Pod", "", `\A# Pod default/a in cluster 1 .*region: east.*\n---\n# Pod default/a in cluster 2 .*region: west`)
 	run := v.PageRun()
-	if clusters := overview.ObjectsOf(run.Evidence).Clusters; clusters[1] != 1 || clusters[2] != 2 || len(run.Record.Blobs) != 2 {
+	if clusters := run.Evidence.Objects().Clusters; clusters[1] != 1 || clusters[2] != 2 || len(run.Record.Blobs) != 2 {
 		t.Errorf("want a revision in each cluster, got the clusters %v and %s", clusters, run.Record.Blobs)
 	}
 }
@@ -114,7 +113,7 @@ func TestThePageOfALongTestKeepsItsEndsAndSaysWhatIsMissing(t *testing.T) {
 		t.Fatalf("want at most 100 rows with the first, the marked and the last one, got %d", kept)
 	}
 	run := v.pageRun(kept)
-	objects := overview.ObjectsOf(run.Evidence)
+	objects := run.Evidence.Objects()
 	if objects.LeftOutSteps != len(v.Rows)-len(kept) || len(objects.Unlisted) != 2 {
 		t.Fatalf("got %d steps left out and %d writes for the two gaps", objects.LeftOutSteps, len(objects.Unlisted))
 	}

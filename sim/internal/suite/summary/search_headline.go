@@ -36,7 +36,7 @@ func (out *SearchText) somethingFound() (clauses []string) {
 	if doubtful > 0 {
 		counts += fmt.Sprintf(", %d doubtful", doubtful)
 	}
-	if advice := render.CountAdvice(out.Summary); advice > 0 {
+	if advice := out.Summary.CountAdvice(); advice > 0 {
 		counts += fmt.Sprintf(", %d as advice, which fails nothing", advice)
 		if slices.ContainsFunc(out.Summary.Findings, out.canBeSaved) {
 			counts += " until it is saved"

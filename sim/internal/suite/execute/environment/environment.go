@@ -133,7 +133,7 @@ func (e *SimulatedEnvironment) Note(a lockstep.Arrival) { e.inbox = append(e.inb
 
 // UpcomingEvents returns the watch events that are due together with the one of the last turn.
 func (e *SimulatedEnvironment) UpcomingEvents() (actions []lockstep.Action) {
-	e.entrance.Do(func() { actions = engine.UpcomingEvents(e.engine) })
+	e.entrance.Do(func() { actions = e.engine.UpcomingEvents() })
 	return actions
 }
 
