@@ -66,14 +66,17 @@ func startChild(cmd *exec.Cmd, inPod bool, as launch, output io.Writer) (*child,
 		cmd.Stdout, cmd.Stderr = &c.output, &c.output
 	}
 	cmd.WaitDelay = drainTimeout
+	c.tempDir, err = os.MkdirTemp("", "vmreplay")
+	cmd.Env = append(cmd.Environ(), "TMPDIR="+c.tempDir)
 	if cmd.SysProcAttr == nil {
 		// The child gets its own process group so that Ctrl-C reaches only the parent. The parent
 		// collects its children's answers and then stops them by closing their pipes.
 		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 		killWithParent(cmd.SysProcAttr)
+		if s, isLinux := any(namespaces{}).(isolator); isLinux && isolatesPrograms(cmd.Env) {
+			s.prepareMemory(cmd, c.tempDir)
+		}
 	}
-	c.tempDir, err = os.MkdirTemp("", "vmreplay")
-	cmd.Env = append(cmd.Environ(), "TMPDIR="+c.tempDir)
 	if err == nil && inPod {
 		cmd.Env, err = preparePod(cmd.Env, c.tempDir)
 	}

@@ -47,29 +47,27 @@ var _ = enterPod
 // package os call it, so it runs before this package and most others are initialized. The function
 // and the hooks that it installs must therefore not use a package variable that has an initializer.
 func enterPod() {
-	if s, ok := any(namespaces{}).(isolator); ok && len(os.Args) > 0 && os.Args[0] == supervisorName {
+	s, isLinux := any(namespaces{}).(isolator)
+	if isLinux && len(os.Args) > 0 && os.Args[0] == supervisorName {
 		s.supervise(os.Args[1:])
 	}
 	if !IsChild() {
 		return
 	}
+	if isLinux {
+		_ = s.moveIntoMemory() // after a failure, the start of a program is refused
+	}
 	uses := &useLog{folder: os.Getenv(envUses), seen: map[string]bool{}}
 	p := &programs{policy: os.Getenv(envPrograms), uses: uses, started: map[int]bool{os.Getpid(): true}}
 	startHook, execHook = p.start, p.exec
 	private := os.Getenv(envAccount)
-	if private == "" { // a binding, which has the host's files and network
-		p.tempDir = os.TempDir()
+	if private == "" { // a binding, which has the host's variables and network, and reads all its files
+		m := copiesOfHost(os.TempDir())
+		m.install(p.policy, m.path)
 		return
 	}
 	m := &mounts{private: private, hostPaths: map[string]string{serviceAccount: private}, hidden: hiddenFiles()}
-	m.sharesHost = p.policy == programsOnHost
-	podFiles, pathUseHook = m, func(use int, name string) string {
-		there := m.recordedPath(use, name)
-		if at, _ := syscall.Getwd(); !filepath.IsAbs(name) && there == filepath.Join(at, name) {
-			return name // errors keep the name that the program gave
-		}
-		return there
-	}
+	m.install(p.policy, m.recordedPath)
 	// These listeners are never connected to, because the run has a network of its own.
 	n := &network{listeners: map[string]*listener{}}
 	listenHook, packetHook, interfacesHook = n.listen, n.openPacket, podInterfaces
@@ -88,6 +86,27 @@ func enterPod() {
 			uses.record("variable", name)
 		}
 	}
+}
+
+// install makes package os and the started programs use these files. policy is the value of envPrograms.
+func (m *mounts) install(policy string, hostPath func(use int, name string) string) {
+	m.sharesHost = policy == programsOnHost
+	podFiles = m
+	pathUseHook = func(use int, name string) string {
+		there := hostPath(use, name)
+		if at, _ := syscall.Getwd(); !filepath.IsAbs(name) && there == filepath.Join(at, name) {
+			return name // errors keep the name that the program gave
+		}
+		return there
+	}
+}
+
+// copiesOfHost returns the files of a binding or a suite: those of the host, with the copies in a folder.
+func copiesOfHost(private string) *mounts {
+	if resolved, err := filepath.EvalSymlinks(private); err == nil {
+		private = resolved
+	}
+	return &mounts{private: private, followsHostLinks: true}
 }
 
 func hiddenFiles() []string {

@@ -34,6 +34,10 @@ type isolator interface {
 	supervise(args []string)
 	// checkForPods returns why start would fail for an operator, or nil.
 	checkForPods() error
+	// prepareMemory lets a child keep its temporary folder in memory, if that is the only way to isolate its programs.
+	prepareMemory(cmd *exec.Cmd, folder string)
+	// moveIntoMemory does so in that child. It does nothing in any other process.
+	moveIntoMemory() error
 	// wrap makes a command run in a view, or returns why the system does not allow that.
 	wrap(cmd *exec.Cmd, view *fileView) error
 	// raiseLoopback lets the processes of a new network namespace connect to each other. On failure they cannot.
@@ -47,13 +51,21 @@ type namespaces struct{}
 // supervisorName is os.Args[0] of a process that calls isolator.supervise.
 const supervisorName = "vmreplay-supervisor"
 
+// isolatesPrograms reports whether vmreplay has told the child with these variables to isolate the programs that it starts.
+func isolatesPrograms(env []string) bool {
+	for _, variable := range slices.Backward(env) { // the last value applies
+		if policy, is := strings.CutPrefix(variable, envPrograms+"="); is {
+			return policy != programsOnHost && policy != programsRefused
+		}
+	}
+	return false
+}
+
 // programs starts the programs that the operator runs, such as git or helm.
 type programs struct {
 	policy string // the value of envPrograms
 	uses   *useLog
 	guard  sync.Once
-	// tempDir is the TMPDIR that vmreplay has given to a binding.
-	tempDir string
 
 	mu      sync.Mutex
 	started map[int]bool // the processes that the operator may signal
@@ -115,16 +127,10 @@ func (p *programs) startIsolated(path string, args []string, attr syscall.ProcAt
 	if err != nil {
 		return 0, err
 	}
-	// A binding writes the host's files itself. Its programs must find those, and so can have no copies.
-	private := p.tempDir
-	view := &fileView{isReadOnly: true}
-	if podFiles != nil {
-		private = podFiles.private
-		view = podFiles.view()
-		attr.Dir = podFiles.absolute(cmp.Or(attr.Dir, "."))
-	}
-	view.shared = append(view.shared, placement{private, private})
-	view.store = p.newStore(private)
+	view := podFiles.view()
+	view.shared = append(view.shared, placement{podFiles.private, podFiles.private})
+	view.store = p.newStore(podFiles.private)
+	attr.Dir = podFiles.absolute(cmp.Or(attr.Dir, "."))
 	return s.start(view, path, args, attr, start)
 }
 

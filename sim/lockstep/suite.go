@@ -3,7 +3,6 @@ package lockstep
 import (
 	"net/http"
 	"os"
-	"path/filepath"
 	"testing"
 )
 
@@ -37,7 +36,7 @@ func enterSuite(env *Env, isolated, privateFiles bool) {
 	hostPath := func(name string) string { return name }
 	var files *mounts
 	if privateFiles {
-		files = suiteFiles(os.TempDir())
+		files = copiesOfHost(os.TempDir())
 		pathUseHook = func(use int, name string) string {
 			enterSimulator()
 			defer leaveSimulator()
@@ -49,14 +48,6 @@ func enterSuite(env *Env, isolated, privateFiles bool) {
 	}
 	installSuiteSockets(n, files)
 	installWatchers(hostPath)
-}
-
-// suiteFiles returns the files of a suite that keeps its copies in a folder.
-func suiteFiles(private string) *mounts {
-	if resolved, err := filepath.EvalSymlinks(private); err == nil {
-		private = resolved
-	}
-	return &mounts{private: private, followsHostLinks: true}
 }
 
 // reportProgress tells the watchdogs of this process and of its parent that a program waits in real time on purpose.

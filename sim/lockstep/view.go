@@ -17,8 +17,6 @@ type fileView struct {
 	store string
 	// copies, if set, is the folder of the host that receives the writes. Otherwise they end with the view.
 	copies string
-	// isReadOnly makes every write fail, except in the shared files.
-	isReadOnly bool
 	// hidden lists the host's files that the view lacks.
 	hidden []string
 	// image adds files of the host at other paths. Writes to them are private.
@@ -37,9 +35,6 @@ const endOfView = "--"
 // parses them before its packages are initialized.
 func (v *fileView) args() []string {
 	args := []string{"store=" + v.store, "copies=" + v.copies}
-	if v.isReadOnly {
-		args = append(args, "read-only=")
-	}
 	for _, name := range v.hidden {
 		args = append(args, "hidden="+name)
 	}
@@ -60,8 +55,6 @@ func parseView(args []string) (v fileView, rest []string) {
 			v.store = value
 		case "copies":
 			v.copies = value
-		case "read-only":
-			v.isReadOnly = true
 		case "hidden":
 			v.hidden = append(v.hidden, value)
 		case "source":

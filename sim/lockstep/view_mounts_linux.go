@@ -161,13 +161,9 @@ func (b *viewBuilder) overlay(folder string, below []string) error {
 		defer syscall.Close(fd)
 		names = append(names, "/proc/self/fd/"+strconv.Itoa(fd))
 	}
-	flags := uintptr(syscall.MS_NODEV)
-	if b.isReadOnly {
-		flags |= syscall.MS_RDONLY
-	}
 	options := b.options + ",workdir=" + names[0] + ",upperdir=" + names[1] + ",lowerdir=" + strings.Join(names[2:], ":")
-	if err := syscall.Mount("overlay", b.root+folder, "overlay", flags, options); err != nil {
-		return errors.New("cannot mount an overlay on " + folder + ", which needs Linux 5.12 and a TMPDIR that is no overlay itself: " + err.Error())
+	if err := syscall.Mount("overlay", b.root+folder, "overlay", syscall.MS_NODEV, options); err != nil {
+		return errors.New("cannot mount an overlay on " + folder + ", which needs Linux 5.12, and 6.6 if TMPDIR is on an overlay itself: " + err.Error())
 	}
 	return nil
 }

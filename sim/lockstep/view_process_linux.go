@@ -52,6 +52,9 @@ func enterViewAndExec() error {
 	if err != nil {
 		return os.NewSyscallError("getwd", err)
 	}
+	if err := (namespaces{}).moveIntoMemory(); err != nil {
+		return err
+	}
 	if err := view.isolate(); err != nil || len(command) == 0 {
 		return err
 	}
@@ -138,8 +141,17 @@ func explainNamespaces(err error) error {
 	return unavailableError("cannot create namespaces: " + errno.Error() + ": " + cause)
 }
 
+// A copiesPlace says where a view keeps its copies.
+type copiesPlace int
+
+const (
+	inView copiesPlace = iota
+	inTempDir
+	inMemoryOverTempDir
+)
+
 // probeView builds a view in a process that ends at once, and returns the attributes with which that has worked.
-func probeView(hasCopies bool) (_ *syscall.SysProcAttr, err error) {
+func probeView(copies copiesPlace) (_ *syscall.SysProcAttr, err error) {
 	folder, err := os.MkdirTemp("", "vmreplay-view")
 	if err != nil {
 		return nil, err
@@ -150,11 +162,14 @@ func probeView(hasCopies bool) (_ *syscall.SysProcAttr, err error) {
 		if view.store, err = os.MkdirTemp(folder, ""); err != nil {
 			return nil, err
 		}
-		if hasCopies {
+		if copies != inView {
 			view.copies = filepath.Join(view.store, "copies")
 		}
 		var output bytes.Buffer
 		cmd := &exec.Cmd{Path: "/proc/self/exe", Args: append([]string{viewEntryName}, view.args()...), Env: []string{}, Stderr: &output, SysProcAttr: attr}
+		if copies == inMemoryOverTempDir {
+			cmd.Env = []string{envInMemory + "=" + view.store}
+		}
 		if err = cmd.Run(); err == nil {
 			return attr, nil
 		}
@@ -165,7 +180,7 @@ func probeView(hasCopies bool) (_ *syscall.SysProcAttr, err error) {
 	return nil, explainNamespaces(err)
 }
 
-var commandAttributes = sync.OnceValues(func() (*syscall.SysProcAttr, error) { return probeView(false) })
+var commandAttributes = sync.OnceValues(func() (*syscall.SysProcAttr, error) { return probeView(inView) })
 
 func (namespaces) wrap(cmd *exec.Cmd, view *fileView) error {
 	attr, err := commandAttributes()
@@ -178,6 +193,9 @@ func (namespaces) wrap(cmd *exec.Cmd, view *fileView) error {
 }
 
 func (namespaces) checkForPods() error {
-	_, err := probeView(true)
+	if memoryAttributes() != nil {
+		return nil
+	}
+	_, err := probeView(inTempDir)
 	return err
 }

@@ -91,6 +91,7 @@ func (a *app) cancelAtRefusal(ctx context.Context, cancel func()) {
 // endWithoutVerdict replaces the results of a command, because they may come from a refused program and not from the code.
 func (a *app) endWithoutVerdict(refusal string) {
 	a.record = verdict.Record{}
+	a.published = nil // reportFailure writes the report files again
 	a.record.Set(wholeCommand, verdict.Unfinished, refusal)
 	fmt.Fprint(a.err, report.Fit(report.Printable(render.Section{Label: "no verdict", Text: refusal}.String()), a.layout().Width))
 }

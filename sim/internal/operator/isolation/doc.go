@@ -21,6 +21,6 @@
 // An isolated program has the operator's files, with the pod's mounts and image, and its writes go to the same private
 // copies. It has no network, and cannot reach the user's processes, sockets or devices.
 //
-// A binding without lockstep.Main writes the user's files itself. Its programs find those files, but can write only
-// below TMPDIR. With --plain-go, they run on the host.
+// A binding without lockstep.Main and its programs share private copies too. The binding keeps the user's variables and
+// network, and no file is hidden from it. Without the patched runtime, nothing of it is isolated.
 package isolation

@@ -81,8 +81,9 @@ func (u *MachineUses) Notes() (notes []string) {
 // Warnings describes the uses that the user must know about, one sentence each.
 func (u *MachineUses) Warnings() (warnings []string) {
 	if len(u.Refused) > 0 {
-		warnings = append(warnings, "the operator was not allowed to start "+strings.Join(u.Refused, ", ")+", because a bug report's values could reach the arguments. "+
-			"If you trust the report, pass --allow-programs to vmreplay reproduce, or set \""+ScenarioKey+": "+string(Isolated)+"\" in a saved finding")
+		warnings = append(warnings, "the operator was not allowed to start "+strings.Join(u.Refused, ", ")+". A scenario forbids that with \""+
+			ScenarioKey+": "+string(Refused)+"\": write \""+string(Isolated)+"\" there to allow it. "+
+			"vmreplay reproduce forbids it, also in the findings that it saves, unless you trust the report and pass --"+ConsentFlag)
 	}
 	return warnings
 }

@@ -35,6 +35,18 @@ func (r testRun) withoutNamespaces() testRun {
 	return r.unprivileged()
 }
 
+// withTempDirOnOverlay gives the command the TMPDIR of a container, in a mount namespace of its own.
+func (r testRun) withTempDirOnOverlay() testRun {
+	const script = `mount -t tmpfs tmpfs "$0"; mkdir "$0/lower" "$0/upper" "$0/work" "$0/tmp"
+		mount -t overlay overlay -o "userxattr,lowerdir=$0/lower,upperdir=$0/upper,workdir=$0/work" "$0/tmp"
+		TMPDIR="$0/tmp" exec "$@"`
+	r.Args = append([]string{"sh", "-ec", script, r.t.TempDir()}, r.Args...)
+	r.Path = "/bin/sh"
+	r = r.unprivileged()
+	r.SysProcAttr.Cloneflags |= syscall.CLONE_NEWNS
+	return r
+}
+
 // contentsOf describes everything below a folder.
 func contentsOf(t *testing.T, dir string) map[string]string {
 	t.Helper()
@@ -165,6 +177,13 @@ func TestAnOperatorsProgramsAreIsolatedByDefault(t *testing.T) {
 	for _, command := range [][]string{{"run"}, {"show"}, {"matrix"}, {"explore", "--budget=3", "--jobs=2"}} {
 		vmreplay(t, dir, append(command, "starts.yaml")...).withoutNamespaces().expect(exitInconclusive, `not\s+started\s+sh`, `--allow-programs`)
 	}
+	junit := filepath.Join(t.TempDir(), "junit.xml")
+	vmreplay(t, dir, "run", "starts.yaml", "--report=junit="+junit).withoutNamespaces().expect(exitInconclusive)
+	if got := contentOf(t, junit); !strings.Contains(got, "has not started sh") {
+		t.Errorf("want the report to name the refusal, got\n%s", got)
+	}
+	vmreplay(t, dir, "run", "starts.yaml").withTempDirOnOverlay().expect(exitOK)
+	vmreplay(t, dir, "run", "starts.yaml", "--allow-programs").withTempDirOnOverlay().expect(exitOK)
 	if diff := cmp.Diff(before, contentsOf(t, dir)); diff != "" || requests.Load() > 0 {
 		t.Fatalf("want no request and the same files, got %d requests and (-before +after)\n%s", requests.Load(), diff)
 	}
