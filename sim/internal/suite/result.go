@@ -48,6 +48,8 @@ type SuiteResult struct {
 	Skips []wire.Test `json:",omitempty"`
 	// Lacks holds the tests that have failed, skipped themselves or not ended after the simulation refused them something.
 	Lacks []TestLack `json:",omitempty"`
+	// IsolatedUses is nil unless the run has a FaultPlan, and lacks the user's own files.
+	IsolatedUses []IsolatedUse `json:"-"`
 	// Begun holds the tests and specs in the order of their starts.
 	Begun []wire.Test
 	// Remarks are in the order of their first occurrences.

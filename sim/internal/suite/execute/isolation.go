@@ -46,6 +46,9 @@ func confine(cmd *exec.Cmd, c *suite.Invocation, search *wire.SearchSettings, j 
 		}
 	}
 	release, err := lockstep.IsolateCommand(cmd, shared...)
+	if search != nil {
+		search.IsIsolated = err == nil || !isolation.HasConsent()
+	}
 	switch {
 	case err == nil:
 		return confinement{hasOwnView: true, release: release}

@@ -74,6 +74,12 @@ func (j journal) addTo(r *suite.SuiteResult, c *suite.Invocation, end int64) err
 			plan.add(e.Plan)
 		case e.Shortcut != "":
 			r.Shortcuts = append(r.Shortcuts, e.Shortcut)
+		case e.IsolatedUse != nil:
+			r.IsolatedUses = append(r.IsolatedUses, suite.IsolatedUse{Test: e.Test, At: e.At, Remark: *e.IsolatedUse})
+		case e.Refusal != "":
+			r.Ending = suite.Abandoned
+			r.Detail = e.Refusal
+			r.Stacks = ""
 		case test == nil:
 		case e.LastFailure != nil:
 			addLastFailure(r, test, &e, module)

@@ -113,6 +113,7 @@ func TestTheExitCodeOfASearch(t *testing.T) {
 		"a spec that needs a second attempt":      {Judging{}, races.SuiteReport{Rounds: 2, Retried: failed}, 3},
 		"a failure that does not repeat":          {Judging{}, races.SuiteReport{Rounds: 2, Unrepeatable: failed}, 3},
 		"a test that fails after a refusal":       {Judging{}, races.SuiteReport{Rounds: 2, Broken: []races.Failed{{FollowsLack: true}}}, 3},
+		"a test that may fail for its isolation":  {Judging{}, races.SuiteReport{Rounds: 2, Broken: []races.Failed{{IsolationDoubt: "it starts git"}}}, 3},
 		"an excused failure":                      {Judging{}, races.SuiteReport{Rounds: 2, Excused: failed}, 0},
 		"a probe's finding is advice":             {onlyBugs, races.SuiteReport{Rounds: 2, Races: probed}, 0},
 		"a search saves no probe's finding":       {Judging{Save: true}, races.SuiteReport{Rounds: 2, Races: probed}, 0},

@@ -93,19 +93,7 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	countSearch(r, found, commandFor(r.Budget))
 	l.noteGaps(found)
 	for _, f := range found.Broken {
-		remark := " without any fault, and was not searched"
-		if f.Reason != "" {
-			remark += " (" + f.Reason + ")"
-		}
-		if f.FollowsLack {
-			l.noteFailure(NoteNoVerdict, verdict.Unfinished, f, remark)
-			continue
-		}
-		explains := func(race *races.Race) bool { return race.Test == f.Test && race.Failure.Place == f.Failure.Place }
-		if i := slices.IndexFunc(found.Races, explains); i >= 0 {
-			f.Failure = wire.FailedAssertion{Place: f.Failure.Place, Message: "see finding " + found.Races[i].ID}
-		}
-		l.noteFailure(NoteBroken, verdict.Failed, f, remark)
+		l.noteBroken(f, found.Races)
 	}
 	for _, f := range found.Retried {
 		l.noteFailure(NoteNoVerdict, verdict.Unfinished, f, " without any fault and passes only at a later attempt, so it was not searched; fix it, or leave it out with -ginkgo.skip")
@@ -133,6 +121,26 @@ func (l *SuiteCollector) AddSearch(found *races.SuiteReport, limits Limits, inte
 	// The findings come last, because a full cache drops its oldest entries.
 	for _, race := range found.Races {
 		l.addRace(race)
+	}
+}
+
+// noteBroken enters a test that fails without faults. A race that explains the failure has had a passing run in isolation.
+func (l *SuiteCollector) noteBroken(f races.Failed, found []*races.Race) {
+	remark := " without any fault, and was not searched"
+	if f.Reason != "" {
+		remark += " (" + f.Reason + ")"
+	}
+	explaining := slices.IndexFunc(found, func(race *races.Race) bool { return race.Test == f.Test && race.Failure.Place == f.Failure.Place })
+	switch {
+	case f.FollowsLack:
+		l.noteFailure(NoteNoVerdict, verdict.Unfinished, f, remark)
+	case explaining >= 0:
+		f.Failure = wire.FailedAssertion{Place: f.Failure.Place, Message: "see finding " + found[explaining].ID}
+		l.noteFailure(NoteBroken, verdict.Failed, f, remark)
+	case f.IsolationDoubt != "":
+		l.noteFailure(NoteNoVerdict, verdict.Unfinished, f, remark+" ("+f.IsolationDoubt+")")
+	default:
+		l.noteFailure(NoteBroken, verdict.Failed, f, remark)
 	}
 }
 

@@ -37,7 +37,7 @@ func (s *flakeSearch) plainRun(ctx context.Context, tests []string, flags ...str
 	case races.MissingForSearch(r) != nil:
 		return nil, noVerdict(races.MissingForSearch(r).Explain())
 	case !r.HasVerdict():
-		return nil, noVerdict("a run without faults got stuck: " + r.Detail)
+		return nil, noVerdict("a run without faults has no verdict: " + r.Detail)
 	case len(r.Tests) == 0 && !r.Passed():
 		return nil, noVerdict(fmt.Sprintf("the test binary ends with exit code %d before any test, as when it rejects a flag", r.ExitCode))
 	default:

@@ -25,14 +25,20 @@ type bridge struct {
 	connections int
 	// isUsed reports that either side has tried to connect since the bridge was opened.
 	isUsed bool
+	// wasOpened reports that the suite has started a program, which may have left a server behind.
+	wasOpened bool
 }
 
 // newBridge returns a closed bridge. Only an isolated suite may connect to real ports, because on the host's loopback
 // interface such a port could belong to the user's cluster.
 func newBridge(h *host, n *network, isolated bool) *bridge {
 	b := &bridge{host: h, network: n}
-	n.dialProgram = func(port int) net.Conn {
-		if !isolated || b.sockets == nil {
+	n.dialProgram = func(ip net.IP, port int) net.Conn {
+		if !b.wasOpened {
+			return nil
+		}
+		if !isolated || b.sockets == nil || areDistinct(ip, loopback) {
+			h.remark(wire.ProgramPort, (&net.TCPAddr{IP: ip, Port: port}).String())
 			return nil
 		}
 		b.isUsed = true
@@ -47,6 +53,7 @@ func newBridge(h *host, n *network, isolated bool) *bridge {
 
 // open makes the real sockets match the in-memory listeners.
 func (b *bridge) open() {
+	b.wasOpened = true
 	if b.sockets == nil {
 		b.sockets = map[int]int{}
 	}

@@ -118,7 +118,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 	if err != nil {
 		return err
 	}
-	return l.Serve(map[string]lockstep.Program{wire.Process: func(ctx context.Context, env *lockstep.Env) error {
+	err = l.Serve(map[string]lockstep.Program{wire.Process: func(ctx context.Context, env *lockstep.Env) error {
 		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
 		installFastPaths(s.NoFastPaths)
 		orderPerLoop = !s.MapOrderPerInstant
@@ -177,6 +177,10 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		syscall.Exit(0) // vmreplay has seen enough, and the tests must not go on without their clusters
 		return nil
 	}})
+	if hasStarted := entries.start != 0; err != nil && !hasStarted {
+		entries.append(wire.JournalEntry{Refusal: err.Error()})
+	}
+	return err
 }
 
 // setDefault sets a flag, if the binary has it and has not parsed its arguments yet.

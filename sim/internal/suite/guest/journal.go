@@ -47,6 +47,11 @@ func (j *journal) elapsed() time.Duration { return time.Duration(timerTime() - j
 // write sets the time of an entry, and appends the entry.
 func (j *journal) write(e wire.JournalEntry) {
 	e.At = j.elapsed()
+	j.append(e)
+}
+
+// append may be called before the run has started.
+func (j *journal) append(e wire.JournalEntry) {
 	text, _ := json.Marshal(e)                             // plain values always encode
 	_, _ = syscall.Write(j.descriptor, append(text, '\n')) // the reader reports an entry that is cut off
 }

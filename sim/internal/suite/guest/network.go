@@ -29,8 +29,8 @@ type network struct {
 	// listenInMemory and dialInMemory are lockstep's hooks.
 	listenInMemory func(network, address string) (net.Listener, error)
 	dialInMemory   func(ctx context.Context, network, address string) (net.Conn, error)
-	// dialProgram connects to a port of a started program, or returns nil.
-	dialProgram func(port int) net.Conn
+	// dialProgram connects to a local address of a started program, or returns nil. ip is nil for any address.
+	dialProgram func(ip net.IP, port int) net.Conn
 	open        map[int]bool // the TCP ports that have a listener
 	// used holds the ports that ever had one. None is handed out twice, because envtest reserves a port by opening and
 	// closing it.
@@ -155,7 +155,7 @@ func (n *network) dial(ctx context.Context, kind, address string) (net.Conn, err
 	case n.open[port]:
 		return n.dialInMemory(ctx, "tcp", to.String())
 	default:
-		if c := n.dialProgram(port); c != nil {
+		if c := n.dialProgram(addressOf(host), port); c != nil {
 			return c, nil
 		}
 	}

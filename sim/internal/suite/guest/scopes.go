@@ -48,6 +48,8 @@ type scope struct {
 	beganAt int64
 	// isParallel reports that the test, or one around it, has called Parallel.
 	isParallel bool
+	// hasIsolatedUse reports that the journal has a wire.JournalEntry.IsolatedUse for the test.
+	hasIsolatedUse bool
 	// waits summarizes the test's calls of Eventually, and queued is how long a parallel test has waited for other tests.
 	waits  wire.Waits
 	queued time.Duration

@@ -48,6 +48,9 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 		h.probeStops = installProbeStops(h)
 	}
 	installCrashes(h)
+	if s.IsIsolated {
+		installIsolatedUses(h)
+	}
 	installReconcileErrors(h)
 	installFailures(func(call failedCall, f *wire.FailedAssertion) {
 		h.probeStops.beforeFailure()

@@ -107,6 +107,8 @@ type Failed struct {
 	IsSequel bool
 	// FollowsLack reports that the simulation has refused a broken test something, so that the test has no verdict.
 	FollowsLack bool
+	// IsolationDoubt is that of suite.SuiteResult, for a broken test. Such a test has no verdict unless a race explains its failure.
+	IsolationDoubt string
 }
 
 // FailedOf returns the entry for the failure of a test.

@@ -67,15 +67,24 @@ func ConfirmTiming(ctx context.Context, t *testing.T, c suite.Invocation, r *sui
 	}
 }
 
-// control makes a control run of the run first, and reports for each failed test that it reaches whether that test passes now.
+// control is runControl with a timing, unless the run first has started programs.
 func control(ctx context.Context, t *testing.T, c suite.Invocation, first *suite.SuiteResult, timing suite.Slowness, failures []suite.FailedTest) map[wire.Test]bool {
+	if first.StartedPrograms() {
+		return nil
+	}
+	c.Timing = timing
+	return runControl(ctx, t, c, failures)
+}
+
+// runControl makes a control run, and reports for each failed test that it reaches whether that test passes now.
+func runControl(ctx context.Context, t *testing.T, c suite.Invocation, failures []suite.FailedTest) map[wire.Test]bool {
 	c.Control = awaitedTests(c.Args, failures)
-	if c.Control == nil || first.StartedPrograms() {
+	if c.Control == nil {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, controlLimit)
 	defer cancel()
-	c.Timing, c.Stdout, c.Stderr = timing, io.Discard, io.Discard
+	c.Stdout, c.Stderr = io.Discard, io.Discard
 	r, err := execute.Run(ctx, t, c)
 	if err != nil {
 		return nil

@@ -23,4 +23,9 @@ type JournalEntry struct {
 	// Plan and Shortcut have no Test. A Shortcut is written when the run first takes it.
 	Plan     *PlanPart `json:",omitempty"`
 	Shortcut Shortcut  `json:",omitempty"`
+	// IsolatedUse is a StartedProgram or a PrivateChange, and needs SearchSettings.IsIsolated. It is written for the first of
+	// them in each test, and has no Test if none was running.
+	IsolatedUse *Remark `json:",omitempty"`
+	// Refusal says why the binary cannot be simulated. It is then the only entry.
+	Refusal string `json:",omitempty"`
 }

@@ -44,6 +44,8 @@ type SearchSettings struct {
 	Probe *PlannedProbe `json:",omitempty"`
 	// Folder is where the runs of one binary share work.
 	Folder string
+	// IsIsolated reports that the run lacks the user's own files, sockets and processes. Package execute sets it.
+	IsIsolated bool `json:",omitempty"`
 	// Confined is for a suite that the user has not chosen to run. The run ends if the suite asks for an existing cluster.
 	Confined bool `json:",omitempty"`
 }
