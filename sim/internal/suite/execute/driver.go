@@ -237,6 +237,7 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 	case e.Server != nil:
 		return nil, d.changeServer(e.Server)
 	case e.Await != "":
+		d.progress.noteGinkgo()
 		return nil, d.runner.await(e.Await)
 	case e.RefusedProgram != "":
 		d.fail(isolation.DescribeRefusal(e.RefusedProgram, d.confined.refusal.Error()))

@@ -78,6 +78,16 @@ func (p *progress) observe(change wire.TestProgress) {
 	}
 }
 
+// noteGinkgo marks the running Go tests as containers of specs. A process of ginkgo -p may get no spec, and its Go test
+// would then count as a test of its own.
+func (p *progress) noteGinkgo() {
+	for _, a := range p.active {
+		if a.Kind == wire.GoTest && !a.paused {
+			a.hasSpecs = true
+		}
+	}
+}
+
 func (p *progress) count(a *activeTest, end wire.TestProgress, began bool) {
 	isSelected := began || end.State != wire.Skipped
 	switch {

@@ -128,4 +128,5 @@ func TestUnderTheGinkgoCommand(t *testing.T) {
 		}
 	}
 	ginkgo().with("MISTAKE=crash").expect(exitFailed, `panic: the goroutine crashes`)
+	ginkgo("--procs=5").expect(exitOK, `: 4 passed, 0 failed`) // one process gets no spec
 }
