@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -66,7 +67,7 @@ func (r *SuiteResult) lacksOf(test wire.Test) []wire.Remark {
 	return r.Lacks[i].Remarks
 }
 
-// LackOf returns the clause that says what a test of Lacks was refused, or "" for any other test.
+// LackOf returns the clause that says what a test has lacked that has not passed, or "" if it has lacked nothing.
 func (r *SuiteResult) LackOf(test wire.Test) string {
 	remarks := r.lacksOf(test)
 	for _, l := range lacks {
@@ -80,11 +81,17 @@ func (r *SuiteResult) LackOf(test wire.Test) string {
 		}
 		return "vmreplay has refused " + strings.Replace(l.text, "*", named, 1)
 	}
+	if missing := r.MissingToPass(); missing != nil {
+		return "vmreplay has built the suite without " + missing.Names()
+	}
 	return ""
 }
 
-// RemedyFor says how a test of Lacks can get a verdict.
+// RemedyFor says how a test that has lacked something can get a verdict.
 func (r *SuiteResult) RemedyFor(test wire.Test, noCluster bool) string {
+	if r.lacksOf(test) == nil {
+		return capability.Remedy
+	}
 	needsMoreThanDate := slices.ContainsFunc(r.lacksOf(test), func(r wire.Remark) bool { return r.Kind != wire.EarlyClock })
 	if !needsMoreThanDate {
 		return "pass --date now"

@@ -126,7 +126,7 @@ func (g *gapRecorder) missingToCompare(r *run, runners []string) capability.Miss
 		needed = append(needed, capability.Specs, capability.SpecOrder)
 	}
 	if !r.Passed() || g.failureOf(r.Tests) != "" {
-		needed = append(needed, capability.NeededToPass()...)
+		needed = append(needed, r.MissingToPass()...)
 	}
 	return r.Missing.Among(needed...)
 }

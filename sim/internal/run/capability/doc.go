@@ -23,8 +23,9 @@
 //   - resync: a control run enqueues the keys of all work queues, and not first those of controller-runtime.
 //   - cache-reads: a finding may name another operation and get another ID. try assumes that the operator reads every
 //     object that it watches.
-//   - file-watchers, leak-checks, own-ports, own-assets and certificates: diff stops comparing a suite when one of its
-//     tests fails.
+//   - file-watchers, leak-checks, own-ports, own-assets, certificates and shared-set-up: a test that fails without any
+//     fault has no verdict, and diff stops comparing its suite. certificates matters only to a suite that starts programs,
+//     and shared-set-up only under ginkgo -p.
 //
 // While any capability is missing, try and searches of scenarios call no baseline entry gone.
 package capability

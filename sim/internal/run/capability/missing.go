@@ -12,11 +12,6 @@ const NoteSource = "(missing capability)"
 // Remedy says what to do about a missing capability.
 const Remedy = "update vmreplay, or use a version of the library that its patch fits (see docs/reference/capabilities.md)"
 
-// NeededToPass returns the capabilities without which a sound test may fail.
-func NeededToPass() []Capability {
-	return []Capability{FileWatchers, LeakChecks, OwnPorts, OwnAssets, Certificates}
-}
-
 // A MissingSet holds the capabilities that a binary lacks, sorted.
 type MissingSet []Capability
 
@@ -27,6 +22,16 @@ func (m MissingSet) With(c Capability) MissingSet {
 		return m
 	}
 	return slices.Insert(slices.Clone(m), at, c)
+}
+
+// Without returns the set without a capability, or nil if no other is missing.
+func (m MissingSet) Without(c Capability) (others MissingSet) {
+	for _, other := range m {
+		if other != c {
+			others = append(others, other)
+		}
+	}
+	return others
 }
 
 // Contains reports whether a capability is missing.
@@ -41,6 +46,15 @@ func (m MissingSet) Among(needed ...Capability) MissingSet {
 		}
 	}
 	return found
+}
+
+// Names joins the names of the capabilities.
+func (m MissingSet) Names() string {
+	var names []string
+	for _, c := range m {
+		names = append(names, string(c))
+	}
+	return strings.Join(names, ", ")
 }
 
 // Problem names the capabilities and what happens without them. The set must not be empty.

@@ -60,6 +60,9 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 	if c.NoCluster {
 		r.Missing = r.Missing.Among(capability.UsedWithoutCluster()...)
 	}
+	if d.runner == nil {
+		r.Missing = r.Missing.Without(capability.SharedSetUp)
+	}
 	r.Took = time.Since(began)
 	r.Isolated = isolatedProcess() != nil
 	err = entries.addTo(r, &c, d.journalEnd)

@@ -24,12 +24,9 @@ func suspectedCapabilities(r *session.SuiteRecord) capability.MissingSet {
 	if r.Passed() || r.Ending == suite.Interrupted {
 		return nil
 	}
-	suspects := capability.NeededToPass()
+	suspects := r.MissingToPass()
 	if !r.HasVerdict() { // only a traced queue lets time pass when a key enqueues itself without a request
 		suspects = append(suspects, capability.Profilers, capability.QueueTracing)
-	}
-	if r.Args.Value("ginkgo.parallel.total") != "" { // the processes may try to share one Environment
-		suspects = append(suspects, capability.SharedSetUp)
 	}
 	return r.Missing.Among(suspects...)
 }

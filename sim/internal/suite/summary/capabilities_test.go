@@ -6,13 +6,16 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 )
 
 func TestPlainRunWithoutACapability(t *testing.T) {
+	startsKubectl := []wire.Remark{{Kind: wire.StartedProgram, Subject: "kubectl"}}
 	for _, c := range []struct {
 		missing   capability.Capability
+		remarks   []wire.Remark
 		suiteCode int
 		isStrict  bool
 		want      int
@@ -21,9 +24,12 @@ func TestPlainRunWithoutACapability(t *testing.T) {
 		{missing: capability.Specs, want: 0},
 		{missing: capability.Specs, isStrict: true, want: 3},
 		{missing: capability.WaitLimits, suiteCode: 1, want: 1},
-		{missing: capability.LeakChecks, suiteCode: 1, want: 1, isSuspect: true},
+		{missing: capability.LeakChecks, suiteCode: 1, want: 3, isSuspect: true},
+		{missing: capability.SharedSetUp, suiteCode: 1, want: 3, isSuspect: true},
+		{missing: capability.Certificates, suiteCode: 1, want: 1},
+		{missing: capability.Certificates, remarks: startsKubectl, suiteCode: 1, want: 3, isSuspect: true},
 	} {
-		result := suite.SuiteResult{ExitCode: c.suiteCode, Counts: suite.Totals{Passed: 1}, Missing: capability.MissingSet{c.missing}}
+		result := suite.SuiteResult{ExitCode: c.suiteCode, Counts: suite.Totals{Passed: 1}, Remarks: c.remarks, Missing: capability.MissingSet{c.missing}}
 		run := session.SuiteRecord{BinaryStart: session.BinaryStart{Package: "./till", Args: suite.Args{"-ginkgo.focus=rings"}}, SuiteResult: result, HasEnded: true}
 		s := PlainSummary{Records: &session.SessionRecords{Runs: []session.SuiteRecord{run, run}}}
 		s.Verdict = judge.Plain(judge.FinishedCommand{Records: s.Records, ExitCode: c.suiteCode, Strict: c.isStrict})

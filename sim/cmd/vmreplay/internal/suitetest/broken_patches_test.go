@@ -94,6 +94,19 @@ func TestAnUnsupportedGoGivesWayToASupportedToolchain(t *testing.T) {
 	})
 }
 
+// The renamed function is private to the runtime, no anchor names it, and vmreplay_finalizers.go calls it.
+func TestAnUnsupportedGoWithANewNameStillPassesTheExample(t *testing.T) {
+	if !night.Enabled() {
+		t.Skip("nightly: compiles client-go with another toolchain")
+	}
+	rename := buildtest.Replacing("finReadQueueStats", "readFinalizerQueue")
+	goroot := buildtest.ChangedGo(t, map[string]func(string) string{
+		"src/runtime/mfinal.go": rename, "src/runtime/metrics.go": rename, "src/runtime/mgc.go": rename,
+	})
+	test := vmreplayTest(t, suiteFixture, "-vet=off", "./controller").with("GOROOT="+goroot, "GOTOOLCHAIN=auto")
+	test.expect(exitOK, `builds with go1\.[\d.]+, because its patch .* does not compile`, "5 passed, 0 failed")
+}
+
 // usesSQL is a test that needs the package of breakage.requiredOfGo.
 const usesSQL = `package sound
 

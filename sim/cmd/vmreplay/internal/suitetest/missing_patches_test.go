@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build"
 	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
+	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
@@ -29,15 +30,47 @@ func TestTheExampleDoesWithoutEachOptionalPatch(t *testing.T) {
 				return vmreplayTest(t, example, append([]string{"-vet=off"}, args...)...).with(build.EnvWithoutPatches + "=" + p.Name)
 			}
 			if night.Enabled() {
-				test("./controller").expect(exitOK, "5 passed, 0 failed")
+				test("./...").expect(exitOK, `\d+ passed, 0 failed, 0 skipped`)
 			}
 			want := []string{`"An account gets the pull secret of its registry" fails +bug of the controller`, `accounts_test.go:22`}
 			if slices.Contains(patchesWithFallbacks, p.Name) {
-				want = append(want, "lacks the capability "+string(p.Capability), "3156fee2", `Trigger +the watch event`)
+				want = append(want, "lacks the capability "+string(p.Capability))
+			}
+			if p.Capability != capability.CacheReads { // the ID digests the line of the stale read
+				want = append(want, "3156fee2", `Trigger +the watch event`)
 			}
 			test("./testdata/races", "-ginkgo.focus=pull secret", "--budget=12").expect(exitFailed, want...)
 		})
 	}
+}
+
+const testsOfLeaks = `package leaks
+
+import (
+	"testing"
+
+	"go.uber.org/goleak"
+)
+
+func TestNoLeak(t *testing.T) { goleak.VerifyNone(t) }
+
+func TestOther(t *testing.T) {}
+`
+
+func TestAFailureThatAMissingPatchMayCauseHasNoVerdict(t *testing.T) {
+	dir := copyOfFixture(t, "testdata/runner")
+	write(t, dir, map[string]string{"leaks/leaks_test.go": testsOfLeaks})
+	test := func(args ...string) testRun {
+		return vmreplayTest(t, dir, append([]string{"--simulate", "-vet=off", "./leaks"}, args...)...)
+	}
+	const without = build.EnvWithoutPatches + "=goleak-filter"
+	const reason = "vmreplay has built the suite without leak-checks"
+	test().expect(exitOK, "2 passed")
+	for range 2 {
+		test().with(without).expect(exitInconclusive, "TestNoLeak fails in .* after "+reason, "reports those of the simulation")
+	}
+	test("--budget=1").with(without).expect(exitInconclusive, "TestNoLeak")
+	test("-run=TestOther").with(without).expect(exitOK, "1 passed", "lacks the capability leak-checks")
 }
 
 func TestOnlyAnOptionalPatchCanBeWithheld(t *testing.T) {

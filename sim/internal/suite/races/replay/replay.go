@@ -140,6 +140,9 @@ func (s *replayer) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) 
 	if failure := result.Test(saved.Last().Name).Failure; failure != nil {
 		a := analysis.OfSchedule(t, s.runner, saved, result)
 		outcome, counts := judgeSavedFailure(a, r.Race, failure)
+		if missing := result.MissingToPass(); outcome == nearby.FailsAnyway && missing != nil {
+			return r.lacking(missing)
+		}
 		if counts {
 			return r.failing(outcome, saved, failure)
 		}

@@ -97,6 +97,8 @@ func TestReplayWithoutACapability(t *testing.T) {
 		{capability.Specs, hastySpec, soundSpec, nearby.Absent},
 		{capability.SpecFailures, hastySpec, soundSpec, nearby.Passes},
 		{capability.SpecOrder, hastySpec, hastySpec, nearby.Fails},
+		{capability.LeakChecks, hastySpec, hastySpec, nearby.Fails},
+		{capability.LeakChecks, hastySpec, brokenSpec, nearby.Absent},
 		{capability.WaitLimits, hastySpec, soundSpec, nearby.Passes},
 		{capability.WaitLimits, hastySpec, hastySpec, nearby.Fails},
 		{capability.QueueTracing, hastySpec, soundSpec, nearby.Passes},
