@@ -22,7 +22,7 @@ jobs:
     name: ${{ matrix.target }}
     needs: parts
     runs-on: ubuntu-24.04
-    # With empty caches, night-builds compiles Kubernetes for seven sets of module versions, two other platforms and a release.
+    # With empty caches, night-builds compiles Kubernetes for six sets of module versions, two other platforms and a release.
     timeout-minutes: 150
     strategy:
       fail-fast: false

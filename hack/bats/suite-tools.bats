@@ -6,48 +6,17 @@
 setup() {
   load helpers
   load gate
-  load latest
+  load suite-checks
   mkdir -p "$tree"
   cd "$tree"
 }
 
-# use_versions NAME creates a module with the Go release and the Ginkgo of versions/NAME.mod.
-use_versions() {
+# use_ginkgo_of NAME creates a module with the Go release and the Ginkgo of versions/NAME.mod.
+use_ginkgo_of() {
   local versions=$checkout/fixtures/examples/suite/versions/$1.mod
   GOTOOLCHAIN=$(sed -n 's/^toolchain //p' "$versions")
   export GOTOOLCHAIN
-  go mod init example.com/tools
-  go get -tool "github.com/onsi/ginkgo/v2/ginkgo@$(awk '$1 == "github.com/onsi/ginkgo/v2" { print $2 }' "$versions")"
-  cp -r "$checkout/fixtures/examples/suite/testdata/runner" .
-  go mod tidy
-}
-
-# under_ginkgo CODE FLAG... runs the ginkgo command, and expects the exit code and no warning about the build.
-under_ginkgo() {
-  vmreplay test --simulate --date 2026-05-01 -- go tool ginkgo --no-color --seed=1 "${@:2}" ./runner
-  assert_exit "$1"
-  refute_stderr --partial 'left out'
-}
-
-check_ginkgo() {
-  under_ginkgo 0 -v --repeat=2
-  assert_stderr --partial '12 passed, 0 failed'
-  assert_equal "$(grep -o 'draws [0-9]*' <<<"$output" | sort -u | wc -l)" 3
-
-  under_ginkgo 0 --procs=2 --junit-report=junit.xml
-  assert_output --partial 'Ran 4 of 4 Specs'
-  assert_output --partial 'through log'
-  assert_stderr --partial '4 passed, 0 failed'
-  assert grep -q 'through log' junit.xml
-  assert grep -q 'through fmt' junit.xml
-  assert grep -q 'last line' junit.xml
-  local trace
-  trace=$(grep -o 'trace [0-9a-f]*' <<<"$stderr")
-  under_ginkgo 0 --procs=2 --junit-report=junit.xml
-  assert_stderr --partial "$trace"
-
-  MISTAKE=crash under_ginkgo 1 --procs=2
-  assert grep -q 'panic: the goroutine crashes' <<<"$output$stderr"
+  use_ginkgo "$(awk '$1 == "github.com/onsi/ginkgo/v2" { print $2 }' "$versions")"
 }
 
 # check_gotestsum begins with an empty build cache, so that the build reports its progress.
@@ -75,52 +44,26 @@ END
 }
 
 @test "the ginkgo command works with the oldest Go and Ginkgo" {
-  use_versions oldest
+  use_ginkgo_of oldest
   check_ginkgo
+  check_stock_verdicts
 }
 
 @test "the ginkgo command works with the newest Go and Ginkgo, which compares the specs of its processes" {
-  use_versions newest
+  use_ginkgo_of newest
   check_ginkgo
+  check_stock_verdicts
   MISTAKE='random name' under_ginkgo 1 --procs=2
   assert grep -q 'built different spec trees' <<<"$output$stderr"
 }
 
-@test "the latest ginkgo command works, with its batched builds, its plans and its failure for a data race" {
-  go mod init example.com/tools
-  pin_pprof
-  go get -tool github.com/onsi/ginkgo/v2/ginkgo@latest
-  cp -r "$checkout/fixtures/examples/suite/testdata/runner" .
-  check_ginkgo
-
-  cp -r runner second
-  cp -r runner third
-  mkdir .ginkgo
-  echo '{"plans": {"all": {"run": [{"packages": ["./..."], "procs": 2}]}}}' >.ginkgo/plans.jsonc
-  local flag
-  for flag in -r -plan=all; do
-    vmreplay test --simulate -- go tool ginkgo "$flag"
-    assert_exit 0
-    assert_stderr --regexp '3 suites .* 12 passed, 0 failed'
-    vmreplay test --simulate --budget 1 -- go tool ginkgo "$flag"
-    assert_stderr --partial 'searching 3 suites'
-  done
-
-  MISTAKE='data race' under_ginkgo 1 --race
-  assert_stderr --partial '3 passed, 1 failed'
-  MISTAKE='data race' vmreplay test --simulate -race --budget 2 ./runner
-  assert_exit 1
-  assert_output --partial 'has a data race'
-  refute_output --partial 'without a failed assertion'
-}
-
 @test "gotestsum reruns a failed test after a slow build, with the oldest Go" {
-  use_versions oldest
+  use_ginkgo_of oldest
   check_gotestsum
 }
 
 @test "gotestsum reruns a failed test after a slow build, with the newest Go" {
-  use_versions newest
+  use_ginkgo_of newest
   check_gotestsum
 }
 

@@ -1,7 +1,7 @@
 # The nightly checks, which find what .ci/run cannot. Each part is a target, and a job of .github/workflows/night.yaml.
 # A bats test joins night-PART with the tags night,PART. A Go test joins night-go by calling night.Enabled in its own function.
 
-NIGHT_COMPUTING := night-mistakes night-mistakes-fleet night-mutants night-go night-guides night-commands night-repeat night-builds night-race
+NIGHT_COMPUTING := night-mistakes night-mistakes-fleet night-mutants night-go night-guides night-commands night-repeat night-builds night-latest night-race
 # These parts run real servers in real time, and mostly wait.
 NIGHT_WAITING := night-conformance night-confirm
 NIGHT_PARTS := $(NIGHT_COMPUTING) $(NIGHT_WAITING)
@@ -45,6 +45,9 @@ night-repeat: programs build $(BATS) $(GOTESTSUM) ## runs, findings and causes r
 	$(call go-test,searches,./sim/internal/search/faults -run 'TestTwoRaces|TestOneRace' -searches 10)
 
 night-builds: programs build $(BATS) ## other versions of Go and of the libraries, suites for arm64, go install, and a release
+	$(night-bats)
+
+night-latest: programs build $(BATS) ## a suite, a search and a replay with the latest releases of Ginkgo, Gomega, controller-runtime and client-go
 	$(night-bats)
 
 # These packages link Kubernetes, which takes a quarter of an hour to compile for the race detector. So test-race leaves them out.
