@@ -3,6 +3,9 @@ package apiserver
 import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -14,14 +17,14 @@ func (s *Server) Adopt(content map[string]any) (*Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	meta := child(content, "metadata")
-	version, err := versions.ParseResourceVersion(text(meta, "resourceVersion"))
+	meta := jsonmap.Child(content, "metadata")
+	version, err := versions.ParseResourceVersion(jsonmap.Text(meta, "resourceVersion"))
 	if err != nil {
-		return nil, badRequest("%v", err)
+		return nil, apireply.BadRequest("%v", err)
 	}
 	if version == 0 {
 		return nil, apierrors.NewBadRequest("cannot adopt an object without metadata.resourceVersion")
 	}
-	ref := engine.Ref{Kind: res.key, Namespace: text(meta, "namespace"), Name: text(meta, "name")}
-	return s.toStorage(&Object{res: res, ref: ref, key: ref.Key(), version: version, content: content})
+	ref := engine.Ref{Kind: res.RefKind, Namespace: jsonmap.Text(meta, "namespace"), Name: jsonmap.Text(meta, "name")}
+	return s.toStorage(objectstore.Wrap(res, ref, version, content))
 }

@@ -3,23 +3,25 @@ package apiserver
 import (
 	"fmt"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // allocated returns the cluster IPs and node ports in use by all Services except one. The service ranges
 // of a bare server come first.
-func (s *Server) allocated(res *resource, except engine.Ref) (taken []string) {
+func (s *Server) allocated(res *catalog.KindVersion, except engine.Ref) (taken []string) {
 	if res.Rules.Code().Allocate == nil {
 		return nil
 	}
 	if s.bare != nil {
-		taken = append(taken, s.bare.serviceRanges...)
+		taken = append(taken, s.bare.ServiceRanges...)
 	}
-	for _, o := range s.store(res).objects {
-		if o.ref == except {
+	for _, o := range s.store(res).Objects {
+		if o.Ref() == except {
 			continue
 		}
-		spec := child(o.content, "spec")
+		spec := jsonmap.Child(o.Content(), "spec")
 		addresses, _ := spec["clusterIPs"].([]any)
 		for _, address := range addresses {
 			if address != "None" {
@@ -29,7 +31,7 @@ func (s *Server) allocated(res *resource, except engine.Ref) (taken []string) {
 		ports, _ := spec["ports"].([]any)
 		for _, port := range append(ports[:len(ports):len(ports)], spec) {
 			for _, key := range []string{"nodePort", "healthCheckNodePort"} {
-				if n, ok := integer(port.(map[string]any), key); ok {
+				if n, ok := jsonmap.Integer(port.(map[string]any), key); ok {
 					taken = append(taken, fmt.Sprint(n))
 				}
 			}

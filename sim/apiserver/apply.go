@@ -1,55 +1,60 @@
 package apiserver
 
 import (
-	"encoding/json"
 	"maps"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime"
-	"sigs.k8s.io/yaml"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/httpbody"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // apply performs server-side apply. data is the manager's complete applied configuration. A missing
 // object is created, which the second result reports.
-func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Object, bool, error) {
-	intent, err := decodeBody(res, runtime.ContentTypeYAML, data)
-	if err == nil && w.at.view != nil && res.custom {
-		intent, err = w.at.toStorageVersion(intent)
+func (s *Server) apply(res *catalog.KindVersion, ref engine.Ref, data []byte, w params.WriteOptions) (*Object, bool, error) {
+	intent, err := httpbody.Decode(res, runtime.ContentTypeYAML, data)
+	if err == nil && w.At.View != nil && res.IsCustom {
+		intent, err = toStorageVersion(w.At, intent)
 	}
 	if err != nil {
 		return nil, false, err
 	}
-	if res.gk == crdKind {
+	if res.GroupKind == builtin.CRDKind {
 		frozen.Freeze(intent) // an operator may apply the same schemas in every reconcile
 	}
-	old, err := s.find(res, ref, w.subresource)
-	create := apierrors.IsNotFound(err) && w.subresource == "" && s.store(res).get(ref.Key()) == nil
+	old, err := s.find(res, ref, w.Subresource)
+	create := apierrors.IsNotFound(err) && w.Subresource == "" && s.store(res).Get(ref.Key()) == nil
 	if err != nil && !create {
 		return nil, false, err
 	}
-	before := map[string]any{"apiVersion": res.apiVersion, "kind": res.Kind, "metadata": map[string]any{}}
-	if w.at.isBuiltinView() {
-		before["apiVersion"] = w.at.as.apiVersion
+	before := map[string]any{"apiVersion": res.APIVersion, "kind": res.Kind, "metadata": map[string]any{}}
+	if w.At.IsBuiltinView() {
+		before["apiVersion"] = w.At.Shown.APIVersion
 	}
 	if !create {
-		before = old.content
+		before = old.Content()
 	}
 	content, err := s.mergeApply(res, before, intent, w)
 	if err != nil {
 		return nil, false, err
 	}
-	w.apply = true
-	w.managed = true
+	w.Apply = true
+	w.Managed = true
 	if !create {
 		o, err := s.update(old, content, w)
 		return o, false, err
 	}
-	meta := child(content, "metadata")
-	if uid := text(meta, "uid"); uid != "" {
-		return nil, false, conflict(res, ref.Name, "uid mismatch: the provided object specified uid %s, and no existing object was found", uid)
+	meta := jsonmap.Child(content, "metadata")
+	if uid := jsonmap.Text(meta, "uid"); uid != "" {
+		return nil, false, res.Conflict(ref.Name, "uid mismatch: the provided object specified uid %s, and no existing object was found", uid)
 	}
 	delete(meta, "resourceVersion") // unlike the UID, it is no precondition for a missing object
 	if err := completeIdentity(content, ref); err != nil {
@@ -61,55 +66,44 @@ func (s *Server) apply(res *resource, ref engine.Ref, data []byte, w write) (*Ob
 
 // toStorageVersion converts an applied configuration to the storage version of a custom kind whose other
 // versions have no schema. A real server merges in the version of the request instead.
-func (at endpoint) toStorageVersion(intent map[string]any) (map[string]any, error) {
-	if text(intent, "apiVersion") != at.as.apiVersion {
-		return nil, badRequest("invalid object type: %v, Kind=%v", intent["apiVersion"], intent["kind"])
+func toStorageVersion(at catalog.Endpoint, intent map[string]any) (map[string]any, error) {
+	if jsonmap.Text(intent, "apiVersion") != at.Shown.APIVersion {
+		return nil, apireply.BadRequest("invalid object type: %v, Kind=%v", intent["apiVersion"], intent["kind"])
 	}
-	return at.view.In(intent)
-}
-
-func decodeYAML(data []byte) (map[string]any, error) {
-	if json.Valid(data) { // most clients send JSON, which is much faster to parse
-		return decodeObject(data)
-	}
-	converted, err := yaml.YAMLToJSON(data)
-	if err != nil {
-		return nil, badRequest("error decoding YAML: %v", err)
-	}
-	return decodeObject(converted)
+	return at.View.In(intent)
 }
 
 // mergeApply returns the object with the applied configuration merged in and managedFields updated.
-func (s *Server) mergeApply(res *resource, before, intent map[string]any, w write) (map[string]any, error) {
-	entries := managedEntriesOf(before)
-	before = withUndatedEntries(before, entries)
-	result, err := s.manageFields(res, managedWrite{by: w.managerID(), intent: true, force: w.force}, before, intent)
+func (s *Server) mergeApply(res *catalog.KindVersion, before, intent map[string]any, w params.WriteOptions) (map[string]any, error) {
+	entries := ownership.EntriesOf(before)
+	before = ownership.WithUndatedEntries(before, entries)
+	result, err := res.Managers.Manage(ownership.ManagedWrite{By: w.ManagerID(), Intent: true, Force: w.Force}, before, intent, customVersions{server: s, res: res})
 	// An apply that changes nothing yields the stored object, which needs no conversion.
-	if err == nil && w.at.isBuiltinView() && result["apiVersion"] != res.apiVersion {
-		result, err = w.at.view.In(result)
+	if err == nil && w.At.IsBuiltinView() && result["apiVersion"] != res.APIVersion {
+		result, err = w.At.View.In(result)
 	}
 	if err != nil {
-		return nil, &apierrors.StatusError{ErrStatus: statusOf(err)}
+		return nil, &apierrors.StatusError{ErrStatus: apireply.StatusOf(err)}
 	}
-	meta := maps.Clone(child(result, "metadata"))
-	setEntries(meta, datedEntries(managedEntriesOf(result), entries, s.now()))
-	return with(result, "metadata", meta), nil
+	meta := maps.Clone(jsonmap.Child(result, "metadata"))
+	ownership.SetEntries(meta, ownership.DatedEntries(ownership.EntriesOf(result), entries, s.now()))
+	return jsonmap.With(result, "metadata", meta), nil
 }
 
 // completeIdentity sets the name and namespace from the request path on an object that apply
 // creates.
 func completeIdentity(content map[string]any, ref engine.Ref) error {
-	meta := child(content, "metadata")
-	if name := text(meta, "name"); name != "" && name != ref.Name {
+	meta := jsonmap.Child(content, "metadata")
+	if name := jsonmap.Text(meta, "name"); name != "" && name != ref.Name {
 		return otherName(name, ref.Name)
 	}
 	meta["name"] = ref.Name
 	if ref.Namespace == "" {
 		delete(meta, "namespace")
-	} else if text(meta, "namespace") == "" {
+	} else if jsonmap.Text(meta, "namespace") == "" {
 		meta["namespace"] = ref.Namespace
 	}
-	if text(meta, "namespace") != ref.Namespace {
+	if jsonmap.Text(meta, "namespace") != ref.Namespace {
 		return otherNamespace()
 	}
 	return nil

@@ -11,7 +11,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	flowcontrol "k8s.io/apiserver/pkg/apis/flowcontrol/bootstrap"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/admit"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/serverflags"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -25,13 +32,13 @@ var bareObjects string
 const serverManager = "kube-apiserver"
 
 // initialObjects returns the objects that a bare server starts with, given those of a cluster.
-func (c *bareConfig) initialObjects(cluster []map[string]any, now time.Time) []map[string]any {
-	address := netip.MustParsePrefix(c.serviceRanges[0]).Addr().Next().String()
-	values := strings.NewReplacer("$date", now.UTC().Format(time.DateOnly), "$address", address, "$ranges", string(kind.Marshal(c.serviceRanges)))
+func initialObjects(c *serverflags.BareFlags, cluster []map[string]any, now time.Time) []map[string]any {
+	address := netip.MustParsePrefix(c.ServiceRanges[0]).Addr().Next().String()
+	values := strings.NewReplacer("$date", now.UTC().Format(time.DateOnly), "$address", address, "$ranges", string(kind.Marshal(c.ServiceRanges)))
 	own := objectsIn(values.Replace(bareObjects), "")
 	cluster = slices.DeleteFunc(cluster, func(a map[string]any) bool {
 		return slices.ContainsFunc(own, func(b map[string]any) bool {
-			return a["kind"] == b["kind"] && child(a, "metadata")["name"] == child(b, "metadata")["name"]
+			return a["kind"] == b["kind"] && jsonmap.Child(a, "metadata")["name"] == jsonmap.Child(b, "metadata")["name"]
 		})
 	})
 	return append(slices.Concat(cluster, own), ipAddress(address, engine.Ref{Namespace: "default", Name: "kubernetes"}))
@@ -39,23 +46,24 @@ func (c *bareConfig) initialObjects(cluster []map[string]any, now time.Time) []m
 
 // initialOwners returns the managedFields of an object that a server starts with.
 func (s *Server) initialOwners(o *Object) []any {
-	sent := o.res.withoutAdmissionDefaults(o.content)
-	if o.res.gk == namespaceKind {
-		sent = with(sent, "spec", nil) // the strategy adds spec.finalizers
+	sent := admit.WithoutDefaults(o.Resource(), o.Content())
+	if o.Resource().GroupKind == builtin.NamespaceKind {
+		sent = jsonmap.With(sent, "spec", nil) // the strategy adds spec.finalizers
 	}
-	return s.entriesAfterUpdate(o.res, managerID{manager: serverManager}, nil, sent, nil, nil)
+	creation := ownership.PlainWrite{By: ownership.ManagerID{Manager: serverManager}, Object: sent, Now: s.now()}
+	return o.Resource().Managers.EntriesAfter(creation, customVersions{server: s, res: o.Resource()})
 }
 
 // loadFlowControl loads the default objects of a kind, if the kind configures priority and fairness.
-func (s *Server) loadFlowControl(res *resource) {
-	switch res.key {
+func (s *Server) loadFlowControl(res *catalog.KindVersion) {
+	switch res.RefKind {
 	case "FlowSchema":
 		for _, o := range slices.Concat(flowcontrol.MandatoryFlowSchemas, flowcontrol.SuggestedFlowSchemas) {
-			s.loadBootstrap(ToContent(o))
+			s.loadBootstrap(jsonmap.MustFromTyped(o))
 		}
 	case "PriorityLevelConfiguration":
 		for _, o := range slices.Concat(flowcontrol.MandatoryPriorityLevelConfigurations, flowcontrol.SuggestedPriorityLevelConfigurations) {
-			s.loadBootstrap(ToContent(o))
+			s.loadBootstrap(jsonmap.MustFromTyped(o))
 		}
 	}
 }
@@ -67,12 +75,12 @@ func (s *Server) syncDerivedObjects(c engine.Change) {
 	switch c.Ref.Kind {
 	case "Service":
 		s.replaceDerived("IPAddress", ipAddressesOf(before), ipAddressesOf(after))
-	case crdKind.Kind:
+	case builtin.CRDKind.Kind:
 		had, wanted := apiServicesOf(before), apiServicesOf(after)
 		if maps.EqualFunc(had, wanted, func(_, _ map[string]any) bool { return true }) {
 			return
 		}
-		for _, other := range s.List(crdKind.Kind, "") { // CRDs of one group share their APIServices
+		for _, other := range s.List(builtin.CRDKind.Kind, "") { // CRDs of one group share their APIServices
 			if len(had) == 0 {
 				break
 			}
@@ -84,28 +92,28 @@ func (s *Server) syncDerivedObjects(c engine.Change) {
 
 // replaceDerived creates the wanted objects of a cluster-scoped kind, and removes the others of had. Both are by name.
 func (s *Server) replaceDerived(kindName string, had, wanted map[string]map[string]any) {
-	res := s.catalog.byKind[kindName]
+	res := s.catalog.ByKind[kindName]
 	if res == nil {
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(had)) {
-		if o := s.store(res).get(name); o != nil && wanted[name] == nil {
+		if o := s.store(res).Get(name); o != nil && wanted[name] == nil {
 			s.remove(o)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(wanted)) {
-		if s.store(res).get(name) == nil {
-			_, _ = s.create(res, wanted[name], write{manager: serverManager, reviewed: true}) // the source object is valid, so this one is too
+		if s.store(res).Get(name) == nil {
+			_, _ = s.create(res, wanted[name], params.WriteOptions{Manager: serverManager, Reviewed: true}) // the source object is valid, so this one is too
 		}
 	}
 }
 
 func ipAddressesOf(service *Object) map[string]map[string]any {
 	byName := map[string]map[string]any{}
-	addresses, _ := child(service.contentOrNil(), "spec")["clusterIPs"].([]any)
+	addresses, _ := jsonmap.Child(service.ContentOrNil(), "spec")["clusterIPs"].([]any)
 	for _, a := range addresses {
 		if address, _ := a.(string); address != "None" {
-			byName[address] = ipAddress(address, service.ref)
+			byName[address] = ipAddress(address, service.Ref())
 		}
 	}
 	return byName
@@ -126,9 +134,9 @@ func apiServicesOf(definition *Object) map[string]map[string]any {
 	if definition == nil {
 		return byName
 	}
-	for _, v := range outline.Versions(definition.content) {
-		gv := schema.GroupVersion{Group: text(child(definition.content, "spec"), "group"), Version: text(asMap(v), "name")}
-		if _, isBuiltin := priorities[gv.String()]; asMap(v)["served"] == true && !isBuiltin {
+	for _, v := range outline.Versions(definition.Content()) {
+		gv := schema.GroupVersion{Group: jsonmap.Text(jsonmap.Child(definition.Content(), "spec"), "group"), Version: jsonmap.Text(jsonmap.AsMap(v), "name")}
+		if _, isBuiltin := priorities[gv.String()]; jsonmap.AsMap(v)["served"] == true && !isBuiltin {
 			byName[gv.Version+"."+gv.Group] = apiService(gv, true)
 		}
 	}

@@ -146,8 +146,7 @@ func BenchmarkTypedView(b *testing.B) {
 	o := s.List("Pod", "")[0]
 	b.ReportAllocs()
 	for b.Loop() {
-		o.typed = nil
-		if _, err := o.decode(); err != nil {
+		if _, err := o.At(o.Version()).Typed(); err != nil { // a copy has no cached view
 			b.Fatal(err)
 		}
 	}

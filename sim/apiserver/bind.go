@@ -11,6 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/util/feature"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
@@ -39,15 +42,15 @@ func (s *Server) bind(ref engine.Ref, b binding) error {
 	if err := checkBinding(pod, b); err != nil || b.dryRun {
 		return err
 	}
-	meta := maps.Clone(pod.meta())
+	meta := maps.Clone(pod.Meta())
 	if len(b.annotations) > 0 {
-		meta["annotations"] = jsonobj.MergePatch(child(meta, "annotations"), b.annotations)
+		meta["annotations"] = jsonobj.MergePatch(jsonmap.Child(meta, "annotations"), b.annotations)
 	}
 	s.addTopologyLabels(meta, b.node)
-	next := with(pod.content, "metadata", meta)
-	next["spec"] = with(child(pod.content, "spec"), "nodeName", b.node)
-	next["status"] = s.withCondition(child(pod.content, "status"), map[string]any{"type": "PodScheduled", "status": "True"})
-	s.write(pod.res, pod, next)
+	next := jsonmap.With(pod.Content(), "metadata", meta)
+	next["spec"] = jsonmap.With(jsonmap.Child(pod.Content(), "spec"), "nodeName", b.node)
+	next["status"] = s.withCondition(jsonmap.Child(pod.Content(), "status"), map[string]any{"type": "PodScheduled", "status": "True"})
+	s.write(pod.Resource(), pod, next)
 	return nil
 }
 
@@ -58,34 +61,34 @@ var topologyLabels = []string{"topology.kubernetes.io/zone", "topology.kubernete
 // admission plugin.
 func (s *Server) addTopologyLabels(meta map[string]any, node string) {
 	o := s.lookUp("Node", node)
-	if o == nil || s.disabled("PodTopologyLabels") || !feature.DefaultFeatureGate.Enabled("PodTopologyLabelsAdmission") {
+	if o == nil || s.bare.Disabled("PodTopologyLabels") || !feature.DefaultFeatureGate.Enabled("PodTopologyLabelsAdmission") {
 		return
 	}
-	where := maps.Clone(child(o.meta(), "labels"))
+	where := maps.Clone(jsonmap.Child(o.Meta(), "labels"))
 	maps.DeleteFunc(where, func(key string, _ any) bool { return !slices.Contains(topologyLabels, key) })
 	if len(where) > 0 {
-		meta["labels"] = jsonobj.MergePatch(child(meta, "labels"), where)
+		meta["labels"] = jsonobj.MergePatch(jsonmap.Child(meta, "labels"), where)
 	}
 }
 
 func checkBinding(pod *Object, b binding) error {
 	if b.node == "" {
-		return plainError(field.Required(field.NewPath("target", "name"), "").Error())
+		return apireply.PlainError(field.Required(field.NewPath("target", "name"), "").Error())
 	}
 	refuse := func(format string, args ...any) error {
-		return apierrors.NewConflict(bindingResource, pod.ref.Name, fmt.Errorf(format, args...))
+		return apierrors.NewConflict(bindingResource, pod.Ref().Name, fmt.Errorf(format, args...))
 	}
-	spec := child(pod.content, "spec")
+	spec := jsonmap.Child(pod.Content(), "spec")
 	gates, _ := spec["schedulingGates"].([]any)
-	switch node := text(spec, "nodeName"); {
+	switch node := jsonmap.Text(spec, "nodeName"); {
 	case b.uid != "" && b.uid != pod.UID():
 		return refuse("Precondition failed: UID in precondition: %s, UID in object meta: %s", b.uid, pod.UID())
-	case pod.meta()["deletionTimestamp"] != nil:
-		return refuse("pod %s is being deleted, cannot be assigned to a host", pod.ref.Name)
+	case pod.Meta()["deletionTimestamp"] != nil:
+		return refuse("pod %s is being deleted, cannot be assigned to a host", pod.Ref().Name)
 	case node != "":
-		return refuse("pod %s is already assigned to node %q", pod.ref.Name, node)
+		return refuse("pod %s is already assigned to node %q", pod.Ref().Name, node)
 	case len(gates) > 0:
-		return refuse("pod %s has non-empty .spec.schedulingGates", pod.ref.Name)
+		return refuse("pod %s has non-empty .spec.schedulingGates", pod.Ref().Name)
 	}
 	return nil
 }
@@ -95,32 +98,32 @@ func checkBinding(pod *Object, b binding) error {
 func (s *Server) withCondition(status, condition map[string]any) map[string]any {
 	conditions, _ := status["conditions"].([]any)
 	condition["lastProbeTime"], condition["lastTransitionTime"] = nil, s.now()
-	i := slices.IndexFunc(conditions, func(c any) bool { return text(c.(map[string]any), "type") == condition["type"] })
+	i := slices.IndexFunc(conditions, func(c any) bool { return jsonmap.Text(c.(map[string]any), "type") == condition["type"] })
 	if i < 0 {
-		return with(status, "conditions", append(slices.Clip(conditions), condition))
+		return jsonmap.With(status, "conditions", append(slices.Clip(conditions), condition))
 	}
 	if old := conditions[i].(map[string]any); old["status"] == condition["status"] && old["lastTransitionTime"] != nil {
 		condition["lastTransitionTime"] = old["lastTransitionTime"]
 	}
 	conditions = slices.Clone(conditions)
 	conditions[i] = condition
-	return with(status, "conditions", conditions)
+	return jsonmap.With(status, "conditions", conditions)
 }
 
 // serveBinding serves POST pods/x/binding and POST bindings.
-func (s *Server) serveBinding(to *route, q *query, r *engine.Request) (*engine.Response, error) {
+func (s *Server) serveBinding(to *route, q *params.RequestOptions, r *engine.Request) (*engine.Response, error) {
 	content, err := s.admittedBody(bindingKind, to, q, r)
 	if err != nil {
 		return nil, err
 	}
-	_, meta, err := bindingKind.copyForWrite(content)
+	_, meta, err := bindingKind.CopyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
-	pod := engine.Ref{Kind: "Pod", Namespace: to.namespace, Name: text(meta, "name")}
+	pod := engine.Ref{Kind: "Pod", Namespace: to.namespace, Name: jsonmap.Text(meta, "name")}
 	if to.name != "" && pod.Name != to.name {
-		return nil, badRequest("name in URL does not match name in Binding object")
+		return nil, apireply.BadRequest("name in URL does not match name in Binding object")
 	}
-	err = s.bind(pod, binding{node: text(child(content, "target"), "name"), uid: text(meta, "uid"), annotations: child(meta, "annotations"), dryRun: q.dryRun()})
-	return successResponse(http.StatusCreated, s.version, nil), err
+	err = s.bind(pod, binding{node: jsonmap.Text(jsonmap.Child(content, "target"), "name"), uid: jsonmap.Text(meta, "uid"), annotations: jsonmap.Child(meta, "annotations"), dryRun: q.DryRun()})
+	return apireply.Success(http.StatusCreated, s.version, nil), err
 }

@@ -11,6 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/serverflags"
 )
 
 // These files hold the bootstrap objects: those that every cluster starts with, and those that
@@ -29,7 +34,7 @@ var (
 func objectsIn(documents, namespace string) (all []map[string]any) {
 	documents = strings.NewReplacer("$namespace", namespace, "$ca", strconv.Quote(caCertificate)).Replace(documents)
 	for document := range strings.SplitSeq(documents, "\n---\n") {
-		content, err := decodeYAML([]byte(document))
+		content, err := jsonmap.DecodeYAML([]byte(document))
 		if err != nil {
 			panic("apiserver: a bootstrap object is not valid YAML: " + document)
 		}
@@ -42,20 +47,20 @@ func objectsIn(documents, namespace string) (all []map[string]any) {
 type bootstrapCache struct {
 	sync.Mutex
 	server *Server
-	ready  map[int][]Object // the bootstrap objects of each kind, by resource.index
+	ready  map[int][]Object // the bootstrap objects of each kind, by KindVersion.Index
 }
 
 // bootstrapStore adds the bootstrap objects of a kind when its store is first used. All runs start
 // at the same time, so they share the content. Each server gets its own Object values, because
 // those cache encodings lazily.
-func (s *Server) bootstrapStore(res *resource, st *store) {
+func (s *Server) bootstrapStore(res *catalog.KindVersion, st *store) {
 	began := s.clock.Wall().Add(-s.clock.Elapsed()).Truncate(time.Second)
-	if res.gk == crdKind {
+	if res.GroupKind == builtin.CRDKind {
 		s.bootstrapCRDs(res, timestamp(began))
-	} else if !res.custom {
-		own := slices.Clone(s.initialCatalog.bootstrapObjects(res, began, s.bare))
+	} else if !res.IsCustom {
+		own := slices.Clone(bootstrapObjects(s.initialCatalog, res, began, s.bare))
 		for i := range own {
-			st.objects = append(st.objects, s.withOwnUID(&own[i]))
+			st.Objects = append(st.Objects, s.withOwnUID(&own[i]))
 		}
 	}
 }
@@ -66,8 +71,8 @@ func (s *Server) withOwnUID(o *Object) *Object {
 	if s.bare == nil {
 		return o
 	}
-	meta := with(o.meta(), "uid", s.uid("initial "+o.ref.Kind, o.key))
-	return &Object{res: o.res, ref: o.ref, key: o.key, version: o.version, content: with(o.content, "metadata", meta)}
+	meta := jsonmap.With(o.Meta(), "uid", s.identity.UID("initial "+o.Ref().Kind, o.Key()))
+	return o.Variant(o.Resource(), jsonmap.With(o.Content(), "metadata", meta))
 }
 
 // A bootstrapVariant holds the settings of a bare server on which its bootstrap objects depend. It is zero for
@@ -77,63 +82,63 @@ type bootstrapVariant struct {
 	controllers, rbac bool
 }
 
-func (c *catalog) bootstrapCacheFor(bare *bareConfig) *bootstrapCache {
+func bootstrapCacheFor(c *catalog.KindCatalog, bare *serverflags.BareFlags) *bootstrapCache {
 	var variant bootstrapVariant
 	if bare != nil {
-		variant = bootstrapVariant{strings.Join(bare.serviceRanges, ","), bare.controllers, bare.rbac}
+		variant = bootstrapVariant{strings.Join(bare.ServiceRanges, ","), bare.Controllers, bare.RBAC}
 	}
-	cache, known := c.bootstrap.Load(variant)
+	cache, known := c.Bootstrap.Load(variant)
 	if !known {
-		cache, _ = c.bootstrap.LoadOrStore(variant, &bootstrapCache{})
+		cache, _ = c.Bootstrap.LoadOrStore(variant, &bootstrapCache{})
 	}
 	return cache.(*bootstrapCache)
 }
 
-func (c *catalog) bootstrapObjects(res *resource, began time.Time, bare *bareConfig) []Object {
-	f := c.bootstrapCacheFor(bare)
+func bootstrapObjects(c *catalog.KindCatalog, res *catalog.KindVersion, began time.Time, bare *serverflags.BareFlags) []Object {
+	f := bootstrapCacheFor(c, bare)
 	f.Lock()
 	defer f.Unlock()
 	if f.server == nil || !f.server.clock.Wall().Equal(began) {
 		f.server, f.ready = newBootstrapServer(c, began, bare), map[int][]Object{}
 	}
-	all, known := f.ready[res.index]
+	all, known := f.ready[res.Index]
 	if known {
 		return all
 	}
-	if bare == nil || bare.rbac {
+	if bare == nil || bare.RBAC {
 		for _, role := range builtin.Policy(res.Kind) { // loaded on demand: there are many roles, and few runs read them
-			f.server.loadBootstrap(ToContent(role))
+			f.server.loadBootstrap(jsonmap.MustFromTyped(role))
 		}
 	}
 	if bare != nil {
 		f.server.loadFlowControl(res)
 	}
-	for _, o := range f.server.List(res.key, "") {
-		o = o.at(1)
-		if o.meta()["managedFields"] == nil {
-			setEntries(o.meta(), f.server.initialOwners(o))
+	for _, o := range f.server.List(res.RefKind, "") {
+		o = o.At(1)
+		if o.Meta()["managedFields"] == nil {
+			ownership.SetEntries(o.Meta(), f.server.initialOwners(o))
 		}
 		o.State()
-		o.itemJSON()
+		o.ItemJSON()
 		all = append(all, *o)
 	}
-	f.ready[res.index] = all
+	f.ready[res.Index] = all
 	return all
 }
 
-func newBootstrapServer(c *catalog, now time.Time, bare *bareConfig) *Server {
+func newBootstrapServer(c *catalog.KindCatalog, now time.Time, bare *serverflags.BareFlags) *Server {
 	s := newServer(Options{Clock: fixedClock{now}}, c)
 	s.cluster, s.bare = true, bare
 	contents := objectsIn(clusterObjects, "")
 	if bare != nil {
-		contents = bare.initialObjects(contents, now)
+		contents = initialObjects(bare, contents, now)
 	}
 	registered := map[schema.GroupVersion]bool{}
-	for _, e := range c.served {
-		gv := e.groupVersion()
-		if _, known := priorities[gv.String()]; !registered[gv] && (known || e.res.custom) {
+	for _, e := range c.Served {
+		gv := e.GroupVersion()
+		if _, known := priorities[gv.String()]; !registered[gv] && (known || e.Res.IsCustom) {
 			registered[gv] = true
-			contents = append(contents, apiService(gv, e.res.custom))
+			contents = append(contents, apiService(gv, e.Res.IsCustom))
 		}
 	}
 	for _, content := range contents {
@@ -143,10 +148,10 @@ func newBootstrapServer(c *catalog, now time.Time, bare *bareConfig) *Server {
 }
 
 func (s *Server) loadBootstrap(content map[string]any) {
-	if s.catalog.byType[schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))] == nil {
+	if s.catalog.ByType[schema.FromAPIVersionAndKind(jsonmap.Text(content, "apiVersion"), jsonmap.Text(content, "kind"))] == nil {
 		return // this server does not serve the kind
 	}
-	if _, err := s.load(content, write{managed: true}); err != nil { // see initialOwners
+	if _, err := s.load(content, params.WriteOptions{Managed: true}); err != nil { // see initialOwners
 		panic("apiserver: loading a bootstrap object: " + err.Error())
 	}
 }
@@ -159,15 +164,15 @@ func (s fixedClock) Wall() time.Time      { return s.at }
 // createNamespaceDefaults creates the default objects of a new namespace as part of the current
 // write. They share the namespace's resourceVersion, and observers are notified in order.
 func (s *Server) createNamespaceDefaults(o *Object) {
-	if !s.cluster || o.res.gk != namespaceKind || s.lacksControllers() {
+	if !s.cluster || o.Resource().GroupKind != builtin.NamespaceKind || s.bare.LacksControllers() {
 		return
 	}
 	notifying, version := s.notifying, s.version
 	s.notifying = true
-	for _, content := range objectsIn(namespaceObjects, o.ref.Name) {
-		if res := s.catalog.byKind[text(content, "kind")]; res != nil {
+	for _, content := range objectsIn(namespaceObjects, o.Ref().Name) {
+		if res := s.catalog.ByKind[jsonmap.Text(content, "kind")]; res != nil {
 			s.version = version - 1
-			_, _ = s.create(res, content, write{manager: "kube-controller-manager"}) // the object may already exist
+			_, _ = s.create(res, content, params.WriteOptions{Manager: "kube-controller-manager"}) // the object may already exist
 		}
 	}
 	s.notifying, s.version = notifying, version

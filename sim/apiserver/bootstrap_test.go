@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -38,7 +39,7 @@ func TestClusterHasItsObjects(t *testing.T) {
 			t.Error(err)
 			continue
 		}
-		if got := child(o.Content(), "spec")["groupPriorityMinimum"]; got != priority {
+		if got := jsonmap.Child(o.Content(), "spec")["groupPriorityMinimum"]; got != priority {
 			t.Errorf("%s: want priority %d, got %v", name, priority, got)
 		}
 	}
@@ -80,13 +81,13 @@ func TestRolesAreLoadedOnDemand(t *testing.T) {
 	s := New(Options{Cluster: true})
 	mustCreate(t, s, "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: default}}")
 	for o := range s.All() {
-		if o.res.Group == "rbac.authorization.k8s.io" {
-			t.Fatalf("want no roles before they are accessed, got %s", o.ref)
+		if o.Resource().Group == "rbac.authorization.k8s.io" {
+			t.Fatalf("want no roles before they are accessed, got %s", o.Ref())
 		}
 	}
 	for kind, key := range map[string]string{"ClusterRole": "system:auth-delegator", "ClusterRoleBinding": "cluster-admin",
 		"Role": "kube-system/extension-apiserver-authentication-reader", "RoleBinding": "kube-system/system::extension-apiserver-authentication-reader"} {
-		if o := s.lookUp(kind, key); o == nil || o.version != 1 {
+		if o := s.lookUp(kind, key); o == nil || o.Version() != 1 {
 			t.Errorf("want %s %s from the start, got %v", kind, key, o)
 		}
 	}

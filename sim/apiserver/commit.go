@@ -3,6 +3,10 @@ package apiserver
 import (
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
@@ -10,26 +14,26 @@ import (
 // A commit is a write of which observers and watches have yet to be notified.
 type commit struct {
 	store  *store
-	record record
+	record objectstore.LoggedWrite
 }
 
 // write commits a new revision of an object. before is nil for a create. content and its metadata
 // map must not be shared.
-func (s *Server) write(res *resource, before *Object, content map[string]any) *Object {
+func (s *Server) write(res *catalog.KindVersion, before *Object, content map[string]any) *Object {
 	s.version++
-	s.identity.uncommitted = s.identity.uncommitted[:0]
-	after := newObject(res, content, s.version)
+	s.identity.Commit()
+	after := objectstore.NewObject(res, content, s.version)
 	tellMask(after, before == nil)
 	eventType := engine.Added
 	if before != nil {
 		eventType = engine.Modified
 	}
 	st := s.store(res)
-	st.put(after)
-	s.recordWrite(st, record{eventType: eventType, object: after, previous: before})
+	st.Put(after)
+	s.recordWrite(st, objectstore.LoggedWrite{EventType: eventType, Object: after, Previous: before})
 	if before == nil {
 		s.createNamespaceDefaults(after)
-	} else if res.gk == crdKind && !equal(before.content["spec"], content["spec"]) {
+	} else if res.GroupKind == builtin.CRDKind && !jsonmap.Equal(before.Content()["spec"], content["spec"]) {
 		s.closeWatches(after)
 	}
 	s.notifyPending()
@@ -38,35 +42,35 @@ func (s *Server) write(res *resource, before *Object, content map[string]any) *O
 
 // tellMask keeps the values of a Secret out of all output, wherever they are copied. A name stays readable.
 func tellMask(o *Object, isNew bool) {
-	if isNew && o.ref.Kind != "Event" {
-		mask.Public(o.ref.Name)
+	if isNew && o.Ref().Kind != "Event" {
+		mask.Public(o.Ref().Name)
 	}
-	if o.res.gk.Group == "" && o.res.gk.Kind == "Secret" {
-		mask.LearnSecret(o.content)
+	if o.Resource().GroupKind.Group == "" && o.Resource().GroupKind.Kind == "Secret" {
+		mask.LearnSecret(o.Content())
 	}
 }
 
 // remove commits the removal of an object. The event carries the object's last state.
 func (s *Server) remove(last *Object) *Object {
 	s.version++
-	st := s.store(last.res)
-	st.remove(last.key)
-	final := last.at(s.version)
+	st := s.store(last.Resource())
+	st.Remove(last.Key())
+	final := last.At(s.version)
 	defer s.afterRemove(last)
-	s.recordWrite(st, record{eventType: engine.Deleted, object: final, previous: last})
+	s.recordWrite(st, objectstore.LoggedWrite{EventType: engine.Deleted, Object: final, Previous: last})
 	s.notifyPending()
 	return final
 }
 
-func (s *Server) recordWrite(st *store, r record) {
-	s.invalidateRoles(r.object.res)
-	r.at = s.clock.Elapsed()
+func (s *Server) recordWrite(st *store, r objectstore.LoggedWrite) {
+	s.auth.InvalidateRoles(r.Object.Resource())
+	r.At = s.clock.Elapsed()
 	var minAge time.Duration
 	if s.bare != nil {
-		minAge = watchCacheAge
+		minAge = objectstore.WatchCacheAge
 	}
-	st.appendLog(r, s.history, minAge)
-	s.times = append(s.times, instant{r.at, s.version})
+	st.AppendLog(r, s.history, minAge)
+	s.times.Add(r.At, s.version)
 	s.pending = append(s.pending, commit{st, r})
 }
 
@@ -87,12 +91,12 @@ func (s *Server) notifyPending() {
 }
 
 func (s *Server) notify(c commit) {
-	change := engine.Change{Type: c.record.eventType, Ref: c.record.object.ref}
-	if c.record.previous != nil {
-		change.Before = c.record.previous
+	change := engine.Change{Type: c.record.EventType, Ref: c.record.Object.Ref()}
+	if c.record.Previous != nil {
+		change.Before = c.record.Previous
 	}
-	if c.record.eventType != engine.Deleted {
-		change.After = c.record.object
+	if c.record.EventType != engine.Deleted {
+		change.After = c.record.Object
 	}
 	for _, f := range s.observers {
 		f(change)

@@ -3,6 +3,7 @@ package apiserver
 import (
 	"errors"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -20,7 +21,7 @@ type conversionWaits struct {
 
 type attempt struct {
 	to    *route
-	query *query
+	query *params.RequestOptions
 }
 
 // allow lets conversions wait, until the returned function is called.
@@ -31,7 +32,7 @@ func (w *conversionWaits) allow() (restore func()) {
 }
 
 // handleOrResume calls the handler, unless an earlier attempt at the request has lacked only its response.
-func (s *Server) handleOrResume(handle handler, to *route, q *query, r *engine.Request) (response *engine.Response, err error) {
+func (s *Server) handleOrResume(handle handler, to *route, q *params.RequestOptions, r *engine.Request) (response *engine.Response, err error) {
 	earlier, wasInterrupted := s.waits.interrupted[r]
 	mayWait := s.bare != nil && s.Converts()
 	if !mayWait && !wasInterrupted {
@@ -39,7 +40,7 @@ func (s *Server) handleOrResume(handle handler, to *route, q *query, r *engine.R
 	}
 	defer s.waits.allow()()
 	if wasInterrupted && earlier.to.respondAgain != nil {
-		q.warnings = earlier.query.warnings
+		q.Warnings = earlier.query.Warnings
 		response, err = earlier.to.respondAgain()
 	} else {
 		if s.waits.interrupted == nil {
@@ -57,7 +58,7 @@ func (s *Server) handleOrResume(handle handler, to *route, q *query, r *engine.R
 func (s *Server) interruptIfUnanswered(err error) {
 	mayWait := s.bare != nil && s.waits.isAllowed && !s.notifying
 	if mayWait && errors.Is(err, engine.ErrUnanswered) {
-		s.identity.rollback() // the next attempt must convert an object with the same name and UID
+		s.identity.Rollback() // the next attempt must convert an object with the same name and UID
 		panic(engine.ErrUnanswered)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
@@ -137,11 +138,11 @@ func TestSchemaChangeAppliesToStoredObjects(t *testing.T) {
 		if _, err := s.Load(object(t, strings.Replace(widgetCRD, "{size:", "{color: {type: string, default: "+color+"}, size:", 1))); err != nil {
 			t.Fatal(err)
 		}
-		if got := mustServe(t, s, 200, "GET", widgetsPath+"/w", ""); child(got, "spec")["color"] != color || !equal(got["metadata"], before["metadata"]) {
+		if got := mustServe(t, s, 200, "GET", widgetsPath+"/w", ""); jsonmap.Child(got, "spec")["color"] != color || !jsonmap.Equal(got["metadata"], before["metadata"]) {
 			t.Errorf("want %s without a write, got %v", color, got)
 		}
 	}
-	if got := mustServe(t, s, 200, "PATCH", widgetsPath+"/w", `{"spec":{"color":"green"}}`); child(got, "spec")["color"] != "green" {
+	if got := mustServe(t, s, 200, "PATCH", widgetsPath+"/w", `{"spec":{"color":"green"}}`); jsonmap.Child(got, "spec")["color"] != "green" {
 		t.Errorf("want the new field written, got %v", got)
 	}
 }
@@ -172,7 +173,7 @@ func TestBootstrapCRDs(t *testing.T) {
 		t.Errorf("want one CRD and resourceVersion 1, got %v at %d", items, s.Version())
 	}
 	got := mustServe(t, s, 200, "GET", definitions+"/widgets.example.com", "")
-	if labels := child(child(got, "metadata"), "labels"); labels["contract"] != "v1" {
+	if labels := jsonmap.Child(jsonmap.Child(got, "metadata"), "labels"); labels["contract"] != "v1" {
 		t.Errorf("want its label, got %v", labels)
 	}
 	got["spec"].(map[string]any)["names"].(map[string]any)["shortNames"] = []any{"wi"}
@@ -185,12 +186,12 @@ func TestOtherVersionsOfBuiltinKinds(t *testing.T) {
 	const v1, v2 = "/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers", "/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers"
 	mustServe(t, s, 201, "POST", v1, `{"apiVersion":"autoscaling/v1","kind":"HorizontalPodAutoscaler","metadata":{"name":"h"},
 		"spec":{"maxReplicas":3,"targetCPUUtilizationPercentage":50,"scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"d"}}}`)
-	if got := mustServe(t, s, 200, "GET", v2+"/h", ""); child(got, "spec")["metrics"] == nil {
+	if got := mustServe(t, s, 200, "GET", v2+"/h", ""); jsonmap.Child(got, "spec")["metrics"] == nil {
 		t.Errorf("want the CPU target converted to a metric, got %v", got["spec"])
 	}
 	mustServe(t, s, 200, "PATCH", v1+"/h", `{"spec":{"targetCPUUtilizationPercentage":70}}`)
 	list := mustServe(t, s, 200, "GET", v1, "")
-	if item := list["items"].([]any)[0].(map[string]any); child(item, "spec")["targetCPUUtilizationPercentage"] != int64(70) {
+	if item := list["items"].([]any)[0].(map[string]any); jsonmap.Child(item, "spec")["targetCPUUtilizationPercentage"] != int64(70) {
 		t.Errorf("want the patched CPU target, got %v", item)
 	}
 }
@@ -199,7 +200,7 @@ func TestReviews(t *testing.T) {
 	s, _ := newTestServer(t)
 	got := mustServe(t, s, 201, "POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews",
 		`{"apiVersion":"authorization.k8s.io/v1","kind":"SelfSubjectAccessReview","spec":{"resourceAttributes":{"verb":"get","resource":"pods"}}}`)
-	if child(got, "status")["allowed"] != true {
+	if jsonmap.Child(got, "status")["allowed"] != true {
 		t.Errorf("want allowed, got %v", got)
 	}
 	if got := do(s, "GET", "/api/v1/componentstatuses", ""); got.Status != 405 {

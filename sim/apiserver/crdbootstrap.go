@@ -3,28 +3,27 @@ package apiserver
 import (
 	"maps"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
 )
-
-// crdKind is the group and kind of CRDs.
-var crdKind = schema.GroupKind{Group: "apiextensions.k8s.io", Kind: "CustomResourceDefinition"}
 
 // bootstrapCRDs stores a CRD object for each custom kind of the server when CRDs are first
 // accessed. Controllers read CRDs to check a label or whether a kind exists. Like all bootstrap
 // objects, these consume no resourceVersion.
-func (s *Server) bootstrapCRDs(of *resource, began string) {
-	for _, r := range s.catalog.given {
+func (s *Server) bootstrapCRDs(of *catalog.KindVersion, began string) {
+	for _, r := range s.catalog.Given {
 		if r.Definition == nil {
 			continue
 		}
 		content := maps.Clone(r.Definition())
-		meta := maps.Clone(child(content, "metadata"))
-		name := text(meta, "name")
-		if name == "" || s.stores[of.index].get(name) != nil {
+		meta := maps.Clone(jsonmap.Child(content, "metadata"))
+		name := jsonmap.Text(meta, "name")
+		if name == "" || s.stores[of.Index].Get(name) != nil {
 			continue
 		}
-		meta["uid"], meta["creationTimestamp"], meta["generation"] = s.identity.uid(of.key, name), began, int64(1)
+		meta["uid"], meta["creationTimestamp"], meta["generation"] = s.identity.UID(of.RefKind, name), began, int64(1)
 		content["metadata"] = meta
-		s.stores[of.index].put(newObject(of, content, 1))
+		s.stores[of.Index].Put(objectstore.NewObject(of, content, 1))
 	}
 }

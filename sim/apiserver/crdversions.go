@@ -3,7 +3,6 @@ package apiserver
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -11,6 +10,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"sigs.k8s.io/structured-merge-diff/v6/typed"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
@@ -21,81 +25,58 @@ import (
 
 // inVersion returns a stored object as a version of its kind reads it: converted, and pruned with that
 // version's schema. The defaults of that version are not applied.
-func (s *Server) inVersion(res *resource, o *Object) (*Object, error) {
-	if !res.custom || o.res.Version == res.Version {
+func (s *Server) inVersion(res *catalog.KindVersion, o *Object) (*Object, error) {
+	if !res.IsCustom || o.Resource().Version == res.Version {
 		return o, nil
 	}
-	content, err := s.convertCustom(o.content, res)
+	content, err := s.convertCustom(o.Content(), res)
 	if err == nil && res.Conform != nil {
 		content, err = res.Conform(content, false)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return &Object{res: res, ref: o.ref, key: o.key, version: o.version, content: content, stored: o}, nil
+	return o.Converted(res, content), nil
 }
 
 // toStorage returns an unsaved object as the store will hold it: converted to the storage version, and
 // pruned with that version's schema. It also gets that version's defaults, which a real server applies
 // whenever it reads from storage.
 func (s *Server) toStorage(o *Object) (*Object, error) {
-	storage := s.catalog.resources[o.res.index]
-	if o.res.Version == storage.Version {
+	storage := s.catalog.Resources[o.Resource().Index]
+	if o.Resource().Version == storage.Version {
 		return o, nil
 	}
-	content, err := s.convertCustom(o.content, storage)
+	content, err := s.convertCustom(o.Content(), storage)
 	if err == nil && storage.Conform != nil {
 		content, err = storage.Conform(content, true)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return &Object{res: storage, ref: o.ref, key: o.key, version: o.version, content: content}, nil
+	return o.Variant(storage, content), nil
 }
-
-// asStored returns the object in the store from which inVersion made o, or else o itself.
-func (o *Object) asStored() *Object { return cmp.Or(o.stored, o) }
 
 // convertCustom converts a custom resource to another version. Without a conversion webhook, only
 // apiVersion changes.
-func (s *Server) convertCustom(content map[string]any, to *resource) (map[string]any, error) {
+func (s *Server) convertCustom(content map[string]any, to *catalog.KindVersion) (map[string]any, error) {
 	if to.Converter.Name == "" {
-		return with(content, "apiVersion", to.apiVersion), nil
+		return jsonmap.With(content, "apiVersion", to.APIVersion), nil
 	}
-	return s.convert(to.Converter, content, to.apiVersion)
-}
-
-// manageFields returns an object with its managedFields after a write in the version res. The result
-// must not be modified.
-func (s *Server) manageFields(res *resource, this managedWrite, live, next map[string]any) (map[string]any, error) {
-	entries := slices.Concat(managedEntriesOf(live), managedEntriesOf(next))
-	inOtherVersion := func(v any) bool {
-		m, _ := v.(map[string]any)
-		return m["apiVersion"] != res.apiVersion
-	}
-	if !res.custom || !inOtherVersion(live) && !slices.ContainsFunc(entries, inOtherVersion) {
-		return res.managers.write(this, live, next)
-	}
-	// The result may depend on a conversion webhook, so it is not cached.
-	versions := customVersions{server: s, res: res}
-	fields, err := res.newFieldManager(this.by, versions, versions)
-	if err != nil {
-		return nil, err
-	}
-	return this.run(fields, unstructuredCopy(live), unstructuredCopy(next))
+	return s.convert(to.Converter, content, to.APIVersion)
 }
 
 // customVersions lets the field manager compare fields that were written in different versions of a CRD.
 type customVersions struct {
-	noopConverter
+	ownership.NoopConverter
 	server *Server
-	res    *resource // the version of the request
+	res    *catalog.KindVersion // the version of the request
 }
 
 // ConvertToVersion implements runtime.ObjectConvertor. It does not convert to a version that is not served.
 func (v customVersions) ConvertToVersion(in runtime.Object, target runtime.GroupVersioner) (runtime.Object, error) {
 	gvk, _ := target.KindForGroupVersionKinds([]schema.GroupVersionKind{v.res.GVK()})
-	to := v.server.servedAs(gvk).res
+	to := v.server.servedAs(gvk).Res
 	if to == nil && v.isRemoved(gvk.Version) {
 		return nil, fmt.Errorf("request to convert CR to an invalid group/version: %s", gvk.GroupVersion())
 	}
@@ -106,17 +87,17 @@ func (v customVersions) ConvertToVersion(in runtime.Object, target runtime.Group
 	if err != nil {
 		return nil, err
 	}
-	return unstructuredCopy(content), nil
+	return ownership.UnstructuredCopy(content), nil
 }
 
 // isRemoved reports whether the kind's CRD lacks a version. The managedFields of old objects may still name that version,
 // and a real server then rejects every apply to those objects.
 func (v customVersions) isRemoved(version string) bool {
-	definition := v.server.lookUp(crdKind.Kind, v.res.gr.String())
+	definition := v.server.lookUp(builtin.CRDKind.Kind, v.res.GroupResource.String())
 	if definition == nil || version == "" {
 		return false
 	}
-	for _, declared := range jsonobj.Items(definition.content, "spec", "versions") {
+	for _, declared := range jsonobj.Items(definition.Content(), "spec", "versions") {
 		if jsonobj.String(declared, "name") == version {
 			return false
 		}
@@ -126,7 +107,7 @@ func (v customVersions) isRemoved(version string) bool {
 
 // ObjectToTyped implements managedfields.TypeConverter.
 func (v customVersions) ObjectToTyped(o runtime.Object, options ...typed.ValidationOptions) (*typed.TypedValue, error) {
-	res := cmp.Or(v.server.servedAs(o.GetObjectKind().GroupVersionKind()).res, v.res)
+	res := cmp.Or(v.server.servedAs(o.GetObjectKind().GroupVersionKind()).Res, v.res)
 	content := o.(*unstructured.Unstructured).Object
 	if res != v.res && res.Conform != nil { // without a webhook, the object still has the fields of the request's version
 		var err error
@@ -134,7 +115,7 @@ func (v customVersions) ObjectToTyped(o runtime.Object, options ...typed.Validat
 			return nil, err
 		}
 	}
-	return res.Rules.Code().Types().ObjectToTyped(asObject(content), options...)
+	return res.Rules.Code().Types().ObjectToTyped(objectstore.AsObject(content), options...)
 }
 
 // TypedToObject implements managedfields.TypeConverter.

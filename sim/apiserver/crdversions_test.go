@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -69,8 +70,8 @@ func TestEachVersionHasItsSchema(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(map[string]any{"mode": "slow", "tier": "gold"}, o.content["spec"]); diff != "" || o.content["apiVersion"] != "example.com/v1" {
-			t.Errorf("a scenario's object is stored as %v (-want +got):\n%s", o.content["apiVersion"], diff)
+		if diff := cmp.Diff(map[string]any{"mode": "slow", "tier": "gold"}, o.Content()["spec"]); diff != "" || o.Content()["apiVersion"] != "example.com/v1" {
+			t.Errorf("a scenario's object is stored as %v (-want +got):\n%s", o.Content()["apiVersion"], diff)
 		}
 	}
 }
@@ -105,8 +106,8 @@ func renameSize(t *testing.T) Webhooks {
 			return nil, err
 		}
 		o := object(t, string(review.Request.Objects[0].Raw))
-		from, to := renamed[text(o, "apiVersion")], renamed[review.Request.DesiredAPIVersion]
-		set(o, to, o[from])
+		from, to := renamed[jsonmap.Text(o, "apiVersion")], renamed[review.Request.DesiredAPIVersion]
+		jsonmap.Set(o, to, o[from])
 		delete(o, from)
 		o["apiVersion"] = review.Request.DesiredAPIVersion
 		review.Response = &apiextensionsv1.ConversionResponse{UID: review.Request.UID, Result: metav1.Status{Status: "Success"},
@@ -149,14 +150,14 @@ func TestNewCABundleKeepsCompiledSchemas(t *testing.T) {
 	before := mustServe(t, s, 200, "GET", definition, "")
 	mustServe(t, s, 422, "PATCH", definition, `{"spec":{"conversion":{"webhook":{"conversionReviewVersions":["v9"]}}}}`)
 	after := mustServe(t, s, 200, "PATCH", definition, fmt.Sprintf(`{"spec":{"conversion":{"webhook":{"clientConfig":{"caBundle":%s}}}}}`, kind.Marshal([]byte(caCertificate))))
-	if diff := cmp.Diff(child(before, "spec")["versions"], child(after, "spec")["versions"]); diff != "" || child(after, "metadata")["generation"] != int64(2) {
+	if diff := cmp.Diff(jsonmap.Child(before, "spec")["versions"], jsonmap.Child(after, "spec")["versions"]); diff != "" || jsonmap.Child(after, "metadata")["generation"] != int64(2) {
 		t.Errorf("want the same versions in generation 2, got %v (-want +got):\n%s", after["metadata"], diff)
 	}
 	mustServe(t, s, 201, "POST", widgetsIn("v1beta1"), `{"apiVersion":"example.com/v1beta1","kind":"Widget","metadata":{"name":"a"}}`)
 	if authorities != caCertificate {
 		t.Errorf("want the webhook called with the new CA bundle, got %q", authorities)
 	}
-	now := s.catalog.byKind["Widget"]
+	now := s.catalog.ByKind["Widget"]
 	if now.Rules.Code() != kinds[0].Rules.Code() || now.Views[0].Resource.Rules.Code() != kinds[0].Views[0].Resource.Rules.Code() {
 		t.Error("a schema was compiled again")
 	}

@@ -4,7 +4,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
@@ -19,97 +25,78 @@ func (s *Server) Create(content map[string]any) (*Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.create(res, content, write{})
+	return s.create(res, content, params.WriteOptions{})
 }
 
 // resolveContent finds the resource for the content's apiVersion and kind. It converts the content of a
 // built-in kind to the storage version.
-func (s *Server) resolveContent(content map[string]any) (*resource, map[string]any, error) {
-	if why := findNonJSON("content", content); why != "" {
+func (s *Server) resolveContent(content map[string]any) (*catalog.KindVersion, map[string]any, error) {
+	if why := jsonmap.FindNonJSON("content", content); why != "" {
 		return nil, nil, apierrors.NewBadRequest(why)
 	}
-	gvk := schema.FromAPIVersionAndKind(text(content, "apiVersion"), text(content, "kind"))
-	if r := s.catalog.byType[gvk]; r != nil {
+	gvk := schema.FromAPIVersionAndKind(jsonmap.Text(content, "apiVersion"), jsonmap.Text(content, "kind"))
+	if r := s.catalog.ByType[gvk]; r != nil {
 		return r, content, nil
 	}
 	at := s.servedAs(gvk)
-	if at.view != nil {
-		stored, err := at.view.In(content)
-		return at.res, stored, err
+	if at.View != nil {
+		stored, err := at.View.In(content)
+		return at.Res, stored, err
 	}
-	if at.res != nil && at.res.custom {
-		return at.res, content, nil
+	if at.Res != nil && at.Res.IsCustom {
+		return at.Res, content, nil
 	}
 	r, err := s.kind(gvk.Kind)
 	return r, content, err
 }
 
-// A write holds the options of one write.
-type write struct {
-	at          endpoint // the API version that the request addressed; zero for direct Go calls
-	subresource string
-	put         bool // the write replaces the whole object, as opposed to patching it
-	apply       bool // the write is a server-side apply
-	dryRun      bool
-	manager     string
-	force       bool    // an apply may take over fields of other managers
-	query       *query  // the HTTP request's options; nil for direct Go calls
-	access      *access // the request's authorization; nil unless RBAC applies
-	managed     bool    // managedFields are already computed
-	scale       bool    // the write comes through the scale subresource
-	reviewed    bool    // admission has already run
-}
-
 // nameAttempts is how many generated names kube-apiserver tries before it gives up.
 const nameAttempts = 8
 
-// systemFields are the metadata fields that a client cannot set on create.
-var systemFields = []string{"uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink", "resourceVersion"}
-
-func (s *Server) create(res *resource, content map[string]any, w write) (*Object, error) {
-	object, meta, err := res.copyForWrite(content)
+func (s *Server) create(res *catalog.KindVersion, content map[string]any, w params.WriteOptions) (*Object, error) {
+	object, meta, err := res.CopyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkCreatable(res, text(meta, "name"), text(meta, "namespace")); err != nil {
+	if err := s.checkCreatable(res, jsonmap.Text(meta, "name"), jsonmap.Text(meta, "namespace")); err != nil {
 		return nil, err
 	}
-	if v := text(meta, "resourceVersion"); v != "" && v != "0" && !w.dryRun {
-		return nil, plainError("resourceVersion should not be set on objects to be created")
+	if v := jsonmap.Text(meta, "resourceVersion"); v != "" && v != "0" && !w.DryRun {
+		return nil, apireply.PlainError("resourceVersion should not be set on objects to be created")
 	}
 	if err := s.trackFields(res, object, nil, &w); err != nil {
 		return nil, err
 	}
-	s.taintNewNode(res, object)
-	if object, meta, err = s.mutate(res, object, meta, nil, w); err != nil {
+	s.admission.TaintNewNode(res, object)
+	if object, meta, err = s.admission.Mutate(res, object, meta, nil, w); err != nil {
 		return nil, err
 	}
-	if err := w.access.checkWrite(res, object, nil); err != nil {
+	if err := w.Access.CheckWrite(res, object, nil); err != nil {
 		return nil, err
 	}
 	generated := s.generateName(res, meta)
 	s.dedupeEventName(res, object, meta)
-	for _, system := range systemFields {
+	for _, system := range kind.SystemFields {
 		delete(meta, system)
 	}
-	if !w.managed {
+	if !w.Managed {
 		delete(meta, "managedFields")
 	}
-	ref := refOf(res, meta)
-	meta["uid"] = s.identity.uid(res.key, ref.Key())
-	s.applyAdmissionDefaults(res, object)
-	if res.graceful {
-		s.addTopologyLabels(meta, text(child(object, "spec"), "nodeName"))
+	ref := objectstore.RefOf(res, meta)
+	meta["uid"] = s.identity.UID(res.RefKind, ref.Key())
+	s.admission.ApplyDefaults(res, object)
+	if res.Graceful {
+		s.addTopologyLabels(meta, jsonmap.Text(jsonmap.Child(object, "spec"), "nodeName"))
 	}
 	state, err := s.applyCreateRules(res, object, ref)
 	if err != nil {
 		return nil, err
 	}
-	w.query.warn(state.Warnings)
-	state.State = s.withRequester(res, state.State)
+	w.Query.Warn(state.Warnings)
+	state.State = s.auth.WithRequester(res, state.State)
 	meta["creationTimestamp"] = s.now()
-	next := &Object{res: res, ref: ref, key: ref.Key(), content: s.withRunMetadata(state.State, meta)}
-	if err := s.validate(res, next.content, nil, w); err != nil {
+	next := objectstore.Wrap(res, ref, 0, s.withRunMetadata(state.State, meta))
+	if err := s.admission.Validate(res, next.Content(), nil, w); err != nil {
 		return nil, err
 	}
 	if next, err = s.toStorage(next); err != nil {
@@ -118,25 +105,25 @@ func (s *Server) create(res *resource, content map[string]any, w write) (*Object
 	if err := s.fitIntoEtcd(next, w); err != nil {
 		return nil, err
 	}
-	if s.store(res).get(ref.Key()) != nil {
+	if s.store(res).Get(ref.Key()) != nil {
 		return nil, alreadyExists(res, ref.Name, generated)
 	}
 	if err := s.chargeQuota(res, state.Content, w); err != nil {
 		return nil, err
 	}
-	if w.dryRun {
+	if w.DryRun {
 		return next, nil
 	}
-	o := s.write(next.res, nil, next.content)
-	if next.res == res {
-		o.cacheState(state.State)
+	o := s.write(next.Resource(), nil, next.Content())
+	if next.Resource() == res {
+		o.CacheState(state.State)
 	}
 	return s.serveIfCRD(o)
 }
 
 // applyCreateRules defaults and validates a new object.
-func (s *Server) applyCreateRules(res *resource, object map[string]any, ref engine.Ref) (kind.Result, error) {
-	if res.gk == crdKind {
+func (s *Server) applyCreateRules(res *catalog.KindVersion, object map[string]any, ref engine.Ref) (kind.Result, error) {
+	if res.GroupKind == builtin.CRDKind {
 		frozen.Freeze(object) // other runs send the same request, and share its decoded body
 		return outline.Create(res.Rules, object)
 	}
@@ -144,40 +131,36 @@ func (s *Server) applyCreateRules(res *resource, object map[string]any, ref engi
 }
 
 // createOnUpdate creates the missing object of a PUT, for the few kinds that allow it.
-func (s *Server) createOnUpdate(res *resource, content map[string]any, w write) (*Object, error) {
+func (s *Server) createOnUpdate(res *catalog.KindVersion, content map[string]any, w params.WriteOptions) (*Object, error) {
 	if s.bare != nil {
-		meta := child(content, "metadata")
-		if uid := text(meta, "uid"); uid != "" {
-			return nil, conflict(res, text(meta, "name"), "Precondition failed: UID in precondition: %s, UID in object meta: ", uid)
+		meta := jsonmap.Child(content, "metadata")
+		if uid := jsonmap.Text(meta, "uid"); uid != "" {
+			return nil, res.Conflict(jsonmap.Text(meta, "name"), "Precondition failed: UID in precondition: %s, UID in object meta: ", uid)
 		}
-		content = with(content, "metadata", with(meta, "resourceVersion", nil))
+		content = jsonmap.With(content, "metadata", jsonmap.With(meta, "resourceVersion", nil))
 	}
 	return s.create(res, content, w)
 }
 
-func alreadyExists(res *resource, name string, generated bool) error {
+func alreadyExists(res *catalog.KindVersion, name string, generated bool) error {
 	if generated {
-		return apierrors.NewGenerateNameConflict(res.gr, name, 1)
+		return apierrors.NewGenerateNameConflict(res.GroupResource, name, 1)
 	}
-	return apierrors.NewAlreadyExists(res.gr, name)
+	return apierrors.NewAlreadyExists(res.GroupResource, name)
 }
 
 // generateName sets a name from metadata.generateName if the object has none, and reports whether
 // it did.
-func (s *Server) generateName(res *resource, meta map[string]any) bool {
-	base := text(meta, "generateName")
-	if base == "" || text(meta, "name") != "" {
+func (s *Server) generateName(res *catalog.KindVersion, meta map[string]any) bool {
+	base := jsonmap.Text(meta, "generateName")
+	if base == "" || jsonmap.Text(meta, "name") != "" {
 		return false
 	}
 	for range nameAttempts {
-		meta["name"] = s.identity.name(res.key, text(meta, "namespace"), base)
-		if s.store(res).get(refOf(res, meta).Key()) == nil {
+		meta["name"] = s.identity.Name(res.RefKind, jsonmap.Text(meta, "namespace"), base)
+		if s.store(res).Get(objectstore.RefOf(res, meta).Key()) == nil {
 			break
 		}
 	}
 	return true
-}
-
-func refOf(res *resource, meta map[string]any) engine.Ref {
-	return engine.Ref{Kind: res.key, Namespace: text(meta, "namespace"), Name: text(meta, "name")}
 }

@@ -9,6 +9,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/registry/rest"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/admit"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -24,15 +30,18 @@ func (s *Server) Delete(ref engine.Ref, opts metav1.DeleteOptions) error {
 }
 
 // delete returns the object after the deletion, or its last state if it was removed.
-func (s *Server) delete(res *resource, ref engine.Ref, opts metav1.DeleteOptions) (o *Object, gone bool, err error) {
-	o = s.store(res).get(ref.Key())
+func (s *Server) delete(res *catalog.KindVersion, ref engine.Ref, opts metav1.DeleteOptions) (o *Object, gone bool, err error) {
+	o = s.store(res).Get(ref.Key())
 	if o == nil {
-		return nil, false, notFound(res, ref.Name)
+		return nil, false, res.NotFound(ref.Name)
 	}
 	if err := checkDeletePreconditions(o, opts.Preconditions); err != nil {
 		return nil, false, err
 	}
-	if err := s.reviewDeletion(o, opts); err != nil {
+	if err := s.checkNamespaceDeletable(o); err != nil {
+		return nil, false, err
+	}
+	if err := s.admission.ReviewDeletion(o, opts); err != nil {
 		return nil, false, err
 	}
 	return s.executeDeletion(o, opts)
@@ -40,10 +49,10 @@ func (s *Server) delete(res *resource, ref engine.Ref, opts metav1.DeleteOptions
 
 // executeDeletion deletes an object without running admission.
 func (s *Server) executeDeletion(o *Object, opts metav1.DeleteOptions) (after *Object, gone bool, err error) {
-	if err := checkPropagation(opts); err != nil {
+	if err := params.CheckPropagation(opts); err != nil {
 		return nil, false, err
 	}
-	if o.res.gk == crdKind && o.meta()["deletionTimestamp"] == nil {
+	if o.Resource().GroupKind == builtin.CRDKind && o.Meta()["deletionTimestamp"] == nil {
 		return s.terminateCRD(o, len(opts.DryRun) > 0), false, nil
 	}
 	waits := propagationFinalizers(o, opts)
@@ -60,7 +69,7 @@ func (s *Server) executeDeletion(o *Object, opts metav1.DeleteOptions) (after *O
 	}
 	if len(opts.DryRun) > 0 {
 		if change != nil {
-			o = &Object{res: o.res, ref: o.ref, key: o.key, version: o.version, content: marked(o, *change)}
+			o = o.Variant(o.Resource(), marked(o, *change))
 		}
 		return o, gone, nil
 	}
@@ -77,14 +86,14 @@ func checkDeletePreconditions(o *Object, p *metav1.Preconditions) error {
 	if p == nil || p.ResourceVersion == nil && p.UID != nil && string(*p.UID) == o.UID() { // fast path: no preconditions, or only a UID that matches
 		return nil
 	}
-	if p.UID != nil && !o.res.deletesMany() && string(*p.UID) != o.UID() {
-		return conflict(o.res, o.ref.Name, "Precondition failed: UID in precondition: %s, UID in object meta: %s", *p.UID, o.UID())
+	if p.UID != nil && !o.Resource().DeletesMany() && string(*p.UID) != o.UID() {
+		return o.Resource().Conflict(o.Ref().Name, "Precondition failed: UID in precondition: %s, UID in object meta: %s", *p.UID, o.UID())
 	}
-	if v := text(o.meta(), "resourceVersion"); p.ResourceVersion != nil && !o.res.deletesMany() && *p.ResourceVersion != v {
-		return conflict(o.res, o.ref.Name, "Precondition failed: ResourceVersion in precondition: %s, ResourceVersion in object meta: %s", *p.ResourceVersion, v)
+	if v := jsonmap.Text(o.Meta(), "resourceVersion"); p.ResourceVersion != nil && !o.Resource().DeletesMany() && *p.ResourceVersion != v {
+		return o.Resource().Conflict(o.Ref().Name, "Precondition failed: ResourceVersion in precondition: %s, ResourceVersion in object meta: %s", *p.ResourceVersion, v)
 	}
-	object := asObject(with(o.content, "metadata", maps.Clone(o.meta())))
-	_, _, err := rest.BeforeDelete(typer, context.Background(), object, &metav1.DeleteOptions{Preconditions: p})
+	object := objectstore.AsObject(jsonmap.With(o.Content(), "metadata", maps.Clone(o.Meta())))
+	_, _, err := rest.BeforeDelete(admit.Typer, context.Background(), object, &metav1.DeleteOptions{Preconditions: p})
 	return err
 }
 
@@ -100,14 +109,14 @@ type deletionMark struct {
 // graceful deletion with a grace period of 0 does both, in two writes. A repeated deletion may do
 // neither.
 func (s *Server) planDeletion(o *Object, asked *int64) (*deletionMark, bool) {
-	held := o.hasFinalizers()
-	if !o.res.graceful {
+	held := o.HasFinalizers()
+	if !o.Resource().Graceful {
 		if !held {
 			return nil, true
 		}
 		return &deletionMark{at: s.clock.Wall()}, false
 	}
-	if o.meta()["deletionTimestamp"] == nil {
+	if o.Meta()["deletionTimestamp"] == nil {
 		grace := podGrace(o, asked)
 		return &deletionMark{at: s.clock.Wall().Add(seconds(grace)), grace: grace}, grace == 0 && !held
 	}
@@ -117,7 +126,7 @@ func (s *Server) planDeletion(o *Object, asked *int64) (*deletionMark, bool) {
 // planRepeatedDeletion handles a pod that is already terminating. Its grace period can only be
 // shortened.
 func (s *Server) planRepeatedDeletion(o *Object, asked *int64, held bool) (*deletionMark, bool) {
-	running, _ := integer(o.meta(), "deletionGracePeriodSeconds")
+	running, _ := jsonmap.Integer(o.Meta(), "deletionGracePeriodSeconds")
 	if running == 0 {
 		return nil, !held
 	}
@@ -140,15 +149,15 @@ func (s *Server) planRepeatedDeletion(o *Object, asked *int64, held bool) (*dele
 
 // podGrace returns a pod's grace period in seconds. It is 0 if the pod has no node or has finished.
 func podGrace(o *Object, asked *int64) int64 {
-	spec := child(o.content, "spec")
-	phase := text(child(o.content, "status"), "phase")
-	if text(spec, "nodeName") == "" || phase == "Succeeded" || phase == "Failed" {
+	spec := jsonmap.Child(o.Content(), "spec")
+	phase := jsonmap.Text(jsonmap.Child(o.Content(), "status"), "phase")
+	if jsonmap.Text(spec, "nodeName") == "" || phase == "Succeeded" || phase == "Failed" {
 		return 0
 	}
 	if asked != nil {
 		return atLeastOne(*asked)
 	}
-	grace, _ := integer(spec, "terminationGracePeriodSeconds") // always set by defaulting
+	grace, _ := jsonmap.Integer(spec, "terminationGracePeriodSeconds") // always set by defaulting
 	return atLeastOne(grace)
 }
 
@@ -164,7 +173,7 @@ func seconds(n int64) time.Duration { return time.Duration(n) * time.Second }
 
 func deletionTime(o *Object) time.Time {
 	// An invalid timestamp is treated as one in the past.
-	t, _ := time.Parse(time.RFC3339, text(o.meta(), "deletionTimestamp"))
+	t, _ := time.Parse(time.RFC3339, jsonmap.Text(o.Meta(), "deletionTimestamp"))
 	return t
 }
 
@@ -172,29 +181,29 @@ func deletionTime(o *Object) time.Time {
 // move the deletionTimestamp earlier.
 func (s *Server) mark(o *Object, m deletionMark) *Object {
 	next := marked(o, m)
-	if equal(next, o.content) {
+	if jsonmap.Equal(next, o.Content()) {
 		return o
 	}
-	return s.write(o.res, o, next)
+	return s.write(o.Resource(), o, next)
 }
 
 func marked(o *Object, m deletionMark) map[string]any {
-	meta := with(o.meta(), "deletionGracePeriodSeconds", m.grace)
+	meta := jsonmap.With(o.Meta(), "deletionGracePeriodSeconds", m.grace)
 	first := meta["deletionTimestamp"] == nil
 	if first || deletionTime(o).After(m.at) {
 		meta["deletionTimestamp"] = timestamp(m.at)
 	}
-	if generation, ok := integer(meta, "generation"); first && ok {
+	if generation, ok := jsonmap.Integer(meta, "generation"); first && ok {
 		meta["generation"] = generation + 1
 	}
 	if first && len(m.finalizers) > 0 {
 		held, _ := meta["finalizers"].([]any)
 		meta["finalizers"] = append(slices.Clip(held), m.finalizers...)
 	}
-	next := with(o.content, "metadata", meta)
-	if !o.res.deletesMany() { // a namespace has no grace period, and reports its deletion in status.phase
+	next := jsonmap.With(o.Content(), "metadata", meta)
+	if !o.Resource().DeletesMany() { // a namespace has no grace period, and reports its deletion in status.phase
 		delete(meta, "deletionGracePeriodSeconds")
-		next["status"] = with(child(o.content, "status"), "phase", "Terminating")
+		next["status"] = jsonmap.With(jsonmap.Child(o.Content(), "status"), "phase", "Terminating")
 	}
 	return next
 }

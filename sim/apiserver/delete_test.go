@@ -9,6 +9,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 )
 
 func TestPodDeletion(t *testing.T) {
@@ -63,10 +65,10 @@ func TestPodDeletion(t *testing.T) {
 			if !tc.stays {
 				return
 			}
-			if grace, _ := integer(got.meta(), "deletionGracePeriodSeconds"); grace != tc.grace || text(got.meta(), "deletionTimestamp") != tc.at {
-				t.Errorf("want grace %d until %s, got %v", tc.grace, tc.at, got.meta())
+			if grace, _ := jsonmap.Integer(got.Meta(), "deletionGracePeriodSeconds"); grace != tc.grace || jsonmap.Text(got.Meta(), "deletionTimestamp") != tc.at {
+				t.Errorf("want grace %d until %s, got %v", tc.grace, tc.at, got.Meta())
 			}
-			if n, _ := integer(got.meta(), "generation"); n != 2 {
+			if n, _ := jsonmap.Integer(got.Meta(), "generation"); n != 2 {
 				t.Errorf("the first deletion raises the generation once: want 2, got %d", n)
 			}
 		})
@@ -104,7 +106,7 @@ func TestFinalizers(t *testing.T) {
 	want := map[string]any{"name": "vm", "namespace": "default", "finalizers": []any{"a/b", "c/d"}, "uid": vm.UID(),
 		"creationTimestamp": "2030-01-01T00:00:00Z", "deletionTimestamp": "2030-01-01T00:00:00Z",
 		"deletionGracePeriodSeconds": int64(0), "generation": int64(2), "resourceVersion": "3"}
-	if diff := cmp.Diff(want, with(terminating.meta(), "managedFields", nil)); diff != "" {
+	if diff := cmp.Diff(want, jsonmap.With(terminating.Meta(), "managedFields", nil)); diff != "" {
 		t.Errorf("metadata while terminating (-want +got):\n%s", diff)
 	}
 	patch := func(body string) error {
@@ -118,7 +120,7 @@ func TestFinalizers(t *testing.T) {
 	if err := patch(`{"metadata":{"deletionTimestamp":null,"finalizers":["a/b"]}}`); err != nil {
 		t.Fatal(err)
 	}
-	if o, _ := s.Get(vm.Ref()); text(o.meta(), "deletionTimestamp") == "" {
+	if o, _ := s.Get(vm.Ref()); jsonmap.Text(o.Meta(), "deletionTimestamp") == "" {
 		t.Error("an update removed the deletionTimestamp")
 	}
 	if err := patch(`{"metadata":{"finalizers":[]}}`); err != nil {
@@ -151,7 +153,7 @@ func TestPodWithFinalizer(t *testing.T) {
 	if err := s.Delete(held.Ref(), metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	if o, err := s.Get(held.Ref()); err != nil || o.meta()["deletionTimestamp"] == nil {
+	if o, err := s.Get(held.Ref()); err != nil || o.Meta()["deletionTimestamp"] == nil {
 		t.Fatalf("the finalizer holds an unscheduled pod: want it terminating, got %v, %v", o, err)
 	}
 	if _, err := s.Patch(held.Ref(), types.MergePatchType, remove, ""); err != nil {
@@ -193,7 +195,7 @@ func TestDeleteResponses(t *testing.T) {
 		t.Errorf("want the pod, got %v", got)
 	}
 	got := mustServe(t, s, 200, "DELETE", "/api/v1/namespaces/default/configmaps/c", `{"kind":"DeleteOptions","apiVersion":"v1","propagationPolicy":"Background"}`)
-	if got["kind"] != "Status" || got["status"] != "Success" || text(child(got, "details"), "kind") != "configmaps" {
+	if got["kind"] != "Status" || got["status"] != "Success" || jsonmap.Text(jsonmap.Child(got, "details"), "kind") != "configmaps" {
 		t.Errorf("want a Status of success about configmaps, got %v", got)
 	}
 }
@@ -217,7 +219,7 @@ func TestDeleteCollection(t *testing.T) {
 // watchFrom watches a kind from the resourceVersion of an object.
 func watchFrom(t testing.TB, s *Server, kind string, o *Object) func() []string {
 	t.Helper()
-	w, err := s.Watch(kind, WatchOptions{ResourceVersion: text(o.meta(), "resourceVersion")})
+	w, err := s.Watch(kind, WatchOptions{ResourceVersion: jsonmap.Text(o.Meta(), "resourceVersion")})
 	if err != nil {
 		t.Fatal(err)
 	}

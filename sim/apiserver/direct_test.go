@@ -11,6 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -38,15 +40,15 @@ status: {phase: Running}
 		t.Fatal(err)
 	}
 	want := object(t, untouched)
-	child(want, "metadata")["resourceVersion"] = "2"
-	got := with(loaded.Content(), "spec", map[string]any{"nodeName": child(loaded.Content(), "spec")["nodeName"]})
+	jsonmap.Child(want, "metadata")["resourceVersion"] = "2"
+	got := jsonmap.With(loaded.Content(), "spec", map[string]any{"nodeName": jsonmap.Child(loaded.Content(), "spec")["nodeName"]})
 	want["spec"] = map[string]any{"nodeName": "node-a"} // the defaults are not compared
-	child(want, "status")["qosClass"] = "BestEffort"
-	if diff := cmp.Diff(want, withManagedFields(got, nil)); diff != "" {
+	jsonmap.Child(want, "status")["qosClass"] = "BestEffort"
+	if diff := cmp.Diff(want, ownership.WithManagedFields(got, nil)); diff != "" {
 		t.Errorf("loaded (-want +got):\n%s", diff)
 	}
-	if entries := managedEntriesOf(got); len(entries) != 1 || text(asMap(entries[0]), "manager") != directManager {
-		t.Errorf("want the one manager %s, got %v", directManager, entries)
+	if entries := ownership.EntriesOf(got); len(entries) != 1 || jsonmap.Text(jsonmap.AsMap(entries[0]), "manager") != ownership.DirectManager {
+		t.Errorf("want the one manager %s, got %v", ownership.DirectManager, entries)
 	}
 	if now := string(kind.AppendJSON(nil, given)); now != untouched {
 		t.Errorf("Load modified its argument: %s", now)
@@ -63,11 +65,11 @@ status: {phase: Running}
 	wantMeta := map[string]any{"name": "p", "namespace": "default", "labels": map[string]any{"a": "b"}, "resourceVersion": "3",
 		"uid": "11111111-1111-4111-8111-111111111111", "creationTimestamp": "2029-01-01T00:00:00Z",
 		"deletionTimestamp": "2029-01-02T00:00:00Z", "deletionGracePeriodSeconds": int64(30), "generation": int64(5)}
-	if diff := cmp.Diff(wantMeta, with(replaced.meta(), "managedFields", nil)); diff != "" {
+	if diff := cmp.Diff(wantMeta, jsonmap.With(replaced.Meta(), "managedFields", nil)); diff != "" {
 		t.Errorf("metadata after a replacement (-want +got):\n%s", diff)
 	}
-	if text(child(replaced.content, "status"), "phase") != "Running" {
-		t.Errorf("want the old status kept when the replacement omits it, got: %v", replaced.content["status"])
+	if jsonmap.Text(jsonmap.Child(replaced.Content(), "status"), "phase") != "Running" {
+		t.Errorf("want the old status kept when the replacement omits it, got: %v", replaced.Content()["status"])
 	}
 }
 
@@ -163,7 +165,7 @@ func TestBindChangesTheCondition(t *testing.T) {
 			}
 			want := []any{map[string]any{"type": "Ready", "status": "False", "lastProbeTime": nil, "lastTransitionTime": nil}, map[string]any{"type": "PodScheduled", "status": "True",
 				"lastProbeTime": nil, "lastTransitionTime": tc.since}}
-			if diff := cmp.Diff(want, child(bound.content, "status")["conditions"]); diff != "" {
+			if diff := cmp.Diff(want, jsonmap.Child(bound.Content(), "status")["conditions"]); diff != "" {
 				t.Errorf("conditions (-want +got):\n%s", diff)
 			}
 		})

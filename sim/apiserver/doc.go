@@ -11,12 +11,21 @@
 // The package depends on the engine's interfaces (clock, revisions, events, requests) and on
 // Kubernetes' own code. It does not depend on processes, fakes or the scenario language.
 //
+// This package routes requests and commits writes. The packages under internal do the single steps:
+//
+//   - apipath and params parse a request, httpbody decodes and encodes bodies, and apireply words the errors.
+//   - auth authenticates and authorizes, admit runs admission, and webhookclient calls webhooks.
+//   - patches applies patches, ownership computes managedFields, and identity generates UIDs and names.
+//   - catalog holds the served kinds, objectstore their objects, and etcdlimit limits an object's size.
+//   - serverflags reads the flags of a suite's server, and jsonmap works on decoded JSON.
+//   - outline separates a CRD from its schemas, and versioned converts built-in kinds between versions.
+//
 // # Differences from kube-apiserver
 //
 // Package conformance compares the two servers and lists the differences. In addition:
 //
 //   - Admission policies and webhooks run. The built-in admission plugins are those in
-//     pluginselection.go, DefaultTolerationSeconds, NamespaceLifecycle, PodTopologyLabels and
+//     admit/plugins_selection.go, DefaultTolerationSeconds, NamespaceLifecycle, PodTopologyLabels and
 //     ResourceQuota. TaintNodesByCondition is missing.
 //   - The ServiceAccount plugin is optional, and checks only pods that name an account. Its token
 //     volume is optional too, has a fixed name, and is added after the admission policies.

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 )
 
@@ -65,7 +66,7 @@ func TestEqual(t *testing.T) {
 		{"lengths", []any{"a"}, []any{"a", "b"}, false},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			if got := equal(tc.a, tc.b); got != tc.want {
+			if got := jsonmap.Equal(tc.a, tc.b); got != tc.want {
 				t.Errorf("want %v, got %v", tc.want, got)
 			}
 		})

@@ -4,16 +4,20 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
 )
 
 // dedupeEventName gives an Event the next free name if a different Event has its name. Clients name
 // Events after the current nanosecond, and in virtual time many Events share one. A repeat of the
 // same Event, as after a lost response, keeps its name and is rejected as on a real server.
-func (s *Server) dedupeEventName(res *resource, event, meta map[string]any) {
-	if res.gr.Resource != "events" {
+func (s *Server) dedupeEventName(res *catalog.KindVersion, event, meta map[string]any) {
+	if res.GroupResource.Resource != "events" {
 		return
 	}
-	name := text(meta, "name")
+	name := jsonmap.Text(meta, "name")
 	dot := strings.LastIndexByte(name, '.') + 1
 	at, err := strconv.ParseUint(name[dot:], 16, 64)
 	if err != nil || at < 1e18 {
@@ -21,11 +25,11 @@ func (s *Server) dedupeEventName(res *resource, event, meta map[string]any) {
 	}
 	same := func(o *Object) bool {
 		return !slices.ContainsFunc([]string{"type", "reason", "message", "action"}, func(field string) bool {
-			return text(o.content, field) != text(event, field)
+			return jsonmap.Text(o.Content(), field) != jsonmap.Text(event, field)
 		})
 	}
 	for {
-		o := s.store(res).get(refOf(res, meta).Key())
+		o := s.store(res).Get(objectstore.RefOf(res, meta).Key())
 		if o == nil || same(o) {
 			return
 		}

@@ -3,6 +3,8 @@ package apiserver
 import (
 	"fmt"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 )
 
 // Two different Events with the same timestamped name are both stored. A repeated Event is
@@ -25,7 +27,7 @@ func TestEventNameCollisions(t *testing.T) {
 		r, message := sendRequest(t, s, "POST", "/api/v1/namespaces/default/events", event)
 		var made string
 		if r.Status == 201 {
-			made = text(child(object(t, string(r.Body)), "metadata"), "name")
+			made = jsonmap.Text(jsonmap.Child(object(t, string(r.Body)), "metadata"), "name")
 		}
 		if r.Status != c.status || made != c.made {
 			t.Errorf("event %d: want %d %s, got %d %s %s", i, c.status, c.made, r.Status, made, message)

@@ -11,6 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -38,25 +41,25 @@ func (s *Server) Evict(ref engine.Ref, opts metav1.DeleteOptions) error {
 
 // markDisrupted sets the DisruptionTarget condition, which shows watchers why the pod is deleted.
 func (s *Server) markDisrupted(o *Object) *Object {
-	next := with(o.content, "status", s.withCondition(child(o.content, "status"), map[string]any{"type": string(corev1.DisruptionTarget),
+	next := jsonmap.With(o.Content(), "status", s.withCondition(jsonmap.Child(o.Content(), "status"), map[string]any{"type": string(corev1.DisruptionTarget),
 		"status": "True", "reason": "EvictionByEvictionAPI", "message": "Eviction API: evicting"}))
-	next["metadata"] = maps.Clone(o.meta())
-	if equal(next, o.content) {
+	next["metadata"] = maps.Clone(o.Meta())
+	if jsonmap.Equal(next, o.Content()) {
 		return o
 	}
-	return s.write(o.res, o, next)
+	return s.write(o.Resource(), o, next)
 }
 
 // spendBudget takes one disruption from the budget that selects a pod.
 func (s *Server) spendBudget(o *Object, dryRun bool) error {
 	var budgets []policyv1.PodDisruptionBudget
-	for _, budget := range s.List("PodDisruptionBudget", o.ref.Namespace) {
+	for _, budget := range s.List("PodDisruptionBudget", o.Ref().Namespace) {
 		budgets = append(budgets, *As[policyv1.PodDisruptionBudget](budget).DeepCopy())
 	}
 	if budgets == nil {
 		return nil
 	}
-	pod, err := o.res.Rules.Code().Codec.Decode(o.content)
+	pod, err := o.Resource().Rules.Code().Codec.Decode(o.Content())
 	if err != nil {
 		return err
 	}
@@ -66,38 +69,38 @@ func (s *Server) spendBudget(o *Object, dryRun bool) error {
 	}
 	// Kubernetes' code wrote wall-clock times; replace them with the run's time.
 	old, now := s.lookUp("PodDisruptionBudget", spent.Namespace+"/"+spent.Name), metav1.NewTime(s.clock.Wall())
-	spent.Status.DisruptedPods[o.ref.Name] = now
+	spent.Status.DisruptedPods[o.Ref().Name] = now
 	for i, c := range spent.Status.Conditions {
 		if !meta.IsStatusConditionPresentAndEqual(As[policyv1.PodDisruptionBudget](old).Status.Conditions, c.Type, c.Status) {
 			spent.Status.Conditions[i].LastTransitionTime = now
 		}
 	}
-	_, err = s.update(old, ToContent(spent), write{subresource: "status", put: true, manager: serverManager})
+	_, err = s.update(old, jsonmap.MustFromTyped(spent), params.WriteOptions{Subresource: "status", Put: true, Manager: serverManager})
 	return err
 }
 
 // serveEviction serves POST pods/x/eviction.
-func (s *Server) serveEviction(to *route, q *query, r *engine.Request) (*engine.Response, error) {
+func (s *Server) serveEviction(to *route, q *params.RequestOptions, r *engine.Request) (*engine.Response, error) {
 	content, err := s.admittedBody(evictionKind, to, q, r)
 	if err != nil {
 		return nil, err
 	}
 	var eviction policyv1.Eviction
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(content, &eviction); err != nil {
-		return nil, badRequest("error decoding the Eviction: %v", err)
+		return nil, apireply.BadRequest("error decoding the Eviction: %v", err)
 	}
 	if eviction.Name != to.name {
-		return nil, badRequest("name in URL does not match name in Eviction object")
+		return nil, apireply.BadRequest("name in URL does not match name in Eviction object")
 	}
 	var opts metav1.DeleteOptions
 	if eviction.DeleteOptions != nil {
 		opts = *eviction.DeleteOptions
 	}
-	if q.dryRun() {
-		opts.DryRun = q.write.DryRun
+	if q.DryRun() {
+		opts.DryRun = q.Write.DryRun
 	}
 	if err := s.Evict(to.ref(), opts); err != nil {
 		return nil, err
 	}
-	return successResponse(http.StatusCreated, s.version, nil), nil
+	return apireply.Success(http.StatusCreated, s.version, nil), nil
 }

@@ -56,7 +56,7 @@ func FuzzServe(f *testing.F) {
 		if got.Header["Content-Type"] == "application/json" {
 			checkJSONBytes(t, got.Body)
 		}
-		for _, res := range s.catalog.resources {
+		for _, res := range s.catalog.Resources {
 			for _, o := range s.List(res.Kind, "") {
 				checkJSONBytes(t, o.JSON())
 			}

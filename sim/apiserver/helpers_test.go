@@ -9,6 +9,7 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/yaml"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -40,12 +41,12 @@ func object(t testing.TB, text string) map[string]any {
 	if err != nil {
 		t.Fatal(err)
 	}
-	content, err := decodeObject(data)
+	content, err := jsonmap.Decode(data)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if content["kind"] == "Pod" {
-		content["spec"] = withContainers(child(content, "spec"))
+		content["spec"] = withContainers(jsonmap.Child(content, "spec"))
 	}
 	return content
 }
@@ -59,7 +60,7 @@ func withContainers(spec map[string]any) map[string]any {
 	if spec["containers"] != nil {
 		return spec
 	}
-	return with(spec, "containers", []any{map[string]any{"name": "c", "image": "i"}})
+	return jsonmap.With(spec, "containers", []any{map[string]any{"name": "c", "image": "i"}})
 }
 
 // do serves one request with a JSON body.
@@ -68,8 +69,8 @@ func do(s *Server, method, path, body string) *engine.Response {
 	if method == "PATCH" {
 		header["Content-Type"] = "application/merge-patch+json"
 	}
-	if content, err := decodeObject([]byte(body)); err == nil && method == "POST" && strings.HasSuffix(path, "/pods") {
-		content["spec"] = withContainers(child(content, "spec"))
+	if content, err := jsonmap.Decode([]byte(body)); err == nil && method == "POST" && strings.HasSuffix(path, "/pods") {
+		content["spec"] = withContainers(jsonmap.Child(content, "spec"))
 		body = string(kind.AppendJSON(nil, content))
 	}
 	return s.Serve(&engine.Request{Process: "test", Method: method, Path: path, Header: header, Body: []byte(body)})
@@ -99,7 +100,7 @@ func collect(w engine.Watch) (lines func() []string) {
 func shorten(e engine.Event) string {
 	line := e.Type
 	if e.Revision != nil {
-		line += " " + e.Revision.Ref().Key() + " " + text(child(e.Revision.Content(), "metadata"), "resourceVersion")
+		line += " " + e.Revision.Ref().Key() + " " + jsonmap.Text(jsonmap.Child(e.Revision.Content(), "metadata"), "resourceVersion")
 	}
 	return strings.Join(strings.Fields(line), " ")
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 )
 
 func TestSameSeedSameBytes(t *testing.T) {
@@ -67,8 +69,8 @@ func TestIdentitySurvivesOtherWrites(t *testing.T) {
 	do(busy, "POST", "/api/v1/nodes", `{"metadata":{"name":"node-a"}}`)
 	for range 2 {
 		a, b := mustServe(t, alone, 201, "POST", path, body), mustServe(t, busy, 201, "POST", path, body)
-		delete(child(a, "metadata"), "resourceVersion")
-		delete(child(b, "metadata"), "resourceVersion")
+		delete(jsonmap.Child(a, "metadata"), "resourceVersion")
+		delete(jsonmap.Child(b, "metadata"), "resourceVersion")
 		if diff := cmp.Diff(a, b); diff != "" {
 			t.Errorf("(-alone +busy):\n%s", diff)
 		}
@@ -81,18 +83,18 @@ func TestGeneratedNames(t *testing.T) {
 	shape := regexp.MustCompile(`^pod-vm-[bcdfghjklmnpqrstvwxz2456789]{5}$`)
 	uid := regexp.MustCompile(`^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$`)
 	for range 50 {
-		meta := child(mustServe(t, s, 201, "POST", "/api/v1/namespaces/default/pods", `{"metadata":{"generateName":"pod-vm-"}}`), "metadata")
-		if name := text(meta, "name"); !shape.MatchString(name) || seen[name] {
+		meta := jsonmap.Child(mustServe(t, s, 201, "POST", "/api/v1/namespaces/default/pods", `{"metadata":{"generateName":"pod-vm-"}}`), "metadata")
+		if name := jsonmap.Text(meta, "name"); !shape.MatchString(name) || seen[name] {
 			t.Errorf("name %q: want a new one that matches %s", name, shape)
 		}
-		seen[text(meta, "name")] = true
-		if !uid.MatchString(text(meta, "uid")) {
-			t.Errorf("uid %q: want a UUID of version 4", text(meta, "uid"))
+		seen[jsonmap.Text(meta, "name")] = true
+		if !uid.MatchString(jsonmap.Text(meta, "uid")) {
+			t.Errorf("uid %q: want a UUID of version 4", jsonmap.Text(meta, "uid"))
 		}
 	}
 	long := strings.Repeat("x", 100)
-	meta := child(mustServe(t, s, 201, "POST", "/api/v1/namespaces/default/pods", `{"metadata":{"generateName":"`+long+`"}}`), "metadata")
-	if got := text(meta, "name"); len(got) != 63 || !strings.HasPrefix(got, long[:58]) {
+	meta := jsonmap.Child(mustServe(t, s, 201, "POST", "/api/v1/namespaces/default/pods", `{"metadata":{"generateName":"`+long+`"}}`), "metadata")
+	if got := jsonmap.Text(meta, "name"); len(got) != 63 || !strings.HasPrefix(got, long[:58]) {
 		t.Errorf("a long generateName: want 58 of it and 5 more, got %q", got)
 	}
 }
@@ -104,7 +106,7 @@ func TestRecreationGetsAnotherUID(t *testing.T) {
 	first := mustServe(t, s, 201, "POST", path, `{"metadata":{"name":"a"}}`)
 	mustServe(t, s, 200, "DELETE", path+"/a", "")
 	second := mustServe(t, s, 201, "POST", path, `{"metadata":{"name":"a"}}`)
-	if text(child(first, "metadata"), "uid") == text(child(second, "metadata"), "uid") {
+	if jsonmap.Text(jsonmap.Child(first, "metadata"), "uid") == jsonmap.Text(jsonmap.Child(second, "metadata"), "uid") {
 		t.Error("both have the same uid")
 	}
 }

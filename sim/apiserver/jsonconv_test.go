@@ -13,6 +13,8 @@ import (
 	"sigs.k8s.io/randfill"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/etcdlimit"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
 )
@@ -20,7 +22,7 @@ import (
 // decodedBody decodes a body as the server does. Unlike YAML, that keeps 2.0 a float.
 func decodedBody(t *testing.T, text string) map[string]any {
 	t.Helper()
-	content, err := decodeObject([]byte(text))
+	content, err := jsonmap.Decode([]byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -57,7 +59,7 @@ func TestConversionsAgreeWithApimachinery(t *testing.T) {
 			}
 			compareFromContent(t, want, goType)
 			encoded := kind.AppendJSON(nil, want)
-			if bound := maxJSONSize(want); bound < len(encoded) {
+			if bound := etcdlimit.MaxJSONSize(want); bound < len(encoded) {
 				t.Errorf("%v, seed %d: %d bytes exceed the bound %d", gvk, seed, len(encoded), bound)
 			}
 		}

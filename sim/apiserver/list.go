@@ -2,61 +2,55 @@ package apiserver
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/storage"
-)
 
-// A page is the result of a list request.
-type page struct {
-	objects   []*Object
-	version   uint64
-	next      string // continue token; empty on the last page
-	remaining int    // number of objects after this page; -1 if not reported
-	stale     bool   // the kind has newer writes than this page shows
-}
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/httpbody"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
+)
 
 // list serves a list request. ago is how far the serving replica's watch cache lags. All pages of
 // one list show the state at the time of the first page.
-func (s *Server) list(to *route, q *query, ago time.Duration) (page, error) {
-	sel, err := newSelection(to.endpoint, to.namespace, q.list.LabelSelector, q.list.FieldSelector)
+func (s *Server) list(to *route, q *params.RequestOptions, ago time.Duration) (httpbody.ListPage, error) {
+	sel, err := objectstore.NewFilter(to.Endpoint, to.namespace, q.List.LabelSelector, q.List.FieldSelector)
 	if err != nil {
-		return page{}, err
+		return httpbody.ListPage{}, err
 	}
-	version, start, err := s.listFrom(&q.list)
+	version, start, err := s.listFrom(&q.List)
 	if err != nil {
-		return page{}, err
+		return httpbody.ListPage{}, err
 	}
-	store, p := s.store(to.res), page{remaining: -1}
-	if ago > 0 && q.list.ResourceVersion == "0" && q.list.Continue == "" {
-		version = s.versionBefore(ago)
-		p.stale = store.wroteSince(version)
+	store, p := s.store(to.Res), httpbody.ListPage{Remaining: -1}
+	if ago > 0 && q.List.ResourceVersion == "0" && q.List.Continue == "" {
+		version = s.times.VersionAt(max(s.clock.Elapsed()-ago, 0))
+		p.Stale = store.WroteSince(version)
 	}
-	objects, ok := store.at(version)
+	objects, ok := store.At(version)
 	if !ok && start != "" {
-		return page{}, continueExpired(start)
+		return httpbody.ListPage{}, continueExpired(start)
 	}
 	if !ok {
-		return page{}, apierrors.NewResourceExpired("The resourceVersion for the provided list is too old.")
+		return httpbody.ListPage{}, apierrors.NewResourceExpired("The resourceVersion for the provided list is too old.")
 	}
-	p.version = version
-	first, _ := slices.BinarySearchFunc(objects, start, compareKey)
-	objects = within(objects[first:], sel.namespace)
+	p.Version = version
+	first, _ := slices.BinarySearchFunc(objects, start, objectstore.CompareKey)
+	objects = objectstore.Within(objects[first:], sel.Namespace)
 	for i, o := range objects {
-		if !sel.matches(o) {
+		if !sel.Matches(o) {
 			continue
 		}
-		if q.list.Limit <= 0 || int64(len(p.objects)) < q.list.Limit {
-			p.objects = append(p.objects, o)
+		if q.List.Limit <= 0 || int64(len(p.Objects)) < q.List.Limit {
+			p.Objects = append(p.Objects, o)
 			continue
 		}
-		p.next = continueAt(o.key, int64(version))
-		if sel.everything() { // the real server reports no count if there is a selector
-			p.remaining = len(objects) - i
+		p.Next = continueAt(o.Key(), int64(version))
+		if sel.Everything() { // the real server reports no count if there is a selector
+			p.Remaining = len(objects) - i
 		}
 		break
 	}
@@ -105,31 +99,4 @@ func continueExpired(start string) error {
 		"and now may show up in the list.")
 	err.ErrStatus.ListMeta.Continue = continueAt(start, -1)
 	return err
-}
-
-// encode returns the list as JSON.
-func (p page) encode(kind, apiVersion string, item func(*Object) []byte) []byte {
-	size := 256
-	for _, o := range p.objects {
-		size += len(o.JSON()) + 1
-	}
-	b := make([]byte, 0, size)
-	b = append(append(b, `{"kind":"`...), kind...)
-	b = append(append(b, `List","apiVersion":"`...), apiVersion...)
-	b = append(b, `","metadata":{"resourceVersion":"`...)
-	b = append(strconv.AppendUint(b, p.version, 10), '"')
-	if p.next != "" {
-		b = append(append(append(b, `,"continue":"`...), p.next...), '"')
-	}
-	if p.remaining > 0 {
-		b = strconv.AppendInt(append(b, `,"remainingItemCount":`...), int64(p.remaining), 10)
-	}
-	b = append(b, `},"items":[`...)
-	for i, o := range p.objects {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = append(b, item(o)...)
-	}
-	return append(b, "]}\n"...)
 }

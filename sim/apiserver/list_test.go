@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -62,8 +63,8 @@ func keysOf(list map[string]any) string {
 	var keys []string
 	items, _ := list["items"].([]any)
 	for _, item := range items {
-		meta := child(item.(map[string]any), "metadata")
-		keys = append(keys, engine.Ref{Namespace: text(meta, "namespace"), Name: text(meta, "name")}.Key())
+		meta := jsonmap.Child(item.(map[string]any), "metadata")
+		keys = append(keys, engine.Ref{Namespace: jsonmap.Text(meta, "namespace"), Name: jsonmap.Text(meta, "name")}.Key())
 	}
 	return strings.Join(keys, " ")
 }
@@ -132,7 +133,7 @@ func TestListAtOlderVersion(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			list := mustServe(t, s, 200, "GET", "/api/v1/configmaps?"+tc.query, "")
-			if got, version := keysOf(list), text(child(list, "metadata"), "resourceVersion"); got != tc.want || version != tc.version {
+			if got, version := keysOf(list), jsonmap.Text(jsonmap.Child(list, "metadata"), "resourceVersion"); got != tc.want || version != tc.version {
 				t.Errorf("want %q at %s, got %q at %s", tc.want, tc.version, got, version)
 			}
 		})

@@ -5,6 +5,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
@@ -16,21 +21,23 @@ import (
 //
 // The object, including its status, is validated as in a request. Content equal to the stored
 // object writes nothing. As with Create, the caller must not modify content afterwards.
-func (s *Server) Load(content map[string]any) (*Object, error) { return s.load(content, write{}) }
+func (s *Server) Load(content map[string]any) (*Object, error) {
+	return s.load(content, params.WriteOptions{})
+}
 
 // load is Load. Of the write, it uses only what trackFields does.
-func (s *Server) load(content map[string]any, w write) (*Object, error) {
+func (s *Server) load(content map[string]any, w params.WriteOptions) (*Object, error) {
 	res, content, err := s.resolveContent(content)
 	if err != nil {
 		return nil, err
 	}
-	object, meta, err := res.copyForWrite(content)
+	object, meta, err := res.CopyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
-	s.ensureNamespace(text(meta, "namespace"))
+	s.ensureNamespace(jsonmap.Text(meta, "namespace"))
 	s.generateName(res, meta)
-	ref := refOf(res, meta)
+	ref := objectstore.RefOf(res, meta)
 	old, err := s.existing(res, ref)
 	if err != nil {
 		return nil, err
@@ -38,13 +45,13 @@ func (s *Server) load(content map[string]any, w write) (*Object, error) {
 	given := maps.Clone(meta)
 	if old != nil {
 		inherit(object, given, old)
-	} else if text(given, "uid") == "" {
-		given["uid"] = s.identity.uid(res.key, ref.Key())
+	} else if jsonmap.Text(given, "uid") == "" {
+		given["uid"] = s.identity.UID(res.RefKind, ref.Key())
 	}
 	if given["creationTimestamp"] == nil {
 		given["creationTimestamp"] = s.now()
 	}
-	for _, system := range systemFields {
+	for _, system := range kind.SystemFields {
 		delete(meta, system)
 	}
 	meta["uid"] = given["uid"]
@@ -52,36 +59,36 @@ func (s *Server) load(content map[string]any, w write) (*Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	final := child(next, "metadata")
-	for _, key := range append([]string{"generation"}, systemFields...) {
+	final := jsonmap.Child(next, "metadata")
+	for _, key := range append([]string{"generation"}, kind.SystemFields...) {
 		if given[key] != nil {
 			final[key] = given[key]
 		}
 	}
 	if old == nil {
 		delete(final, "resourceVersion")
-	} else if _, chosen := integer(meta, "generation"); !chosen && final["generation"] != nil && specChanged(next, old) {
-		generation, _ := integer(old.meta(), "generation")
+	} else if _, chosen := jsonmap.Integer(meta, "generation"); !chosen && final["generation"] != nil && specChanged(next, old) {
+		generation, _ := jsonmap.Integer(old.Meta(), "generation")
 		final["generation"] = generation + 1
 	}
 	if err := s.trackFields(res, next, old, &w); err != nil {
 		return nil, err
 	}
-	unsaved, err := s.toStorage(&Object{res: res, content: next})
+	unsaved, err := s.toStorage(objectstore.Wrap(res, engine.Ref{}, 0, next))
 	if err != nil {
 		return nil, err
 	}
 	if old != nil {
-		if old = old.asStored(); equal(unsaved.content, old.content) {
+		if old = old.AsStored(); jsonmap.Equal(unsaved.Content(), old.Content()) {
 			return old, nil
 		}
 	}
-	return s.serveIfCRD(s.write(unsaved.res, old, unsaved.content))
+	return s.serveIfCRD(s.write(unsaved.Resource(), old, unsaved.Content()))
 }
 
 // existing returns an object in the version res, or nil if it does not exist.
-func (s *Server) existing(res *resource, ref engine.Ref) (*Object, error) {
-	if o := s.store(res).get(ref.Key()); o != nil {
+func (s *Server) existing(res *catalog.KindVersion, ref engine.Ref) (*Object, error) {
+	if o := s.store(res).Get(ref.Key()); o != nil {
 		return s.inVersion(res, o)
 	}
 	return nil, nil
@@ -93,37 +100,37 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	object, meta, err := res.copyForWrite(content)
+	object, meta, err := res.CopyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
-	old, err := s.existing(res, refOf(res, meta))
+	old, err := s.existing(res, objectstore.RefOf(res, meta))
 	if err != nil {
 		return nil, err
 	}
 	if old == nil {
-		s.ensureNamespace(text(meta, "namespace"))
-		if err := s.checkCreatable(res, text(meta, "name"), text(meta, "namespace")); err != nil {
+		s.ensureNamespace(jsonmap.Text(meta, "namespace"))
+		if err := s.checkCreatable(res, jsonmap.Text(meta, "name"), jsonmap.Text(meta, "namespace")); err != nil {
 			return nil, err
 		}
-		if err := s.chargeQuota(res, object, write{}); err != nil {
+		if err := s.chargeQuota(res, object, params.WriteOptions{}); err != nil {
 			return nil, err
 		}
 	}
-	if old != nil && res.key == "PersistentVolumeClaim" && content["status"] == nil { // patch instead: replacing the claim would unbind its volume
-		return s.Patch(old.ref, types.MergePatchType, kind.AppendJSON(nil, content), "")
+	if old != nil && res.RefKind == "PersistentVolumeClaim" && content["status"] == nil { // patch instead: replacing the claim would unbind its volume
+		return s.Patch(old.Ref(), types.MergePatchType, kind.AppendJSON(nil, content), "")
 	}
-	if object, _, err = s.mutate(res, object, meta, old, write{}); err != nil {
+	if object, _, err = s.admission.Mutate(res, object, meta, old, params.WriteOptions{}); err != nil {
 		return nil, err
 	}
 	if res.Rules.Code().Below["status"] != nil { // webhooks cannot change the status
-		set(object, "status", content["status"])
+		jsonmap.Set(object, "status", content["status"])
 	}
-	if err := s.validate(res, object, old, write{}); err != nil {
+	if err := s.admission.Validate(res, object, old, params.WriteOptions{}); err != nil {
 		return nil, err
 	}
 	if old != nil {
-		if err := s.chargeQuotaIncrease(old, object, write{}); err != nil {
+		if err := s.chargeQuotaIncrease(old, object, params.WriteOptions{}); err != nil {
 			return nil, err
 		}
 	}
@@ -132,16 +139,16 @@ func (s *Server) Apply(content map[string]any) (*Object, error) {
 
 // serveIfCRD starts serving the kind if o is a CRD.
 func (s *Server) serveIfCRD(o *Object) (*Object, error) {
-	if o.res.gk == crdKind {
+	if o.Resource().GroupKind == builtin.CRDKind {
 		return o, s.serveCRD(o)
 	}
 	return o, nil
 }
 
 // prepareLoaded defaults and validates an object as a create, and then applies its status.
-func (s *Server) prepareLoaded(res *resource, object map[string]any) (map[string]any, error) {
-	s.applyAdmissionDefaults(res, object)
-	state, err := res.Rules.Create(object, s.allocated(res, refOf(res, child(object, "metadata"))))
+func (s *Server) prepareLoaded(res *catalog.KindVersion, object map[string]any) (map[string]any, error) {
+	s.admission.ApplyDefaults(res, object)
+	state, err := res.Rules.Create(object, s.allocated(res, objectstore.RefOf(res, jsonmap.Child(object, "metadata"))))
 	if err != nil {
 		return nil, err
 	}
@@ -149,7 +156,7 @@ func (s *Server) prepareLoaded(res *resource, object map[string]any) (map[string
 		state.State = res.Rules.State(s.withCurrentTime(state.Content).(map[string]any))
 	}
 	if status := object["status"]; hasStatus(status) && res.Rules.Code().Below["status"] != nil {
-		if state, err = res.Rules.Update(with(state.Content, "status", status), state.State, "status", nil); err != nil {
+		if state, err = res.Rules.Update(jsonmap.With(state.Content, "status", status), state.State, "status", nil); err != nil {
 			return nil, err
 		}
 	}
@@ -166,12 +173,12 @@ func hasStatus(status any) bool {
 func inherit(object, meta map[string]any, old *Object) {
 	for _, key := range []string{"uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "generation"} {
 		if meta[key] == nil {
-			set(meta, key, old.meta()[key])
+			jsonmap.Set(meta, key, old.Meta()[key])
 		}
 	}
-	meta["resourceVersion"] = old.meta()["resourceVersion"]
+	meta["resourceVersion"] = old.Meta()["resourceVersion"]
 	if object["status"] == nil {
-		set(object, "status", old.content["status"])
+		jsonmap.Set(object, "status", old.Content()["status"])
 	}
 }
 
@@ -181,10 +188,10 @@ func specChanged(next map[string]any, old *Object) bool {
 	wanted := func(content map[string]any) map[string]any {
 		c := maps.Clone(content)
 		delete(c, "metadata")
-		if old.res.Status {
+		if old.Resource().Status {
 			delete(c, "status")
 		}
 		return c
 	}
-	return !equal(wanted(next), wanted(old.content))
+	return !jsonmap.Equal(wanted(next), wanted(old.Content()))
 }

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -16,8 +17,8 @@ func (s *Server) serveLog(pod *Object, container string) (*engine.Response, erro
 	container = cmp.Or(container, typed.Spec.Containers[0].Name)
 	for _, status := range typed.Status.ContainerStatuses {
 		if status.Name == container && status.State.Waiting != nil {
-			return nil, badRequest("container %q in pod %q is waiting to start: %s", container, pod.ref.Name, status.State.Waiting.Reason)
+			return nil, apireply.BadRequest("container %q in pod %q is waiting to start: %s", container, pod.Ref().Name, status.State.Waiting.Reason)
 		}
 	}
-	return &engine.Response{Status: http.StatusOK, Header: textHeader, Body: []byte(s.log(pod.content, container))}, nil
+	return &engine.Response{Status: http.StatusOK, Header: apireply.TextHeader, Body: []byte(s.log(pod.Content(), container))}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -49,12 +50,12 @@ func TestInheritedLabels(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, pod := range s.List("Pod", "") {
-		if diff := cmp.Diff(map[string]any{"topology.kubernetes.io/zone": "z"}, pod.meta()["labels"]); diff != "" {
-			t.Errorf("%s (-want +found):\n%s", pod.ref, diff)
+		if diff := cmp.Diff(map[string]any{"topology.kubernetes.io/zone": "z"}, pod.Meta()["labels"]); diff != "" {
+			t.Errorf("%s (-want +found):\n%s", pod.Ref(), diff)
 		}
 	}
 	job := mustCreate(t, s, "{apiVersion: batch/v1, kind: Job, metadata: {name: j, namespace: default}, spec: {template: {metadata: {labels: {a: b}}, spec: {restartPolicy: Never, containers: [{name: c, image: c}]}}}}")
-	if diff := cmp.Diff(child(child(child(job.content, "spec"), "template"), "metadata")["labels"], job.meta()["labels"]); diff != "" {
+	if diff := cmp.Diff(jsonmap.Child(jsonmap.Child(jsonmap.Child(job.Content(), "spec"), "template"), "metadata")["labels"], job.Meta()["labels"]); diff != "" {
 		t.Errorf("the Job (-pods +own):\n%s", diff)
 	}
 }

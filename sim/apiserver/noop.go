@@ -4,6 +4,9 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
@@ -14,8 +17,8 @@ import (
 // A noOpKey holds everything that the outcome of a self-contained update or patch depends on. The user
 // is absent, because every request is authorized before its handler runs.
 type noOpKey struct {
-	stored *Object   // the revision that the request addresses
-	res    *resource // a changed CRD yields another resource
+	stored *Object              // the revision that the request addresses
+	res    *catalog.KindVersion // a changed CRD yields another resource
 	body   recent.Hash
 
 	method, contentType, manager string
@@ -25,30 +28,30 @@ type noOpKey struct {
 
 // skipNoOps makes the handler of an update or a patch skip the requests that are known to change nothing.
 func skipNoOps(handle handler) handler {
-	return func(s *Server, to *route, q *query, r *engine.Request) (*engine.Response, error) {
-		stored := s.store(to.res).get(to.ref().Key())
-		if stored == nil || q.dryRun() { // a dry run writes nothing even if it changes the object
+	return func(s *Server, to *route, q *params.RequestOptions, r *engine.Request) (*engine.Response, error) {
+		stored := s.store(to.Res).Get(to.ref().Key())
+		if stored == nil || q.DryRun() { // a dry run writes nothing even if it changes the object
 			return handle(s, to, q, r)
 		}
 		key := s.noOpKey(stored, to, q, r)
 		if warnings, known := s.noOps.Get(key); known && s.selfContained(key, to) {
-			q.warn(warnings)
+			q.Warn(warnings)
 			return to.respond(http.StatusOK, stored)
 		}
 		version := s.version
 		response, err := handle(s, to, q, r)
 		if err == nil && s.version == version && s.selfContained(key, to) {
-			s.noOps.Put(key, q.warnings)
+			s.noOps.Put(key, q.Warnings)
 		}
 		return response, err
 	}
 }
 
-func (s *Server) noOpKey(stored *Object, to *route, q *query, r *engine.Request) noOpKey {
+func (s *Server) noOpKey(stored *Object, to *route, q *params.RequestOptions, r *engine.Request) noOpKey {
 	return noOpKey{
-		stored: stored, res: to.res, body: recent.Text(r.Body),
-		method: r.Method, contentType: mediaType(r.Header["Content-Type"]), manager: q.newWrite(to, r).manager,
-		path: r.Path, taken: strings.Join(s.allocated(stored.res, stored.ref), " "),
+		stored: stored, res: to.Res, body: recent.Text(r.Body),
+		method: r.Method, contentType: apireply.MediaType(r.Header["Content-Type"]), manager: to.newWrite(q, r).Manager,
+		path: r.Path, taken: strings.Join(s.allocated(stored.Resource(), stored.Ref()), " "),
 	}
 }
 
@@ -56,8 +59,8 @@ func (s *Server) noOpKey(stored *Object, to *route, q *query, r *engine.Request)
 // effect such as a webhook call. The answer can change with any write, for example of a policy binding.
 func (s *Server) selfContained(key noOpKey, to *route) bool {
 	res, stored := key.res, key.stored
-	mayConvert := to.view != nil || res.Converter.Name != "" ||
-		res.Version != stored.res.Version || res.Version != s.catalog.resources[res.index].Version
-	return !mayConvert && !to.access.checksContent(res) &&
-		!s.needsReview(res) && !s.noOpNeedsPlugins(stored, to.subresource)
+	mayConvert := to.View != nil || res.Converter.Name != "" ||
+		res.Version != stored.Resource().Version || res.Version != s.catalog.Resources[res.Index].Version
+	return !mayConvert && !to.access.ChecksContent(res) &&
+		!s.admission.NeedsReview(res) && !s.admission.NoOpNeedsPlugins(stored, to.subresource)
 }

@@ -11,6 +11,8 @@ import (
 	admissionv1 "k8s.io/api/admission/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/recent"
@@ -64,11 +66,11 @@ func markNoOp(t *testing.T, s *Server, r *engine.Request) (skips func(*engine.Re
 	mustAccept(t, s, r)
 	mustAccept(t, s, r)
 	to := s.route(r)
-	q, err := parseQuery(to.options)
+	q, err := params.Parse(to.Options)
 	if err != nil {
 		t.Fatal(err)
 	}
-	key := s.noOpKey(s.store(to.res).get(to.ref().Key()), to, q, r)
+	key := s.noOpKey(s.store(to.Res).Get(to.ref().Key()), to, q, r)
 	if _, known := s.noOps.Get(key); !known {
 		t.Fatalf("want %s %s remembered", r.Method, r.Path)
 	}
@@ -182,37 +184,6 @@ func TestWebhooksSeeEveryNoOp(t *testing.T) {
 	}
 }
 
-func TestFieldManagersShareResultsBetweenVersions(t *testing.T) {
-	s, _ := newTestServer(t)
-	mustAccept(t, s, applyRequest(configMaps+"/a", plainMap))
-	o := s.List("ConfigMap", "default")[0]
-	changed := with(object(t, plainMap), "data", map[string]any{"a": "2"})
-	apply, update := managedWrite{by: managerID{manager: "operator"}, intent: true}, managedWrite{by: managerID{manager: "other"}}
-	var shared map[string]any
-	for _, version := range []string{"7", "8"} {
-		live := withVersion(o.content, version)
-		for _, c := range []struct {
-			write managedWrite
-			next  map[string]any
-		}{{apply, withVersion(changed, "7")}, {update, withVersion(changed, "7")}, {apply, changed}} {
-			want, wantErr := o.res.managers.cached(c.write, live, c.next)
-			got, err := o.res.managers.write(c.write, live, c.next)
-			if err != nil || wantErr != nil {
-				t.Fatal(err, wantErr)
-			}
-			isTime := func(p cmp.Path) bool { return p.Last().String() == `["time"]` } // the library reads the wall clock
-			if diff := cmp.Diff(want, got, cmp.FilterPath(isTime, cmp.Ignore())); diff != "" {
-				t.Errorf("%+v at version %s (-want +got):\n%s", c.write, version, diff)
-			}
-		}
-		got, _ := o.res.managers.write(apply, live, changed)
-		if shared != nil && !identical(shared, got["data"]) {
-			t.Error("want one result for both versions")
-		}
-		shared = child(got, "data")
-	}
-}
-
 // BenchmarkNoOp measures writes that change nothing. "first" is the first such request to a revision,
 // with the results of earlier runs cached. "unshared" is the same without the field manager's results.
 func BenchmarkNoOp(b *testing.B) {
@@ -233,7 +204,7 @@ func BenchmarkNoOp(b *testing.B) {
 		}
 		run("unshared", func(s *Server) {
 			forgetNoOps(s)
-			s.catalog.byKind["Deployment"].managers.results = recent.Memo[managedWrite, map[string]any]{}
+			s.catalog.ByKind["Deployment"].Managers.Results = recent.Memo[ownership.ManagedWrite, map[string]any]{}
 		})
 		run("first", forgetNoOps)
 		run("repeated", func(*Server) {})

@@ -38,15 +38,15 @@ spec: {running: true, list: [1, 2], template: {spec: {nodeSelector: {zone: a}}}}
 		t.Run(tc.name, func(t *testing.T) {
 			s, _ := newTestServer(t)
 			before := mustCreate(t, s, vm)
-			copied := string(kind.AppendJSON(nil, before.content))
+			copied := string(kind.AppendJSON(nil, before.Content()))
 			after, err := s.Patch(before.Ref(), types.PatchType(tc.pt), []byte(tc.patch), "")
 			if err != nil {
 				t.Fatal(err)
 			}
-			if diff := cmp.Diff(tc.want, after.content["spec"]); diff != "" {
+			if diff := cmp.Diff(tc.want, after.Content()["spec"]); diff != "" {
 				t.Errorf("spec (-want +got):\n%s", diff)
 			}
-			if now := string(kind.AppendJSON(nil, before.content)); now != copied {
+			if now := string(kind.AppendJSON(nil, before.Content())); now != copied {
 				t.Errorf("the patch modified the earlier revision:\n%s\n%s", copied, now)
 			}
 			if again, err := s.Get(before.Ref()); err != nil || again != after {

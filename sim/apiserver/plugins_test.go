@@ -3,6 +3,9 @@ package apiserver
 import (
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 )
 
 // Admission plugins run both when a controller creates an object and when a user applies one.
@@ -57,12 +60,12 @@ func TestPluginResultsAreCached(t *testing.T) {
 	for range 2 {
 		s := New(Options{Cluster: true})
 		pod := object(t, "{apiVersion: v1, kind: Pod, metadata: {name: a, namespace: default}, spec: {priorityClassName: system-node-critical}}")
-		if err := s.runPlugins(s.catalog.byKind["Pod"], pod, nil, write{}, true); err != nil {
+		if err := s.admission.RunPlugins(s.catalog.ByKind["Pod"], pod, nil, params.WriteOptions{}, true); err != nil {
 			t.Fatal(err)
 		}
 		specs = append(specs, pod["spec"])
 	}
-	if !identical(specs[0], specs[1]) {
+	if !jsonmap.Identical(specs[0], specs[1]) {
 		t.Error("want the second result from the cache")
 	}
 }

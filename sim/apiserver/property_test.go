@@ -11,6 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"pgregory.net/rapid"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -171,8 +174,8 @@ func (m *model) check(t *rapid.T) {
 	}
 	for _, o := range objects {
 		known := m.objects[o.Ref()]
-		if known == nil || known.version != o.Version() || known.label != text(child(o.meta(), "labels"), "l") {
-			t.Fatalf("%s: want %+v, got %v", o.Ref(), known, o.meta())
+		if known == nil || known.version != o.Version() || known.label != jsonmap.Text(jsonmap.Child(o.Meta(), "labels"), "l") {
+			t.Fatalf("%s: want %+v, got %v", o.Ref(), known, o.Meta())
 		}
 	}
 }
@@ -207,14 +210,14 @@ func TestAnyWatchReplaysToTheList(t *testing.T) {
 }
 
 func checkReplay(t *rapid.T, s *Server, from uint64, selector string) {
-	to := &route{endpoint: endpoint{res: s.catalog.byKind["ConfigMap"]}}
+	to := &route{Endpoint: catalog.Endpoint{Res: s.catalog.ByKind["ConfigMap"]}}
 	state := map[string]string{}
-	then, err := s.list(to, &query{list: metav1.ListOptions{LabelSelector: selector, ResourceVersion: strconv.FormatUint(from, 10), ResourceVersionMatch: metav1.ResourceVersionMatchExact}}, 0)
+	then, err := s.list(to, &params.RequestOptions{List: metav1.ListOptions{LabelSelector: selector, ResourceVersion: strconv.FormatUint(from, 10), ResourceVersionMatch: metav1.ResourceVersionMatchExact}}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, o := range then.objects {
-		state[o.key] = string(o.JSON())
+	for _, o := range then.Objects {
+		state[o.Key()] = string(o.JSON())
 	}
 	w, err := s.Watch("ConfigMap", WatchOptions{ResourceVersion: strconv.FormatUint(from, 10), LabelSelector: selector})
 	if err != nil {
@@ -223,26 +226,26 @@ func checkReplay(t *rapid.T, s *Server, from uint64, selector string) {
 	last := from
 	w.Open(func(e engine.Event) {
 		o := e.Revision.(*Object)
-		if o.version <= last {
-			t.Fatalf("watch from %d: version %d after %d", from, o.version, last)
+		if o.Version() <= last {
+			t.Fatalf("watch from %d: version %d after %d", from, o.Version(), last)
 		}
-		last = o.version
-		if _, had := state[o.key]; had == (e.Type == engine.Added) {
-			t.Fatalf("watch from %d: %s of %s, which was there: %v", from, e.Type, o.key, had)
+		last = o.Version()
+		if _, had := state[o.Key()]; had == (e.Type == engine.Added) {
+			t.Fatalf("watch from %d: %s of %s, which was there: %v", from, e.Type, o.Key(), had)
 		}
 		if e.Type == engine.Deleted {
-			delete(state, o.key)
+			delete(state, o.Key())
 			return
 		}
-		state[o.key] = string(o.JSON())
+		state[o.Key()] = string(o.JSON())
 	})
 	now := map[string]string{}
-	present, err := s.list(to, &query{list: metav1.ListOptions{LabelSelector: selector}}, 0)
+	present, err := s.list(to, &params.RequestOptions{List: metav1.ListOptions{LabelSelector: selector}}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, o := range present.objects {
-		now[o.key] = string(o.JSON())
+	for _, o := range present.Objects {
+		now[o.Key()] = string(o.JSON())
 	}
 	if diff := cmp.Diff(now, state); diff != "" {
 		t.Fatalf("watch from %d, selector %q (-list +replayed):\n%s", from, selector, diff)

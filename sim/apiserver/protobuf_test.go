@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
@@ -91,9 +92,9 @@ func TestProtobufEqualsKubernetesEncoding(t *testing.T) {
 		if r.Status > 201 {
 			t.Fatalf("%s", r.Body)
 		}
-		for _, res := range s.catalog.resources {
-			for _, o := range s.store(res).objects {
-				typed, _, err := codecs.UniversalDeserializer().Decode(o.JSON(), nil, nil)
+		for _, res := range s.catalog.Resources {
+			for _, o := range s.store(res).Objects {
+				typed, _, err := serializer.NewCodecFactory(builtin.Scheme).UniversalDeserializer().Decode(o.JSON(), nil, nil)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -101,9 +102,9 @@ func TestProtobufEqualsKubernetesEncoding(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				message, err := o.message()
+				message, err := o.Protobuf()
 				if diff := cmp.Diff(want, wire.Envelop(res.GVK(), message)); err != nil || diff != "" {
-					t.Errorf("%s: error %v, -want +got:\n%s", o.ref, err, diff)
+					t.Errorf("%s: error %v, -want +got:\n%s", o.Ref(), err, diff)
 				}
 			}
 		}
@@ -117,14 +118,14 @@ func TestProtobufFieldNumbers(t *testing.T) {
 			t.Errorf("%T.%s: want the field number %s, found %q", object, field, number, f.Tag)
 		}
 	}
-	for _, e := range New(Options{Resources: Builtin()}).catalog.served {
-		if !e.as.hasProtobuf {
-			t.Errorf("%s is not served as protobuf", e.as.GVK())
+	for _, e := range New(Options{Resources: Builtin()}).catalog.Served {
+		if !e.Shown.HasProtobuf {
+			t.Errorf("%s is not served as protobuf", e.Shown.GVK())
 			continue
 		}
-		hasNumber(e.as.New(), "ObjectMeta", "1")
-		if e.res.index >= 0 {
-			list := builtin.New(e.groupVersion().WithKind(e.as.Kind + "List"))
+		hasNumber(e.Shown.New(), "ObjectMeta", "1")
+		if e.Res.Index >= 0 {
+			list := builtin.New(e.GroupVersion().WithKind(e.Shown.Kind + "List"))
 			hasNumber(list, "ListMeta", "1")
 			hasNumber(list, "Items", "2")
 		}

@@ -10,31 +10,35 @@ import (
 	quota "k8s.io/apiserver/pkg/quota/v1"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // chargeQuota implements the ResourceQuota admission plugin: a new object must fit the remaining
 // quota of its namespace, and is added to the usage. Limits are read from the quota's status, which
 // the quota controller copies from the spec, so a quota without a status limits nothing.
-func (s *Server) chargeQuota(res *resource, object map[string]any, w write) error {
+func (s *Server) chargeQuota(res *catalog.KindVersion, object map[string]any, w params.WriteOptions) error {
 	return s.charge(res, object, nil, w)
 }
 
 // chargeQuotaIncrease checks an update against the ResourceQuotas, counting only the usage that the
 // update adds. Only PersistentVolumeClaims, pods and Services have a usage that can change.
-func (s *Server) chargeQuotaIncrease(old *Object, object map[string]any, w write) error {
-	switch old.res.key {
+func (s *Server) chargeQuotaIncrease(old *Object, object map[string]any, w params.WriteOptions) error {
+	switch old.Resource().RefKind {
 	case "PersistentVolumeClaim", "Pod", "Service":
-		return s.charge(old.res, object, old, w)
+		return s.charge(old.Resource(), object, old, w)
 	}
 	return nil
 }
 
 // charge checks a write against the quotas of its namespace and updates their usage. old is nil for
 // a create.
-func (s *Server) charge(res *resource, object map[string]any, old *Object, w write) error {
-	all, measure := s.List("ResourceQuota", text(child(object, "metadata"), "namespace")), builtin.Quota(res.gr)
-	if len(all) == 0 || measure == nil || !res.Namespaced || s.disabled("ResourceQuota") {
+func (s *Server) charge(res *catalog.KindVersion, object map[string]any, old *Object, w params.WriteOptions) error {
+	all, measure := s.List("ResourceQuota", jsonmap.Text(jsonmap.Child(object, "metadata"), "namespace")), builtin.Quota(res.GroupResource)
+	if len(all) == 0 || measure == nil || !res.Namespaced || s.bare.Disabled("ResourceQuota") {
 		return nil
 	}
 	request, err := quotaRequest(res, object, old, w)
@@ -46,14 +50,14 @@ func (s *Server) charge(res *resource, object map[string]any, old *Object, w wri
 		before[i] = *As[corev1.ResourceQuota](o)
 	}
 	after, err := resourcequota.CheckRequest(before, request, measure, nil)
-	if err != nil || w.dryRun {
+	if err != nil || w.DryRun {
 		return err
 	}
 	for i := range after {
 		if quota.Equals(before[i].Status.Used, after[i].Status.Used) {
 			continue
 		}
-		if _, err := s.update(all[i], ToContent(&after[i]), write{subresource: "status", put: true, manager: serverManager}); err != nil {
+		if _, err := s.update(all[i], jsonmap.MustFromTyped(&after[i]), params.WriteOptions{Subresource: "status", Put: true, Manager: serverManager}); err != nil {
 			return err
 		}
 	}
@@ -61,7 +65,7 @@ func (s *Server) charge(res *resource, object map[string]any, old *Object, w wri
 }
 
 // quotaRequest describes a write to Kubernetes' quota evaluators. old is nil for a create.
-func quotaRequest(res *resource, object map[string]any, old *Object, w write) (admission.Attributes, error) {
+func quotaRequest(res *catalog.KindVersion, object map[string]any, old *Object, w params.WriteOptions) (admission.Attributes, error) {
 	typed, err := res.Rules.Code().Codec.Decode(object)
 	if err != nil {
 		return nil, err
@@ -70,13 +74,13 @@ func quotaRequest(res *resource, object map[string]any, old *Object, w write) (a
 	var previous runtime.Object
 	if old != nil {
 		operation = admission.Update
-		if previous, err = res.Rules.Code().Codec.Decode(old.content); err != nil {
+		if previous, err = res.Rules.Code().Codec.Decode(old.Content()); err != nil {
 			return nil, err
 		}
 	}
-	gvk, meta := res.GVK(), child(object, "metadata")
-	return admission.NewAttributesRecord(typed, previous, gvk, text(meta, "namespace"), text(meta, "name"),
-		gvk.GroupVersion().WithResource(res.Plural), w.subresource, operation, nil, w.dryRun, nil), nil
+	gvk, meta := res.GVK(), jsonmap.Child(object, "metadata")
+	return admission.NewAttributesRecord(typed, previous, gvk, jsonmap.Text(meta, "namespace"), jsonmap.Text(meta, "name"),
+		gvk.GroupVersion().WithResource(res.Plural), w.Subresource, operation, nil, w.DryRun, nil), nil
 }
 
 // Recount updates a quota's status from the existing objects, as the quota controller does.
@@ -91,7 +95,7 @@ func (s *Server) Recount(ref engine.Ref) error {
 		return err
 	}
 	q.Status = corev1.ResourceQuotaStatus{Hard: q.Spec.Hard, Used: used}
-	_, err = s.update(o, ToContent(q), write{subresource: "status", put: true, manager: "kube-controller-manager"})
+	_, err = s.update(o, jsonmap.MustFromTyped(q), params.WriteOptions{Subresource: "status", Put: true, Manager: "kube-controller-manager"})
 	return err
 }
 
@@ -104,13 +108,13 @@ func (s *Server) quotaUsage(q *corev1.ResourceQuota) (corev1.ResourceList, error
 	for _, name := range names {
 		all[name] = apiresource.MustParse("0")
 	}
-	for _, res := range s.catalog.resources {
-		measure := builtin.Quota(res.gr)
+	for _, res := range s.catalog.Resources {
+		measure := builtin.Quota(res.GroupResource)
 		if !res.Namespaced || res.Internal || measure == nil || len(measure.MatchingResources(names)) == 0 {
 			continue
 		}
-		for _, o := range within(s.store(res).objects, q.Namespace) {
-			typed, err := res.Rules.Code().Codec.Decode(o.content)
+		for _, o := range objectstore.Within(s.store(res).Objects, q.Namespace) {
+			typed, err := res.Rules.Code().Codec.Decode(o.Content())
 			if err != nil {
 				return nil, err
 			}

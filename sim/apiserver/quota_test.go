@@ -6,6 +6,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 )
 
 func TestQuota(t *testing.T) {
@@ -26,7 +28,7 @@ func TestQuota(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff(map[string]any{"pods": "2", "requests.cpu": "2"}, child(child(o.Content(), "status"), "used")); diff != "" {
+	if diff := cmp.Diff(map[string]any{"pods": "2", "requests.cpu": "2"}, jsonmap.Child(jsonmap.Child(o.Content(), "status"), "used")); diff != "" {
 		t.Errorf("charged (-want +got):\n%s", diff)
 	}
 }
@@ -56,7 +58,7 @@ func TestQuotaOfGrowingClaim(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if used := child(child(o.Content(), "status"), "used")["requests.storage"]; used != c.used {
+		if used := jsonmap.Child(jsonmap.Child(o.Content(), "status"), "used")["requests.storage"]; used != c.used {
 			t.Errorf("%s: want %s used, got %v", c.size, c.used, used)
 		}
 	}

@@ -3,8 +3,6 @@ package apiserver
 import (
 	"bytes"
 	"encoding/json"
-	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 
@@ -12,66 +10,39 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/sets"
-	"k8s.io/apiserver/pkg/endpoints/request"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apipath"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/auth"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/httpbody"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
-	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // A route is the target of a request and the response format that it asks for.
 type route struct {
-	endpoint // the addressed kind and version; its res is nil if the path names no served resource
-	parsedRequest
+	catalog.Endpoint // the addressed kind and version; its res is nil if the path names no served resource
+	apipath.ParsedRequest
 	server      *Server
 	namespace   string
 	name        string
 	subresource string
-	access      *access // the request's authorization; nil if it needs none
-	format      *responseFormat
-	include     metav1.IncludeObjectPolicy // how much of each object the rows of a Table response include
-	sentColumns bool                       // a Table response has already included the column definitions
+	access      *auth.Access // the request's authorization; nil if it needs none
+	encoder     httpbody.ResponseEncoder
 	// respondAgain builds the response once more. It is nil until the request has had its effect.
 	respondAgain func() (*engine.Response, error)
 }
 
-var paths = request.RequestInfoFactory{APIPrefixes: sets.NewString("api", "apis"), GrouplessAPIPrefixes: sets.NewString("api")}
-
-// A parsedRequest holds what can be derived from the method and path alone. It is shared and must
-// not be modified.
-type parsedRequest struct {
-	info    *request.RequestInfo
-	options url.Values // the URL's query parameters; nil if the path is invalid
-}
-
-// requests caches parsed requests across all runs of the process. Each request is parsed for
-// Describe and again for Serve, and most requests repeat.
-var requests recent.Memo[[2]string, parsedRequest]
-
-// parse parses a request with kube-apiserver's RequestInfoFactory.
-func parse(method, path string) (parsedRequest, error) {
-	return requests.Get([2]string{method, path}, func() (parsedRequest, error) {
-		at, err := url.ParseRequestURI(path)
-		if err != nil {
-			return parsedRequest{info: &request.RequestInfo{Verb: strings.ToLower(method), Path: path}}, err
-		}
-		options := at.Query()
-		at.RawQuery = ""
-		info, err := paths.NewRequestInfo(&http.Request{Method: method, URL: at})
-		return parsedRequest{info, options}, err
-	})
-}
-
 // route resolves the target of a request.
 func (s *Server) route(r *engine.Request) *route {
-	asked, err := parse(r.Method, r.Path)
-	to, info := &route{server: s, parsedRequest: asked, format: jsonFormat}, asked.info
+	asked, err := apipath.Parse(r.Method, r.Path)
+	to, info := &route{server: s, ParsedRequest: asked}, asked.Info
 	if err != nil || !info.IsResourceRequest {
 		return to
 	}
-	e := s.catalog.byPath[to.resource()]
-	if e.res == nil || len(info.Parts) > 3 {
+	e := s.catalog.ByPath[to.Resource()]
+	if e.Res == nil || len(info.Parts) > 3 {
 		return to
 	}
 	to.namespace, to.subresource = info.Namespace, info.Subresource
@@ -80,18 +51,14 @@ func (s *Server) route(r *engine.Request) *route {
 		to.namespace = ""
 	}
 	// A namespaced kind can be addressed without a namespace only as a collection.
-	if e.res.Namespaced && (to.namespace != "" || to.name == "") || !e.res.Namespaced && to.namespace == "" {
-		to.endpoint = s.withConversionWebhook(e)
+	if e.Res.Namespaced && (to.namespace != "" || to.name == "") || !e.Res.Namespaced && to.namespace == "" {
+		to.Endpoint = s.withConversionWebhook(e)
 	}
 	return to
 }
 
-func (to *route) resource() schema.GroupVersionResource {
-	return schema.GroupVersionResource{Group: to.info.APIGroup, Version: to.info.APIVersion, Resource: to.info.Resource}
-}
-
 func (to *route) ref() engine.Ref {
-	return engine.Ref{Kind: to.res.key, Namespace: to.namespace, Name: to.name}
+	return engine.Ref{Kind: to.Res.RefKind, Namespace: to.namespace, Name: to.name}
 }
 
 // Describe implements engine.Server. If the path has no name, Name comes from the body of a create,
@@ -99,19 +66,19 @@ func (to *route) ref() engine.Ref {
 // name.
 func (s *Server) Describe(r *engine.Request) engine.RequestInfo {
 	to := s.route(r)
-	if to.res == nil {
+	if to.Res == nil {
 		return engine.RequestInfo{Verb: strings.ToLower(r.Method)}
 	}
-	info := engine.RequestInfo{Verb: to.info.Verb, Kind: to.res.key, Namespace: to.namespace, Name: to.name, Subresource: to.subresource}
+	info := engine.RequestInfo{Verb: to.Info.Verb, Kind: to.Res.RefKind, Namespace: to.namespace, Name: to.name, Subresource: to.subresource}
 	switch {
 	case info.Verb == "create" && info.Name == "":
 		info.Name = nameIn(r.Body)
-	case info.Verb == "list" && len(to.options) > 0:
-		q, err := parseQuery(to.options)
-		if err == nil && q.list.Watch {
+	case info.Verb == "list" && len(to.Options) > 0:
+		q, err := params.Parse(to.Options)
+		if err == nil && q.List.Watch {
 			info.Verb = "watch"
 		}
-		if selector, err := fields.ParseSelector(to.options.Get("fieldSelector")); err == nil {
+		if selector, err := fields.ParseSelector(to.Options.Get("fieldSelector")); err == nil {
 			info.Name, _ = selector.RequiresExactMatch("metadata.name")
 		}
 	}
@@ -140,7 +107,7 @@ func (s *Server) Unserved() []schema.GroupVersionResource { return s.unserved }
 // recordUnserved records a request for an unknown resource. Discovery requests do not count,
 // because clients use them to test whether a resource exists.
 func (s *Server) recordUnserved(to *route) {
-	if of := to.resource(); to.info.IsResourceRequest && s.catalog.byPath[of].res == nil && !slices.Contains(s.unserved, of) && !to.probesRemovedAPI() {
+	if of := to.Resource(); to.Info.IsResourceRequest && s.catalog.ByPath[of].Res == nil && !slices.Contains(s.unserved, of) && !to.probesRemovedAPI() {
 		s.unserved = append(s.unserved, of)
 	}
 }
@@ -148,7 +115,34 @@ func (s *Server) recordUnserved(to *route) {
 // probesRemovedAPI reports whether a request for an unknown resource only reads from a group of Kubernetes itself,
 // as does a client that also supports old clusters. No CRD could serve it. The list of an informer is no probe.
 func (to *route) probesRemovedAPI() bool {
-	group := to.info.APIGroup
+	group := to.Info.APIGroup
 	isBuiltin := !strings.Contains(group, ".") || slices.ContainsFunc(Builtin(), func(r Resource) bool { return r.Group == group })
-	return group != "" && isBuiltin && (to.info.Verb == "get" || to.info.Verb == "list" && !to.options.Has("resourceVersion"))
+	return group != "" && isBuiltin && (to.Info.Verb == "get" || to.Info.Verb == "list" && !to.Options.Has("resourceVersion"))
+}
+
+// newWrite returns the write options of a request.
+func (to *route) newWrite(q *params.RequestOptions, r *engine.Request) params.WriteOptions {
+	w := params.WriteOptions{At: to.Endpoint, Subresource: to.subresource, DryRun: q.DryRun(), Manager: q.Write.FieldManager, Query: q, Access: to.access,
+		Force: q.Write.Force != nil && *q.Write.Force}
+	if w.Manager == "" {
+		w.Manager, _, _ = strings.Cut(r.Header["User-Agent"], "/")
+	}
+	return w
+}
+
+func (to *route) target() auth.RequestTarget {
+	return auth.RequestTarget{ParsedRequest: to.ParsedRequest, Res: to.Res, Namespace: to.namespace, Subresource: to.subresource}
+}
+
+// JSON implements engine.Server.
+func (s *Server) JSON(r *engine.Request) ([]byte, error) {
+	to := s.route(r)
+	if to.Res == nil {
+		return r.Body, nil
+	}
+	content, err := httpbody.Decode(to.Res, r.Header["Content-Type"], r.Body)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(content)
 }

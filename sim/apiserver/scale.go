@@ -11,26 +11,33 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/httpbody"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/patches"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // scaleOf returns the Scale subresource of an object.
 func scaleOf(o *Object) map[string]any {
-	at, meta := o.res.Scale, map[string]any{}
+	at, meta := o.Resource().Scale, map[string]any{}
 	for _, key := range []string{"name", "namespace", "uid", "resourceVersion", "creationTimestamp"} {
-		set(meta, key, o.meta()[key])
+		jsonmap.Set(meta, key, o.Meta()[key])
 	}
 	replicas := func(path string) any {
-		if n, found, err := unstructured.NestedInt64(o.content, splitPath(path)...); found && err == nil {
+		if n, found, err := unstructured.NestedInt64(o.Content(), splitPath(path)...); found && err == nil {
 			return n
 		}
 		return int64(0)
 	}
 	status := map[string]any{"replicas": replicas(at.StatusReplicasPath)}
 	if at.LabelSelectorPath != nil {
-		selector, _, _ := unstructured.NestedFieldNoCopy(o.content, splitPath(*at.LabelSelectorPath)...)
-		set(status, "selector", selectorText(selector))
+		selector, _, _ := unstructured.NestedFieldNoCopy(o.Content(), splitPath(*at.LabelSelectorPath)...)
+		jsonmap.Set(status, "selector", selectorText(selector))
 	}
 	return map[string]any{"apiVersion": "autoscaling/v1", "kind": "Scale", "metadata": meta,
 		"spec": map[string]any{"replicas": replicas(at.SpecReplicasPath)}, "status": status}
@@ -56,59 +63,59 @@ func selectorText(v any) any {
 }
 
 func scaleResponse(o *Object) *engine.Response {
-	return &engine.Response{Status: http.StatusOK, Header: jsonHeader, Body: kind.AppendJSON(nil, scaleOf(o)), Version: o.version}
+	return &engine.Response{Status: http.StatusOK, Header: apireply.JSONHeader, Body: kind.AppendJSON(nil, scaleOf(o)), Version: o.Version()}
 }
 
-func (s *Server) serveScale(to *route, _ *query, _ *engine.Request) (*engine.Response, error) {
-	o, err := s.find(to.res, to.ref(), "")
+func (s *Server) serveScale(to *route, _ *params.RequestOptions, _ *engine.Request) (*engine.Response, error) {
+	o, err := s.find(to.Res, to.ref(), "")
 	if err != nil {
 		return nil, err
 	}
 	return scaleResponse(o), nil
 }
 
-func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Response, error) {
-	old, err := s.find(to.res, to.ref(), "")
+func (s *Server) updateScale(to *route, q *params.RequestOptions, r *engine.Request) (*engine.Response, error) {
+	old, err := s.find(to.Res, to.ref(), "")
 	if err != nil {
 		return nil, err
 	}
-	w := q.newWrite(to, r)
+	w := to.newWrite(q, r)
 	var wanted map[string]any
 	var entries []any
-	if r.Method == http.MethodPatch && types.PatchType(mediaType(r.Header["Content-Type"])) == types.ApplyPatchType {
-		w.apply = true
-		w.managed = true
+	if r.Method == http.MethodPatch && types.PatchType(apireply.MediaType(r.Header["Content-Type"])) == types.ApplyPatchType {
+		w.Apply = true
+		w.Managed = true
 		wanted, entries, err = s.applyScale(old, r.Body, w)
 	} else {
 		wanted, err = requestedScale(old, r)
 	}
 	if err == nil {
-		wanted, err = s.reviewSubresource(to, w, runtime.DeepCopyJSON(wanted), scaleOf(old))
+		wanted, err = s.admission.ReviewSubresource(to.ref(), w, runtime.DeepCopyJSON(wanted), scaleOf(old))
 	}
 	if err != nil {
 		return nil, err
 	}
-	replicas, _ := integer(child(wanted, "spec"), "replicas")
-	if replicas < 0 && !to.res.custom { // a custom resource is validated by its schema
-		return nil, apierrors.NewInvalid(scaleKind.gk, to.name, field.ErrorList{
+	replicas, _ := jsonmap.Integer(jsonmap.Child(wanted, "spec"), "replicas")
+	if replicas < 0 && !to.Res.IsCustom { // a custom resource is validated by its schema
+		return nil, apierrors.NewInvalid(scaleKind.GroupKind, to.name, field.ErrorList{
 			field.Invalid(field.NewPath("spec", "replicas"), replicas, "must be greater than or equal to 0")})
 	}
-	content := runtime.DeepCopyJSON(old.content)
-	if err := unstructured.SetNestedField(content, replicas, splitPath(to.res.Scale.SpecReplicasPath)...); err != nil {
-		return nil, badRequest("%v", err)
+	content := runtime.DeepCopyJSON(old.Content())
+	if err := unstructured.SetNestedField(content, replicas, splitPath(to.Res.Scale.SpecReplicasPath)...); err != nil {
+		return nil, apireply.BadRequest("%v", err)
 	}
-	if seen := text(child(wanted, "metadata"), "resourceVersion"); seen != "" {
-		child(content, "metadata")["resourceVersion"] = seen
+	if seen := jsonmap.Text(jsonmap.Child(wanted, "metadata"), "resourceVersion"); seen != "" {
+		jsonmap.Child(content, "metadata")["resourceVersion"] = seen
 	}
-	if w.apply {
-		setEntries(child(content, "metadata"), entries)
+	if w.Apply {
+		ownership.SetEntries(jsonmap.Child(content, "metadata"), entries)
 	}
-	w.subresource = ""
-	w.reviewed = true
-	w.scale = true
+	w.Subresource = ""
+	w.Reviewed = true
+	w.Scale = true
 	o, err := s.update(old, content, w)
 	if err == nil {
-		o, err = s.inVersion(to.res, o)
+		o, err = s.inVersion(to.Res, o)
 	}
 	if err != nil {
 		return nil, err
@@ -119,11 +126,11 @@ func (s *Server) updateScale(to *route, q *query, r *engine.Request) (*engine.Re
 // requestedScale returns the Scale of a PUT, or the result of a patch other than an apply.
 func requestedScale(old *Object, r *engine.Request) (map[string]any, error) {
 	if r.Method == http.MethodPut {
-		return decodeBody(scaleKind, r.Header["Content-Type"], r.Body)
+		return httpbody.Decode(scaleKind, r.Header["Content-Type"], r.Body)
 	}
-	patch := old.res.patcher(types.PatchType(mediaType(r.Header["Content-Type"])))
+	patch := patches.For(old.Resource(), types.PatchType(apireply.MediaType(r.Header["Content-Type"])))
 	if patch == nil {
-		return nil, unsupportedPatchType(old.res)
+		return nil, patches.UnsupportedType(old.Resource())
 	}
-	return patch(&Object{res: scaleKind, ref: old.ref, content: scaleOf(old)}, r.Body)
+	return patch(objectstore.Wrap(scaleKind, old.Ref(), 0, scaleOf(old)), r.Body)
 }

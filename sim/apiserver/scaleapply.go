@@ -15,6 +15,12 @@ import (
 	"k8s.io/kube-openapi/pkg/spec3"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/httpbody"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/apiserver/openapi"
 )
 
@@ -26,7 +32,7 @@ const unsetReplicas = math.MinInt32
 
 // scaleFieldManager derives its schema from the Go type, because client-go has no schema for Scale.
 var scaleFieldManager = sync.OnceValues(func() (*managedfields.FieldManager, error) {
-	encoded, err := openapi.Document(listPath(scaleKind.apiVersion), []Resource{scaleKind.Resource})
+	encoded, err := openapi.Document(catalog.ListPath(scaleKind.APIVersion), []Resource{scaleKind.Resource})
 	if err != nil {
 		return nil, err
 	}
@@ -38,18 +44,18 @@ var scaleFieldManager = sync.OnceValues(func() (*managedfields.FieldManager, err
 	if err != nil {
 		return nil, err
 	}
-	return scaleKind.newFieldManager(managerID{subresource: "scale"}, types, noopConverter{})
+	return scaleKind.Managers.NewFieldManager(ownership.ManagerID{Subresource: "scale"}, types, ownership.NoopConverter{})
 })
 
 // applyScale returns the Scale of parent after a server-side apply, and the new managedFields of parent.
-func (s *Server) applyScale(parent *Object, body []byte, w write) (scale map[string]any, entries []any, err error) {
-	owners := unstructuredCopy(parent.content).GetManagedFields()
-	handler := managedfields.NewScaleHandler(owners, parent.res.GVK().GroupVersion(), s.replicasPaths(parent.res, owners))
+func (s *Server) applyScale(parent *Object, body []byte, w params.WriteOptions) (scale map[string]any, entries []any, err error) {
+	owners := ownership.UnstructuredCopy(parent.Content()).GetManagedFields()
+	handler := managedfields.NewScaleHandler(owners, parent.Resource().GVK().GroupVersion(), s.replicasPaths(parent.Resource(), owners))
 	live, err := liveScale(parent, handler)
 	if err != nil {
 		return nil, nil, err
 	}
-	intent, err := decodeBody(scaleKind, runtime.ContentTypeYAML, body)
+	intent, err := httpbody.Decode(scaleKind, runtime.ContentTypeYAML, body)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -57,11 +63,11 @@ func (s *Server) applyScale(parent *Object, body []byte, w write) (scale map[str
 	if err != nil {
 		return nil, nil, err
 	}
-	if parent.res.custom && applied.Spec != live.Spec {
+	if parent.Resource().IsCustom && applied.Spec != live.Spec {
 		return nil, nil, unconvertibleScale(intent)
 	}
-	if parent.res.custom && applied.Spec.Replicas == unsetReplicas {
-		return nil, nil, badRequest("the spec replicas field %q cannot be empty", parent.res.Scale.SpecReplicasPath)
+	if parent.Resource().IsCustom && applied.Spec.Replicas == unsetReplicas {
+		return nil, nil, apireply.BadRequest("the spec replicas field %q cannot be empty", parent.Resource().Scale.SpecReplicasPath)
 	}
 	owners, err = handler.ToParent(applied.ManagedFields)
 	if err != nil {
@@ -70,11 +76,11 @@ func (s *Server) applyScale(parent *Object, body []byte, w write) (scale map[str
 	var encoded unstructured.Unstructured
 	encoded.SetManagedFields(owners)
 	applied.ManagedFields = nil // they have a time from the wall clock, which a webhook must not see
-	scale = ToContent(applied)
-	if err := completeIdentity(scale, parent.ref); err != nil {
+	scale = jsonmap.MustFromTyped(applied)
+	if err := completeIdentity(scale, parent.Ref()); err != nil {
 		return nil, nil, err
 	}
-	return scale, managedEntriesOf(encoded.Object), nil
+	return scale, ownership.EntriesOf(encoded.Object), nil
 }
 
 // unconvertibleScale returns the error with which kube-apiserver answers an apply that changes the Scale of a custom
@@ -91,8 +97,8 @@ func liveScale(parent *Object, handler *managedfields.ScaleHandler) (*autoscalin
 	if err != nil {
 		return nil, err
 	}
-	_, hasReplicas, _ := unstructured.NestedFieldNoCopy(parent.content, splitPath(parent.res.Scale.SpecReplicasPath)...)
-	if parent.res.custom && !hasReplicas {
+	_, hasReplicas, _ := unstructured.NestedFieldNoCopy(parent.Content(), splitPath(parent.Resource().Scale.SpecReplicasPath)...)
+	if parent.Resource().IsCustom && !hasReplicas {
 		scale.Spec.Replicas = unsetReplicas
 	}
 	scale.ManagedFields, err = handler.ToSubresource()
@@ -100,13 +106,13 @@ func liveScale(parent *Object, handler *managedfields.ScaleHandler) (*autoscalin
 }
 
 // mergeScale returns live with the applied configuration merged in.
-func mergeScale(live *autoscalingv1.Scale, intent map[string]any, w write) (*autoscalingv1.Scale, error) {
+func mergeScale(live *autoscalingv1.Scale, intent map[string]any, w params.WriteOptions) (*autoscalingv1.Scale, error) {
 	fields, err := scaleFieldManager()
 	if err != nil {
 		return nil, err
 	}
-	apply := managedWrite{by: w.managerID(), intent: true, force: w.force}
-	merged, err := apply.run(fields, unstructuredCopy(ToContent(live)), unstructuredCopy(intent))
+	apply := ownership.ManagedWrite{By: w.ManagerID(), Intent: true, Force: w.Force}
+	merged, err := apply.Run(fields, ownership.UnstructuredCopy(jsonmap.MustFromTyped(live)), ownership.UnstructuredCopy(intent))
 	if err != nil {
 		return nil, err
 	}
@@ -120,19 +126,19 @@ func typedScale(content map[string]any) (*autoscalingv1.Scale, error) {
 }
 
 // replicasPaths returns the path of the replicas in the version res and in the version of each owner.
-func (s *Server) replicasPaths(res *resource, owners []metav1.ManagedFieldsEntry) managedfields.ResourcePathMappings {
+func (s *Server) replicasPaths(res *catalog.KindVersion, owners []metav1.ManagedFieldsEntry) managedfields.ResourcePathMappings {
 	paths := managedfields.ResourcePathMappings{}
 	for _, owner := range owners {
 		version := s.servedAs(schema.FromAPIVersionAndKind(owner.APIVersion, res.Kind))
-		paths[owner.APIVersion] = replicasPath(version.res)
+		paths[owner.APIVersion] = replicasPath(version.Res)
 	}
-	paths[res.apiVersion] = replicasPath(res)
+	paths[res.APIVersion] = replicasPath(res)
 	return paths
 }
 
 // replicasPath returns nil for a version that is not served or has no scale subresource. The ScaleHandler then leaves
 // the owners in that version unchanged.
-func replicasPath(res *resource) (path fieldpath.Path) {
+func replicasPath(res *catalog.KindVersion) (path fieldpath.Path) {
 	if res == nil || res.Scale == nil {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -67,7 +68,7 @@ func TestApplyOfScaleSharesOwnersWithItsParent(t *testing.T) {
 			t.Fatal(err)
 		}
 		want := "map[f:spec:map[f:replicas:map[]]] manager:one operation:Apply subresource:scale]"
-		if child(got, "spec")["replicas"] != 3.0 || !strings.Contains(fmt.Sprint(got), want) {
+		if jsonmap.Child(got, "spec")["replicas"] != 3.0 || !strings.Contains(fmt.Sprint(got), want) {
 			t.Errorf("want 3 replicas and the owner %s, got %v", want, got)
 		}
 	}

@@ -48,7 +48,7 @@ func TestEvictionUsesServerClock(t *testing.T) {
 		}
 	}
 	mustServe(t, s, 201, "POST", "/api/v1/namespaces/default/pods/a/eviction", `{"metadata":{"name":"a"}}`)
-	if status := fmt.Sprint(s.lookUp("PodDisruptionBudget", "default/b").content["status"]); strings.Count(status, s.now()) != 2 {
+	if status := fmt.Sprint(s.lookUp("PodDisruptionBudget", "default/b").Content()["status"]); strings.Count(status, s.now()) != 2 {
 		t.Errorf("want disruptedPods and the condition to have the time %s, got %s", s.now(), status)
 	}
 }

@@ -1,19 +1,18 @@
 package apiserver
 
 import (
-	"net/http"
-
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // serveCollection serves lists and watches.
-func (s *Server) serveCollection(to *route, q *query, r *engine.Request) (*engine.Response, error) {
-	if err := q.checkList(); err != nil {
+func (s *Server) serveCollection(to *route, q *params.RequestOptions, r *engine.Request) (*engine.Response, error) {
+	if err := q.CheckList(); err != nil {
 		return nil, err
 	}
-	if q.list.Watch {
+	if q.List.Watch {
 		return s.serveWatch(to, q)
 	}
 	p, err := s.list(to, q, r.Stale)
@@ -23,31 +22,27 @@ func (s *Server) serveCollection(to *route, q *query, r *engine.Request) (*engin
 	return to.respondList(p)
 }
 
-func (s *Server) serveWatch(to *route, q *query) (*engine.Response, error) {
-	if to.format.frame == nil {
-		return nil, notAcceptable()
+func (s *Server) serveWatch(to *route, q *params.RequestOptions) (*engine.Response, error) {
+	if err := to.encoder.CheckStream(); err != nil {
+		return nil, err
 	}
 	w, err := s.watch(to, WatchOptions{
-		Namespace: to.namespace, LabelSelector: q.list.LabelSelector, FieldSelector: q.list.FieldSelector,
-		ResourceVersion: q.list.ResourceVersion, AllowBookmarks: q.list.AllowWatchBookmarks,
-		SendInitialEvents: q.list.SendInitialEvents != nil && *q.list.SendInitialEvents,
+		Namespace: to.namespace, LabelSelector: q.List.LabelSelector, FieldSelector: q.List.FieldSelector,
+		ResourceVersion: q.List.ResourceVersion, AllowBookmarks: q.List.AllowWatchBookmarks,
+		SendInitialEvents: q.List.SendInitialEvents != nil && *q.List.SendInitialEvents,
 	})
 	if err != nil {
 		return nil, err
 	}
-	if w.from == 0 && q.list.SendInitialEvents != nil && !*q.list.SendInitialEvents {
+	if w.from == 0 && q.List.SendInitialEvents != nil && !*q.List.SendInitialEvents {
 		w.from, w.initial = s.version, false // start at the current version
 	}
-	response := &engine.Response{Status: http.StatusOK, Header: to.format.header, Watch: w}
-	if to.format.json != nil {
-		response.Header, response.FromJSON = protobufStreamHeader, transcoder.FrameFromJSON
-	}
-	return response, nil
+	return to.encoder.Stream(w), nil
 }
 
 // serveDeleteCollection lists the matching objects, deletes them one by one, and returns the list.
-func (s *Server) serveDeleteCollection(to *route, q *query, r *engine.Request) (*engine.Response, error) {
-	opts, err := deleteOptions(to, r.Body)
+func (s *Server) serveDeleteCollection(to *route, q *params.RequestOptions, r *engine.Request) (*engine.Response, error) {
+	opts, err := params.DeleteOptions(to.Options, r.Body)
 	if err != nil {
 		return nil, err
 	}
@@ -55,8 +50,8 @@ func (s *Server) serveDeleteCollection(to *route, q *query, r *engine.Request) (
 	if err != nil {
 		return nil, err
 	}
-	for _, o := range p.objects {
-		if _, _, err := s.delete(to.res, o.ref, *opts); err != nil && !apierrors.IsNotFound(err) {
+	for _, o := range p.Objects {
+		if _, _, err := s.delete(to.Res, o.Ref(), *opts); err != nil && !apierrors.IsNotFound(err) {
 			return nil, err
 		}
 	}

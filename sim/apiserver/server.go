@@ -10,7 +10,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apiserver/pkg/authentication/user"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/httpapi"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/admit"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/auth"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/identity"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/serverflags"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/webhookclient"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
@@ -55,29 +63,26 @@ const defaultHistory = 10_000
 // A Server is a simulated kube-apiserver. It is not safe for concurrent use,
 // except through Transport and Locked.
 type Server struct {
-	clock   engine.Clock
-	history int
-	catalog *catalog
-	stores  []store // one store per resource, by resource.index
-	version uint64
-	times   []instant // when each resourceVersion was written, in order
-	identity
+	clock    engine.Clock
+	history  int
+	catalog  *catalog.KindCatalog
+	stores   []store // one store per resource, by KindVersion.Index
+	version  uint64
+	times    objectstore.VersionTimes
+	identity identity.NameGenerator
 
-	bare           *bareConfig                                                                // nil unless NewBare made the server
+	admission admit.Admitter
+	auth      auth.Authority
+
+	bare           *serverflags.BareFlags                                                     // nil unless NewBare made the server
 	aggregate      func(*engine.Request, user.Info, func() *engine.Response) *engine.Response // see SetAggregator
 	cluster        bool
-	checkAccounts  bool
-	tokenVolumes   bool
 	protobuf       bool
-	protectStorage bool      // new PVCs and PVs get protection finalizers; set by ProtectStorage
-	initialCatalog *catalog  // the catalog at creation if Options.Cluster is set, otherwise nil
-	rbac           *enforcer // nil unless Options.RBAC is set
+	initialCatalog *catalog.KindCatalog // the catalog at creation if Options.Cluster is set, otherwise nil
 	webhooks       Webhooks
 	exec           func(pod map[string]any, command []string) any
 	log            func(pod map[string]any, container string) string
-	skipped        []string
 	waits          conversionWaits
-	sender         user.Info // the user of the request being served; nil if it names none
 	unserved       []schema.GroupVersionResource
 	observers      []func(engine.Change)
 	pending        []commit // writes not yet delivered to observers and watches
@@ -102,11 +107,11 @@ func New(o Options) *Server {
 		o.Resources = defaultResources
 	}
 	release := emulation.Current()
-	return newServer(o, catalogOf(release, runtimeconfig.APISelection{}, servedIn(release.Version, o.Resources)))
+	return newServer(o, catalog.Of(release, runtimeconfig.APISelection{}, catalog.ServedIn(release.Version, o.Resources)))
 }
 
 // newServer takes a catalog in place of Options.Resources.
-func newServer(o Options, c *catalog) *Server {
+func newServer(o Options, c *catalog.KindCatalog) *Server {
 	if o.History == 0 {
 		o.History = defaultHistory
 	}
@@ -114,24 +119,22 @@ func newServer(o Options, c *catalog) *Server {
 		clock:   o.Clock,
 		history: o.History,
 		catalog: c,
-		stores:  make([]store, len(c.resources)),
+		stores:  make([]store, len(c.Resources)),
 		// To clients, resourceVersion 0 means "any", so an empty server is at version 1.
-		version:       1,
-		identity:      identity{seed: o.Seed},
-		webhooks:      o.Webhooks,
-		exec:          o.Exec,
-		log:           o.Log,
-		checkAccounts: o.ServiceAccounts,
-		tokenVolumes:  o.TokenVolumes,
-		protobuf:      o.Protobuf,
-		cluster:       o.Cluster,
+		version:  1,
+		identity: identity.NameGenerator{Seed: o.Seed},
+		webhooks: o.Webhooks,
+		exec:     o.Exec,
+		log:      o.Log,
+		protobuf: o.Protobuf,
+		cluster:  o.Cluster,
 	}
 	if o.Cluster {
 		s.initialCatalog = c
 	}
-	if o.RBAC != nil {
-		s.rbac = newEnforcer(*o.RBAC)
-	}
+	s.admission = admit.Admitter{AdmissionHost: parts{s}, CheckAccounts: o.ServiceAccounts, TokenVolumes: o.TokenVolumes}
+	s.auth = auth.Authority{AuthHost: parts{s}}
+	s.auth.SetRBAC(o.RBAC)
 	s.clients = httpapi.New(s)
 	return s
 }
@@ -157,31 +160,9 @@ func (s *Server) Handler() http.Handler { return s.clients }
 // clients are using.
 func (s *Server) Locked(f func()) { s.clients.Locked(f) }
 
-// Compact discards the history of a kind, as etcd compaction does after some minutes: watches and
-// lists from an earlier resourceVersion get 410 Gone. Open watches are unaffected. An unknown kind
-// is an error.
-func (s *Server) Compact(kind string) error {
-	res, err := s.kind(kind)
-	if err != nil {
-		return err
-	}
-	st := s.store(res)
-	st.compact(len(st.log))
-	return nil
-}
-
-func (s *Server) store(r *resource) *store {
-	st := &s.stores[r.index]
-	if !st.bootstrapped && s.initialCatalog != nil {
-		st.bootstrapped = true
-		s.bootstrapStore(r, st)
-	}
-	return st
-}
-
 // kind finds a resource by the kind's name in an engine.Ref.
-func (s *Server) kind(name string) (*resource, error) {
-	if r := s.catalog.byKind[name]; r != nil {
+func (s *Server) kind(name string) (*catalog.KindVersion, error) {
+	if r := s.catalog.ByKind[name]; r != nil {
 		return r, nil
 	}
 	if s.undefined(name) != nil {
@@ -191,9 +172,9 @@ func (s *Server) kind(name string) (*resource, error) {
 }
 
 // undefined returns the named kind if it is known but currently has no CRD, otherwise nil.
-func (s *Server) undefined(name string) *resource {
-	if i := slices.IndexFunc(s.catalog.resources, func(r *resource) bool { return r.key == name && r.Undefined() }); i >= 0 {
-		return s.catalog.resources[i]
+func (s *Server) undefined(name string) *catalog.KindVersion {
+	if i := slices.IndexFunc(s.catalog.Resources, func(r *catalog.KindVersion) bool { return r.RefKind == name && r.Undefined() }); i >= 0 {
+		return s.catalog.Resources[i]
 	}
 	return nil
 }
@@ -203,3 +184,30 @@ func (s *Server) now() string { return timestamp(s.clock.Wall()) }
 
 // timestamp formats a time like metav1.Time, truncated to seconds.
 func timestamp(t time.Time) string { return t.UTC().Truncate(time.Second).Format(time.RFC3339) }
+
+// A Resource is one kind of object that the server stores. Its Key must be unique within a server.
+type Resource = kind.Resource
+
+// Builtin returns the kinds that every cluster has.
+func Builtin() []Resource { return builtin.Resources() }
+
+// Version is the Kubernetes version whose behaviour the server has. Only the server of a suite may emulate an earlier one.
+const Version = catalog.GitVersion
+
+// Webhooks performs the server's webhook calls. review and the result are an encoded
+// AdmissionReview or ConversionReview. An error, such as context.DeadlineExceeded, is treated as a
+// network error, with two exceptions: ErrUnserved means that no process serves the webhook, and
+// engine.ErrUnanswered means that the same call must be repeated later.
+type Webhooks func(to kind.Webhook, review []byte) ([]byte, error)
+
+// ErrUnserved makes the server skip a webhook regardless of its failurePolicy, so that an
+// operator's manifests can be applied without running its webhooks.
+var ErrUnserved = webhookclient.ErrUnserved
+
+// Skipped returns the webhooks that matched a write but were not served, in the order of their
+// first match.
+func (s *Server) Skipped() []string { return s.admission.Skipped }
+
+// ProtectStorage makes the server add protection finalizers to new claims and volumes. The
+// controller that removes those finalizers calls it.
+func (s *Server) ProtectStorage() { s.admission.ProtectStorage = true }

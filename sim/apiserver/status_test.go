@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 )
 
 // withoutNodeInfo drops the fields that the Go type of a Node's status always encodes.
@@ -46,10 +48,10 @@ func TestStatusIsolation(t *testing.T) {
 			}
 
 			mustServe(t, s, 200, "PATCH", tc.path+"/x", `{"status":{"phase":"changed"}}`)
-			if changed := text(child(stored(), "status"), "phase") == "changed"; changed != tc.mainChanges {
+			if changed := jsonmap.Text(jsonmap.Child(stored(), "status"), "phase") == "changed"; changed != tc.mainChanges {
 				t.Errorf("status changed through the main resource: want %v, got %v", tc.mainChanges, changed)
 			}
-			if got, _ := integer(child(stored(), "metadata"), "generation"); got != tc.generation {
+			if got, _ := jsonmap.Integer(jsonmap.Child(stored(), "metadata"), "generation"); got != tc.generation {
 				t.Errorf("generation after that: want %d, got %d", tc.generation, got)
 			}
 
@@ -62,13 +64,13 @@ func TestStatusIsolation(t *testing.T) {
 			if !tc.subresource {
 				return
 			}
-			if got := text(child(stored(), "status"), "phase"); got != "through" {
+			if got := jsonmap.Text(jsonmap.Child(stored(), "status"), "phase"); got != "through" {
 				t.Errorf("phase after a write to the status subresource: want through, got %q", got)
 			}
-			if child(stored(), "spec")["paused"] != nil {
+			if jsonmap.Child(stored(), "spec")["paused"] != nil {
 				t.Errorf("a write to the status subresource changed the spec: %v", stored()["spec"])
 			}
-			if got, _ := integer(child(stored(), "metadata"), "generation"); got != tc.generation {
+			if got, _ := jsonmap.Integer(jsonmap.Child(stored(), "metadata"), "generation"); got != tc.generation {
 				t.Errorf("generation after a write of the status: want %d, got %d", tc.generation, got)
 			}
 		})
@@ -88,7 +90,7 @@ func TestMetadataThroughStatus(t *testing.T) {
 			s, _ := newTestServer(t)
 			mustServe(t, s, 201, "POST", tc.path, fmt.Sprintf(`{%s"metadata":{"name":"x"}}`, tc.gvk))
 			mustServe(t, s, 200, "PATCH", tc.path+"/x/status", `{"metadata":{"labels":{"a":"b"}},"status":{"n":1}}`)
-			if diff := cmp.Diff(tc.want, s.List(tc.name, "")[0].meta()["labels"]); diff != "" {
+			if diff := cmp.Diff(tc.want, s.List(tc.name, "")[0].Meta()["labels"]); diff != "" {
 				t.Errorf("labels (-want +got):\n%s", diff)
 			}
 		})
@@ -111,7 +113,7 @@ func TestGeneration(t *testing.T) {
 			s, _ := newTestServer(t)
 			mustServe(t, s, 201, "POST", tc.path, tc.create)
 			got := mustServe(t, s, 200, "PATCH", tc.path+"/x", tc.patch)
-			if n, _ := integer(child(got, "metadata"), "generation"); n != tc.want {
+			if n, _ := jsonmap.Integer(jsonmap.Child(got, "metadata"), "generation"); n != tc.want {
 				t.Errorf("want generation %d, got %d", tc.want, n)
 			}
 		})
@@ -125,7 +127,7 @@ func mustServe(t testing.TB, s *Server, code int, method, path, body string) map
 	if got.Status != code {
 		t.Fatalf("%s %s: want %d, got %d: %s", method, path, code, got.Status, got.Body)
 	}
-	content, err := decodeObject(got.Body)
+	content, err := jsonmap.Decode(got.Body)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,12 +15,18 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apipath"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/httpbody"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // subresourceHandlers serve the subresources that are not a part of the stored object, by name and
-// HTTP method.
+// HTTP method. A new one must also be added to catalog.RequestSubresources.
 var subresourceHandlers map[string]map[string]handler
 
 func init() { // avoids an initialization cycle: the handlers refer to the map
@@ -44,35 +50,29 @@ var (
 	tokenKind    = requestOnlyKind("authentication.k8s.io", "TokenRequest")
 )
 
-func requestOnlyKind(group, name string) *resource {
+func requestOnlyKind(group, name string) *catalog.KindVersion {
 	r := Resource{Group: group, Version: "v1", Kind: name}
 	r.New = func() runtime.Object { return builtin.New(r.GVK()) }
-	return newResource(r, 0)
+	return catalog.NewKindVersion(r, 0)
 }
 
 // admittedBody decodes the body of a request and passes it through admission.
-func (s *Server) admittedBody(as *resource, to *route, q *query, r *engine.Request) (map[string]any, error) {
-	content, err := decodeBody(as, r.Header["Content-Type"], r.Body)
+func (s *Server) admittedBody(as *catalog.KindVersion, to *route, q *params.RequestOptions, r *engine.Request) (map[string]any, error) {
+	content, err := httpbody.Decode(as, r.Header["Content-Type"], r.Body)
 	if err != nil {
 		return nil, err
 	}
-	return s.reviewSubresource(to, q.newWrite(to, r), runtime.DeepCopyJSON(content), nil)
-}
-
-// hasSubresource reports whether the subresource is served.
-func (r *resource) hasSubresource(name string) bool {
-	return name == "" || subresourceHandlers[name] != nil && slices.ContainsFunc(r.Subresources, func(s kind.Subresource) bool { return s.Name == name }) ||
-		r.Rules.Code().Below[name] != nil
+	return s.admission.ReviewSubresource(to.ref(), to.newWrite(q, r), runtime.DeepCopyJSON(content), nil)
 }
 
 // noContainersError is the response to a request that needs a running container.
 func noContainersError() error {
-	return statusError(http.StatusNotImplemented, "",
+	return apireply.StatusError(http.StatusNotImplemented, "",
 		"the containers of a simulated cluster do not run: nothing can be asked of them")
 }
 
-func (s *Server) serveProxy(to *route, _ *query, _ *engine.Request) (*engine.Response, error) {
-	if _, err := s.find(to.res, to.ref(), ""); err != nil {
+func (s *Server) serveProxy(to *route, _ *params.RequestOptions, _ *engine.Request) (*engine.Response, error) {
+	if _, err := s.find(to.Res, to.ref(), ""); err != nil {
 		return nil, err
 	}
 	return nil, noContainersError()
@@ -80,44 +80,44 @@ func (s *Server) serveProxy(to *route, _ *query, _ *engine.Request) (*engine.Res
 
 // serveContainer serves log, exec, attach and portforward. No container runs, so the response comes
 // from Options.Log or Options.Exec, or is an error that says so.
-func (s *Server) serveContainer(to *route, q *query, r *engine.Request) (*engine.Response, error) {
-	pod, err := s.find(to.res, to.ref(), "")
+func (s *Server) serveContainer(to *route, q *params.RequestOptions, r *engine.Request) (*engine.Response, error) {
+	pod, err := s.find(to.Res, to.ref(), "")
 	if err != nil {
 		return nil, err
 	}
-	if connectSubresources[to.subresource] {
-		if _, err := s.reviewSubresource(to, q.newWrite(to, r), map[string]any{"container": to.options.Get("container")}, nil); err != nil {
+	if apipath.ConnectSubresources[to.subresource] {
+		if _, err := s.admission.ReviewSubresource(to.ref(), to.newWrite(q, r), map[string]any{"container": to.Options.Get("container")}, nil); err != nil {
 			return nil, err
 		}
 	}
-	spec := child(pod.content, "spec")
-	if to.options.Has("container") && !hasContainer(&As[corev1.Pod](pod).Spec, to.options.Get("container")) {
-		return nil, badRequest("container %s is not valid for pod %s", to.options.Get("container"), to.name)
+	spec := jsonmap.Child(pod.Content(), "spec")
+	if to.Options.Has("container") && !hasContainer(&As[corev1.Pod](pod).Spec, to.Options.Get("container")) {
+		return nil, apireply.BadRequest("container %s is not valid for pod %s", to.Options.Get("container"), to.name)
 	}
 	switch {
-	case text(spec, "nodeName") != "" && to.subresource == "log" && s.log != nil:
-		return s.serveLog(pod, to.options.Get("container"))
-	case text(spec, "nodeName") != "" && to.subresource == "exec":
-		return s.serveExec(pod, to.options["command"])
-	case text(spec, "nodeName") != "":
+	case jsonmap.Text(spec, "nodeName") != "" && to.subresource == "log" && s.log != nil:
+		return s.serveLog(pod, to.Options.Get("container"))
+	case jsonmap.Text(spec, "nodeName") != "" && to.subresource == "exec":
+		return s.serveExec(pod, to.Options["command"])
+	case jsonmap.Text(spec, "nodeName") != "":
 		return nil, noContainersError()
 	case to.subresource == "log":
-		return &engine.Response{Status: http.StatusOK, Header: textHeader}, nil
+		return &engine.Response{Status: http.StatusOK, Header: apireply.TextHeader}, nil
 	}
-	return nil, badRequest("pod %s does not have a host assigned", to.name)
+	return nil, apireply.BadRequest("pod %s does not have a host assigned", to.name)
 }
 
 // serveExec gets the result of a command from Options.Exec.
 func (s *Server) serveExec(pod *Object, command []string) (*engine.Response, error) {
 	if s.exec != nil {
-		if did := s.exec(pod.content, command); did != nil {
+		if did := s.exec(pod.Content(), command); did != nil {
 			body, err := json.Marshal(did)
-			return jsonResponse(http.StatusOK, body), err
+			return apireply.JSON(http.StatusOK, body), err
 		}
 	}
-	return nil, statusError(http.StatusNotImplemented, "", fmt.Sprintf(
+	return nil, apireply.StatusError(http.StatusNotImplemented, "", fmt.Sprintf(
 		"nothing is executed in the containers of a simulated cluster: to have pod %s answer, add under given: exec: [{command: %q, stdout: \"\"}]",
-		pod.ref.Key(), strings.Join(command, " ")))
+		pod.Ref().Key(), strings.Join(command, " ")))
 }
 
 func hasContainer(spec *corev1.PodSpec, name string) bool {
@@ -128,8 +128,8 @@ func hasContainer(spec *corev1.PodSpec, name string) bool {
 const shortestToken = 10 * time.Minute
 
 // serveToken issues a ServiceAccount token. It is an unsigned JWT, which only TokenReview and a bare server check.
-func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Response, error) {
-	account, err := s.find(to.res, to.ref(), "")
+func (s *Server) serveToken(to *route, q *params.RequestOptions, r *engine.Request) (*engine.Response, error) {
+	account, err := s.find(to.Res, to.ref(), "")
 	if err != nil {
 		return nil, err
 	}
@@ -137,17 +137,17 @@ func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Res
 	if err != nil {
 		return nil, err
 	}
-	spec := with(child(content, "spec"), "boundObjectRef", child(content, "spec")["boundObjectRef"])
-	seconds, ok := integer(spec, "expirationSeconds")
+	spec := jsonmap.With(jsonmap.Child(content, "spec"), "boundObjectRef", jsonmap.Child(content, "spec")["boundObjectRef"])
+	seconds, ok := jsonmap.Integer(spec, "expirationSeconds")
 	if !ok {
 		seconds = int64(time.Hour / time.Second)
 	}
 	if time.Duration(seconds)*time.Second < shortestToken {
-		return nil, apierrors.NewInvalid(tokenKind.gk, "", field.ErrorList{
+		return nil, apierrors.NewInvalid(tokenKind.GroupKind, "", field.ErrorList{
 			field.Invalid(field.NewPath("spec", "expirationSeconds"), seconds, "may not specify a duration less than 10 minutes")})
 	}
 	if spec["expirationSeconds"] = seconds; spec["audiences"] == nil {
-		spec["audiences"] = s.audiences()
+		spec["audiences"] = s.bare.AudiencesOrDefault()
 	}
 	now := s.clock.Wall().UTC()
 	end := now.Add(time.Duration(seconds) * time.Second)
@@ -160,5 +160,5 @@ func (s *Server) serveToken(to *route, q *query, r *engine.Request) (*engine.Res
 	answered := map[string]any{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": spec,
 		"metadata": map[string]any{"name": to.name, "namespace": to.namespace, "uid": account.UID(), "creationTimestamp": s.now()},
 		"status":   map[string]any{"token": encode([]byte(`{"alg":"none"}`)) + "." + encode(kind.Marshal(claims)) + ".", "expirationTimestamp": end.Format(time.RFC3339)}}
-	return jsonResponse(http.StatusCreated, kind.AppendJSON(nil, answered)), nil
+	return apireply.JSON(http.StatusCreated, kind.AppendJSON(nil, answered)), nil
 }

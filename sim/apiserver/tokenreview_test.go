@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -14,13 +15,13 @@ func TestTokenReview(t *testing.T) {
 	mustCreate(t, s, "{apiVersion: v1, kind: ServiceAccount, metadata: {namespace: default, name: a}}")
 	const account = "/api/v1/namespaces/default/serviceaccounts/a"
 	issue := func() string {
-		return text(child(mustServe(t, s, 201, "POST", account+"/token", `{"apiVersion":"authentication.k8s.io/v1","kind":"TokenRequest","spec":{}}`), "status"), "token")
+		return jsonmap.Text(jsonmap.Child(mustServe(t, s, 201, "POST", account+"/token", `{"apiVersion":"authentication.k8s.io/v1","kind":"TokenRequest","spec":{}}`), "status"), "token")
 	}
 	review := func(token, audiences, want string) {
 		t.Helper()
-		got := child(mustServe(t, s, 201, "POST", "/apis/authentication.k8s.io/v1/tokenreviews",
+		got := jsonmap.Child(mustServe(t, s, 201, "POST", "/apis/authentication.k8s.io/v1/tokenreviews",
 			fmt.Sprintf(`{"apiVersion":"authentication.k8s.io/v1","kind":"TokenReview","spec":{"token":%q,"audiences":[%s]}}`, token, audiences)), "status")
-		if text(child(got, "user"), "username") != want || (got["authenticated"] == true) != (want != "") {
+		if jsonmap.Text(jsonmap.Child(got, "user"), "username") != want || (got["authenticated"] == true) != (want != "") {
 			t.Errorf("want the user %q, got %v", want, got)
 		}
 	}

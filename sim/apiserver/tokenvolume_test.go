@@ -3,6 +3,9 @@ package apiserver
 import (
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 func TestTokenVolume(t *testing.T) {
@@ -47,8 +50,8 @@ func TestTokenVolume(t *testing.T) {
 					t.Fatal(err)
 				}
 				var names []string
-				for _, volume := range volumesOf(pod.content) {
-					names = append(names, text(asMap(volume), "name"))
+				for _, volume := range jsonobj.List(pod.Content(), "spec", "volumes") {
+					names = append(names, jsonmap.Text(jsonmap.AsMap(volume), "name"))
 				}
 				mounts := strings.Count(string(pod.JSON()), `"mountPath":"`+path)
 				if strings.Join(names, " ") != c.volumes || mounts != c.mounts {

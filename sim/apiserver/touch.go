@@ -12,6 +12,6 @@ func (s *Server) Touch(ref engine.Ref) (version uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	o := s.write(old.res, old, old.at(old.version).content) // at copies the maps that write modifies
-	return o.version, nil
+	o := s.write(old.Resource(), old, old.At(old.Version()).Content()) // at copies the maps that write modifies
+	return o.Version(), nil
 }

@@ -39,7 +39,7 @@ func TestTransportStreams(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Locked(func() {
-		if n := len(s.stores[s.catalog.byKind["Pod"].index].watches); n != 0 {
+		if n := len(s.stores[s.catalog.ByKind["Pod"].Index].watches); n != 0 {
 			t.Errorf("after Close: want no watch left, got %d", n)
 		}
 	})

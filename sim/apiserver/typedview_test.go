@@ -9,6 +9,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"pgregory.net/rapid"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
@@ -72,7 +74,7 @@ func TestViewsEqualFreshOnes(t *testing.T) {
 func withPatch(o *Object, patch string) map[string]any {
 	var changes, content map[string]any
 	for data, into := range map[string]*map[string]any{patch: &changes, string(o.JSON()): &content} {
-		decoded, err := decodeObject([]byte(data))
+		decoded, err := jsonmap.Decode([]byte(data))
 		if err != nil {
 			panic(err)
 		}
@@ -82,15 +84,15 @@ func withPatch(o *Object, patch string) map[string]any {
 }
 
 func compareViews(t *rapid.T, o *Object) {
-	view, err := o.decode()
+	view, err := o.Typed()
 	if err != nil {
 		t.Fatal(err)
 	}
-	fresh, err := (&Object{res: o.res, content: o.content}).decode()
+	fresh, err := objectstore.Wrap(o.Resource(), engine.Ref{}, 0, o.Content()).Typed()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !equality.Semantic.DeepEqual(fresh, view) {
-		t.Fatalf("%s at %d (-fresh +shared):\n%s", o.ref, o.version, cmp.Diff(fresh, view))
+		t.Fatalf("%s at %d (-fresh +shared):\n%s", o.Ref(), o.Version(), cmp.Diff(fresh, view))
 	}
 }

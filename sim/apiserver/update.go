@@ -10,7 +10,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/apiserver/pkg/registry/generic/registry"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/outline"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
@@ -24,33 +31,33 @@ func (s *Server) Update(content map[string]any, subresource string) (*Object, er
 	if err != nil {
 		return nil, err
 	}
-	old, err := s.find(res, refOf(res, child(content, "metadata")), subresource)
+	old, err := s.find(res, objectstore.RefOf(res, jsonmap.Child(content, "metadata")), subresource)
 	if err != nil {
 		return nil, err
 	}
-	return s.update(old, content, write{subresource: subresource, put: true})
+	return s.update(old, content, params.WriteOptions{Subresource: subresource, Put: true})
 }
 
 // find returns an object in the version res, after checking that its kind has the subresource.
-func (s *Server) find(res *resource, ref engine.Ref, subresource string) (*Object, error) {
+func (s *Server) find(res *catalog.KindVersion, ref engine.Ref, subresource string) (*Object, error) {
 	if subresource != "" && res.Rules.Code().Below[subresource] == nil {
-		return nil, res.noSuchSubresource(ref.Name)
+		return nil, res.NoSuchSubresource(ref.Name)
 	}
 	if o, err := s.existing(res, ref); o != nil || err != nil {
 		return o, err
 	}
-	return nil, notFound(res, ref.Name)
+	return nil, res.NotFound(ref.Name)
 }
 
 // update stores content as the next revision of an object. content and old must be in the same version.
 // If the update removes the last finalizer of a terminating object, the object is removed, and the
 // returned revision was never stored.
-func (s *Server) update(old *Object, content map[string]any, w write) (*Object, error) {
-	res := old.res
-	if res.Namespaced && text(child(content, "metadata"), "namespace") == "" {
-		content = with(content, "metadata", with(child(content, "metadata"), "namespace", old.ref.Namespace))
+func (s *Server) update(old *Object, content map[string]any, w params.WriteOptions) (*Object, error) {
+	res := old.Resource()
+	if res.Namespaced && jsonmap.Text(jsonmap.Child(content, "metadata"), "namespace") == "" {
+		content = jsonmap.With(content, "metadata", jsonmap.With(jsonmap.Child(content, "metadata"), "namespace", old.Ref().Namespace))
 	}
-	next, meta, err := res.copyForWrite(content)
+	next, meta, err := res.CopyForWrite(content)
 	if err != nil {
 		return nil, err
 	}
@@ -60,52 +67,52 @@ func (s *Server) update(old *Object, content map[string]any, w write) (*Object, 
 	if err := s.trackFields(res, next, old, &w); err != nil {
 		return nil, err
 	}
-	if next, meta, err = s.mutate(res, next, meta, old, w); err != nil {
+	if next, meta, err = s.admission.Mutate(res, next, meta, old, w); err != nil {
 		return nil, err
 	}
-	if err := w.access.checkWrite(res, next, old); err != nil {
+	if err := w.Access.CheckWrite(res, next, old); err != nil {
 		return nil, err
 	}
 	if err := checkPreconditions(old, meta, w); err != nil {
 		return nil, cmp.Or(res.Rules.Fits(next), err)
 	}
-	if w.subresource == "" {
-		s.applyAdmissionDefaults(res, next)
+	if w.Subresource == "" {
+		s.admission.ApplyDefaults(res, next)
 	}
-	if text(meta, "uid") == "" {
-		set(meta, "uid", old.meta()["uid"])
+	if jsonmap.Text(meta, "uid") == "" {
+		jsonmap.Set(meta, "uid", old.Meta()["uid"])
 	}
-	state, err := s.applyRules(old, next, w.subresource)
+	state, err := s.applyRules(old, next, w.Subresource)
 	if err != nil {
 		return nil, err
 	}
-	w.query.warn(state.Warnings)
-	meta["creationTimestamp"] = old.meta()["creationTimestamp"]
-	unsaved := &Object{res: res, ref: old.ref, key: old.key, version: old.version, content: s.withRunMetadata(state.State, meta)}
-	unsaved.meta()["resourceVersion"] = old.meta()["resourceVersion"]
-	if err := s.validate(res, unsaved.content, old, w); err != nil {
+	w.Query.Warn(state.Warnings)
+	meta["creationTimestamp"] = old.Meta()["creationTimestamp"]
+	unsaved := old.Variant(res, s.withRunMetadata(state.State, meta))
+	unsaved.Meta()["resourceVersion"] = old.Meta()["resourceVersion"]
+	if err := s.admission.Validate(res, unsaved.Content(), old, w); err != nil {
 		return nil, err
 	}
 	if unsaved, err = s.toStorage(unsaved); err != nil {
 		return nil, err
 	}
-	if unsaved.res != res {
+	if unsaved.Resource() != res {
 		state.State = unsaved.State()
 	}
-	if old = old.asStored(); state.ID == old.State().ID && sameOwnership(unsaved, old) {
+	if old = old.AsStored(); state.ID == old.State().ID && ownership.Same(unsaved.Content(), old.Content()) {
 		return old, nil
 	}
-	if err := s.chargeQuotaIncrease(old, unsaved.content, w); err != nil {
+	if err := s.chargeQuotaIncrease(old, unsaved.Content(), w); err != nil {
 		return nil, err
 	}
-	if w.dryRun {
+	if w.DryRun {
 		return unsaved, nil
 	}
 	return s.storeUpdate(old, unsaved, state.State, w)
 }
 
 // storeUpdate stores a validated revision, or removes the object if the revision completes its deletion.
-func (s *Server) storeUpdate(old, unsaved *Object, state *kind.State, w write) (*Object, error) {
+func (s *Server) storeUpdate(old, unsaved *Object, state *kind.State, w params.WriteOptions) (*Object, error) {
 	if completesDeletion(old, unsaved) {
 		s.remove(old)
 		return unsaved, nil
@@ -113,9 +120,9 @@ func (s *Server) storeUpdate(old, unsaved *Object, state *kind.State, w write) (
 	if err := s.fitIntoEtcd(unsaved, w); err != nil {
 		return nil, err
 	}
-	o := s.write(unsaved.res, old, unsaved.content)
-	o.cacheState(state)
-	if old.res.gk == crdKind && w.subresource == "" {
+	o := s.write(unsaved.Resource(), old, unsaved.Content())
+	o.CacheState(state)
+	if old.Resource().GroupKind == builtin.CRDKind && w.Subresource == "" {
 		return o, s.serveCRD(o)
 	}
 	return o, nil
@@ -123,61 +130,61 @@ func (s *Server) storeUpdate(old, unsaved *Object, state *kind.State, w write) (
 
 // applyRules defaults and validates an update.
 func (s *Server) applyRules(old *Object, next map[string]any, subresource string) (kind.Result, error) {
-	rules := old.res.Rules
-	if old.res.gk == crdKind {
+	rules := old.Resource().Rules
+	if old.Resource().GroupKind == builtin.CRDKind {
 		frozen.Freeze(next) // other runs send the same request, and share its decoded body
 	}
-	if old.res.gk != crdKind || outline.SchemaKey(next) != outline.SchemaKey(old.content) {
-		return rules.Update(next, old.State(), subresource, s.allocated(old.res, old.ref))
+	if old.Resource().GroupKind != builtin.CRDKind || outline.SchemaKey(next) != outline.SchemaKey(old.Content()) {
+		return rules.Update(next, old.State(), subresource, s.allocated(old.Resource(), old.Ref()))
 	}
 	// The schemas of the CRD were validated when they were written.
-	result, err := rules.Update(outline.Of(next), rules.State(outline.Of(old.content)), subresource, nil)
+	result, err := rules.Update(outline.Of(next), rules.State(outline.Of(old.Content())), subresource, nil)
 	if err == nil {
-		result.State = rules.State(outline.WithVersions(result.Content, outline.Versions(old.content)))
+		result.State = rules.State(outline.WithVersions(result.Content, outline.Versions(old.Content())))
 	}
 	return result, err
 }
 
 func checkIdentity(old *Object, meta map[string]any) error {
-	if name := text(meta, "name"); name != old.ref.Name {
-		return otherName(name, old.ref.Name)
+	if name := jsonmap.Text(meta, "name"); name != old.Ref().Name {
+		return otherName(name, old.Ref().Name)
 	}
-	if text(meta, "namespace") != old.ref.Namespace {
+	if jsonmap.Text(meta, "namespace") != old.Ref().Namespace {
 		return otherNamespace()
 	}
 	return nil
 }
 
 func otherName(found, wanted string) error {
-	return badRequest("the name of the object (%s) does not match the name on the URL (%s)", found, wanted)
+	return apireply.BadRequest("the name of the object (%s) does not match the name on the URL (%s)", found, wanted)
 }
 
 func otherNamespace() error {
-	return badRequest("the namespace of the provided object does not match the namespace sent on the request")
+	return apireply.BadRequest("the namespace of the provided object does not match the namespace sent on the request")
 }
 
 // checkPreconditions compares the uid and the resourceVersion that the client
 // saw with the current ones.
-func checkPreconditions(old *Object, meta map[string]any, w write) error {
-	res, name := old.res, old.ref.Name
-	if uid := text(meta, "uid"); w.put && uid != "" && uid != old.UID() {
-		return conflict(res, name, "Precondition failed: UID in precondition: %s, UID in object meta: %s", uid, old.UID())
+func checkPreconditions(old *Object, meta map[string]any, w params.WriteOptions) error {
+	res, name := old.Resource(), old.Ref().Name
+	if uid := jsonmap.Text(meta, "uid"); w.Put && uid != "" && uid != old.UID() {
+		return res.Conflict(name, "Precondition failed: UID in precondition: %s, UID in object meta: %s", uid, old.UID())
 	}
-	given := text(meta, "resourceVersion")
+	given := jsonmap.Text(meta, "resourceVersion")
 	if given == "" || given == "0" {
 		if s := res.Rules.Code().Strategy; s == nil || s.AllowUnconditionalUpdate(context.Background()) {
 			return nil
 		}
-		path := metadataPath.Child("resourceVersion")
+		path := field.NewPath("metadata", "resourceVersion")
 		byResource := schema.GroupKind{Group: res.Group, Kind: res.Plural}
 		return apierrors.NewInvalid(byResource, name, field.ErrorList{field.Invalid(path, 0, "must be specified for an update")})
 	}
 	version, err := strconv.ParseUint(given, 10, 64)
 	if err != nil {
-		return apierrors.NewInvalid(res.gk, name, field.ErrorList{field.Invalid(metadataPath.Child("resourceVersion"), given, err.Error())})
+		return apierrors.NewInvalid(res.GroupKind, name, field.ErrorList{field.Invalid(field.NewPath("metadata", "resourceVersion"), given, err.Error())})
 	}
-	if version != old.version {
-		return conflict(res, name, registry.OptimisticLockErrorMsg)
+	if version != old.Version() {
+		return res.Conflict(name, registry.OptimisticLockErrorMsg)
 	}
 	return nil
 }
@@ -185,20 +192,9 @@ func checkPreconditions(old *Object, meta map[string]any, w write) error {
 // completesDeletion reports whether an update removes the object: it is terminating, has no grace
 // period, and has no finalizer left.
 func completesDeletion(old, next *Object) bool {
-	if old.meta()["deletionTimestamp"] == nil || next.hasFinalizers() {
+	if old.Meta()["deletionTimestamp"] == nil || next.HasFinalizers() {
 		return false
 	}
-	grace, ok := integer(old.meta(), "deletionGracePeriodSeconds")
+	grace, ok := jsonmap.Integer(old.Meta(), "deletionGracePeriodSeconds")
 	return !ok || grace == 0
-}
-
-// hasFinalizers reports whether finalizers block the object's removal. For a namespace,
-// spec.finalizers count too.
-func (o *Object) hasFinalizers() bool {
-	list, _ := o.meta()["finalizers"].([]any)
-	if o.res.gk == namespaceKind {
-		more, _ := child(o.content, "spec")["finalizers"].([]any)
-		return len(list)+len(more) > 0
-	}
-	return len(list) > 0
 }

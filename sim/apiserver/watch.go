@@ -9,6 +9,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/storage"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/httpbody"
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -34,19 +38,19 @@ func (s *Server) Watch(kind string, o WatchOptions) (engine.Watch, error) {
 			return nil, err
 		}
 	}
-	return s.watch(&route{server: s, endpoint: endpoint{res: res, as: res}, format: jsonFormat}, o)
+	return s.watch(&route{server: s, Endpoint: catalog.Endpoint{Res: res, Shown: res}, encoder: httpbody.JSONEncoder(res)}, o)
 }
 
 func (s *Server) watch(to *route, o WatchOptions) (*watch, error) {
-	sel, err := newSelection(to.endpoint, o.Namespace, o.LabelSelector, o.FieldSelector)
+	sel, err := objectstore.NewFilter(to.Endpoint, o.Namespace, o.LabelSelector, o.FieldSelector)
 	if err != nil {
 		return nil, err
 	}
 	from, err := versions.ParseResourceVersion(o.ResourceVersion)
 	if err != nil {
-		return nil, plainError(err.Error())
+		return nil, apireply.PlainError(err.Error())
 	}
-	w := &watch{server: s, to: to, selection: sel, from: from,
+	w := &watch{server: s, to: to, ObjectFilter: sel, from: from,
 		initial: o.SendInitialEvents || from == 0, bookmarks: o.AllowBookmarks}
 	if w.initial && from > s.version {
 		return nil, storage.NewTooLargeResourceVersionError(from, s.version, 1)
@@ -55,7 +59,7 @@ func (s *Server) watch(to *route, o WatchOptions) (*watch, error) {
 }
 
 type watch struct {
-	selection
+	objectstore.ObjectFilter
 	server    *Server
 	to        *route
 	from      uint64 // the watch starts after this resourceVersion
@@ -73,7 +77,7 @@ func (w *watch) Open(sink func(engine.Event)) {
 		return
 	}
 	w.sink, w.seen = sink, w.server.version
-	st := w.server.store(w.to.res)
+	st := w.server.store(w.to.Res)
 	if w.initial {
 		w.sendState(st)
 	} else if !w.replay(st) {
@@ -88,7 +92,7 @@ func (w *watch) Open(sink func(engine.Event)) {
 // Close implements engine.Watch.
 func (w *watch) Close() {
 	w.closed = true
-	st := w.server.store(w.to.res)
+	st := w.server.store(w.to.Res)
 	if i := slices.Index(st.watches, w); i >= 0 {
 		// Copy the slice, because notify may be iterating over it.
 		st.watches = slices.Delete(slices.Clone(st.watches), i, i+1)
@@ -96,8 +100,8 @@ func (w *watch) Close() {
 }
 
 func (w *watch) sendState(st *store) {
-	for _, o := range slices.Clone(within(st.objects, w.namespace)) {
-		if w.matches(o) {
+	for _, o := range slices.Clone(objectstore.Within(st.Objects, w.Namespace)) {
+		if w.Matches(o) {
 			w.send(engine.Added, o, nil)
 		}
 	}
@@ -108,7 +112,7 @@ func (w *watch) sendState(st *store) {
 
 // replay sends the writes since the start version. It reports false if they were compacted.
 func (w *watch) replay(st *store) bool {
-	records, ok := st.since(w.from)
+	records, ok := st.Since(w.from)
 	if !ok {
 		w.expire(st)
 		return false
@@ -123,32 +127,32 @@ func (w *watch) replay(st *store) bool {
 }
 
 func (w *watch) expire(st *store) {
-	err := apierrors.NewResourceExpired(fmt.Sprintf("too old resource version: %d (%d)", w.from, st.dropped))
-	w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return w.to.format.errorFrame(err) }})
+	err := apierrors.NewResourceExpired(fmt.Sprintf("too old resource version: %d (%d)", w.from, st.Dropped))
+	w.sink(engine.Event{Type: engine.Error, Frame: func() []byte { return w.to.encoder.ErrorFrame(err) }})
 }
 
 // notify passes a write to the watch, unless Open already covered that write.
-func (w *watch) notify(r record) {
-	if r.object.version > w.seen {
-		w.seen = r.object.version
+func (w *watch) notify(r objectstore.LoggedWrite) {
+	if r.Object.Version() > w.seen {
+		w.seen = r.Object.Version()
 		w.filter(r)
 	}
 }
 
 // filter sends the event that a write causes for this watch's selectors. An object that starts to
 // match is ADDED, and one that stops matching is DELETED with its last matching state.
-func (w *watch) filter(r record) {
-	before := r.previous != nil && w.matches(r.previous)
-	after := r.eventType != engine.Deleted && w.matches(r.object)
+func (w *watch) filter(r objectstore.LoggedWrite) {
+	before := r.Previous != nil && w.Matches(r.Previous)
+	after := r.EventType != engine.Deleted && w.Matches(r.Object)
 	switch {
 	case after && before:
-		w.send(engine.Modified, r.object, r.previous)
+		w.send(engine.Modified, r.Object, r.Previous)
 	case after:
-		w.send(engine.Added, r.object, nil)
-	case before && r.eventType == engine.Deleted:
-		w.send(engine.Deleted, r.object, r.previous)
+		w.send(engine.Added, r.Object, nil)
+	case before && r.EventType == engine.Deleted:
+		w.send(engine.Deleted, r.Object, r.Previous)
 	case before:
-		w.send(engine.Deleted, r.previous.at(r.object.version), r.previous)
+		w.send(engine.Deleted, r.Previous.At(r.Object.Version()), r.Previous)
 	}
 }
 
@@ -156,8 +160,8 @@ func (w *watch) send(eventType string, o, previous *Object) {
 	if w.closed {
 		return
 	}
-	event := engine.Event{Type: eventType, Revision: o, Frame: func() []byte { return w.to.eventFrame(w.to.format, eventType, o) }}
-	if json := w.to.format.json; json != nil {
+	event := engine.Event{Type: eventType, Revision: o, Frame: func() []byte { return w.to.eventFrame(&w.to.encoder, eventType, o) }}
+	if json := w.to.encoder.JSONCounterpart(); json != nil {
 		event.JSON = func() []byte { return w.to.eventFrame(json, eventType, o) }
 	}
 	if previous != nil {
@@ -172,10 +176,9 @@ func (w *watch) sendBookmark(annotations map[string]any) {
 	if annotations != nil {
 		meta["annotations"] = annotations
 	}
-	w.send(engine.Bookmark, &Object{
-		res: w.to.res, ref: engine.Ref{Kind: w.to.res.key}, version: w.server.version,
-		content: map[string]any{"apiVersion": w.to.res.apiVersion, "kind": w.to.res.Kind, "metadata": meta},
-	}, nil)
+	res := w.to.Res
+	content := map[string]any{"apiVersion": res.APIVersion, "kind": res.Kind, "metadata": meta}
+	w.send(engine.Bookmark, objectstore.Wrap(res, engine.Ref{Kind: res.RefKind}, w.server.version, content), nil)
 }
 
 // SendBookmarks sends a BOOKMARK with the current resourceVersion to every open watch that allows

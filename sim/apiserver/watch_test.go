@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
@@ -104,7 +105,7 @@ func TestDeletedEvents(t *testing.T) {
 	w.Open(func(e engine.Event) { got = append(got, e) })
 	writeConfigMapHistory(t, s)
 	left, gone := got[2], got[4]
-	if l := text(child(child(left.Revision.Content(), "metadata"), "labels"), "l"); l != "red" || left.Revision.Version() != 4 || left.Previous.Version() != 2 {
+	if l := jsonmap.Text(jsonmap.Child(jsonmap.Child(left.Revision.Content(), "metadata"), "labels"), "l"); l != "red" || left.Revision.Version() != 4 || left.Previous.Version() != 2 {
 		t.Errorf("left the selection: want label red at version 4 after 2, got %s at %d after %d", l, left.Revision.Version(), left.Previous.Version())
 	}
 	if gone.Revision.Version() != 6 || gone.Previous.Version() != 3 {
@@ -231,7 +232,7 @@ func TestChanges(t *testing.T) {
 		if r == nil {
 			return "-"
 		}
-		return text(child(r.Content(), "metadata"), "resourceVersion")
+		return jsonmap.Text(jsonmap.Child(r.Content(), "metadata"), "resourceVersion")
 	}
 	s.Observe(func(c engine.Change) {
 		got = append(got, strings.Join([]string{c.Type, c.Ref.Key(), version(c.Before), version(c.After)}, " "))

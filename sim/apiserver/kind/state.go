@@ -33,6 +33,9 @@ type State struct {
 // Own lists the run-specific metadata fields. Rules neither read nor write them.
 var Own = []string{"resourceVersion", "creationTimestamp", "managedFields"}
 
+// SystemFields are the metadata fields that a client cannot set on create.
+var SystemFields = []string{"uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink", "resourceVersion"}
+
 // Now is the placeholder in a State for the time of the write.
 const Now = "now"
 

@@ -22,7 +22,7 @@
 //     Kubernetes allows only three earlier versions, but EffectiveVersion.Validate enforces that, and run/emulation does not
 //     call it. The gates accept any version.
 //  2. Separate the default from the newest. Scenarios, try, serve and a suite that names no version stay on 1.37, and enter
-//     that emulation.Release as suites do. The constants in sim/apiserver/discovery.go, sim/apiserver/openapi and
+//     that emulation.Release as suites do. The constants in apiserver/internal/catalog, sim/apiserver/openapi and
 //     simulator/kubenode follow the release, and 1.37 keeps reporting v1.37.2. A race file without a version already means
 //     1.37, through minorOfUnversionedFiles.
 //  3. Update the modules, in the root and in hack/envtest, and raise newestMinor. Kubernetes 1.38 needs Go 1.27, so go.mod
