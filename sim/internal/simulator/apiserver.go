@@ -43,7 +43,7 @@ func (o *Options) server(clock engine.Clock, w *SimulatedCluster) (API, State) {
 	if o.Server != nil {
 		return o.Server(clock)
 	}
-	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.compiled.sim.resources, Webhooks: w.webhook, Exec: w.exec, Log: w.log,
+	s := apiserver.New(apiserver.Options{Clock: clock, Seed: o.Seed, Cluster: true, Resources: w.compiled.sim.resources, Webhooks: w.stubs.Webhook, Exec: w.stubs.Exec, Log: w.stubs.Log,
 		ServiceAccounts: ChecksServiceAccounts(w.Story), TokenVolumes: w.compiled.mountsTokens(), RBAC: w.compiled.rbacOptions(), Protobuf: o.servesProtobuf(w.compiled)})
 	return s, s
 }

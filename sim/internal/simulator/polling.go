@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/polling"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -31,7 +32,7 @@ func (w *SimulatedCluster) driver() lockstep.Engine {
 	if !w.compiled.skipsPolls() || w.ending.options.inRealTime() {
 		return w
 	}
-	w.skipper = newPollSkipper(deadlines{w}, w.controllers())
+	w.skipper = polling.NewSkipper(deadlines{w}, w.controllers())
 	return skippingWorld{w}
 }
 
@@ -73,7 +74,7 @@ func (w skippingWorld) Connect(post lockstep.Post) {
 // They apply even without those checks, so that a finding that is saved with only one check has the same run.
 var usualAllowances = []time.Duration{90 * time.Second, 2 * time.Minute, 3 * time.Minute}
 
-// deadlines tells a pollSkipper which times of a run matter.
+// deadlines implements polling.RunTimes.
 type deadlines struct{ world *SimulatedCluster }
 
 // Healed returns the time at which the last fault ends.

@@ -155,8 +155,8 @@ func runOnce(t *testing.T, story *compiled, variant string, o Options) *outcome 
 		r.Trace = &engine.Trace{}
 	case report.Aborted:
 		r.Status, r.Detail, r.Trace = run.Aborted, report.Hung, &engine.Trace{}
-	case w != nil && w.functions.failure != "": // any verdict would be about the fake
-		r.Status, r.Detail, r.Trace = run.Hung, w.functions.failure, &engine.Trace{}
+	case w != nil && w.stubs.BrokenFake() != "": // any verdict would be about the fake
+		r.Status, r.Detail, r.Trace = run.Hung, w.stubs.BrokenFake(), &engine.Trace{}
 	case report.Hung != "":
 		r.Status, r.Detail, r.Trace = run.Hung, report.Hung, &engine.Trace{}
 	default:
@@ -173,7 +173,7 @@ func (w *SimulatedCluster) result(r *run.Result, o *Options) {
 	r.Value = w.value(o.Value)
 	r.Unapplied = w.Engine.Unapplied()
 	r.Advice = w.advice()
-	*r.StubUse() = w.stubUse
+	*r.StubUse() = w.stubs.Use
 	r.Exits = w.exits()
 	r.Denials = w.denials()
 	if server, simulated := w.API.(*apiserver.Server); simulated && o.Grants {

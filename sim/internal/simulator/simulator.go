@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/stubs"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
@@ -43,7 +44,7 @@ type simulator struct {
 func kubernetesPack() Pack {
 	return Pack{
 		Name:     "kubernetes",
-		Kinds:    append(apiserver.Builtin(), recordResource),
+		Kinds:    append(apiserver.Builtin(), stubs.RecordResource),
 		Funcs:    map[string]string{"Namespace": "ns"}, // CEL reserves "namespace"
 		StandIns: cluster.StandIns(),
 	}

@@ -1,13 +1,13 @@
 package simulator
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/stubs"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -21,35 +21,11 @@ func (u user) StopSystem(system string, lasts time.Duration) {
 	u.After(engine.Point{Verb: "bring-up", Object: system}, lasts, func() error { return nil })
 }
 
-// stubName returns the name by which an outage refers to a stub.
-func stubName(s *story.System) string { return cmp.Or(s.Host, s.Service, s.Match) }
-
-// systemsAt implements engine.Config.SystemsAt.
-func (w *SimulatedCluster) systemsAt(r *engine.Request) (names []string) {
-	if r.Method == lockstep.MethodFunc || r.Method == lockstep.MethodFuncNoError {
-		return nil
-	}
-	to := w.systems.resolve(r)
-	for i := range w.Story.Given.Applications {
-		app := &w.Story.Given.Applications[i]
-		if _, matches := w.reach(app.Target, app.Container, to); matches {
-			names = append(names, app.Name)
-		}
-	}
-	for i := range w.Story.Given.Systems {
-		stub := &w.Story.Given.Systems[i]
-		if _, matches := w.reach(stub.Target(), "", to); matches {
-			names = append(names, stubName(stub))
-		}
-	}
-	return names
-}
-
 // checkOutages reports each outage of a system that neither the scenario nor a pack has.
 func (m *simulator) checkOutages(s *story.Scenario) error {
 	names := slices.Collect(maps.Keys(m.systems))
 	for i := range s.Given.Systems {
-		names = append(names, stubName(&s.Given.Systems[i]))
+		names = append(names, stubs.Name(&s.Given.Systems[i]))
 	}
 	for _, app := range s.Given.Applications {
 		names = append(names, app.Name)
@@ -95,7 +71,7 @@ func (w *SimulatedCluster) noteCalls(arrivals []lockstep.Arrival) {
 		case a.Kind == lockstep.Call:
 			w.called[a.System] = true
 		case a.Kind == lockstep.Request && a.System != "":
-			for _, name := range w.systemsAt(&engine.Request{Host: a.System, Method: a.Method, Header: a.Header}) {
+			for _, name := range w.stubs.SystemsAt(&engine.Request{Host: a.System, Method: a.Method, Header: a.Header}) {
 				w.called[name] = true
 			}
 		}

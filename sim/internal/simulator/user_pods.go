@@ -4,4 +4,4 @@ import "github.com/vmreplay/vmreplay/sim/engine"
 
 // FailContainers makes the containers of a pod exit with an error, and reports whether they were
 // running.
-func (u user) FailContainers(pod engine.Ref) bool { return u.failContainers(pod) }
+func (u user) FailContainers(pod engine.Ref) bool { return u.stubs.FailContainers(pod) }

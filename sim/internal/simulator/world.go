@@ -11,6 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/polling"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/stubs"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -27,9 +29,7 @@ type SimulatedCluster struct {
 	compiled      *compiled // the parts of Story
 	state         State
 	cluster       *cluster.Cluster
-	systems       *systemStubs
-	applications  *applications
-	functions     *replacedFunctions
+	stubs         *stubs.ScenarioStubs
 	started       map[string]func(op string, args []string) ([]byte, error) // the results of System.Start, by name
 	monitor       *check.Monitor
 	timeline      *timeline
@@ -37,14 +37,11 @@ type SimulatedCluster struct {
 	bound         time.Duration // time allowed to converge (Options.Bound); 0 outside a search
 	exitHistories map[string]*exitHistory
 	// running holds the controllers that have been started and not stopped since.
-	running      map[string]bool
-	post         lockstep.Post // calls a process's HTTP server; nil outside a lockstep run
-	missingStubs []run.Advice  // commands and logs that no stub answered
-	stubUse      run.StubUse
-	called       calledSystems
-	modes        map[string]lockstep.Mode // the modes that restarts have set, by process
-	ending       ending
-	skipper      *pollSkipper // nil unless polls are skipped
+	running map[string]bool
+	called  calledSystems
+	modes   map[string]lockstep.Mode // the modes that restarts have set, by process
+	ending  ending
+	skipper *polling.Skipper // nil unless polls are skipped
 }
 
 // engineClock gives the API server the engine's clock. The indirection is needed because the server
@@ -68,13 +65,14 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 	story := compiledOf(s)
 	w := &SimulatedCluster{Story: s, Variant: variant, compiled: story, bound: o.Bound, exitHistories: map[string]*exitHistory{}, running: map[string]bool{}, ending: ending{options: o}}
 	w.ending.at = cmp.Or(o.end, story.Until+extraTime(story, variant, o))
+	w.stubs = stubs.New(&s.Given)
 	clock := &engineClock{}
 	w.API, w.state = o.server(clock, w)
 	w.Engine = engine.New(engine.Config{
 		Seed: o.Seed, Start: start, End: w.ending.at, Server: w.API,
-		Call: w.call, Systems: w.serveExternal, Local: w.local, Observe: w.observe,
+		Call: w.call, Systems: w.stubs.ServeExternal, Local: w.local, Observe: w.observe,
 		Schedule: o.schedule(story, variant), Kill: w.kill, Steal: w.steal, Exited: w.exited,
-		Callee: w.callee, RestartCallee: w.restartCallee, SystemsAt: w.systemsAt, StartArgs: w.startArgs,
+		Callee: w.stubs.Callee, RestartCallee: w.stubs.RestartCallee, SystemsAt: w.stubs.SystemsAt, StartArgs: w.startArgs,
 		PureReads: w.pureReads, Exchanges: o.Exchanges, Latency: o.latency(story), Limits: o.Limits,
 	})
 	clock.engine = w.Engine
@@ -83,7 +81,7 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 	for _, p := range story.paces {
 		w.Engine.Pace(p.process, p.latency)
 	}
-	w.systems, w.applications, w.functions = newSystemStubs(w), newApplications(w), newReplacedFunctions(w)
+	w.stubs.Start(w.Engine, w.API, w.state)
 	for _, o := range slices.Concat(story.installed, story.Given.Objects) { // the scenario's object replaces an installed one of the same name
 		if _, err := w.API.Load(o.Content); err != nil {
 			return nil, fmt.Errorf("%s:%d:%d: the object cannot be loaded: %w", o.Pos.File, o.Pos.Line, o.Pos.Column, err)
@@ -94,6 +92,7 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 	if w.cluster, err = cluster.New(host, story.fakes, story.activeFakes, story.settings()); err != nil {
 		return nil, fmt.Errorf("%s: %w", story.Metadata.Name, err)
 	}
+	w.stubs.SetNodes(w.cluster)
 	w.monitor = story.spec.Monitor(variant, w)
 	w.timeline = newTimeline(w)
 	w.called = newCalledSystems(story.Timeline)
@@ -108,9 +107,9 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 // Quiesced implements lockstep.Engine.
 func (w *SimulatedCluster) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
 	w.noteCalls(arrivals)
-	w.applications.closeDisconnected()
+	w.stubs.CloseDisconnected()
 	turn := w.Engine.Quiesced(now, w.excusePanics(now, arrivals))
-	if w.functions.failure != "" {
+	if w.stubs.BrokenFake() != "" {
 		return lockstep.Turn{Done: true}
 	}
 	if turn.Done && w.proceed() {
@@ -118,6 +117,9 @@ func (w *SimulatedCluster) Quiesced(now time.Duration, arrivals []lockstep.Arriv
 	}
 	return turn
 }
+
+// Connect implements lockstep.Caller.
+func (w *SimulatedCluster) Connect(post lockstep.Post) { w.stubs.Connect(post) }
 
 // Foresee implements lockstep.Foreseer.
 func (w *SimulatedCluster) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
@@ -205,7 +207,7 @@ func (w *SimulatedCluster) Objects(kind string) []map[string]any {
 func (w *SimulatedCluster) Count(kind string) int { return w.state.Count(kind) }
 
 func (w *SimulatedCluster) call(_, system, op string, args []string) ([]byte, error) {
-	w.stubUse.Call(system)
+	w.stubs.Use.Call(system)
 	if start := w.compiled.sim.systems[system].Start; start != nil && w.started[system] == nil {
 		if w.started == nil {
 			w.started = map[string]func(string, []string) ([]byte, error){}

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/stubs"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -49,7 +49,7 @@ func (w *webhooks) call(to kind.Webhook, review []byte) (answer []byte, err erro
 	}
 	answer = w.recall(to.URL, review)
 	if answer == nil {
-		answer, err = simulator.CallWebhook(w.post, to, review)
+		answer, err = stubs.CallWebhook(w.post, to, review)
 	}
 	switch {
 	case errors.Is(err, apiserver.ErrUnserved):

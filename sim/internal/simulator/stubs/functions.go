@@ -1,4 +1,4 @@
-package simulator
+package stubs
 
 import (
 	"bytes"
@@ -15,7 +15,7 @@ import (
 // replacedFunctions serves the calls of the operator's functions that the user has replaced with fakes. A fake runs
 // in the operator's process, but its state is kept here.
 type replacedFunctions struct {
-	world *SimulatedCluster
+	stubs *ScenarioStubs
 	state lockstep.FakeState
 	// pods caches the JSON list of all pods. It is nil after a pod has changed.
 	pods []byte
@@ -23,9 +23,9 @@ type replacedFunctions struct {
 	failure string
 }
 
-func newReplacedFunctions(w *SimulatedCluster) *replacedFunctions {
-	f := &replacedFunctions{world: w}
-	w.API.Observe(func(c engine.Change) {
+func newReplacedFunctions(all *ScenarioStubs) *replacedFunctions {
+	f := &replacedFunctions{stubs: all}
+	all.api.Observe(func(c engine.Change) {
 		if c.Ref.Kind == standin.KindPod {
 			f.pods = nil
 		}
@@ -33,19 +33,19 @@ func newReplacedFunctions(w *SimulatedCluster) *replacedFunctions {
 	return f
 }
 
-// serveExternal answers a request that is not for the API server.
-func (w *SimulatedCluster) serveExternal(r *engine.Request) *engine.Response {
+// ServeExternal answers a request that is not for the API server.
+func (s *ScenarioStubs) ServeExternal(r *engine.Request) *engine.Response {
 	if r.Method == lockstep.MethodFunc || r.Method == lockstep.MethodFuncNoError {
-		return w.functions.serve(r)
+		return s.functions.serve(r)
 	}
-	return w.systems.serve(r)
+	return s.systems.serve(r)
 }
 
 func (f *replacedFunctions) serve(r *engine.Request) *engine.Response {
-	if f.world.post == nil || f.failure != "" {
+	if f.stubs.post == nil || f.failure != "" {
 		return &engine.Response{Refused: true}
 	}
-	answer, err := f.state.Call(f.world.post, r.Header, f.listPods)
+	answer, err := f.state.Call(f.stubs.post, r.Header, f.listPods)
 	switch {
 	case err == nil:
 		return &engine.Response{Status: answer.Status, Body: answer.Body}
@@ -59,7 +59,7 @@ func (f *replacedFunctions) serve(r *engine.Request) *engine.Response {
 func (f *replacedFunctions) listPods() []byte {
 	if f.pods == nil {
 		var all [][]byte
-		for _, pod := range f.world.state.List(standin.KindPod, "") {
+		for _, pod := range f.stubs.state.List(standin.KindPod, "") {
 			all = append(all, pod.JSON())
 		}
 		f.pods = slices.Concat([]byte("["), bytes.Join(all, []byte(",")), []byte("]"))

@@ -1,4 +1,4 @@
-package simulator
+package stubs
 
 import (
 	"slices"
@@ -12,45 +12,45 @@ import (
 	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
-// exec answers a command in a pod from given.applications or given.exec. If nothing matches, it
+// Exec answers a command in a pod from given.applications or given.exec. If nothing matches, it
 // records advice and returns nil.
-func (w *SimulatedCluster) exec(pod map[string]any, command []string) any {
+func (s *ScenarioStubs) Exec(pod map[string]any, command []string) any {
 	text := strings.Join(command, " ")
-	w.stubUse.Ask(text)
-	if result := w.applications.exec(pod, command); result != nil {
+	s.Use.Ask(text)
+	if result := s.applications.exec(pod, command); result != nil {
 		return result
 	}
-	for _, e := range w.Story.Given.Exec {
+	for _, e := range s.given.Exec {
 		if selects(e.Match, pod) && wildcard.Match(e.Command, text) {
-			w.stubUse.Answer(e.Pos)
+			s.Use.Answer(e.Pos)
 			return map[string]any{"stdout": e.Stdout, "stderr": e.Stderr, "exitCode": e.ExitCode}
 		}
 	}
 	if r := []rune(text); len(r) > 60 { // shorten a long command, such as a script, to a prefix pattern
 		text = string(r[:50]) + "*"
 	}
-	w.recordMissingStub(run.UnansweredExec, text)
+	s.recordMissingStub(run.UnansweredExec, text)
 	return nil
 }
 
 // recordMissingStub adds advice about an exec or log request that no stub answered, once for each
 // command or container.
-func (w *SimulatedCluster) recordMissingStub(kind run.AdviceKind, subject string) {
-	if !slices.ContainsFunc(w.missingStubs, func(a run.Advice) bool { return a.Kind == kind && a.Subject == subject }) {
-		w.missingStubs = append(w.missingStubs, run.Advice{Kind: kind, Subject: subject})
+func (s *ScenarioStubs) recordMissingStub(kind run.AdviceKind, subject string) {
+	if !slices.ContainsFunc(s.missingStubs, func(a run.Advice) bool { return a.Kind == kind && a.Subject == subject }) {
+		s.missingStubs = append(s.missingStubs, run.Advice{Kind: kind, Subject: subject})
 	}
 }
 
-// log returns a container's log from given.logs. If no stub matches, it records advice and returns
+// Log returns a container's log from given.logs. If no stub matches, it records advice and returns
 // "".
-func (w *SimulatedCluster) log(pod map[string]any, container string) string {
-	for _, l := range w.Story.Given.Logs {
+func (s *ScenarioStubs) Log(pod map[string]any, container string) string {
+	for _, l := range s.given.Logs {
 		if selects(l.Match, pod) && (l.Container == "" || l.Container == container) {
-			w.stubUse.Answer(l.Pos)
+			s.Use.Answer(l.Pos)
 			return l.Text
 		}
 	}
-	w.recordMissingStub(run.UnansweredLog, container)
+	s.recordMissingStub(run.UnansweredLog, container)
 	return ""
 }
 

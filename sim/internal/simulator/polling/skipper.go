@@ -1,4 +1,5 @@
-package simulator
+// Package polling pauses a controller between the equal turns of a loop that changes nothing, so that a long run is cheap.
+package polling
 
 import (
 	"maps"
@@ -9,15 +10,25 @@ import (
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// A pollSkipper skips the equal turns of the controllers' polling loops in one run. Its decisions depend only on the run's
+// runTimes tells a Skipper which times of a run matter.
+type runTimes interface {
+	// Healed returns the time at which the last fault ends.
+	Healed() time.Duration
+	// NextDeadline returns the first time after now at which the user acts, a check looks at the state, or the run ends.
+	NextDeadline(now time.Duration) time.Duration
+	// CountsWrites returns the time from which a check counts the writes per minute, if one does.
+	CountsWrites() (from time.Duration, isCounted bool)
+}
+
+// A Skipper skips the equal turns of the controllers' polling loops in one run. Its decisions depend only on the run's
 // steps and times, so they are the same in every repetition.
 //
 // If a controller repeats its requests at a steady interval while nothing changes in the cluster, its
 // process is paused between two turns, as SIGSTOP would pause it. A pause is never longer than the time
 // since the last change, so a long timer fires late, but it fires. Any change ends the pause, and
 // pauses get shorter towards the next deadline, so that the controller has caught up by then.
-type pollSkipper struct {
-	times deadlines
+type Skipper struct {
+	times runTimes
 	loops []*pollingLoop
 	// changed is the time of the last significant step.
 	changed time.Duration
@@ -28,9 +39,9 @@ type pollSkipper struct {
 	pending map[uint64]*pollingLoop
 }
 
-// newPollSkipper returns a pollSkipper for the named processes.
-func newPollSkipper(times deadlines, processes []string) *pollSkipper {
-	s := &pollSkipper{times: times, idle: map[uint64]bool{}, pending: map[uint64]*pollingLoop{}}
+// NewSkipper returns a Skipper for the named processes.
+func NewSkipper(times runTimes, processes []string) *Skipper {
+	s := &Skipper{times: times, idle: map[uint64]bool{}, pending: map[uint64]*pollingLoop{}}
 	for _, name := range processes {
 		s.loops = append(s.loops, &pollingLoop{process: name, seen: map[pollRequest]time.Duration{}})
 	}
@@ -38,7 +49,7 @@ func newPollSkipper(times deadlines, processes []string) *pollSkipper {
 }
 
 // loopOf returns the loop of a process, or nil if that is no controller.
-func (s *pollSkipper) loopOf(process string) *pollingLoop {
+func (s *Skipper) loopOf(process string) *pollingLoop {
 	if i := slices.IndexFunc(s.loops, func(l *pollingLoop) bool { return l.process == process }); i >= 0 {
 		return s.loops[i]
 	}
@@ -46,7 +57,7 @@ func (s *pollSkipper) loopOf(process string) *pollingLoop {
 }
 
 // Arrived notes the messages of the processes, before the engine gets them.
-func (s *pollSkipper) Arrived(arrivals []lockstep.Arrival) {
+func (s *Skipper) Arrived(arrivals []lockstep.Arrival) {
 	for i := range arrivals {
 		switch a := &arrivals[i]; a.Kind {
 		case lockstep.Request, lockstep.Call:
@@ -65,7 +76,7 @@ func (s *pollSkipper) Arrived(arrivals []lockstep.Arrival) {
 const cacheDelay = 10 * time.Millisecond
 
 // Observe notes a step of the run.
-func (s *pollSkipper) Observe(step *engine.Step) {
+func (s *Skipper) Observe(step *engine.Step) {
 	s.steps++
 	own := s.loopOf(step.Point.Process)
 	if own != nil {
@@ -88,7 +99,7 @@ func (s *pollSkipper) Observe(step *engine.Step) {
 }
 
 // ResumeAll ends all pauses, as is needed when the API server calls a webhook.
-func (s *pollSkipper) ResumeAll() {
+func (s *Skipper) ResumeAll() {
 	for _, l := range s.loops {
 		l.resume()
 		l.turned = false
@@ -97,7 +108,7 @@ func (s *pollSkipper) ResumeAll() {
 
 // Plan begins and ends the pauses that are due after the engine has returned a turn. It returns the
 // time by which it must be called again, which is at most turn.Until.
-func (s *pollSkipper) Plan(now time.Duration, turn *lockstep.Turn) time.Duration {
+func (s *Skipper) Plan(now time.Duration, turn *lockstep.Turn) time.Duration {
 	s.noteReplies(turn.Actions)
 	until := turn.Until
 	for _, l := range s.loops {
@@ -119,7 +130,7 @@ func (s *pollSkipper) Plan(now time.Duration, turn *lockstep.Turn) time.Duration
 }
 
 // Paused returns the processes that are paused.
-func (s *pollSkipper) Paused() (processes []string) {
+func (s *Skipper) Paused() (processes []string) {
 	for _, l := range s.loops {
 		if l.until > 0 {
 			processes = append(processes, l.process)
@@ -128,7 +139,7 @@ func (s *pollSkipper) Paused() (processes []string) {
 	return processes
 }
 
-func (s *pollSkipper) noteReplies(actions []lockstep.Action) {
+func (s *Skipper) noteReplies(actions []lockstep.Action) {
 	for i := range actions {
 		if a := &actions[i]; a.Kind != lockstep.Stop {
 			delete(s.pending, a.ID)
@@ -139,7 +150,7 @@ func (s *pollSkipper) noteReplies(actions []lockstep.Action) {
 }
 
 // isWaiting reports whether a process waits for a reply. A pause could then make its request time out.
-func (s *pollSkipper) isWaiting(l *pollingLoop) bool {
+func (s *Skipper) isWaiting(l *pollingLoop) bool {
 	for _, waiting := range s.pending {
 		if waiting == l {
 			return true
@@ -149,7 +160,7 @@ func (s *pollSkipper) isWaiting(l *pollingLoop) bool {
 }
 
 // mayHideWriteLoop reports whether a check has to see more turns, up to a minute of them, to judge a loop's writes.
-func (s *pollSkipper) mayHideWriteLoop(l *pollingLoop, now time.Duration) bool {
+func (s *Skipper) mayHideWriteLoop(l *pollingLoop, now time.Duration) bool {
 	from, counted := s.times.CountsWrites()
 	proven := l.provenLoop && l.countedFrom == from
 	return counted && l.writesOften && !proven && now >= from && now <= max(from, s.changed)+time.Minute+l.period
@@ -163,7 +174,7 @@ const (
 )
 
 // pauseLength returns how long a process may be paused from now on.
-func (s *pollSkipper) pauseLength(l *pollingLoop, now time.Duration) time.Duration {
+func (s *Skipper) pauseLength(l *pollingLoop, now time.Duration) time.Duration {
 	if now < s.times.Healed() || s.mayHideWriteLoop(l, now) {
 		return 0
 	}

@@ -1,4 +1,4 @@
-package simulator
+package stubs
 
 import (
 	"errors"
@@ -21,7 +21,7 @@ import (
 
 // applications runs the stateful fakes of given.applications.
 type applications struct {
-	world       *SimulatedCluster
+	stubs       *ScenarioStubs
 	all         []*application
 	journal     lockstep.HandlerJournal
 	connections map[string]*instance     // the connections that Go handlers serve
@@ -47,10 +47,10 @@ type instance struct {
 	contacts int            // the number of calls to its Go handler
 }
 
-func newApplications(w *SimulatedCluster) *applications {
-	a := &applications{world: w, connections: map[string]*instance{}, lastUsed: map[string]time.Duration{}}
-	for i := range w.Story.Given.Applications {
-		a.all = append(a.all, &application{Application: &w.Story.Given.Applications[i], instances: map[string]*instance{}})
+func newApplications(all *ScenarioStubs) *applications {
+	a := &applications{stubs: all, connections: map[string]*instance{}, lastUsed: map[string]time.Duration{}}
+	for i := range all.given.Applications {
+		a.all = append(a.all, &application{Application: &all.given.Applications[i], instances: map[string]*instance{}})
 	}
 	return a
 }
@@ -58,7 +58,7 @@ func newApplications(w *SimulatedCluster) *applications {
 // instanceIn returns the instance of an application in a pod, or nil if it does not run.
 func (a *applications) instanceIn(app *application, o *apiserver.Object) *instance {
 	pod := podOf(o)
-	status, running := a.world.containerOf(pod, app.Container)
+	status, running := a.stubs.containerOf(pod, app.Container)
 	if !running {
 		return nil
 	}
@@ -86,19 +86,19 @@ func (a *applications) find(r *engine.Request, d *destination) (*application, *i
 		if in.pod == nil {
 			return in.app, in
 		}
-		if pod, err := a.world.state.Get(in.pod.Ref()); err != nil || a.instanceIn(in.app, pod) != in {
+		if pod, err := a.stubs.state.Get(in.pod.Ref()); err != nil || a.instanceIn(in.app, pod) != in {
 			return in.app, nil
 		}
 		return in.app, in
 	}
 	for _, app := range a.all {
-		pods, matches := a.world.reach(app.Target, app.Container, d)
+		pods, matches := a.stubs.reach(app.Target, app.Container, d)
 		if !matches {
 			continue
 		}
 		if app.Match == "" {
 			if app.instances[""] == nil {
-				app.instances[""] = &instance{app: app, started: a.world.Engine.Wall().Add(-a.world.Engine.Elapsed())}
+				app.instances[""] = &instance{app: app, started: a.stubs.engine.Wall().Add(-a.stubs.engine.Elapsed())}
 			}
 			return app, app.instances[""]
 		}
@@ -118,13 +118,13 @@ func queryOf(r *engine.Request) url.Values {
 	return values
 }
 
-// callee returns the name of the faked pod that a request is for, or "".
-func (w *SimulatedCluster) callee(r *engine.Request) string {
-	if len(w.applications.all) == 0 {
+// Callee returns the name of the faked pod that a request is for, or "".
+func (s *ScenarioStubs) Callee(r *engine.Request) string {
+	if len(s.applications.all) == 0 {
 		return ""
 	}
-	d := w.systems.resolve(r)
-	switch app, _ := w.applications.find(r, d); {
+	d := s.systems.resolve(r)
+	switch app, _ := s.applications.find(r, d); {
 	case app == nil || app.Match == "":
 		return ""
 	case d.byIP && d.service == nil && len(d.pods) == 1:
@@ -134,24 +134,24 @@ func (w *SimulatedCluster) callee(r *engine.Request) string {
 	}
 }
 
-// restartCallee makes the containers of the faked pod that a request is for exit, and reports whether it did.
-func (w *SimulatedCluster) restartCallee(r *engine.Request) bool {
-	_, in := w.applications.find(r, w.systems.resolve(r))
+// RestartCallee makes the containers of the faked pod that a request is for exit, and reports whether it did.
+func (s *ScenarioStubs) RestartCallee(r *engine.Request) bool {
+	_, in := s.applications.find(r, s.systems.resolve(r))
 	if in == nil || in.pod == nil || podOf(in.pod).Spec.RestartPolicy != corev1.RestartPolicyAlways {
 		return false
 	}
-	return w.failContainers(in.pod.Ref())
+	return s.FailContainers(in.pod.Ref())
 }
 
-// failContainers makes the containers of a pod exit, and reports whether they were running. Their
+// FailContainers makes the containers of a pod exit, and reports whether they were running. Their
 // applications stop at once, before the kubelet notices.
-func (w *SimulatedCluster) failContainers(ref engine.Ref) bool {
-	if !w.cluster.FailContainers(ref.Key()) {
+func (s *ScenarioStubs) FailContainers(ref engine.Ref) bool {
+	if !s.nodes.FailContainers(ref.Key()) {
 		return false
 	}
-	if pod, err := w.state.Get(ref); err == nil {
-		for _, app := range w.applications.all {
-			if in := w.applications.instanceIn(app, pod); in != nil {
+	if pod, err := s.state.Get(ref); err == nil {
+		for _, app := range s.applications.all {
+			if in := s.applications.instanceIn(app, pod); in != nil {
 				in.crashed = true
 			}
 		}
@@ -195,8 +195,8 @@ func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine
 	}
 	var answer *lockstep.HandlerReply
 	err := lockstep.ErrNobody
-	if a.world.post != nil {
-		answer, err = a.journal.Send(a.world.post, *call)
+	if a.stubs.post != nil {
+		answer, err = a.journal.Send(a.stubs.post, *call)
 	}
 	switch {
 	case errors.Is(err, lockstep.ErrNobody):
@@ -209,7 +209,7 @@ func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine
 		return nil, nil
 	case answer.Stream:
 		a.connections[call.Connection] = in
-		a.lastUsed[call.Connection] = a.world.Engine.Elapsed()
+		a.lastUsed[call.Connection] = a.stubs.engine.Elapsed()
 		answer.Header = map[string]string{lockstep.StreamID: call.Connection}
 		if answer.Closed {
 			answer.Header[lockstep.StreamClosed] = "true"
@@ -237,7 +237,7 @@ func selectsPods(g *story.Given) bool {
 
 // isDisconnected reports whether a request is on a connection that an outage of the application has closed.
 func (a *applications) isDisconnected(application string, r *engine.Request) bool {
-	return r.Method == lockstep.MethodTCP && a.world.Engine.WasDownSince(application, a.lastUsed[queryOf(r).Get(lockstep.StreamID)])
+	return r.Method == lockstep.MethodTCP && a.stubs.engine.WasDownSince(application, a.lastUsed[queryOf(r).Get(lockstep.StreamID)])
 }
 
 // closeDisconnected closes the handlers' ends of the connections that an outage has broken. A handler would otherwise keep
@@ -245,7 +245,7 @@ func (a *applications) isDisconnected(application string, r *engine.Request) boo
 func (a *applications) closeDisconnected() {
 	var broken []string
 	for id, used := range a.lastUsed {
-		if a.world.Engine.WasDownSince(a.connections[id].app.Name, used) {
+		if a.stubs.engine.WasDownSince(a.connections[id].app.Name, used) {
 			broken = append(broken, id)
 		}
 	}
@@ -254,7 +254,7 @@ func (a *applications) closeDisconnected() {
 		in := a.connections[id]
 		call := lockstep.HandlerCall{Application: in.app.Name, Instance: in.id, Method: lockstep.MethodTCP, Connection: id, Close: true}
 		// The call fails while no process hosts the handler, and is then repeated at the next step.
-		if _, err := a.journal.Send(a.world.post, call); !errors.Is(err, lockstep.ErrNobody) {
+		if _, err := a.journal.Send(a.stubs.post, call); !errors.Is(err, lockstep.ErrNobody) {
 			delete(a.lastUsed, id)
 		}
 	}

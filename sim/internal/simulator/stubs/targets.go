@@ -1,4 +1,4 @@
-package simulator
+package stubs
 
 import (
 	"cmp"
@@ -43,7 +43,7 @@ func (s *systemStubs) resolve(r *engine.Request) *destination {
 	}
 	d := &destination{host: r.Host, byIP: net.ParseIP(name) != nil}
 	d.port, _ = strconv.Atoi(cmp.Or(port, "80")) // 0 matches no port
-	pods, services := s.world.state.List(standin.KindPod, ""), s.world.state.List("Service", "")
+	pods, services := s.stubs.state.List(standin.KindPod, ""), s.stubs.state.List("Service", "")
 	if !d.byIP {
 		d.findName(name, pods, services)
 	} else if !d.findAddress(name, pods, services) {
@@ -128,7 +128,7 @@ func (d *destination) podPort(pod *corev1.Pod) int {
 
 // reach reports whether a request is for a target. For a target that selects pods it also returns those that
 // can receive the request, which may be none.
-func (w *SimulatedCluster) reach(t story.Target, container string, d *destination) (pods []*apiserver.Object, matches bool) {
+func (s *ScenarioStubs) reach(t story.Target, container string, d *destination) (pods []*apiserver.Object, matches bool) {
 	switch {
 	case t.Host != "":
 		return nil, run.MatchesHost(t.Host, d.host)
@@ -145,7 +145,7 @@ func (w *SimulatedCluster) reach(t story.Target, container string, d *destinatio
 			continue
 		}
 		matches = true
-		if _, running := w.containerOf(pod, container); running && !d.gone && (d.service == nil || isEndpoint(d.service, pod)) {
+		if _, running := s.containerOf(pod, container); running && !d.gone && (d.service == nil || isEndpoint(d.service, pod)) {
 			pods = append(pods, o)
 		}
 	}
@@ -160,7 +160,7 @@ func isEndpoint(service *corev1.Service, pod *corev1.Pod) bool {
 
 // containerOf returns the status of a pod's container, by default the first, and whether it runs and can be
 // reached. A pod that a scenario declares as running needs no container statuses.
-func (w *SimulatedCluster) containerOf(pod *corev1.Pod, name string) (status corev1.ContainerStatus, running bool) {
+func (s *ScenarioStubs) containerOf(pod *corev1.Pod, name string) (status corev1.ContainerStatus, running bool) {
 	if name == "" && len(pod.Spec.Containers) > 0 {
 		name = pod.Spec.Containers[0].Name
 	}
@@ -170,7 +170,7 @@ func (w *SimulatedCluster) containerOf(pod *corev1.Pod, name string) (status cor
 			status, running = c, c.State.Running != nil
 		}
 	}
-	return status, running && w.cluster.DisconnectedFor(pod.Spec.NodeName) == 0
+	return status, running && s.nodes.DisconnectedFor(pod.Spec.NodeName) == 0
 }
 
 // trailingOrdinal matches the index in the name of one of several Services or pods.
@@ -197,4 +197,28 @@ func (s *systemStubs) podsAt(d *destination) story.Target {
 		}
 	}
 	return story.Target{}
+}
+
+// Name returns the name by which an outage refers to a stub.
+func Name(s *story.System) string { return cmp.Or(s.Host, s.Service, s.Match) }
+
+// SystemsAt implements engine.Config.SystemsAt.
+func (s *ScenarioStubs) SystemsAt(r *engine.Request) (names []string) {
+	if r.Method == lockstep.MethodFunc || r.Method == lockstep.MethodFuncNoError {
+		return nil
+	}
+	to := s.systems.resolve(r)
+	for i := range s.given.Applications {
+		app := &s.given.Applications[i]
+		if _, matches := s.reach(app.Target, app.Container, to); matches {
+			names = append(names, app.Name)
+		}
+	}
+	for i := range s.given.Systems {
+		stub := &s.given.Systems[i]
+		if _, matches := s.reach(stub.Target(), "", to); matches {
+			names = append(names, Name(stub))
+		}
+	}
+	return names
 }

@@ -1,4 +1,4 @@
-package simulator
+package stubs
 
 import (
 	"cmp"
@@ -68,7 +68,7 @@ func (a *applications) route(in *instance, call *lockstep.HandlerCall, at string
 			return nil, fmt.Errorf("%s: %w", route.Pos, err)
 		}
 		if answer != nil {
-			a.world.stubUse.Answer(route.Pos)
+			a.stubs.Use.Answer(route.Pos)
 			return answer, nil
 		}
 	}
@@ -77,7 +77,7 @@ func (a *applications) route(in *instance, call *lockstep.HandlerCall, at string
 
 // variables returns what the expressions of a route can read.
 func (a *applications) variables(in *instance, call *lockstep.HandlerCall, at string) (map[string]any, error) {
-	now := a.world.Engine.Wall()
+	now := a.stubs.engine.Wall()
 	query := map[string]any{}
 	args := []any{}
 	if address, err := url.Parse(call.URL); err == nil {
@@ -118,8 +118,8 @@ func (a *applications) groupOf(in *instance) (instanceGroup, error) {
 	if in.pod == nil {
 		return g, nil
 	}
-	owner := a.world.systems.topOwner(in.pod)
-	for _, pod := range a.world.state.List(standin.KindPod, in.pod.Ref().Namespace) {
+	owner := a.stubs.systems.topOwner(in.pod)
+	for _, pod := range a.stubs.state.List(standin.KindPod, in.pod.Ref().Namespace) {
 		if !selects(in.app.Match, pod.Content()) {
 			continue
 		}
@@ -131,7 +131,7 @@ func (a *applications) groupOf(in *instance) (instanceGroup, error) {
 			return g, err
 		}
 		g.pods, g.states[pod.Ref().Name] = append(g.pods, pod.Content()), other.state
-		if a.world.systems.topOwner(pod) == owner {
+		if a.stubs.systems.topOwner(pod) == owner {
 			g.peers = append(g.peers, pod.Content())
 		}
 	}
@@ -224,7 +224,7 @@ func (a *applications) exec(content map[string]any, command []string) map[string
 		if app.Match == "" || !selects(app.Match, content) {
 			continue
 		}
-		pod, err := a.world.state.Get(engine.Ref{Kind: standin.KindPod, Namespace: standin.String(content, "metadata", "namespace"), Name: standin.String(content, "metadata", "name")})
+		pod, err := a.stubs.state.Get(engine.Ref{Kind: standin.KindPod, Namespace: standin.String(content, "metadata", "namespace"), Name: standin.String(content, "metadata", "name")})
 		if err != nil {
 			return nil
 		}

@@ -1,4 +1,4 @@
-package simulator
+package polling
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 
 // isSignificant reports whether a step may change what a controller does in its next turn. byController is true for
 // a step of a controller, including a watch event for it.
-func (s *pollSkipper) isSignificant(step *engine.Step, byController bool) bool {
+func (s *Skipper) isSignificant(step *engine.Step, byController bool) bool {
 	switch p := step.Point; {
 	case p.Process == engine.User || p.Verb == engine.VerbStart || p.Verb == engine.VerbStop:
 		return true

@@ -1,4 +1,4 @@
-package simulator
+package stubs
 
 import (
 	"bytes"
@@ -20,24 +20,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// webhook implements apiserver.Webhooks. It answers from the scenario's stub if there is one, and
+// Webhook implements apiserver.Webhooks. It answers from the scenario's stub if there is one, and
 // otherwise calls the process that serves the webhook.
-func (w *SimulatedCluster) webhook(to kind.Webhook, review []byte) ([]byte, error) {
-	all := w.Story.Given.Webhooks
-	w.stubUse.Ask(to.Name)
+func (s *ScenarioStubs) Webhook(to kind.Webhook, review []byte) ([]byte, error) {
+	all := s.given.Webhooks
+	s.Use.Ask(to.Name)
 	if i := slices.IndexFunc(all, func(told story.Webhook) bool { return told.Name == to.Name }); i >= 0 {
-		w.stubUse.Answer(all[i].Pos)
+		s.Use.Answer(all[i].Pos)
 		return stubWebhook(&all[i], review)
 	}
-	if w.post == nil {
+	if s.post == nil {
 		return nil, apiserver.ErrUnserved
 	}
-	return CallWebhook(w.post, to, review)
+	return CallWebhook(s.post, to, review)
 }
 
 // CallWebhook sends a review to the process that serves a webhook. Its errors are those of apiserver.Webhooks.
@@ -58,9 +57,6 @@ func CallWebhook(post lockstep.Post, to kind.Webhook, review []byte) ([]byte, er
 	}
 	return answer.Body, nil
 }
-
-// Connect implements lockstep.Caller.
-func (w *SimulatedCluster) Connect(post lockstep.Post) { w.post = post }
 
 func stubWebhook(w *story.Webhook, review []byte) ([]byte, error) {
 	if w.Down {
@@ -113,14 +109,4 @@ func convert(body []byte) ([]byte, error) {
 	}
 	review.Request, review.Response = nil, answer
 	return json.Marshal(review)
-}
-
-// skippedWebhooks returns advice about the webhooks that the API server skipped because nothing
-// serves them.
-func (w *SimulatedCluster) skippedWebhooks() []run.Advice {
-	server, ok := w.API.(interface{ Skipped() []string })
-	if !ok || len(server.Skipped()) == 0 {
-		return nil
-	}
-	return []run.Advice{{Kind: run.SkippedWebhooks, Names: server.Skipped()}}
 }

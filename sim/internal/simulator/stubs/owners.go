@@ -1,4 +1,4 @@
-package simulator
+package stubs
 
 import (
 	"cmp"
@@ -39,7 +39,7 @@ func (s *systemStubs) owner(reference *metav1.OwnerReference, namespace string) 
 	isOwner := func(o *apiserver.Object) bool { return o.UID() == string(reference.UID) }
 	for _, kind := range []string{reference.Kind, reference.Kind + "." + group} { // the second form tells namesakes apart
 		for _, in := range []string{namespace, ""} {
-			if o, err := s.world.state.Get(engine.Ref{Kind: kind, Namespace: in, Name: reference.Name}); err == nil && isOwner(o) {
+			if o, err := s.stubs.state.Get(engine.Ref{Kind: kind, Namespace: in, Name: reference.Name}); err == nil && isOwner(o) {
 				return o
 			}
 		}

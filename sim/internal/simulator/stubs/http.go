@@ -1,9 +1,10 @@
-package simulator
+package stubs
 
 import (
 	"cmp"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"path"
 	"regexp"
@@ -24,7 +25,7 @@ import (
 // systemStubs answers requests to the external systems that a scenario declares under
 // given.systems.
 type systemStubs struct {
-	world   *SimulatedCluster
+	stubs   *ScenarioStubs
 	history recordHistory
 	// unanswered holds the requests that no stub answered.
 	unanswered map[story.Target][]run.Route
@@ -33,11 +34,11 @@ type systemStubs struct {
 	deleted    map[string][]*apiserver.Object // the deleted objects, by kind
 }
 
-func newSystemStubs(w *SimulatedCluster) *systemStubs {
-	s := &systemStubs{world: w, history: recordHistory{}, unanswered: map[story.Target][]run.Route{}, behind: map[story.Target]story.Target{}, peers: map[string]bool{}, deleted: map[string][]*apiserver.Object{}}
-	w.API.Observe(func(c engine.Change) {
+func newSystemStubs(all *ScenarioStubs) *systemStubs {
+	s := &systemStubs{stubs: all, history: recordHistory{}, unanswered: map[story.Target][]run.Route{}, behind: map[story.Target]story.Target{}, peers: map[string]bool{}, deleted: map[string][]*apiserver.Object{}}
+	all.api.Observe(func(c engine.Change) {
 		if c.Ref.Kind == recordKind {
-			s.history.add(c, w.Engine.Elapsed())
+			s.history.add(c, all.engine.Elapsed())
 		}
 		if last, ok := c.Before.(*apiserver.Object); ok && c.After == nil {
 			s.deleted[c.Ref.Kind] = append(s.deleted[c.Ref.Kind], last)
@@ -49,7 +50,7 @@ func newSystemStubs(w *SimulatedCluster) *systemStubs {
 // serve answers a request to a host other than the API server.
 func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 	at, to := r.Asked(), s.resolve(r)
-	s.world.stubUse.Ask(at)
+	s.stubs.Use.Ask(at)
 	answer, known := s.stubbed(r, to)
 	if answer != nil {
 		return answer
@@ -57,12 +58,12 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 	pods := s.podsAt(to)
 	ask, target := routeFor(r.Method, state.WithoutSuffixes(at)), to.target(pods)
 	if !known {
-		if answer := s.world.forwardToPeer(r); answer != nil {
+		if answer := s.stubs.forwardToPeer(r); answer != nil {
 			s.peers[r.Host] = true
 			delete(s.unanswered, target) // earlier requests came before the process was listening
 			return answer
 		}
-		if s.peers[r.Host] || to.isEmpty() && selectsPods(&s.world.Story.Given) {
+		if s.peers[r.Host] || to.isEmpty() && selectsPods(s.stubs.given) {
 			return &engine.Response{Refused: true}
 		}
 	}
@@ -84,14 +85,14 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 // the request's address.
 func (s *systemStubs) stubbed(r *engine.Request, to *destination) (answer *engine.Response, known bool) {
 	at := r.Asked()
-	if app, in := s.world.applications.find(r, to); in != nil && !s.world.applications.isDisconnected(app.Name, r) {
-		answer, known = s.world.applications.serve(in, callOf(r), at), true
+	if app, in := s.stubs.applications.find(r, to); in != nil && !s.stubs.applications.isDisconnected(app.Name, r) {
+		answer, known = s.stubs.applications.serve(in, callOf(r), at), true
 	} else if app != nil {
 		return &engine.Response{Refused: true}, true
 	}
-	for i := 0; answer == nil && i < len(s.world.Story.Given.Systems); i++ {
-		system := &s.world.Story.Given.Systems[i]
-		pods, matches := s.world.reach(system.Target(), "", to)
+	for i := 0; answer == nil && i < len(s.stubs.given.Systems); i++ {
+		system := &s.stubs.given.Systems[i]
+		pods, matches := s.stubs.reach(system.Target(), "", to)
 		known = known || matches
 		switch {
 		case !matches:
@@ -144,7 +145,7 @@ func hostPattern(host string) string {
 func (s *systemStubs) answer(system *story.System, r *engine.Request, at string) *engine.Response {
 	for _, route := range system.Routes {
 		if route.Method == r.Method && matchesRoute(route, at) {
-			s.world.stubUse.Answer(route.Pos)
+			s.stubs.Use.Answer(route.Pos)
 			return routeReply(&route, route.Answer)
 		}
 	}
@@ -152,10 +153,10 @@ func (s *systemStubs) answer(system *story.System, r *engine.Request, at string)
 		of := &system.Records[i]
 		switch folder, name := path.Split(at); {
 		case at == of.Path:
-			s.world.stubUse.Answer(of.Pos)
+			s.stubs.Use.Answer(of.Pos)
 			return s.serveCollection(of, r)
 		case folder == of.Path+"/" && name != "":
-			s.world.stubUse.Answer(of.Pos)
+			s.stubs.Use.Answer(of.Pos)
 			return s.serveRecord(of, name, r)
 		}
 	}
@@ -216,12 +217,12 @@ func (s *systemStubs) advice() (all []run.Advice) {
 
 // forwardToPeer sends the request to the process of this run that serves its host. It returns nil
 // if there is none.
-func (w *SimulatedCluster) forwardToPeer(r *engine.Request) *engine.Response {
-	if w.post == nil {
+func (s *ScenarioStubs) forwardToPeer(r *engine.Request) *engine.Response {
+	if s.post == nil {
 		return nil
 	}
 	scheme := cmp.Or(r.Header[lockstep.ForwardedProto], "http")
-	answer, err := w.post(lockstep.Letter{Method: r.Method, URL: scheme + "://" + r.Host + r.Path, Header: r.Header, Body: r.Body})
+	answer, err := s.post(lockstep.Letter{Method: r.Method, URL: scheme + "://" + r.Host + r.Path, Header: r.Header, Body: r.Body})
 	switch {
 	case errors.Is(err, lockstep.ErrNobody), errors.Is(err, lockstep.ErrDown): // the process that is down may not be the one for this host
 		return nil
@@ -231,4 +232,16 @@ func (w *SimulatedCluster) forwardToPeer(r *engine.Request) *engine.Response {
 		return reply(http.StatusGatewayTimeout, err.Error())
 	}
 	return &engine.Response{Status: answer.Status, Header: answer.Header, Body: answer.Body}
+}
+
+// adviceAbout returns an Advice, without its Kind, about requests to a target.
+func adviceAbout(t story.Target) run.Advice {
+	a := run.Advice{Subject: t.Host, Service: t.Service, Match: t.Match, Port: t.Port}
+	switch {
+	case t.Service != "":
+		a.Subject = fmt.Sprintf("port %d of the Service %s", t.Port, t.Service)
+	case t.Match != "":
+		a.Subject = fmt.Sprintf("port %d of the pods with %s", t.Port, t.Match)
+	}
+	return a
 }

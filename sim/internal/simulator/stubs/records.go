@@ -1,4 +1,4 @@
-package simulator
+package stubs
 
 import (
 	"encoding/json"
@@ -74,7 +74,8 @@ func (p recordHistory) countCreated(name string) (n int) {
 // recordKind is the internal kind in which stubbed REST collections store their records.
 const recordKind = "Record"
 
-var recordResource = apiserver.Resource{
+// RecordResource is the kind of the records. Every run's API server must have it.
+var RecordResource = apiserver.Resource{
 	Group: "systems.vmreplay", Version: "v1", Plural: "records", Singular: "record", Kind: recordKind, Namespaced: true, Internal: true,
 }
 
@@ -82,7 +83,7 @@ var recordResource = apiserver.Resource{
 func (s *systemStubs) serveCollection(of *story.Records, r *engine.Request) *engine.Response {
 	switch r.Method {
 	case http.MethodGet:
-		list := s.history.list(of.Name, s.world.Engine.Elapsed()-of.Late)
+		list := s.history.list(of.Name, s.stubs.engine.Elapsed()-of.Late)
 		if of.List != "" {
 			return reply(http.StatusOK, map[string]any{of.List: list})
 		}
@@ -112,10 +113,10 @@ func decodeRecord(r *engine.Request) (data map[string]any, err error) {
 
 // serveRecord reads, replaces, patches or deletes one record.
 func (s *systemStubs) serveRecord(of *story.Records, name string, r *engine.Request) *engine.Response {
-	api, ref := s.world.API, engine.Ref{Kind: recordKind, Namespace: of.Name, Name: name}
+	api, ref := s.stubs.api, engine.Ref{Kind: recordKind, Namespace: of.Name, Name: name}
 	switch r.Method {
 	case http.MethodGet, http.MethodHead:
-		if data := s.history.at(ref.Key(), s.world.Engine.Elapsed()-of.Late); data != nil {
+		if data := s.history.at(ref.Key(), s.stubs.engine.Elapsed()-of.Late); data != nil {
 			return reply(http.StatusOK, data)
 		}
 		return reply(http.StatusNotFound, nil)
@@ -149,8 +150,8 @@ func (s *systemStubs) serveRecord(of *story.Records, name string, r *engine.Requ
 
 // create stores a new record.
 func (s *systemStubs) create(of *story.Records, name string, data map[string]any, status int) *engine.Response {
-	o, err := s.world.API.Create(map[string]any{
-		"apiVersion": recordResource.GVK().GroupVersion().String(), "kind": recordKind,
+	o, err := s.stubs.api.Create(map[string]any{
+		"apiVersion": RecordResource.GVK().GroupVersion().String(), "kind": recordKind,
 		"metadata": map[string]any{"namespace": of.Name, "name": name}, "data": data,
 	})
 	return writeResponse(status, o, err)
