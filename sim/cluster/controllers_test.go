@@ -19,9 +19,9 @@ func load(t testing.TB, text string) *run.Story {
 	return loadIn(t, "cluster", text)
 }
 
-func loadIn(t testing.TB, standIns, text string) *run.Story {
+func loadIn(t testing.TB, fakes, text string) *run.Story {
 	t.Helper()
-	header := "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: works}\ngiven:\n  standIns: " + standIns
+	header := "apiVersion: vmreplay/v1alpha1\nkind: Scenario\nmetadata: {name: works}\ngiven:\n  fakes: " + fakes
 	file := filepath.Join(t.TempDir(), "works.yaml")
 	if err := os.WriteFile(file, []byte(header+text), 0o600); err != nil {
 		t.Fatal(err)

@@ -140,7 +140,7 @@ func (w *workload) filled(tb testing.TB, lines string, offset time.Duration) (al
 func workloadScenario(tb testing.TB, fakes []string, apart time.Duration, all ...workload) *run.Story {
 	tb.Helper()
 	_, objects := cluster.Working()
-	given := map[string]any{"standIns": fakes, "objects": objects}
+	given := map[string]any{"fakes": fakes, "objects": objects}
 	var pods, timeline []any
 	for i, w := range all {
 		offset := time.Duration(i) * apart

@@ -13,10 +13,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // oldRelease holds unchanged files of release 464d807.
@@ -151,7 +151,7 @@ func TestOneNoteForOldNames(t *testing.T) {
 	if err != nil || len(all) != 74 {
 		t.Fatalf("loaded %d scenarios, want 74: %v", len(all), err)
 	}
-	var used []syntax.Deprecation
+	var used []migrate.Deprecation
 	for _, s := range all {
 		used = append(used, s.Deprecations...)
 	}
@@ -163,7 +163,7 @@ func TestOneNoteForOldNames(t *testing.T) {
   a VirtualMachine.virtualization.deckhouse.io now needs spec.blockDeviceRefs (a default was added)
   a VirtualMachineClass now needs status.phase (a default was added)
 `
-	if diff := cmp.Diff(want, syntax.DeprecationNote(used)); diff != "" {
+	if diff := cmp.Diff(want, migrate.DeprecationNote(used)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

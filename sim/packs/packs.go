@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/scenarios"
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
@@ -36,7 +37,7 @@ var profiles = sync.OnceValue(func() []*operator.Profile {
 
 // Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.
 var Simulator = sync.OnceValue(func() *run.Simulator {
-	library := simulator.Pack{Name: "stories", Library: story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS, Renames: Renames()}}
+	library := simulator.Pack{Name: "stories", Library: story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS, Renames: migrate.RenamesOfPacks()}}
 	s, err := simulator.New(append(All(), library)...)
 	if err != nil {
 		panic("packs: " + err.Error())

@@ -27,7 +27,7 @@ func (d *document) check(c *check.Check) syntax.Mapping {
 		d.Text("effect", "the effect that the finding reports: what is wrong in the cluster, in plain words", &c.Effect),
 		d.OnlyFor("restricts the check to these variants", &c.Variants),
 		d.Bool("allowAbsent", "the check may pass because an object, a list item or a key never exists, or because it never applies; without this, such a check leaves no verdict", &c.AllowAbsent),
-		d.Bool("skipInSearch", "the check applies only to runs without added faults, so a search skips it", &c.Written).Formerly("written"),
+		d.Bool("skipInSearch", "the check applies only to runs without added faults, so a search skips it", &c.Written),
 	}
 	return syntax.Mapping{What: "the check", At: &c.Pos, Fields: append(fields, choice.Fields...), Rules: append(choice.Rules,
 		syntax.Declares(&d.Checks),

@@ -53,7 +53,7 @@ func (d *document) fakes(to *[]string, works **Pos) syntax.Field {
 		}
 		read(n)
 	}
-	return f.Formerly("standIns")
+	return f
 }
 
 func (d *document) checkFake(name syntax.Name, what string, valid []string) {

@@ -44,7 +44,7 @@ func (d *document) informerDelays(to *[]InformerClock) syntax.Field {
 			Rules: []syntax.Rule{syntax.ExactlyOne("what happens to the informer", "lag", "hold")},
 		}
 	}
-	f := syntax.List(d.Reader, "informerDelays", "informer caches that lag behind the API server", to, item).Formerly("informerClock")
+	f := syntax.List(d.Reader, "informerDelays", "informer caches that lag behind the API server", to, item)
 	return f.Then(func(*yaml.Node) { d.checkOneLagEach(*to) }).Explained(
 		`Each entry slows down (lag) or pauses (hold) the watch of one process for one kind, which makes its cache stale. A watch never reorders events, so later ones queue behind a delayed one. An informer's initial list is a request and not a watch event: use a fault in the schedule to delay it.`,
 		`informerDelays:

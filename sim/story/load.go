@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -42,7 +43,7 @@ func Load(fsys fs.FS, file string, fixtures fs.FS, cat Catalog) (*Scenario, erro
 		return nil, err
 	}
 	l.addDefaults(s)
-	s.Deprecations = l.Deprecations
+	s.Deprecations = l.Old.Deprecations
 	return s, nil
 }
 
@@ -61,7 +62,7 @@ func LoadAll(sources []Source, cat Catalog) ([]*Scenario, error) {
 			errs = append(errs, problems...)
 			continue
 		}
-		if source.deprecation != (Deprecation{}) {
+		if source.deprecation != (migrate.Deprecation{}) {
 			s.Deprecations = append(s.Deprecations, source.deprecation)
 		}
 		all = append(all, s)

@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -25,8 +26,8 @@ type Source struct {
 	Name     string // the path within FS
 	Fixtures fs.FS
 
-	renames     *syntax.Renames // the built-in library's table of old names; nil if it has none
-	deprecation Deprecation     // set if the file was found by a path of an earlier release
+	renames     *migrate.Renames    // the built-in library's table of old names; nil if it has none
+	deprecation migrate.Deprecation // set if the file was found by a path of an earlier release
 }
 
 // Path returns the file name as shown in reports and positions.
@@ -37,7 +38,7 @@ type Library struct {
 	Scenarios, Fixtures embed.FS
 	// Renames, if not nil, maps names of an earlier release to current ones. It applies to all
 	// scenarios that Open finds, built in or not.
-	Renames *syntax.Renames
+	Renames *migrate.Renames
 }
 
 // library is the directory under which built-in scenarios are shown.

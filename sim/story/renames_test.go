@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -77,11 +78,11 @@ func loadOld(text string, fixtures fstest.MapFS, more ...story.Kind) (*story.Sce
 	second.Name = "Box.post.example"
 	cat := catalog()
 	cat.Kinds = slices.Concat(cat.Kinds, []story.Kind{kind("toys.example", "v1", "Box", true), second}, more)
-	cat.Renames = syntax.Renames{
+	cat.Renames = migrate.Renames{
 		Controllers: map[string]string{"plaything": "toy"},
 		Kinds:       map[string]string{"Box": "Box", "Parcel": "Box.post.example"},
 		Folders:     map[string]string{"old": "base"},
-		Defaults:    []syntax.Default{{Kind: "Widget", Field: "spec.size", Value: "small"}},
+		Defaults:    []migrate.Default{{Kind: "Widget", Field: "spec.size", Value: "small"}},
 	}
 	return story.Load(files(map[string]string{"story.yaml": with(base, text)}), "story.yaml", fixtures, cat)
 }
@@ -118,7 +119,7 @@ given:
   kind "Box" is now "Box.toys.example"
   a Widget now needs spec.size (a default was added)
 `
-	if diff := cmp.Diff(note, syntax.DeprecationNote(slices.Concat(s.Deprecations, s.Deprecations))); diff != "" {
+	if diff := cmp.Diff(note, migrate.DeprecationNote(slices.Concat(s.Deprecations, s.Deprecations))); diff != "" {
 		t.Errorf("note (-want +got):\n%s", diff)
 	}
 }

@@ -137,7 +137,7 @@ func (d *document) records(r *Records) syntax.Mapping {
 		d.Text("name", "the name of the collection in expressions: instances for record(\"instances/a\")", &r.Name).Needed(),
 		d.Text("key", "the field that identifies a record in paths; defaults to \"name\". A POST without it gets a generated value", &r.Key),
 		d.Text("list", "the field that wraps the records in a list response; by default the response is a bare list", &r.List),
-		d.Duration("readDelay", "the time until a write is visible to reads", &r.Late, 0).Formerly("late"),
+		d.Duration("readDelay", "the time until a write is visible to reads", &r.Late, 0),
 		d.optionalStub(&r.Optional),
 	}}
 }

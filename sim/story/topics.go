@@ -17,12 +17,10 @@ var tables = []*syntax.Table{event.Words, check.Words, fault.Words, check.Owed, 
 
 // A Topic documents one section of a scenario or one keyword.
 type Topic struct {
-	Name string
-	// Aliases are earlier names of the topic. Files may use them, but listings omit them.
-	Aliases []string
-	Family  string // the topic's category, such as "check"
-	Text    string
-	Fields  syntax.Fields
+	Name   string
+	Family string // the topic's category, such as "check"
+	Text   string
+	Fields syntax.Fields
 	// Words lists the keywords that an entry of this section can use in addition to Fields.
 	Words   []string
 	Example string // YAML as it appears in a scenario
@@ -56,7 +54,7 @@ func Topics(cat Catalog) []Topic {
 }
 
 func (d *document) part(f syntax.Field) Topic {
-	t := Topic{Name: f.Name, Aliases: f.Aliases(), Family: Part, Text: sentence(f.About) + f.Text, Example: f.Example}
+	t := Topic{Name: f.Name, Family: Part, Text: sentence(f.About) + f.Text, Example: f.Example}
 	if f.Inner == nil {
 		return t
 	}
@@ -79,7 +77,6 @@ func (d *document) word(table *syntax.Table, w syntax.Word) Topic {
 	}
 	part := w.New()
 	t.Fields = part.Fields(d.Reader)
-	t.Aliases = t.Fields[0].Aliases()
 	t.Example = table.In + ":\n  - " + strings.ReplaceAll(w.Example, "\n", "\n    ")
 	if demand, ok := part.(check.Demand); ok && demand.Traits().Exact {
 		t.Text += " It applies only to runs without added faults, so a search skips it."

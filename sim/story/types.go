@@ -12,6 +12,7 @@ package story
 import (
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -68,7 +69,7 @@ type Scenario struct {
 	Verdicts Verdicts
 
 	// Deprecations lists the names of an earlier release that the scenario or its path uses.
-	Deprecations []Deprecation `json:",omitempty"`
+	Deprecations []migrate.Deprecation `json:",omitempty"`
 	// Expanded is the text of the file with all that given.operator stands for, and with its real neighbours. It is nil
 	// if the file has neither.
 	Expanded []byte `json:"-"`

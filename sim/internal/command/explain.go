@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/fixtures"
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -28,9 +29,9 @@ var sampleReference = story.Topic{
 // that name, or else lists the family with that name.
 func ExplainKeyword(word string, all []story.Topic) (string, error) {
 	var texts []string
-	word = currentName(word)
+	word = migrate.Topic(word)
 	for _, t := range all {
-		if strings.EqualFold(t.Name, word) || slices.Contains(t.Aliases, word) {
+		if strings.EqualFold(t.Name, word) || slices.Contains(migrate.FormerKeywords(t.Name), word) {
 			texts = append(texts, describeTopic(t))
 		}
 	}

@@ -2,8 +2,10 @@ package command
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -59,7 +61,7 @@ func fieldsCalled(all []story.Topic, name string) []string {
 	var texts []string
 	for _, t := range all {
 		for f := range t.Fields.Deep() {
-			if !f.IsNamed(name) {
+			if f.Name != name && !slices.Contains(migrate.FormerKeywords(f.Name), name) {
 				continue
 			}
 			var b strings.Builder

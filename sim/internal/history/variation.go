@@ -48,15 +48,13 @@ func (v *Variations) YAML(name string, script *action.Script, expect []map[strin
 		return nil, err
 	}
 	root := doc.Root
-	for _, section := range []string{"schedule", "informerDelays", "informerClock", "verdicts", "grace", "expect"} {
+	for _, section := range []string{"schedule", "informerDelays", "verdicts", "grace", "expect"} {
 		yamledit.Delete(root, section)
 	}
 	yamledit.Set(root, "metadata", map[string]any{"name": name}, "")
 	yamledit.Set(root, "description", strings.Join(append([]string{"As in " + v.Scenario.Metadata.Name}, script.Sentences...), "; then ")+".", "given")
 	if fakes := v.Scenario.Given.StandIns; !slices.Contains(fakes, garbageCollector) {
-		given := yamledit.Field(root, "given")
-		yamledit.Delete(given, "standIns")
-		yamledit.Set(given, "fakes", append(slices.Clone(fakes), garbageCollector), "")
+		yamledit.Set(yamledit.Field(root, "given"), "fakes", append(slices.Clone(fakes), garbageCollector), "")
 	}
 	for i, e := range v.Scenario.Timeline {
 		if apply, ok := e.Do.(*events.Apply); ok && jsonobj.SameObject(apply.Object.Content, script.Initial) {

@@ -5,9 +5,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // Deprecations collects the names of an earlier release that a command uses, and prints each of
@@ -15,17 +14,17 @@ import (
 type Deprecations struct {
 	// Out receives the note. If it is nil, nothing is printed.
 	Out     io.Writer
-	all     []syntax.Deprecation
+	all     []migrate.Deprecation
 	printed int
 }
 
 // ControllerType returns the current name of a controller type, and records an old one.
 func (d *Deprecations) ControllerType(name string) string {
-	current, renamed := packs.Renames().Controllers[name]
+	current, renamed := migrate.RenamesOfPacks().Controllers[name]
 	if !renamed {
 		return name
 	}
-	d.add(syntax.Deprecation{What: "controller type", Old: name, New: current})
+	d.add(migrate.Deprecation{What: "controller type", Old: name, New: current})
 	return current
 }
 
@@ -45,12 +44,12 @@ func (d *Deprecations) Load(m *run.Simulator, paths ...string) ([]*run.Story, er
 // Flush prints one note with the old names that have not been printed yet, if there are any.
 func (d *Deprecations) Flush() {
 	if d.Out != nil && d.printed < len(d.all) {
-		fmt.Fprint(d.Out, syntax.DeprecationNote(d.all[d.printed:]))
+		fmt.Fprint(d.Out, migrate.DeprecationNote(d.all[d.printed:]))
 		d.printed = len(d.all)
 	}
 }
 
-func (d *Deprecations) add(more ...syntax.Deprecation) {
+func (d *Deprecations) add(more ...migrate.Deprecation) {
 	for _, one := range more {
 		if !slices.Contains(d.all, one) {
 			d.all = append(d.all, one)

@@ -23,7 +23,7 @@ deletionsComplete: 1m`,
 
 // Fields implements syntax.Part.
 func (d *DeletionsEnd) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("deletionsComplete", "how long a deletion may take", &d.Within, 1).Formerly("deletionsEnd")}
+	return syntax.Fields{r.Span("deletionsComplete", "how long a deletion may take", &d.Within, 1)}
 }
 
 // Traits implements Demand.

@@ -39,7 +39,7 @@ metadataLast: true # optional`,
 // Fields implements syntax.Part.
 func (e *Ends) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{
-		r.Objects("finalState", "the expected objects, with only the fields to compare", &e.Objects).Formerly("ends"),
+		r.Objects("finalState", "the expected objects, with only the fields to compare", &e.Objects),
 		r.Bool("metadataLast", "report owners, labels and finalizers only if nothing else differs, and ignore the order of finalizers", &e.MetadataLast),
 	}
 }

@@ -28,7 +28,7 @@ noFlapping: 1m`,
 
 // Fields implements syntax.Part.
 func (f *FlappingEnds) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("noFlapping", "the time allowed for convergence after the last timeline event", &f.Within, 1).Formerly("flappingEnds")}
+	return syntax.Fields{r.Span("noFlapping", "the time allowed for convergence after the last timeline event", &f.Within, 1)}
 }
 
 // Traits implements Demand.

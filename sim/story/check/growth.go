@@ -25,7 +25,7 @@ noGrowth: 1m`,
 
 // Fields implements syntax.Part.
 func (g *GrowthEnds) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("noGrowth", "the time allowed for convergence after the last timeline event", &g.Within, 1).Formerly("growthEnds")}
+	return syntax.Fields{r.Span("noGrowth", "the time allowed for convergence after the last timeline event", &g.Within, 1)}
 }
 
 // Traits implements Demand.

@@ -31,7 +31,7 @@ every: 2m`,
 // Fields implements syntax.Part.
 func (k *KeepsMaking) Fields(r *syntax.Reader) syntax.Fields {
 	return syntax.Fields{
-		r.Kind("keepsCreating", "the kind that is created periodically", &k.Kind).Formerly("keepsMaking"),
+		r.Kind("keepsCreating", "the kind that is created periodically", &k.Kind),
 		r.Process("by", "the process that creates the objects", &k.By).Needed(),
 		r.Span("every", "the longest allowed time between two creations", &k.Every, 1).Needed(),
 	}

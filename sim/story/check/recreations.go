@@ -23,7 +23,7 @@ maxRecreations: 5`,
 
 // Fields implements syntax.Part.
 func (r *Recreated) Fields(in *syntax.Reader) syntax.Fields {
-	return syntax.Fields{in.Int("maxRecreations", "the maximum number of recreations", &r.AtMost, 0).Formerly("recreated")}
+	return syntax.Fields{in.Int("maxRecreations", "the maximum number of recreations", &r.AtMost, 0)}
 }
 
 // Traits implements Demand.

@@ -22,7 +22,7 @@ maxRejections: 10`,
 
 // Fields implements syntax.Part.
 func (f *Refused) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Int("maxRejections", "the maximum number of consecutive rejections", &f.AtMost, 1).Formerly("refused")}
+	return syntax.Fields{r.Int("maxRejections", "the maximum number of consecutive rejections", &f.AtMost, 1)}
 }
 
 // Traits implements Demand.

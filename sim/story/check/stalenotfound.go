@@ -29,7 +29,7 @@ noStaleNotFound: 1m`,
 
 // Fields implements syntax.Part.
 func (d *ComplaintsEnd) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("noStaleNotFound", "how long the condition may persist once the object exists", &d.Within, 1).Formerly("complaintsEnd")}
+	return syntax.Fields{r.Span("noStaleNotFound", "how long the condition may persist once the object exists", &d.Within, 1)}
 }
 
 // Traits implements Demand.

@@ -24,7 +24,7 @@ noWriteLoop: 1m`,
 
 // Fields implements syntax.Part.
 func (l *LoopsEnd) Fields(r *syntax.Reader) syntax.Fields {
-	return syntax.Fields{r.Span("noWriteLoop", "the time allowed for convergence after the last timeline event", &l.Within, 1).Formerly("loopsEnd")}
+	return syntax.Fields{r.Span("noWriteLoop", "the time allowed for convergence after the last timeline event", &l.Within, 1)}
 }
 
 // Traits implements Demand.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
@@ -35,15 +36,15 @@ type Catalog struct {
 	// Setups is the folder in which a command has prepared the operator for given.operator, or "".
 	Setups string
 	// Renames translates the names of an earlier release.
-	Renames Renames
+	Renames migrate.Renames
 }
 
 // A Later is a custom kind whose CRD is created during the run.
 type Later struct {
 	APIVersion string `yaml:"apiVersion"`
 	Kind       string `yaml:"kind"`
-	Plural     string `yaml:"plural"`  // empty for the regular plural
-	Cluster    bool   `yaml:"cluster"` // the kind is cluster-scoped
+	Plural     string `yaml:"plural"`        // empty for the regular plural
+	Cluster    bool   `yaml:"clusterScoped"` // the kind is cluster-scoped
 }
 
 // A Cluster lists the simulated components and default objects of a working cluster.

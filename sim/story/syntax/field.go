@@ -2,7 +2,6 @@ package syntax
 
 import (
 	"iter"
-	"slices"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -24,21 +23,8 @@ type Field struct {
 	// Inner returns the fields of the nested mapping, or of each item of the list.
 	Inner func() Fields
 
-	needed  bool
-	aliases []string
+	needed bool
 }
-
-// Formerly adds hidden aliases: earlier names of the field that files may still use.
-func (f Field) Formerly(names ...string) Field {
-	f.aliases = slices.Concat(f.aliases, names)
-	return f
-}
-
-// Aliases returns the earlier names of the field.
-func (f Field) Aliases() []string { return f.aliases }
-
-// IsNamed reports whether name is the name of the field or one of its aliases.
-func (f Field) IsNamed(name string) bool { return f.Name == name || slices.Contains(f.aliases, name) }
 
 // Needed marks the field as required.
 func (f Field) Needed() Field {
@@ -77,7 +63,7 @@ func (f Fields) walk(yield func(Field) bool) bool {
 
 func (f Fields) find(name string) *Field {
 	for i := range f {
-		if f[i].IsNamed(name) {
+		if f[i].Name == name {
 			return &f[i]
 		}
 	}

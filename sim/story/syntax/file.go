@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
@@ -31,7 +32,7 @@ type Reader struct {
 	raw    []byte
 }
 
-// Open parses one file. It returns nil after reporting an error.
+// Open parses one file, and gives its keywords their current names. It returns nil after reporting an error.
 //
 // Positions use the file names of fsys, unless it implements Named.
 func (s *Scope) Open(fsys fs.FS, name string) *Reader {
@@ -47,6 +48,13 @@ func (s *Scope) Open(fsys fs.FS, name string) *Reader {
 	}
 	s.texts[r.file] = text
 	if !r.isText() || !r.parse() || !r.aliasesAreSmall() {
+		return nil
+	}
+	conflicts := migrate.Keywords(r.Root)
+	for _, c := range conflicts {
+		r.Errorf(r.Pos(c.Second), "%s", c)
+	}
+	if len(conflicts) > 0 {
 		return nil
 	}
 	mask.RestoreYAML(r.file, r.Root)

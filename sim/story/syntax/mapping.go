@@ -31,10 +31,6 @@ func (r *Reader) Read(n *yaml.Node, m Mapping) *Found {
 			f.misspelt(at, e.Key.Value, m.Fields.Names())
 			continue
 		}
-		if first, twice := f.at[field.Name]; twice {
-			r.Errorf(at, "field %q is already set on line %d under its other name: keep %q only", e.Key.Value, first.Line, field.Name)
-			continue
-		}
 		f.at[field.Name] = at
 		field.Read(e.Value)
 	}

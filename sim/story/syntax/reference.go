@@ -57,6 +57,20 @@ func (r *Reader) kindCalled(n Name) string {
 	return n.Text
 }
 
+// renamedKind returns the kind that a name meant in an earlier release, or "". matches are the kinds that now have the name.
+func (r *Reader) renamedKind(name string, matches []expr.Kind) string {
+	var names []string
+	for _, k := range matches {
+		names = append(names, k.Name)
+	}
+	return r.Old.Kind(name, names, func(current string) string {
+		if k := r.Catalog.Kind(current); k.Name != "" {
+			return k.Full()
+		}
+		return ""
+	})
+}
+
 // Key returns a field for the key of an object of the given kind: "namespace/name" or "name".
 func (r *Reader) Key(name, about string, to, kind *string) Field {
 	f := r.Name(name, about, to, func(n Name) { r.Later(func() { r.checkKey(*kind, n) }) })

@@ -3,6 +3,8 @@ package syntax
 import (
 	"maps"
 	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 )
 
 // A Schema is a JSON schema.
@@ -36,11 +38,12 @@ func (m Mapping) Schema() Schema {
 	var rules []Schema
 	for _, f := range m.Fields {
 		properties[f.Name] = f.described()
-		for _, alias := range f.aliases {
+		former := migrate.FormerKeywords(f.Name)
+		for _, alias := range former {
 			properties[alias] = f.aliasSchema()
 		}
 		switch {
-		case f.needed && len(f.aliases) > 0:
+		case f.needed && len(former) > 0:
 			rules = append(rules, m.oneOf([]string{f.Name}))
 		case f.needed:
 			needed = append(needed, f.Name)
@@ -61,22 +64,18 @@ func (m Mapping) Schema() Schema {
 	return s
 }
 
-// oneOf returns a schema that requires exactly one of the named fields or their aliases.
+// oneOf returns a schema that requires exactly one of the named fields or their former names.
 func (m Mapping) oneOf(names []string) Schema {
 	var alternatives []Schema
 	for _, name := range names {
-		spellings := []string{name}
-		if f := m.Fields.find(name); f != nil {
-			spellings = append(spellings, f.aliases...)
-		}
-		for _, spelling := range spellings {
+		for _, spelling := range append([]string{name}, migrate.FormerKeywords(name)...) {
 			alternatives = append(alternatives, Schema{"required": []string{spelling}})
 		}
 	}
 	return Schema{"oneOf": alternatives}
 }
 
-// aliasSchema returns the schema for an alias of the field: editors accept the alias but do not
+// aliasSchema returns the schema for a former name of the field: editors accept the name but do not
 // offer it. doNotSuggest is an extension that the YAML language server understands.
 func (f Field) aliasSchema() Schema {
 	s := maps.Clone(f.Schema())

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 )
 
 // A Scope is the state shared by all files of one scenario: the declared names and the errors found
@@ -20,11 +22,8 @@ type Scope struct {
 
 	Controllers, StandIns, Events, Checks, Nodes, Leases Names
 
-	// Deprecations lists the names of an earlier release that the files use.
-	Deprecations []Deprecation
-	// Outdated reports that the scenario has a controller type or kind that only an earlier
-	// release had.
-	Outdated bool
+	// Old translates the names of an earlier release that the files use.
+	Old migrate.Translator
 
 	errs     Errors
 	problems int               // the number of errors, including those beyond the limit
@@ -36,7 +35,7 @@ type Scope struct {
 // NewScope returns an empty scope that checks names against cat.
 func NewScope(cat Catalog) *Scope {
 	return &Scope{
-		Catalog: cat, compiled: map[string]error{},
+		Catalog: cat, Old: migrate.Translator{Renames: cat.Renames}, compiled: map[string]error{},
 		Controllers: Names{Sort: "process"}, StandIns: Names{Sort: "fake"},
 		Events: Names{Sort: "event"}, Checks: Names{Sort: "check"},
 		Nodes: Names{Sort: "node"}, Leases: Names{Sort: "lease"},

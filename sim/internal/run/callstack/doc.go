@@ -1,7 +1,7 @@
 // Package callstack reads the call stacks that a run records.
 //
 // The operator's process reports where its code makes a request, logs a line or panics. Each frame crosses the
-// process boundary as one string, and released fields such as engine.Exchange.Callers keep that form:
+// process boundary as one string, and fields such as engine.Exchange.Callers keep that form:
 //
 //	internal/controller/widget.go:88 (*Reconciler).ensure.func1
 //

@@ -53,17 +53,9 @@ func (s *parsedScenario) replaceModels(models []*yaml.Node, name string) {
 	}
 }
 
-// fakesField returns the name of the field given.fakes, which an earlier release called standIns.
-func (s *parsedScenario) fakesField() string {
-	if yamledit.Field(yamledit.Field(s.root, "given"), "standIns") != nil {
-		return "standIns"
-	}
-	return "fakes"
-}
-
 // fakes returns the entries of given.fakes.
 func (s *parsedScenario) fakes() (entries []*yaml.Node) {
-	list := yamledit.Field(yamledit.Field(s.root, "given"), s.fakesField())
+	list := yamledit.Field(yamledit.Field(s.root, "given"), "fakes")
 	if list != nil && list.Value == run.WholeCluster {
 		return []*yaml.Node{list}
 	}
@@ -71,7 +63,7 @@ func (s *parsedScenario) fakes() (entries []*yaml.Node) {
 }
 
 func (s *parsedScenario) setFakes(entries []*yaml.Node) {
-	list := yamledit.Field(yamledit.Field(s.root, "given"), s.fakesField())
+	list := yamledit.Field(yamledit.Field(s.root, "given"), "fakes")
 	if list.Kind == yaml.ScalarNode { // the first entry is the node itself
 		entries[0] = new(*list)
 	}

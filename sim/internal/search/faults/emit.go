@@ -69,7 +69,7 @@ func (s *Search) render(f *finding.Finding, source story.Source, path string, ke
 		events, crds = dropOperatorEvents(root, s.player.Story.Scenario, events), slices.DeleteFunc(crds, isInCache)
 	}
 	for name, dropped := range map[string][]int{
-		"timeline": events, "informerDelays": reduced.clocks, "informerClock": reduced.clocks,
+		"timeline": events, "informerDelays": reduced.clocks,
 		"expect": append(s.player.unsearched(), reduced.checks...),
 	} {
 		list := yamledit.Field(root, name)

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 )
 
 // A Document is a YAML document whose root is a mapping.
@@ -17,7 +19,7 @@ type Document struct {
 	Root *yaml.Node
 }
 
-// Parse reads the first document of text.
+// Parse reads the first document of text. A scenario or project file gets the current keywords.
 func Parse(text []byte) (*Document, error) {
 	var d Document
 	if err := yaml.Unmarshal(text, &d.Node); err != nil {
@@ -27,6 +29,7 @@ func Parse(text []byte) (*Document, error) {
 		return nil, errors.New("expected a YAML mapping")
 	}
 	d.Root = resolve(d.Node.Content[0])
+	migrate.Keywords(d.Root) // loading the file reports a conflict
 	return &d, nil
 }
 

@@ -28,7 +28,7 @@ given:
       status:
         allocatable: {cpu: "4", memory: 4Gi, pods: "10"}
         conditions: [{type: Ready, status: "True"}]
-  standIns: [scheduler, kubelet]
+  fakes: [scheduler, kubelet]
 controllers:
   - {name: web-controller, type: tree}
 timeline:
