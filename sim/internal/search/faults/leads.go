@@ -37,7 +37,7 @@ func (p *Player) ground(r *run.Result) iter.Seq2[Ground, *engine.Step] {
 					reached = append(reached, Ground{Kind: c.Ref.Kind, Detail: phase})
 				}
 			}
-			if !p.isControllerWork(s) {
+			if !p.underTest[s.Point.Process] || !isWork(s) {
 				continue
 			}
 			at := s.Point
@@ -69,11 +69,10 @@ func (p *Player) runWarm(s fault.Schedule) *run.Result {
 	return r
 }
 
-// isControllerWork reports whether a step belongs to the code under test and is not a heartbeat, a
-// bookmark or a refused connection.
-func (p *Player) isControllerWork(s *engine.Step) bool {
+// isWork reports whether a step is not a heartbeat, a bookmark or a refused connection.
+func isWork(s *engine.Step) bool {
 	at := s.Point
-	return p.underTest[at.Process] && at.Detail != engine.Bookmark && s.Class() != engine.ClassRefused && at.Kind != "Event" && at.Kind != "Lease"
+	return at.Detail != engine.Bookmark && s.Class() != engine.ClassRefused && at.Kind != "Event" && at.Kind != "Lease"
 }
 
 // leads returns the coverage of a run that the run without faults lacks, grouped by the decision
