@@ -315,13 +315,14 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 	r = recorded.WithFailedAttempts(r)
 	followsFailure, dealt := of.IsRest, len(of.Covers)
 	var lastFailure wire.StackLine
+	var failedSetUps []*suite.TestRun
 	hasSuspect := false
 	for _, test := range r.Tests {
 		failsUnvaried := test.Failure != nil && s.isUnvaried[test.Name] // as after a stall in its parent
 		if !s.rounds.IsSearched(test.Name) && !failsUnvaried {
 			isSetUp := test.Kind == wire.SuiteNode || test.HasSpecs
 			if isSetUp && test.Failure != nil && !slices.ContainsFunc(s.Broken, func(f races.Failed) bool { return f.Test == test.Test }) {
-				s.Excused = races.WithFailed(s.Excused, races.FailedOf(test, "the set-up and the clean-up of a suite are not searched"))
+				failedSetUps = append(failedSetUps, test)
 			}
 			continue
 		}
@@ -338,6 +339,9 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 			followsFailure = true
 			lastFailure = test.Failure.Place
 		}
+	}
+	for _, setUp := range failedSetUps {
+		noteFailedSetUp(s, of, setUp, followsFailure)
 	}
 	if !hasSuspect {
 		noteFailureOutsideTests(s, of, r)

@@ -69,6 +69,25 @@ func denyVerdict(s *suiteSearch, format string, args ...any) {
 	}
 }
 
+// noteFailedSetUp accounts for a set-up or clean-up that passes without faults, and has failed in a round. No analysis can
+// decide such a failure, so it is excused only if the round has given it another cause.
+func noteFailedSetUp(s *suiteSearch, of planning.SearchRound, setUp *suite.TestRun, followsFailure bool) {
+	var excuse string
+	switch {
+	case followsFailure:
+		excuse = "it has followed the failure of a test"
+	case of.Plan.Tests != nil:
+		excuse = "its schedule has run only some of the tests"
+	case s.options.Goal != nil:
+		excuse = "the set-up and the clean-up of a suite are not searched"
+	default:
+		denyVerdict(s, "in schedule %d, %q fails at %s, and no analysis is possible in the set-up or clean-up of a suite: check what that line demands of late and failed requests, or move it into a test",
+			of.Number, setUp.Name, races.SiteOf(setUp.Test, setUp.Failure))
+		return
+	}
+	s.Excused = races.WithFailed(s.Excused, races.FailedOf(setUp, excuse))
+}
+
 // noteFailureOutsideTests accounts for a round that has failed or crashed, although none of the searched tests has failed.
 // A failed assertion of the set-up or the clean-up has its own entry, and so has a data race.
 func noteFailureOutsideTests(s *suiteSearch, of planning.SearchRound, r *suite.SuiteResult) {

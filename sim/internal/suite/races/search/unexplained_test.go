@@ -76,6 +76,30 @@ func TestAFailureOutsideTheTestsLeavesNoVerdict(t *testing.T) {
 	}
 }
 
+func TestAFailedCleanUpIsExcusedOnlyAfterAFailedTest(t *testing.T) {
+	for _, c := range []struct {
+		spec      modelSpec
+		isExcused bool
+	}{
+		{modelSpec{"sound", soundSpec}, false},
+		{modelSpec{"fails", swallowingController}, true},
+	} {
+		m := newModel(t, c.spec)
+		r := m.search(Options{Budget: ampleBudget, Run: func(ctx context.Context, run suite.Invocation) (*suite.SuiteResult, error) {
+			result, err := m.run(ctx, run)
+			spec := result.Tests[0]
+			if slices.ContainsFunc(spec.Faults, suite.IsError) && c.isExcused == (spec.Failure != nil) {
+				failure := &wire.FailedAssertion{Place: wire.StackLine{File: "suite_test.go", Line: 9}}
+				result.Tests = append(result.Tests, &suite.TestRun{Test: wire.Test{Kind: wire.SuiteNode, Name: "AfterSuite"}, State: wire.Failed, Failure: failure})
+				result.ExitCode = 1
+			}
+			return result, err
+		}})
+		racestest.ExpectEqual(t, c.spec.name+": is excused", slices.Contains(testsOf(r.Excused), "AfterSuite"), c.isExcused)
+		racestest.ExpectEqual(t, c.spec.name+": has no verdict", strings.Contains(r.NoVerdict, `"AfterSuite" fails at suite_test.go:9`), !c.isExcused)
+	}
+}
+
 func TestAStuckControlRunExcusesNothing(t *testing.T) {
 	m := newModel(t, modelSpec{"spec", swallowingController})
 	r := m.search(Options{Budget: ampleBudget, Run: func(ctx context.Context, c suite.Invocation) (*suite.SuiteResult, error) {
