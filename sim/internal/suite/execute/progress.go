@@ -111,8 +111,12 @@ func (p *progress) count(a *activeTest, end wire.TestProgress, began bool) {
 	}
 	failsItself := end.State == wire.Failed && !a.partFailed
 	skipsItself := end.State == wire.Skipped && began
-	if failsItself || skipsItself {
-		p.Lacks = suite.WithLack(p.Lacks, suite.TestLack{Test: a.Test, IsSkipped: skipsItself, Remarks: p.remarksBefore(a)})
+	if !failsItself && !skipsItself {
+		return
+	}
+	lack := suite.WithLack(nil, suite.TestLack{Test: a.Test, IsSkipped: skipsItself, Remarks: p.remarksBefore(a)})
+	if lack != nil && (failsItself || !skipsAnyway(end.Skip)) {
+		p.Lacks = append(p.Lacks, lack...)
 	}
 }
 

@@ -1,6 +1,8 @@
 package execute
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -33,6 +35,40 @@ func TestASkipOrAFailureIsBlamedOnlyOnItsOwnDialsAndItsSetUp(t *testing.T) {
 		change("TestA/filtered", wire.Skipped)
 		if len(p.Lacks) != 2*blamed || len(p.SkipsForLack()) != blamed {
 			t.Errorf("%s dials: expected %d skips and as many failures to be blamed, found %v", dialer, blamed, p.Lacks)
+		}
+	}
+}
+
+func TestARefusalInTheSetUpIsNotBlamedForASkipThatHappensAnyway(t *testing.T) {
+	const ifShort = `func TestA(t *testing.T) { t.Parallel(); if testing.Short() { t.Skip() } }`
+	for _, c := range []struct {
+		source   string
+		skip     wire.SkipOrigin
+		isBlamed bool
+	}{
+		{source: `var _ = PIt("a", func() { use(db) })`, skip: wire.SkipOrigin{IsLeftOut: true}},
+		{source: `var _ = It("a", func() { Skip("flaky"); use(db) })`},
+		{source: `func TestA(t *testing.T) { t.Skipf("flaky") }`},
+		{source: ifShort, skip: wire.SkipOrigin{IsShort: true}},
+		{source: ifShort, isBlamed: true},
+		{source: `func TestA(t *testing.T) { if testing.Short() && db == nil { t.Skip() } }`, skip: wire.SkipOrigin{IsShort: true}, isBlamed: true},
+		{source: `func TestA(t *testing.T) { if db != nil { return }; t.Skip() }`, isBlamed: true},
+		{source: `func TestA(t *testing.T) { needDatabase(t); t.Skip() }`, isBlamed: true},
+		{source: `var _, _ = It("a", func() { Skip("flaky") }), It("b", func() { needDatabase() })`, isBlamed: true},
+		{source: `not Go`, isBlamed: true},
+	} {
+		file := filepath.Join(t.TempDir(), "a_test.go")
+		if err := os.WriteFile(file, []byte("package a\n"+c.source), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		c.skip.Body = file + ":2"
+		var p progress
+		p.remark(wire.Remark{Kind: wire.NoNetwork, Subject: "127.0.0.1:1"})
+		test := wire.Test{Kind: wire.Spec, Name: "a"}
+		p.observe(wire.TestProgress{Test: test, State: wire.Running})
+		p.observe(wire.TestProgress{Test: test, State: wire.Skipped, Skip: c.skip})
+		if isBlamed := p.SkipsForLack() != nil; isBlamed != c.isBlamed {
+			t.Errorf("%s: expected blame: %t, found %t", c.source, c.isBlamed, isBlamed)
 		}
 	}
 }

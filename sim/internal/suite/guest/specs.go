@@ -52,6 +52,9 @@ func installSpecProgress(report func(wire.TestProgress)) {
 			return
 		}
 		spec.IsListed = spec.State == wire.Passed && !hasRun
+		if spec.Kind == wire.Spec && spec.State == wire.Skipped {
+			spec.Skip = wire.SkipOrigin{IsLeftOut: !hasAttempt, Body: place, IsShort: isShort()}
+		}
 		last = spec
 		report(spec)
 	}

@@ -1,9 +1,11 @@
 package guest
 
 import (
+	"flag"
 	"reflect"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	_ "unsafe" // for go:linkname
@@ -69,9 +71,31 @@ func installProgress(report func(wire.TestProgress)) {
 	testHook = func(t *testing.T, change int) {
 		enterSimulator()
 		defer leaveSimulator()
-		report(wire.TestProgress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)})
+		test := wire.TestProgress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)}
+		if test.State == wire.Skipped {
+			test.Skip = wire.SkipOrigin{Body: startOfTest(callers()), IsShort: isShort()}
+		}
+		report(test)
 	}
 	installSpecProgress(report)
+}
+
+// startOfTest returns the file and line at which the function of the test in a stack begins, or "". A test that skips itself is
+// still on the stack when it ends.
+func startOfTest(stack []runtime.Frame) string {
+	runner := slices.IndexFunc(stack, runsTest)
+	if runner < 1 || stack[runner-1].Func == nil {
+		return ""
+	}
+	body := stack[runner-1]
+	file, line := body.Func.FileLine(body.Entry)
+	return file + ":" + strconv.Itoa(line)
+}
+
+// isShort is testing.Short, which would panic if TestMain runs specs before it has parsed the flags.
+func isShort() bool {
+	short := flag.Lookup("test.short")
+	return short != nil && short.Value.String() == "true"
 }
 
 func hasSubtests(t *testing.T) bool {

@@ -109,6 +109,16 @@ type Test struct {
 	Place string `json:",omitempty"`
 }
 
+// A SkipOrigin is what the binary knows about the cause of a skip.
+type SkipOrigin struct {
+	// IsLeftOut reports that Ginkgo has not tried the spec, as for a focus, a filter or Pending. Its reporting nodes may have run.
+	IsLeftOut bool `json:",omitempty"`
+	// Body is the file and line at which the function of the test begins, or "".
+	Body string `json:",omitempty"`
+	// IsShort is the value of testing.Short.
+	IsShort bool `json:",omitempty"`
+}
+
 // A TestProgress says that a test has a new state.
 type TestProgress struct {
 	Test
@@ -117,6 +127,8 @@ type TestProgress struct {
 	HasSubtests bool `json:",omitempty"`
 	// IsListed reports that Ginkgo calls a spec or a set-up node passed without having run it, as in a dry run.
 	IsListed bool `json:",omitempty"`
+	// Skip is set if the test has ended as Skipped.
+	Skip SkipOrigin `json:",omitzero"`
 	// Waits are those of the test so far, in the run of a search.
 	Waits Waits `json:",omitzero"`
 	// Queued is how long a parallel test has waited for other tests, as the delay of a stall at ParallelResume.
