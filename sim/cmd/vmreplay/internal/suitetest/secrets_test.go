@@ -7,6 +7,7 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	byteorder "encoding/binary"
+	"encoding/xml"
 	"fmt"
 	"io"
 	"io/fs"
@@ -272,9 +273,19 @@ func TestASuitesSecretStaysOutOfItsPage(t *testing.T) {
 	p.run(exitOK, "version")
 }
 
-func TestHostileTextIsNoWorkflowCommand(t *testing.T) {
-	_, stderr := vmreplayTest(t, suiteFixture, "--budget=6", "--report=github", "./testdata/hostiletext").expect(exitFailed, `^::error file=`, `MARK14`)
+func TestHostileTextStaysText(t *testing.T) {
+	page, junit := filepath.Join(t.TempDir(), "p.html"), filepath.Join(t.TempDir(), "j.xml")
+	_, stderr := vmreplayTest(t, suiteFixture, "--budget=6", "--report=github,html="+page+",junit="+junit, "./testdata/hostiletext").expect(exitFailed, `^::error file=`, `MARK14`)
 	if command := regexp.MustCompile(`(?m)(^|\r)\s*::\w+::MARK.*`).FindString(stderr); command != "" {
 		t.Errorf("want no command of the suite's, got %q", command)
+	}
+	if tag := regexp.MustCompile(`<img src=x onerror=MARK\d+>`).FindString(contentOf(t, page)); tag != "" {
+		t.Errorf("want no element of the suite's in the page, got %q", tag)
+	}
+	var cases struct {
+		Failures []string `xml:"testsuite>testcase>failure"`
+	}
+	if err := xml.Unmarshal([]byte(contentOf(t, junit)), &cases); err != nil || !strings.Contains(fmt.Sprint(cases), "<img src=x onerror=MARK") {
+		t.Errorf("want the suite's markup as the text of a failure, got %q and the error %v", cases, err)
 	}
 }
