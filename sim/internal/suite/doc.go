@@ -14,7 +14,7 @@
 //   - host takes the place of a test binary that go test starts.
 //   - execute runs that binary against simulated clusters.
 //   - guest runs inside the binary. Its subfolder naming gives operations their points, here and on real envtest.
-//   - startdate chooses the start of its clock, and seededfiles keeps its keys out of the user's folders.
+//   - startdate chooses the start of its clock.
 //   - racereport reads the reports of Go's race detector.
 //
 // Searching:

@@ -49,9 +49,9 @@ type Invocation struct {
 	HasWorkingCluster bool
 	// InputLog, if set, names a new file for the variables and files that the binary reads.
 	InputLog string
-	// Originals and Randomness are those of wire.MachineSettings.
-	Originals  string
-	Randomness wire.Randomness
+	// SecretsReport and HasRealSecrets are those of wire.MachineSettings.
+	SecretsReport  string
+	HasRealSecrets bool
 	// SampleFile, if set, is a file to which the binary appends what it spends its real time on. Only a first run writes it.
 	SampleFile string
 	// Control, if not nil, makes this a control run. Such a run changes none of the user's files, and ends when these
@@ -98,7 +98,7 @@ func (c *Invocation) ProcessSeed() uint64 {
 
 // Machine returns wire.BinarySettings.Machine.
 func (c *Invocation) Machine() wire.MachineSettings {
-	return wire.MachineSettings{StartsToday: c.StartsToday, Originals: c.Originals, Randomness: c.Randomness}
+	return wire.MachineSettings{StartsToday: c.StartsToday, SecretsReport: c.SecretsReport, HasRealSecrets: c.HasRealSecrets}
 }
 
 // KeepsTrace reports whether the run records the steps of its clusters.

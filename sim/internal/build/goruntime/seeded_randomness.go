@@ -20,9 +20,9 @@ var seededRandomness = &patch.Patch{
 		patch.Func("runtime/rand.go", "legacy_fastrand").Replace(`rand()`, `programRand()`),
 		patch.Func("runtime/rand.go", "legacy_fastrand64").Replace(`rand()`, `programRand()`),
 		patch.Func("hash/maphash/maphash.go", "MakeSeed").Replace(`randUint64()`, `programRand()`),
-		linkToProgramRand("math/rand/rand.go"),
-		linkToProgramRand("math/rand/v2/rand.go"),
-		linkToProgramRand("os/tempfile.go"),
+		linkRand("math/rand/rand.go", "mathRand"),
+		linkRand("math/rand/v2/rand.go", "mathRand"),
+		linkRand("os/tempfile.go", "programRand"),
 		patch.Func("crypto/internal/sysrand/rand.go", "Read").Prepend(`
 			if isSeeded() && bubbleRandBytes(b) {
 				return
@@ -50,7 +50,7 @@ var seededRandomness = &patch.Patch{
 	),
 }
 
-// linkToProgramRand redirects the function through which a package gets random numbers from the runtime.
-func linkToProgramRand(file string) patch.SourceEdit {
-	return patch.File(file).Replace(`//go:linkname runtime_rand runtime.rand`, `//go:linkname runtime_rand runtime.programRand`)
+// linkRand redirects the function through which a package gets random numbers from the runtime.
+func linkRand(file, function string) patch.SourceEdit {
+	return patch.File(file).Replace(`//go:linkname runtime_rand runtime.rand`, `//go:linkname runtime_rand runtime.`+function)
 }

@@ -66,8 +66,10 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 		s.Unset = append(s.Unset, "GOMAXPROCS")
 	}
 	cmd := exec.Command(c.Binary)
-	cmd.Dir, cmd.Env = c.Dir, c.Env
-	cmd.Stdout, cmd.Stderr = c.Stdout, c.Stderr
+	cmd.Dir = c.Dir
+	cmd.Env = c.Env
+	cmd.Stdout = c.Stdout
+	cmd.Stderr = c.Stderr
 	confined := confine(cmd, c, s.Search, j)
 	s.PrivateFiles = confined.refusal != nil
 	s.Isolated = cmd.SysProcAttr != nil

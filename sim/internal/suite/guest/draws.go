@@ -1,12 +1,11 @@
 package guest
 
 import (
+	cryptorand "crypto/rand"
+	"math/rand/v2"
 	"runtime"
 	"strings"
-	"syscall"
 	_ "unsafe" // for go:linkname
-
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // drawHook is called before each read of crypto/rand. If it returns false, the bytes come from the operating system.
@@ -14,40 +13,66 @@ import (
 //go:linkname drawHook crypto/internal/sysrand.vmreplayDraw
 var drawHook func() (isSeeded bool)
 
-// installDraws keeps the numbers that the suite's own code draws from the seed out of the reach of programs, and notices
-// the first such number. kept may be nil.
-func installDraws(kept *originals, randomness wire.Randomness) {
+// numberHook is called for each number of math/rand that stock Go would seed at random. It may replace that number.
+//
+//go:linkname numberHook runtime.vmreplayNumber
+var numberHook func() (number uint64, isReal bool)
+
+// realNumbers is seeded outside the bubble, and thus by the operating system.
+var realNumbers = newRealNumbers()
+
+func newRealNumbers() *rand.ChaCha8 {
+	var seed [32]byte
+	_, _ = cryptorand.Read(seed[:]) // never fails
+	return rand.NewChaCha8(seed)
+}
+
+// installDraws tells s of the draws of the suite's own code, and makes them real once s demands that.
+func installDraws(s *secrets) {
 	drawHook = func() bool {
-		if randomness == wire.AllReal {
-			return false
-		}
-		mayBeSecret := kept != nil || randomness == wire.RealSecrets
-		if !mayBeSecret || !isOfSuite() || inSimulator() {
+		if !isOfSuite() || inSimulator() {
 			return true
 		}
 		enterSimulator()
 		defer leaveSimulator()
-		if randomness == wire.RealSecrets {
-			return !mayDrawSecret(cachedCallers())
-		}
-		if !kept.hasSecret && mayDrawSecret(cachedCallers()) {
-			kept.noteSecret()
-		}
-		return true
+		return !isRealDraw(s, func() bool { return mayDrawSecret(cachedCallers()) })
 	}
-	if kept == nil {
-		return
-	}
-	next := startHook
-	startHook = func(path string, args []string, attr *syscall.ProcAttr, start starter) (int, error) {
-		if isOfSuite() {
-			asSimulator(func() {
-				kept.endBeforeProgram()
-				randomness = wire.RealSecrets
-			})
+	numberHook = func() (uint64, bool) {
+		if !isOfSuite() || inSimulator() {
+			return 0, false
 		}
-		return next(path, args, attr, start)
+		enterSimulator()
+		defer leaveSimulator()
+		if !isRealDraw(s, userCallsMathRand) {
+			return 0, false
+		}
+		return realNumbers.Uint64(), true
 	}
+}
+
+// isRealDraw calls isOwnDraw only if the answer matters, because that function unwinds the stack.
+func isRealDraw(s *secrets, isOwnDraw func() bool) bool {
+	if s.hasDrawn && !s.areReal || !isOwnDraw() {
+		return false
+	}
+	s.noteDraw()
+	return s.areReal
+}
+
+// userCallsMathRand is false for the draws of libraries, which are jitter and generated names. Every suite has those.
+func userCallsMathRand() bool {
+	var pcs [16]uintptr
+	isBelowRand := false
+	for _, pc := range pcs[:runtime.Callers(2, pcs[:])] {
+		for _, f := range cachedFramesOf(pc) {
+			isOfRand := hasAnyPrefix(f.Function, "math/rand.", "math/rand/v2.")
+			if isBelowRand && !isOfRand {
+				return isWrittenByUser(f)
+			}
+			isBelowRand = isOfRand
+		}
+	}
+	return false
 }
 
 // mayDrawSecret is false for the draws that every suite has: those of TLS, of envtest's certificates and of the IDs of reconciles.

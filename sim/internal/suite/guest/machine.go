@@ -38,17 +38,16 @@ func installMachine(h *host, s wire.MachineSettings) {
 	m := &machine{began: fileClockNow()}
 	m.watchPrograms()
 	times := installFileTimes(m)
-	kept := newOriginals(s.Originals)
+	guard := installSecrets(s)
 	changeHook = func(change int, name string) func() {
 		if !isOfSuite() {
 			return func() {}
 		}
 		enterSimulator()
 		defer leaveSimulator()
-		kept.keep(change, name)
+		guard.beforeChange(change, name)
 		return times.observe(change, name)
 	}
-	installDraws(kept, s.Randomness)
 	installPipeDeadlines(m)
 	installCertificateDates(h, m, s.StartsToday)
 	installLacks(h)

@@ -91,14 +91,13 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 	sampleFile, endSamples := silence.Announce(s.Path(""), record.Package)
 	first.SampleFile = sampleFile
 	endSingleRun := singlerun.Begin()
-	r, seeded, err := runWithoutSeededFiles(limited, t, first, s.Path(""))
+	r, err := runPlain(limited, t, first, s.Path(""))
 	endSingleRun() // the control runs can share their work
 	endSamples()
 	if err != nil {
 		return err
 	}
 	mask.PublicWithin(suite.NamesOf(slices.Concat(r.Begun, r.Skips))...) // shards and replays match tests by their names
-	record.SeededFiles = seeded
 	if session.MayHaveFindings(".") && !r.OnlyListed() && s.ReplaysFindingsOf(".") {
 		if err := undivided.Keep(session.Suites, binary, args); err != nil {
 			return err

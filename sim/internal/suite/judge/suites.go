@@ -26,7 +26,6 @@ func (j *judgement) enterSuites() {
 	for i := range j.Records.Runs {
 		run := &j.Records.Runs[i]
 		j.enterBinary(run, i)
-		j.enterSeededFiles(run)
 		tests.enterRetried(run)
 		tests.enter(run, i)
 	}
@@ -74,14 +73,5 @@ func (j *judgement) enterBinary(run *session.SuiteRecord, index int) {
 		j.record.Set(item, verdict.Failed, fmt.Sprintf("the test binary of %s ends with exit code %d, although no test has failed", run.Package, run.ExitCode))
 	default:
 		j.record.Set(item, verdict.Passed, "")
-	}
-}
-
-// enterSeededFiles keeps a run from passing whose keys may have stayed in the user's folders.
-func (j *judgement) enterSeededFiles(run *session.SuiteRecord) {
-	if files := run.SeededFiles; files != nil && files.Failure != "" {
-		j.record.Set(requirement("no seeded secret stays"), verdict.Unfinished, fmt.Sprintf(
-			"no verdict: the files that %s has written, such as %s, may hold keys that anyone can compute, and %s: delete those keys",
-			run.Package, userfile.Relative(files.Left[0]), files.Failure))
 	}
 }

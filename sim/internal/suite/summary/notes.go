@@ -40,6 +40,9 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 			add("those programs can use your network, because this system allows no network namespace")
 		}
 	}
+	if suite.Subjects(r.Remarks, wire.RealDraws) != nil && !r.StartedPrograms() && r.Args.GinkgoProcess() == nil {
+		add("this run may not repeat, because the suite changes your files, and its own random numbers are therefore real")
+	}
 	if suite.Subjects(r.Remarks, wire.ExistingCluster) != nil {
 		add("the suite asks for an existing cluster and gets a simulated one, which has nodes and controllers only with --fakes cluster")
 	}
@@ -64,7 +67,6 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	if addresses := suite.Unreachable(r.Remarks); addresses != "" && r.Passed() && r.SkipsForLack() == nil {
 		add("the suite passes, but it has no network and could not reach %s", addresses)
 	}
-	notes = append(notes, notesOnSeededFiles(r.SeededFiles, workDir)...)
 	doubts := doubtsAbout(r, workDir)
 	for _, doubt := range doubts {
 		notes = append(notes, mayComeFromVmreplay+doubt)
@@ -72,22 +74,6 @@ func notesOn(r *session.SuiteRecord, workDir string) (notes []string) {
 	hasLeadingGaps := hasFailureToExplain(r) && serverGaps(r) != nil
 	if len(doubts) > 0 || hasLeadingGaps {
 		add("%s", suite.HowToLeaveSimulation(r.NoCluster))
-	}
-	return notes
-}
-
-// notesOnSeededFiles says what has become of the files that may have held a secret from the seed. files may be nil.
-func notesOnSeededFiles(files *session.SeededFiles, workDir string) (notes []string) {
-	if files == nil || files.Failure != "" { // the verdict names a failure
-		return nil
-	}
-	some := func(paths []string) string {
-		return render.Plural(len(paths), "file") + ", such as " + suite.RelativeTo(workDir, paths[0])
-	}
-	notes = append(notes, "the suite has written "+some(files.Left)+", and anyone can compute the keys and passwords of a simulated run: "+
-		"vmreplay has undone those changes, so that only a second run with real randomness leaves its files")
-	if len(files.Missing) > 0 {
-		notes = append(notes, "no second run has written "+some(files.Missing))
 	}
 	return notes
 }

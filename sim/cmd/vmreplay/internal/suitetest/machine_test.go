@@ -3,14 +3,17 @@ package suitetest
 import (
 	"crypto/ed25519"
 	"crypto/rand"
+	"crypto/rsa"
 	"crypto/x509"
 	"encoding/pem"
+	"math/big"
 	"os"
 	"path/filepath"
 	"regexp"
-	"strings"
 	"testing"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // copyOfPackage returns a module with one package of the fixture goroutines, and with some files.
@@ -29,12 +32,13 @@ func simulatedCopy(t *testing.T, dir string, args ...string) testRun {
 }
 
 // expectRealSecrets runs some tests of knownkeys in two copies. The files of secrets must differ, and the others have their content.
-func expectRealSecrets(t *testing.T, selection, output string, secrets []string, others map[string]string) {
+// It returns the second copy.
+func expectRealSecrets(t *testing.T, selection, output string, secrets []string, others map[string]string) (dir string) {
 	t.Helper()
 	seen := map[string]bool{}
 	for range 2 {
-		dir := copyOfPackage(t, "knownkeys", map[string]string{"current/password": "the user's", "settings": "intact", "rotated": "the user's"})
-		simulatedCopy(t, dir, selection).expect(exitOK, output)
+		dir = copyOfPackage(t, "knownkeys", map[string]string{"current/password": "the user's", "settings": "intact", "rotated": "the user's"})
+		simulatedCopy(t, dir, selection, "-v").expect(exitOK, output)
 		for _, name := range secrets {
 			secret := contentOf(t, filepath.Join(dir, name))
 			if secret == "" || seen[secret] {
@@ -48,31 +52,54 @@ func expectRealSecrets(t *testing.T, selection, output string, secrets []string,
 			}
 		}
 	}
+	return dir
 }
-
-var secretsOfGoCode = []string{"out/rsa.pem", "out/ed25519.pem", "out/password", "reused", "current/password"}
 
 func TestNoSecretFromTheSeedStays(t *testing.T) {
-	expectRealSecrets(t, "-skip=Program", `only a second run with real randomness`, secretsOfGoCode,
-		map[string]string{"previous/password": "the user's", "golden": "expected"})
+	secrets := []string{"out/rsa.pem", "out/ed25519.pem", "out/password", "reused", "current/password", "piped", "rotated", "weak", "weak2"}
+	dir := expectRealSecrets(t, "-run=.", `10 passed`, secrets,
+		map[string]string{"previous/password": "the user's", "rotated.bak": "the user's", "settings": "intact", "golden": "expected"})
+	block, _ := pem.Decode([]byte(contentOf(t, filepath.Join(dir, "out/rsa.pem"))))
+	key, err := x509.ParsePKCS8PrivateKey(block.Bytes)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var pool lockstep.KeyPool
+	for known := pool.Take(2048, 0); known != nil; known = pool.Take(2048, 0) {
+		if new(big.Int).GCD(nil, nil, known.N, key.(*rsa.PrivateKey).N).BitLen() > 1 {
+			t.Fatal("expected a key from new primes, found one with a prime of the pool")
+		}
+	}
 }
 
-func TestASuiteWithASecretStartsAgainBeforeItsFirstProgram(t *testing.T) {
-	expectRealSecrets(t, "-run=.", `8 passed`, append([]string{"piped", "rotated"}, secretsOfGoCode...),
-		map[string]string{"previous/password": "the user's", "rotated.bak": "the user's", "settings": "intact"})
+func TestASuiteWithASecretStartsAgainBeforeItsFirstLastingEffect(t *testing.T) {
+	for test, secrets := range map[string][]string{"WritesThroughAProgram": {"piped"}, "MissingPassword": {"reused"}, "MathRand": {"weak", "weak2"}} {
+		expectRealSecrets(t, "-run="+test, `starts again with real randomness`, secrets, nil)
+	}
+}
+
+func TestAPlainRunChangesAFileOnceAndForGood(t *testing.T) {
+	const entry = ", a session of 26"
+	dir := copyOfPackage(t, "knownkeys", map[string]string{"log": "the user's"})
+	simulatedCopy(t, dir, "-run=Appends").expect(exitOK, `this run may not repeat`)
+	simulatedCopy(t, dir, "-run=Appends", "--stuck=1s").with("SPINS=1").expect(exitInconclusive)
+	if log := contentOf(t, filepath.Join(dir, "log")); log != "the user's"+entry+entry {
+		t.Errorf("expected one entry for each command, also for that without a verdict, found %q", log)
+	}
 }
 
 func TestSecretsAreRealAfterAProgram(t *testing.T) {
 	expectRealSecrets(t, "-run=Rotates", `1 passed`, []string{"rotated"}, map[string]string{"rotated.bak": "the user's"})
 }
 
-func TestASuiteThatLeavesNoSecretRunsOnce(t *testing.T) {
+func TestASuiteWithoutALastingEffectFollowsTheSeed(t *testing.T) {
 	dir := copyOfPackage(t, "knownkeys", nil)
-	for _, tests := range []string{"Golden", "Golden|Temporary"} { // the second time, the golden file stays as it is
-		_, summary := simulatedCopy(t, dir, "-run="+tests, "-memprofile=profile").expect(exitOK)
-		if strings.Contains(unwrapped(summary), "second run") {
-			t.Errorf("%s: expected one run, found\n%s", tests, summary)
-		}
+	password := func() string {
+		out, _ := simulatedCopy(t, dir, "-run=Temporary", "-v", "-memprofile=profile").expect(exitOK)
+		return regexp.MustCompile(`draws \w+`).FindString(out)
+	}
+	if first, second := password(), password(); first != second || first == "" {
+		t.Errorf("expected two equal runs, found %q and %q", first, second)
 	}
 }
 
@@ -127,6 +154,11 @@ func TestASkipAfterARefusedConnectionIsNoVerdict(t *testing.T) {
 	}
 	run("Choice").expect(exitOK)
 	run("Itself|Migration").expect(exitFailed)
+	afterSetUp := func(tests string) testRun {
+		return simulatedPackage(t, "./testdata/skipsoffline", "-short", "-run="+tests).with("SET_UP_ADDRESS=" + address)
+	}
+	afterSetUp("Choice|Long").expect(exitOK)
+	afterSetUp("Long|Query").expect(exitInconclusive, `TestQuery skips itself`)
 }
 
 func TestAScenarioRepeatsNoKey(t *testing.T) {

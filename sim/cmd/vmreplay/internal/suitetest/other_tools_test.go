@@ -94,15 +94,15 @@ func TestMessagesBypassTheWrappedCommand(t *testing.T) {
 }
 
 func TestOnlyAPassLeadsToTheNextSeed(t *testing.T) {
-	dir := moduleWithTests(t, map[string]string{"draws": `if draw(); os.Remove("fail") == nil { t.Fail() }`})
+	dir := moduleWithTests(t, map[string]string{"draws": `draw(); if _, err := os.Stat("fail"); err == nil { t.Fail() }`})
 	write(t, dir, map[string]string{"draws/draw_test.go": "package draws\nimport (\"fmt\"; \"math/rand\")\nfunc draw() { fmt.Println(\"draws\", rand.Int63()) }\n"})
-	const script = "go test -c ./draws; ./draws.test; touch fail; ./draws.test; touch fail; ./draws.test"
+	const script = "go test -c ./draws; ./draws.test; touch fail; ./draws.test; ./draws.test"
 	out, _ := vmreplayTest(t, dir, "--simulate", "--", "sh", "-c", script).expect(exitFailed, `attempt 2 has failed: .* pass --seed 2$`)
 	drawn := numbersDrawn(out)
 	if len(drawn) != 3 || drawn[0] == drawn[1] || drawn[1] != drawn[2] {
 		t.Fatalf("expected another number after the pass, and the same after the failure, found %q", drawn)
 	}
-	vmreplayTest(t, dir, "--seed=2", "--", "./draws.test").expect(exitOK, drawn[1])
+	vmreplayTest(t, dir, "--seed=2", "--", "sh", "-c", "rm fail; ./draws.test").expect(exitOK, drawn[1])
 }
 
 func numbersDrawn(output string) []string {

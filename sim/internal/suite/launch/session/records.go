@@ -100,16 +100,6 @@ type SuiteRecord struct {
 	NoCluster bool
 	// Explanations are about the failures that were repeated.
 	Explanations []repeat.ExplainedFailure
-	// SeededFiles is nil unless the run has left files that may hold a key or a password from the seed.
-	SeededFiles *SeededFiles `json:",omitempty"`
-}
-
-// SeededFiles say what has become of the files of a run that package seededfiles has undone.
-type SeededFiles struct {
-	// Left holds the files of the first run, and Missing those among them that no second run has written again.
-	Left, Missing []string
-	// Failure says why the first run could not be undone or repeated, or is "".
-	Failure string
 }
 
 // LatestStart returns the latest time at which the clock of a run has started, or else start.
