@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"io"
+	"maps"
 	"net/url"
 	"path/filepath"
 	"slices"
@@ -34,7 +35,8 @@ func WriteSARIF(w io.Writer, searches []SearchSummary, problems ...string) error
 	}
 	run := map[string]any{"tool": map[string]any{"driver": map[string]any{"name": "vmreplay", "rules": rules}}, "results": results}
 	if len(problems) > 0 {
-		run["invocations"] = []any{failedInvocation(problems)}
+		hasFailure := slices.ContainsFunc(slices.Collect(maps.Values(shown)), (*Description).Fails)
+		run["invocations"] = []any{invocation(problems, hasFailure)}
 	}
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")
@@ -44,13 +46,18 @@ func WriteSARIF(w io.Writer, searches []SearchSummary, problems ...string) error
 	})
 }
 
-// failedInvocation tells a reader of SARIF that a lack of results is no success.
-func failedInvocation(problems []string) any {
+// invocation lists the problems of a command. It marks the analysis as failed only if no result fails the command, so that
+// a lack of findings is not taken for a pass. GitHub rejects the results of a failed analysis.
+func invocation(problems []string, hasFailure bool) any {
+	level := "error"
+	if hasFailure {
+		level = "warning" // in SARIF, a notification of the level error means that the analysis has failed
+	}
 	var notifications []any
 	for _, problem := range problems {
-		notifications = append(notifications, map[string]any{"level": "error", "message": sarifText(problem)})
+		notifications = append(notifications, map[string]any{"level": level, "message": sarifText(problem)})
 	}
-	return map[string]any{"executionSuccessful": false, "toolExecutionNotifications": notifications}
+	return map[string]any{"executionSuccessful": hasFailure, "toolExecutionNotifications": notifications}
 }
 
 func (f *Description) rule() any {
@@ -85,7 +92,7 @@ func (f *Description) result(s *SearchSummary) map[string]any {
 		portable.Source = &source
 	}
 	message := sarifText(portable.Text())
-	message["markdown"] = portable.Markdown()
+	message["markdown"] = literalBraces.Replace(portable.Markdown())
 	var locations []any
 	for _, l := range append(slices.Clone(f.Locations), Location{s.File, 1}) {
 		uri := url.URL{Path: userfile.InRepository(l.File, s.Module)}
@@ -106,9 +113,12 @@ func (f *Description) result(s *SearchSummary) map[string]any {
 	return result
 }
 
+// literalBraces doubles the braces of a message, in which SARIF reads "{0}" as a placeholder (section 3.11.5).
+var literalBraces = strings.NewReplacer("{", "{{", "}", "}}")
+
 // sarifText returns a message. SARIF reads "[text](target)" as a link even in plain text.
 func sarifText(text string) map[string]any {
-	return map[string]any{"text": strings.ReplaceAll(text, "](", `\](`)}
+	return map[string]any{"text": strings.ReplaceAll(literalBraces.Replace(text), "](", `\](`)}
 }
 
 // RepositoryRoot returns the absolute path of the git repository that contains dir, or of dir
