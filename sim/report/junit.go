@@ -27,15 +27,17 @@ type junitSuite struct {
 	Tests    int         `xml:"tests,attr"`
 	Failures int         `xml:"failures,attr"`
 	Errors   int         `xml:"errors,attr"`
+	Time     int         `xml:"time,attr"` // see junitCase
 	Cases    []junitCase `xml:"testcase"`
 }
 
-// junitCase has no time attribute, because viewers would show it as wall-clock time. The virtual
-// time is a property instead.
+// The time of a junitCase is always 0. Viewers need a number and show it as wall-clock time, which would make the reports
+// of equal runs differ. The virtual time is a property instead.
 type junitCase struct {
 	ClassName  string          `xml:"classname,attr"`
 	Name       string          `xml:"name,attr"`
 	File       string          `xml:"file,attr,omitempty"`
+	Time       int             `xml:"time,attr"`
 	Properties []junitProperty `xml:"properties>property"`
 	Failure    *junitFault     `xml:"failure,omitempty"`
 	Error      *junitFault     `xml:"error,omitempty"`

@@ -1,21 +1,21 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="vmreplay" tests="7" failures="3" errors="2">
-  <testsuite name="widgets" tests="5" failures="3" errors="0">
-    <testcase classname="widgets.pod-comes-late" name="none" file="scenarios/widgets/pod-comes-late.yaml">
+  <testsuite name="widgets" tests="5" failures="3" errors="0" time="0">
+    <testcase classname="widgets.pod-comes-late" name="none" file="scenarios/widgets/pod-comes-late.yaml" time="0">
       <properties>
         <property name="hash" value="ab54a98ceb1f0ad2"></property>
         <property name="virtualSeconds" value="61.0021"></property>
         <property name="steps" value="37"></property>
       </properties>
     </testcase>
-    <testcase classname="widgets.pod-comes-late" name="both" file="scenarios/widgets/pod-comes-late.yaml">
+    <testcase classname="widgets.pod-comes-late" name="both" file="scenarios/widgets/pod-comes-late.yaml" time="0">
       <properties>
         <property name="hash" value="ab54a98ceb1f0ad2"></property>
         <property name="virtualSeconds" value="61.0021"></property>
         <property name="steps" value="37"></property>
       </properties>
     </testcase>
-    <testcase classname="widgets.pod-comes-late" name="wake" file="scenarios/widgets/pod-comes-late.yaml">
+    <testcase classname="widgets.pod-comes-late" name="wake" file="scenarios/widgets/pod-comes-late.yaml" time="0">
       <properties>
         <property name="hash" value="ab54a98ceb1f0ad2"></property>
         <property name="virtualSeconds" value="61.0021"></property>
@@ -29,7 +29,7 @@ Pod default/target ADDED at 5.207s did not enqueue it
 vmreplay run scenarios/widgets/pod-comes-late.yaml --variant wake --seed 1
 ]]></failure>
     </testcase>
-    <testcase classname="widgets.already-ready" name="none" file="scenarios/widgets/already-ready.yaml">
+    <testcase classname="widgets.already-ready" name="none" file="scenarios/widgets/already-ready.yaml" time="0">
       <properties>
         <property name="hash" value="ab54a98ceb1f0ad2"></property>
         <property name="virtualSeconds" value="61.0021"></property>
@@ -42,7 +42,7 @@ no-leak: 2 goroutines of widget-controller leaked (at 1m0s)
 vmreplay run scenarios/widgets/already-ready.yaml --variant none --seed 1
 ]]></failure>
     </testcase>
-    <testcase classname="widgets.already-ready" name="both" file="scenarios/widgets/already-ready.yaml">
+    <testcase classname="widgets.already-ready" name="both" file="scenarios/widgets/already-ready.yaml" time="0">
       <properties>
         <property name="hash" value="ab54a98ceb1f0ad2"></property>
         <property name="virtualSeconds" value="61.0021"></property>
@@ -54,8 +54,8 @@ vmreplay run scenarios/widgets/already-ready.yaml --variant both --seed 1
 ]]></failure>
     </testcase>
   </testsuite>
-  <testsuite name="gadgets" tests="2" failures="0" errors="2">
-    <testcase classname="gadgets.quota-removed" name="none" file="scenarios/gadgets/quota-removed.yaml">
+  <testsuite name="gadgets" tests="2" failures="0" errors="2" time="0">
+    <testcase classname="gadgets.quota-removed" name="none" file="scenarios/gadgets/quota-removed.yaml" time="0">
       <properties>
         <property name="hash" value="ab54a98ceb1f0ad2"></property>
         <property name="virtualSeconds" value="61.0021"></property>
@@ -68,7 +68,7 @@ worker 1 waits for a lock
 vmreplay run scenarios/gadgets/quota-removed.yaml --variant none --seed 1
 ]]></error>
     </testcase>
-    <testcase classname="gadgets.quota-removed" name="level" file="scenarios/gadgets/quota-removed.yaml">
+    <testcase classname="gadgets.quota-removed" name="level" file="scenarios/gadgets/quota-removed.yaml" time="0">
       <properties>
         <property name="hash" value="ab54a98ceb1f0ad2"></property>
         <property name="virtualSeconds" value="61.0021"></property>
