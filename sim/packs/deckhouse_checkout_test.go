@@ -41,7 +41,7 @@ func TestScenariosOfADeckhouseCheckoutLoad(t *testing.T) {
 
 func checkDeckhouseScenariosLoad(t *testing.T, known *operator.Profile) {
 	t.Helper()
-	files := fstest.MapFS{"crds/cluster.yaml": {Data: []byte(known.Cluster)}, "crds/storageprofiles.yaml": {Data: []byte(ownStorageProfileCRD)}}
+	files := fstest.MapFS{"crds/cluster.yaml": {Data: []byte(known.Cluster(""))}, "crds/storageprofiles.yaml": {Data: []byte(ownStorageProfileCRD)}}
 	for _, kind := range []string{"VirtualDisk", "VirtualMachineOperation"} {
 		plural := strings.ToLower(kind) + "s"
 		files["crds/"+plural+".yaml"] = &fstest.MapFile{Data: fmt.Appendf(nil, openDeckhouseCRD, kind, plural, "virtualization.deckhouse.io", "v1alpha2", "Namespaced")}

@@ -2,12 +2,19 @@ package packs_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/google/uuid"
+
+	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 const launcherComponents = "pkg/virt-operator/resource/generate/components/"
@@ -82,5 +89,71 @@ func TestKubeVirtCheckoutHasNoOtherInstallation(t *testing.T) {
 	_, err := discoverLaunchers(t, discover.Options{Installation: "manifests"}, "crds.go", "", "")
 	if err == nil || !strings.Contains(err.Error(), "remove --installation") {
 		t.Errorf("want the flag refused, got %v", err)
+	}
+}
+
+// launchersAPI returns a function that creates an object of kubevirt.io/v1 in the cluster of a checkout, and returns what
+// the server has stored. api is the text of the checkout's API package, or "" for none.
+func launchersAPI(t *testing.T, api string) func(kind, namespace, name string, firmware map[string]any) map[string]any {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("../../fixtures/examples/launchers")); err != nil {
+		t.Fatal(err)
+	}
+	if api != "" {
+		testfiles.Write(t, filepath.Join(dir, "staging/src/kubevirt.io/api/core/v1/types.go"), "package v1\n"+api)
+	}
+	o, err := discover.Find(dir, discover.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := apiserver.New(apiserver.Options{Cluster: true})
+	for _, object := range slices.Concat(o.CRDs, o.InitialObjects()) {
+		if _, err := server.Load(object.Object); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return func(kind, namespace, name string, firmware map[string]any) map[string]any {
+		t.Helper()
+		stored, err := server.Create(map[string]any{
+			"apiVersion": "kubevirt.io/v1", "kind": kind, "metadata": map[string]any{"namespace": namespace, "name": name},
+			"spec": map[string]any{"template": map[string]any{"spec": map[string]any{"domain": map[string]any{"firmware": firmware}}}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return stored.Content()
+	}
+}
+
+func TestVMIGetsTheFinalizerOfItsKubeVirtCheckout(t *testing.T) {
+	const old, current = "foregroundDeleteVirtualMachine", "kubevirt.io/foregroundDeleteVirtualMachine"
+	const declaration = "const VirtualMachineInstanceFinalizer string = %q"
+	for api, want := range map[string]string{fmt.Sprintf(declaration, current): current, fmt.Sprintf(declaration, old): old, "": old} {
+		vmi := launchersAPI(t, api)("VirtualMachineInstance", "default", "vm", map[string]any{})
+		if got := fmt.Sprint(jsonobj.Map(vmi, "metadata")["finalizers"]); got != "["+want+"]" {
+			t.Errorf("with the API %q: got the finalizers %s, want %s", api, got, want)
+		}
+	}
+}
+
+func TestEachVMOfAKubeVirtCheckoutHasItsOwnFirmwareUUID(t *testing.T) {
+	uuidOf := func(vm map[string]any) string {
+		return jsonobj.String(vm, "spec", "template", "spec", "domain", "firmware", "uuid")
+	}
+	create, createAgain := launchersAPI(t, ""), launchersAPI(t, "")
+	owners := map[string]string{}
+	for _, namespace := range []string{"default", "kubevirt"} {
+		for _, name := range []string{"vm", "mv", "vm-12", "vm-21", strings.Repeat("z", 253)} {
+			got := uuidOf(create("VirtualMachine", namespace, name, map[string]any{}))
+			again := uuidOf(createAgain("VirtualMachine", namespace, name, map[string]any{}))
+			if err := uuid.Validate(got); err != nil || owners[got] != "" || got != again {
+				t.Errorf("%s/%s: want a valid UUID of its own in both runs, got %q (%v, owned by %q) and %q", namespace, name, got, err, owners[got], again)
+			}
+			owners[got] = namespace + "/" + name
+		}
+	}
+	if got := uuidOf(create("VirtualMachine", "default", "chosen", map[string]any{"uuid": "mine"})); got != "mine" {
+		t.Errorf("want the user's UUID kept, got %q", got)
 	}
 }

@@ -62,9 +62,9 @@ type Profile struct {
 	Binding, Module, Fakes string
 	// Samples is a manifest with the objects that take the place of the repository's samples.
 	Samples string
-	// Cluster is a manifest with what the product's platform provides, such as nodes and the CRDs of other projects. Its
-	// objects replace those of the installation that have the same name.
-	Cluster string
+	// Cluster returns a manifest with what the product's platform provides to the checkout in dir, such as nodes and the
+	// CRDs of other projects. Its objects replace those of the installation that have the same name.
+	Cluster func(dir string) string
 	// Tables, if set, returns a manifest with a CRD for each table of the product's databases, as the checkout in dir
 	// declares them. Their group ends in ".vmreplay", which makes the kinds internal.
 	Tables func(dir string) (string, error)

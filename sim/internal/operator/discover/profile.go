@@ -82,7 +82,7 @@ func addProfileCluster(o *Operator) {
 	if o.Profile == nil {
 		return
 	}
-	for _, object := range concreteObjects(o.Profile.Source(), []byte(o.Profile.Cluster+profileTables(o))) {
+	for _, object := range concreteObjects(o.Profile.Source(), []byte(o.Profile.Cluster(o.Dir)+profileTables(o))) {
 		if object.GetKind() == crdKind {
 			o.CRDs, _ = appendCRDs(o.CRDs, []RepositoryObject{object})
 			continue

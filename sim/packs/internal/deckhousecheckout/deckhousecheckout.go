@@ -46,7 +46,7 @@ func profile(s storage) *operator.Profile {
 		Alone:     true, // the others import and store images
 		Fakes:     "KubeVirt",
 		StandIns:  []string{"virt-controller", "virt-handler"},
-		Cluster:   strings.Join([]string{s.crds, cluster, s.storageProfile}, "---\n"),
+		Cluster:   func(string) string { return strings.Join([]string{s.crds, cluster, s.storageProfile}, "---\n") },
 		Samples:   samples,
 		Scenarios: sync.OnceValue(func() []operator.ProfileScenario { return realScenarios(s) }),
 		Neighbour: operator.NeighbourRole{

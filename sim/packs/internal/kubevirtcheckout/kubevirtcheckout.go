@@ -9,8 +9,6 @@ import (
 )
 
 var (
-	//go:embed cluster.yaml.txt
-	cluster string
 	//go:embed samples.yaml.txt
 	samples string
 	//go:embed scenarios

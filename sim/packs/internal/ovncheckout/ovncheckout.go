@@ -33,7 +33,8 @@ func Profile() *operator.Profile {
 		Program: "cmd/controller", Command: "kube-ovn-controller",
 		Args:    []string{"--ovn-nb-addr=tcp:127.0.0.1:6641", "--ovn-sb-addr=tcp:127.0.0.1:6641"},
 		Binding: binding, Module: "github.com/kubeovn/kube-ovn", Fakes: "the OVN databases and KubeVirt",
-		Cluster: cluster, Tables: tables, Samples: samples, Scenarios: sync.OnceValue(realScenarios),
+		Cluster: func(string) string { return cluster },
+		Tables:  tables, Samples: samples, Scenarios: sync.OnceValue(realScenarios),
 		Neighbour: operator.NeighbourRole{
 			Name: "kube-ovn", Plays: "kube-ovn", Process: "kube-ovn-controller",
 			StartUp: startUp, Replacements: models()[0].Replacements, Fakes: []string{ovncni.Name, "ovn"},
