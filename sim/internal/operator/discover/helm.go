@@ -2,16 +2,16 @@ package discover
 
 import (
 	"fmt"
-	"log"
 	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"helm.sh/helm/v3/pkg/chart"
-	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/engine"
+	"helm.sh/helm/v4/pkg/chart/common"
+	"helm.sh/helm/v4/pkg/chart/common/util"
+	chart "helm.sh/helm/v4/pkg/chart/v2"
+	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
@@ -80,6 +80,7 @@ func renderStable(dir, folder string, values map[string]any, set string) (*rende
 var gluedSeparator = regexp.MustCompile(`(?m)^--- *(\w)`)
 
 func renderOnce(dir, folder string, user map[string]any, set string) (*renderedChart, error) {
+	defer silenceHelm()()
 	c, err := loadChart(filepath.Join(dir, folder))
 	if err != nil {
 		return nil, err
@@ -89,11 +90,11 @@ func renderOnce(dir, folder string, user map[string]any, set string) (*renderedC
 		return nil, err
 	}
 	r := &renderedChart{missing: addDependencies(c, dir, folder, values)}
-	if err := chartutil.ProcessDependenciesWithMerge(c, values); err != nil {
+	if err := chartutil.ProcessDependencies(c, values); err != nil {
 		return nil, err
 	}
-	release := chartutil.ReleaseOptions{Name: c.Name(), Namespace: c.Name(), Revision: 1, IsInstall: true}
-	given, err := chartutil.ToRenderValuesWithSchemaValidation(c, values, release, capabilities(), true)
+	release := common.ReleaseOptions{Name: c.Name(), Namespace: c.Name(), Revision: 1, IsInstall: true}
+	given, err := util.ToRenderValuesWithSchemaValidation(c, values, release, capabilities(), true)
 	if err != nil {
 		return nil, err
 	}
@@ -129,22 +130,14 @@ func isSkippedHook(o RepositoryObject) bool {
 	return hooks != "" && (!onInstall || o.GetKind() == "Job" || o.GetKind() == "Pod")
 }
 
-// The work-arounds here and in helm_values.go read the errors and the log of Helm 3's engine, which is why vmreplay has not
-// moved to Helm 4. That version rewrites the error of a template as a trace of several lines, which neither templateError nor
-// errorPosition matches, and reports a missing required value through log/slog in other words. Helm only renders the user's
-// own charts here, and contacts no cluster or registry.
-
 // templateError matches the template's name and the cause in a render error.
 var templateError = regexp.MustCompile(`(?s)([^\s(]+/templates/[^\s:)]+)[:\d]*\)?: (.*)`)
 
 // execute renders the templates. Required values stay empty: most concern other parts of the
 // product, such as the password of a web UI, and the controller runs without them. If a template
 // fails, execute tries workAround, and otherwise leaves the template out.
-func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.Values) (map[string]string, error) {
+func (r *renderedChart) execute(c *chart.Chart, folder string, values common.Values) (map[string]string, error) {
 	mask.LearnFields(c.Values) // a template may make a credential a part of another value
-	var logged strings.Builder
-	defer log.SetOutput(log.Writer())
-	log.SetOutput(&logged)
 	report := func(what, why string) {
 		line := fmt.Sprintf("%s: %s. To supply values, add {chartValues: {NAME: VALUE}} to the answers in vmreplay.yaml", what, why)
 		if !slices.Contains(r.missing, line) {
@@ -155,7 +148,7 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 	var failed [][2]string // the name and error of each template that is left out
 	var stubs []string
 	for {
-		texts, err := engine.Engine{LintMode: true}.Render(c, values)
+		texts, unmet, err := renderTemplates(c, values)
 		if err == nil {
 			r.partial = len(failed)+len(stubs) > 0
 			if lacksDependency && slices.ContainsFunc(failed, func(f [2]string) bool { return undefinedTemplate.MatchString(f[1]) }) {
@@ -170,12 +163,11 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 			if len(stubs) > 0 {
 				report("named templates of the chart "+folder+", which failed and were replaced by stubs", strings.Join(stubs, ", "))
 			}
-			for _, required := range requiredValue.FindAllStringSubmatch(logged.String(), -1) {
-				report("a required value of the chart "+folder+", which was left empty", required[1])
+			for _, required := range unmet {
+				report("a required value of the chart "+folder+", which was left empty", required)
 			}
 			return texts, nil
 		}
-		logged.Reset()
 		if stubbed, ok := workAround(c, values, err.Error()); ok {
 			if stubbed != "" {
 				stubs = append(stubs, stubbed)
@@ -196,9 +188,6 @@ func (r *renderedChart) execute(c *chart.Chart, folder string, values chartutil.
 
 // undefinedTemplate matches the error for a named template that no chart defines.
 var undefinedTemplate = regexp.MustCompile(`no template "[^"]+" associated`)
-
-// requiredValue matches the line that Helm logs in lint mode for a missing required value.
-var requiredValue = regexp.MustCompile(`\[INFO\] (?:Missing required value|Fail): (.*)`)
 
 // clearTemplate empties the named template, and reports whether it had any text.
 func clearTemplate(c *chart.Chart, name string) bool {

@@ -8,16 +8,16 @@ import (
 	"slices"
 	"strings"
 
-	"helm.sh/helm/v3/pkg/chart"
-	"helm.sh/helm/v3/pkg/chart/loader"
-	"helm.sh/helm/v3/pkg/chartutil"
+	"helm.sh/helm/v4/pkg/chart/common"
+	chart "helm.sh/helm/v4/pkg/chart/v2"
+	"helm.sh/helm/v4/pkg/chart/v2/loader"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 )
 
 // addDependencies adds the charts that a chart depends on if the repository has them. It returns a
 // message for each enabled dependency that is missing.
-func addDependencies(c *chart.Chart, dir, folder string, overrides chartutil.Values) (missing []string) {
+func addDependencies(c *chart.Chart, dir, folder string, overrides common.Values) (missing []string) {
 	for _, d := range c.Metadata.Dependencies {
 		if slices.ContainsFunc(c.Dependencies(), func(dependency *chart.Chart) bool { return dependency.Name() == d.Name }) {
 			continue
@@ -31,7 +31,7 @@ func addDependencies(c *chart.Chart, dir, folder string, overrides chartutil.Val
 		condition, _, _ := strings.Cut(d.Condition, ",")
 		on, err := overrides.PathValue(condition)
 		if err != nil {
-			on, err = chartutil.Values(c.Values).PathValue(condition)
+			on, err = common.Values(c.Values).PathValue(condition)
 		}
 		if err != nil || on != false {
 			missing = append(missing, fmt.Sprintf("the chart %s, which the chart %s depends on: run `helm dependency build %s` in the repository to fetch it", d.Name, folder, folder))
@@ -41,19 +41,26 @@ func addDependencies(c *chart.Chart, dir, folder string, overrides chartutil.Val
 }
 
 // capabilities returns the Kubernetes version and API versions of the simulated cluster.
-func capabilities() *chartutil.Capabilities {
-	version, _ := chartutil.ParseKubeVersion(apiserver.Version) // cannot fail: the version is a constant
-	served := chartutil.VersionSet{}
+func capabilities() *common.Capabilities {
+	version, _ := common.ParseKubeVersion(apiserver.Version) // cannot fail: the version is a constant
+	served := common.VersionSet{}
 	for _, r := range apiserver.Builtin() {
 		group := r.GVK().GroupVersion().String()
 		served = append(served, group, group+"/"+r.Kind)
 	}
-	return &chartutil.Capabilities{KubeVersion: *version, APIVersions: served, HelmVersion: chartutil.DefaultCapabilities.HelmVersion}
+	return &common.Capabilities{KubeVersion: *version, APIVersions: served, HelmVersion: common.DefaultCapabilities.HelmVersion}
 }
 
 // loadChart reads the chart in a folder.
 func loadChart(folder string) (*chart.Chart, error) {
-	defer log.SetOutput(log.Writer())
-	log.SetOutput(io.Discard) // Helm logs each symbolic link that it follows
+	defer silenceHelm()()
 	return loader.LoadDir(folder)
+}
+
+// silenceHelm discards the standard log until restore is called. Helm logs each symbolic link that it follows, and each
+// value that it cannot merge.
+func silenceHelm() (restore func()) {
+	before := log.Writer()
+	log.SetOutput(io.Discard)
+	return func() { log.SetOutput(before) }
 }

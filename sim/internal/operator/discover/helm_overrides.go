@@ -8,8 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"helm.sh/helm/v3/pkg/chartutil"
-	"helm.sh/helm/v3/pkg/strvals"
+	"helm.sh/helm/v4/pkg/chart/common"
+	"helm.sh/helm/v4/pkg/chart/common/util"
+	"helm.sh/helm/v4/pkg/strvals"
 )
 
 // maxCheckedValues is how many values UnknownValues checks, at most. Each check renders the chart.
@@ -20,7 +21,7 @@ const maxCheckedValues = 64
 func overrides(user map[string]any, set string) (values map[string]any, _ error) {
 	text, err := json.Marshal(user)
 	if err == nil {
-		values, err = chartutil.ReadValues(text)
+		values, err = common.ReadValues(text)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("the chart values: %w", err)
@@ -29,7 +30,7 @@ func overrides(user map[string]any, set string) (values map[string]any, _ error)
 		return values, nil
 	}
 	switched, err := strvals.Parse(set + "=true")
-	return chartutil.MergeTables(values, switched), err
+	return util.MergeTables(values, switched), err
 }
 
 // UnknownValues returns the dotted paths of those Options.Values without which the chart renders the same objects,

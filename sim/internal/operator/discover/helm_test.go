@@ -208,3 +208,56 @@ func TestChartWithoutItsFileIsReported(t *testing.T) {
 		t.Errorf("want %q, got %q", want, o.Missing)
 	}
 }
+
+func renderGears(t *testing.T, files map[string]string) *renderedChart {
+	t.Helper()
+	r, _, err := renderChart(testfiles.New(t, files), ".", nil)
+	if err != nil || len(r.objects) == 0 {
+		t.Fatalf("want objects, got %v, %v", r, err)
+	}
+	return r
+}
+
+func TestChartForHelm4(t *testing.T) {
+	r := renderGears(t, map[string]string{
+		"Chart.yaml":  "{apiVersion: v2, name: gears, version: 1.0.0}",
+		"values.yaml": "mill: {size: 1, every: 1m}\n---\nmill: {size: 2}\n",
+		"templates/a.yaml": `{apiVersion: v1, kind: ConfigMap, metadata: {name: a},
+  data: {size: "{{ mustToYaml .Values.mill.size }}", every: "{{ durationSeconds .Values.mill.every }}"}}`,
+	})
+	if diff := cmp.Diff(map[string]string{"size": "2", "every": "60"}, r.objects[0].Data()); diff != "" || len(r.missing) > 0 {
+		t.Errorf("got the messages %q and other data (-want +got):\n%s", r.missing, diff)
+	}
+}
+
+func TestChartOfTheFirstAPIVersionWithADependency(t *testing.T) {
+	r := renderGears(t, map[string]string{
+		"Chart.yaml":                  "{apiVersion: v1, name: gears, version: 1.0.0}",
+		"requirements.yaml":           "dependencies: [{name: oil, version: 1.0.0, alias: grease}, {name: oil, version: 1.0.0, condition: oiled}]",
+		"values.yaml":                 "{oiled: false, grease: {grade: thick}}",
+		"charts/oil/Chart.yaml":       "{name: oil, version: 1.0.0}",
+		"charts/oil/templates/a.yaml": `{apiVersion: v1, kind: ConfigMap, metadata: {name: "{{ .Chart.Name }}-{{ .Values.grade }}"}}`,
+	})
+	if len(r.objects) != 1 || r.objects[0].GetName() != "grease-thick" {
+		t.Errorf("want only the ConfigMap grease-thick, got %v", r.objects)
+	}
+}
+
+// Helm words the error of a missing field as a trace, and that of a function as text/template does.
+func TestFailedTemplateIsReportedOnOneLine(t *testing.T) {
+	for action, want := range map[string]string{
+		`{{ include "teeth" . }}`:     `at <.Release.Gear.Teeth>: nil pointer evaluating interface {}.Teeth. To supply`,
+		`{{ index .Release.Gear 1 }}`: `at <index .Release.Gear 1>: error calling index: index of untyped nil. To supply`,
+		`{{ fail "no\nteeth" }}`:      `which was left empty: no. To supply`,
+	} {
+		r := renderGears(t, map[string]string{
+			"Chart.yaml":       "{apiVersion: v2, name: gears, version: 1.0.0}",
+			"templates/_a.tpl": `{{ block "teeth" . }}{{ .Release.Gear.Teeth }}{{ end }}`, // no stub replaces a block
+			"templates/a.yaml": action,
+			"templates/b.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: b}}",
+		})
+		if len(r.missing) != 1 || !strings.Contains(r.missing[0], want) || strings.Contains(r.missing[0], "\n") {
+			t.Errorf("%s: want one line with %q, got %q", action, want, r.missing)
+		}
+	}
+}

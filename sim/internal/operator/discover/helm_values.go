@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"helm.sh/helm/v3/pkg/chart"
-	"helm.sh/helm/v3/pkg/chartutil"
+	"helm.sh/helm/v4/pkg/chart/common"
+	chart "helm.sh/helm/v4/pkg/chart/v2"
 )
 
 var (
@@ -26,7 +26,7 @@ var (
 //   - stubbing any other named template
 //
 // stubbed is the named template that it replaced, if any.
-func workAround(c *chart.Chart, values chartutil.Values, failure string) (stubbed string, ok bool) {
+func workAround(c *chart.Chart, values common.Values, failure string) (stubbed string, ok bool) {
 	if stubbed = stubNamedTemplate(c, failure, true); stubbed != "" {
 		return stubbed, true
 	}
@@ -39,7 +39,7 @@ func workAround(c *chart.Chart, values chartutil.Values, failure string) (stubbe
 
 // fillValues sets the values, and the maps that hold them, that the failed template action uses. It
 // reports whether any of them was missing.
-func fillValues(c *chart.Chart, values chartutil.Values, failure string) (filled bool) {
+func fillValues(c *chart.Chart, values common.Values, failure string) (filled bool) {
 	all := errorPosition.FindAllStringSubmatchIndex(failure, -1)
 	if len(all) == 0 {
 		return false
@@ -51,7 +51,7 @@ func fillValues(c *chart.Chart, values chartutil.Values, failure string) (filled
 	}
 	for _, path := range paths {
 		names := strings.Split(path[1], ".")[1:]
-		in, _ := values["Values"].(chartutil.Values)
+		in, _ := values["Values"].(common.Values)
 		for i, name := range names {
 			if in == nil {
 				break

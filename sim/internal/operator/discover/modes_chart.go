@@ -7,7 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"helm.sh/helm/v3/pkg/chart"
+	"helm.sh/helm/v4/pkg/chart/common"
+	chart "helm.sh/helm/v4/pkg/chart/v2"
 
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -47,7 +48,7 @@ func (ic *installedChart) modes(names *programNames, running *lockstep.Pod) (all
 
 // reachesContainer reports whether a template with containers may use a value.
 func reachesContainer(c *chart.Chart, value string) bool {
-	return slices.ContainsFunc(c.Templates, func(t *chart.File) bool {
+	return slices.ContainsFunc(c.Templates, func(t *common.File) bool {
 		lacks := func(name string) bool { return !bytes.Contains(t.Data, []byte("."+name)) }
 		return bytes.Contains(t.Data, []byte("containers:")) && !slices.ContainsFunc(strings.Split(value, "."), lacks)
 	})
