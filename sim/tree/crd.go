@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -69,7 +69,7 @@ func (s *Subject) Definition(of schema.GroupResource) string {
 // Declared generates a resource's CRD from its Go type, which it looks for in the same places as
 // Definition. It returns nil if there is none.
 func (s *Subject) Declared(of schema.GroupResource) map[string]any {
-	return discover.CRDFromGoTypes(s.searchDirs(), of)
+	return gocode.CRDFromGoTypes(s.searchDirs(), of)
 }
 
 // searchDirs returns the source tree's directory and those of the modules that its package depends
@@ -136,7 +136,7 @@ func modulesOf(tool *gocmd.GoTool) []string {
 // the group matches. A name that was guessed from the kind matches too, whatever plural the CRD has.
 func Definition(dir string, of schema.GroupResource) (file string) {
 	return findCRD(dir, of.Group, func(r *kind.Resource) bool {
-		return r.Group == of.Group && (of.Resource == "" || r.Plural == of.Resource || discover.IsResourceOf(of.Resource, r.Kind))
+		return r.Group == of.Group && (of.Resource == "" || r.Plural == of.Resource || gocode.IsResourceOf(of.Resource, r.Kind))
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -140,7 +141,7 @@ func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
 }
 
 func TestAHotLoopIsDoubtfulOnlyIfItNeedsConstantLag(t *testing.T) {
-	widget := discover.ParseObjects("", []byte("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}}"))[0]
+	widget := objects.Parse("", []byte("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}}"))[0]
 	run := &run.Result{Story: &run.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}}
 	reference := doubt.Assess(doubt.SampleSetting{Operator: &discover.Operator{}, Sample: &discover.Sample{RepositoryObject: widget}, Guesses: &setup.Guesses{}}, run)
 	for needsTiming, want := range map[bool]doubt.Doubt{

@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/kustomize"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -170,7 +170,7 @@ func (b *bundler) addOwnPrograms(p *pipeline.Pipeline) error {
 		} else if err != nil {
 			return err
 		}
-		program.CRDFiles = discover.WithPatchFiles(program.CRDFiles)
+		program.CRDFiles = kustomize.WithPatchFiles(program.CRDFiles)
 		b.manifest.Programs = append(b.manifest.Programs, program)
 	}
 	return nil

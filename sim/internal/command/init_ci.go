@@ -22,7 +22,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/buildfiles"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -44,7 +44,7 @@ type InitSetup struct {
 	// HasSuites reports that the module has an envtest suite.
 	HasSuites bool
 	// Variables are those that the module's Makefile gives to its tests.
-	Variables discover.TestVariables
+	Variables buildfiles.TestVariables
 	// Targets are those of the Makefile that may create files for the tests.
 	Targets []string
 	// Scenarios is the folder of the generated scenarios, quoted for a shell. It leaves out the saved
@@ -101,8 +101,8 @@ func suitesSetup(ctx context.Context, dir, module string) *InitSetup {
 		Test:      test,
 		Search:    strings.Replace(test, " --strict", " --for 5m", 1),
 		HasSuites: len(suites) > 0,
-		Variables: discover.TestVariablesOf(module),
-		Targets:   discover.TargetsBeforeTests(module),
+		Variables: buildfiles.TestVariablesOf(module),
+		Targets:   buildfiles.TargetsBeforeTests(module),
 		Dir:       run.SeenFrom(root, dir),
 		Go:        goRelease(module),
 		Version:   ownVersion(),

@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
 )
 
@@ -15,7 +15,7 @@ import (
 // report's file.
 func Reproduce(ctx context.Context, o *pipeline.Options, request *directed.LogQuery, from string) (*ReproduceResult, error) {
 	for _, manifest := range request.Manifests() {
-		o.Choice.Reported = append(o.Choice.Reported, discover.RepositoryObject{Unstructured: manifest, From: from})
+		o.Choice.Reported = append(o.Choice.Reported, objects.RepositoryObject{Unstructured: manifest, From: from})
 	}
 	p, err := pipeline.Open(ctx, o, pipeline.Role{})
 	if err != nil {

@@ -8,13 +8,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // mayAffectAnyCase reports whether a case that executes no changed block may behave differently all the same. It must precede
 // preparation.
 func (c *OperatorPair) mayAffectAnyCase(code *coverage.ChangedCode) bool {
 	old, now := c.Base.Subject, c.Head.Subject
-	sameObjects := func(a, b []discover.RepositoryObject) bool {
+	sameObjects := func(a, b []objects.RepositoryObject) bool {
 		return reflect.DeepEqual(setup.Contents(a), setup.Contents(b))
 	}
 	if len(code.Unmapped) > 0 || !reflect.DeepEqual(old.Programs(""), now.Programs("")) ||

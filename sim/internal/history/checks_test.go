@@ -8,6 +8,7 @@ import (
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
@@ -17,7 +18,7 @@ func TestSetBounds(t *testing.T) {
 	o := &discover.Operator{}
 	for _, kind := range []string{"House one.example", "House two.example", "Service one.example", "Service two.example", "Roof one.example"} {
 		name, group, _ := strings.Cut(kind, " ")
-		o.CRDs = append(o.CRDs, discover.ParseObjects("", []byte("{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, spec: {group: "+group+", names: {kind: "+name+"}}}"))...)
+		o.CRDs = append(o.CRDs, objects.Parse("", []byte("{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, spec: {group: "+group+", names: {kind: "+name+"}}}"))...)
 	}
 	served := func(group string) []apischema.GroupVersion {
 		return []apischema.GroupVersion{{Group: group, Version: "v1"}}

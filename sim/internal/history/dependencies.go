@@ -6,16 +6,17 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 )
 
 // dependenciesOf returns the objects that a sample may need, those that it names first. It leaves out what the
 // sample cannot exist without, such as its namespace and its owner, and the objects that depend on the sample.
 func dependenciesOf(sample *discover.Sample) []action.Dependency {
-	initial := slices.DeleteFunc(slices.Clone(sample.Foreign), func(o discover.RepositoryObject) bool {
+	initial := slices.DeleteFunc(slices.Clone(sample.Foreign), func(o objects.RepositoryObject) bool {
 		return o.GetUID() == "" || slices.ContainsFunc(sample.GetOwnerReferences(), func(owner metav1.OwnerReference) bool { return owner.UID == o.GetUID() })
 	})
-	referenced := slices.DeleteFunc(slices.Clone(sample.Related), func(o discover.RepositoryObject) bool { return !sample.RefersTo(o) })
+	referenced := slices.DeleteFunc(slices.Clone(sample.Related), func(o objects.RepositoryObject) bool { return !sample.RefersTo(o) })
 	var named, others []action.Dependency
 	for _, o := range slices.Concat(sample.Related, initial) {
 		d := action.Dependency{Manifest: o.Manifest(), TestedLate: len(referenced) == 1 && referenced[0].Ref() == o.Ref()}

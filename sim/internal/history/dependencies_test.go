@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
@@ -18,7 +18,7 @@ func dependentWidget(t *testing.T) *Scenario {
 	o := findWidgets(t)
 	sample := &o.Samples[0]
 	sample.RepositoryObject.Object["spec"].(map[string]any)["token"] = "named"
-	sample.Related = discover.ParseObjects("", []byte(`
+	sample.Related = objects.Parse("", []byte(`
 {apiVersion: v1, kind: Namespace, metadata: {name: other}}
 ---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: unnamed}}
@@ -26,7 +26,7 @@ func dependentWidget(t *testing.T) *Scenario {
 {apiVersion: v1, kind: Secret, metadata: {name: named}}
 ---
 {apiVersion: operator.example/v1, kind: Backup, metadata: {name: dependent}, spec: {of: `+sample.GetName()+`}}`))
-	sample.Foreign = discover.ParseObjects("", []byte(`
+	sample.Foreign = objects.Parse("", []byte(`
 {apiVersion: other.example/v1, kind: Issuer, metadata: {name: initial, namespace: default, uid: a}, status: {ready: true}}`))
 	return Creation(o, sample)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
@@ -18,9 +19,9 @@ const (
 )
 
 // TidyCRDs returns the first CRD of each kind, without the mistakes for which vmreplay would reject a CRD file.
-func TidyCRDs(crds []discover.RepositoryObject) (all []map[string]any, _ error) {
+func TidyCRDs(crds []objects.RepositoryObject) (all []map[string]any, _ error) {
 	for i, d := range crds {
-		if slices.ContainsFunc(crds[:i], func(first discover.RepositoryObject) bool { return discover.SameKind(first, d) }) {
+		if slices.ContainsFunc(crds[:i], func(first objects.RepositoryObject) bool { return objects.SameKind(first, d) }) {
 			continue
 		}
 		tidy, err := crd.Tidy(d.Object)
@@ -33,7 +34,7 @@ func TidyCRDs(crds []discover.RepositoryObject) (all []map[string]any, _ error) 
 }
 
 // CRDYAML returns the content of CRDFile.
-func CRDYAML(crds []discover.RepositoryObject) (text []byte, _ error) {
+func CRDYAML(crds []objects.RepositoryObject) (text []byte, _ error) {
 	tidy, err := TidyCRDs(crds)
 	for _, d := range tidy {
 		document, err := yaml.Marshal(d)
@@ -49,7 +50,7 @@ func CRDYAML(crds []discover.RepositoryObject) (text []byte, _ error) {
 func InstallationYAML(o *discover.Operator) ([]byte, error) { return FixtureYAML(o.InitialObjects()) }
 
 // FixtureYAML returns a fixture with some objects.
-func FixtureYAML(all []discover.RepositoryObject) ([]byte, error) {
+func FixtureYAML(all []objects.RepositoryObject) ([]byte, error) {
 	var objects []any
 	for _, object := range all {
 		objects = append(objects, object.Object)
@@ -58,7 +59,7 @@ func FixtureYAML(all []discover.RepositoryObject) ([]byte, error) {
 }
 
 // WriteCRDs writes CRDFile below dir.
-func WriteCRDs(dir string, crds []discover.RepositoryObject) error {
+func WriteCRDs(dir string, crds []objects.RepositoryObject) error {
 	text, err := CRDYAML(crds)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // Minor mistakes in a repository's CRDs are corrected, and a duplicate kind is dropped.
@@ -19,7 +20,7 @@ func TestWriteCRDsCorrectsMistakes(t *testing.T) {
 	if found := crd.Skim(text); len(found) != 2 {
 		t.Errorf("want two CRDs, got %d", len(found))
 	}
-	if err := WriteCRDs(dir, discover.ParseObjects("a.yaml", text)); err != nil {
+	if err := WriteCRDs(dir, objects.Parse("a.yaml", text)); err != nil {
 		t.Fatal(err)
 	}
 	if kinds, err := crd.Load(dir); err != nil || len(kinds) != 1 {
@@ -29,7 +30,7 @@ func TestWriteCRDsCorrectsMistakes(t *testing.T) {
 
 // A cluster-scoped object loses its namespace. A namespaced object without one gets the operator's.
 func TestInstallationNamespaces(t *testing.T) {
-	o := &discover.Operator{Installed: discover.ParseObjects("", []byte(`
+	o := &discover.Operator{Installed: objects.Parse("", []byte(`
 {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRole, metadata: {name: a, namespace: gears}}
 ---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: b}}`))}

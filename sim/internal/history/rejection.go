@@ -6,7 +6,7 @@ import (
 	"go.yaml.in/yaml/v3"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -15,7 +15,7 @@ import (
 // AllowRejection marks the events of a saved finding that a fix may reject. An edit that has no effect, for example, can
 // be fixed by making the field immutable. A creation is marked only if the failed check is about an object that the
 // operator cannot handle. Otherwise a new required field would make every regression test pass.
-func AllowRejection(root *yaml.Node, crds []discover.RepositoryObject, failed string) {
+func AllowRejection(root *yaml.Node, crds []objects.RepositoryObject, failed string) {
 	timeline := yamledit.Field(root, "timeline")
 	if timeline == nil {
 		return
@@ -33,8 +33,8 @@ func AllowRejection(root *yaml.Node, crds []discover.RepositoryObject, failed st
 	}
 }
 
-func definesKind(crds []discover.RepositoryObject, kind string) bool {
-	return slices.ContainsFunc(crds, func(crd discover.RepositoryObject) bool {
+func definesKind(crds []objects.RepositoryObject, kind string) bool {
+	return slices.ContainsFunc(crds, func(crd objects.RepositoryObject) bool {
 		name, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind")
 		return name == kind
 	})

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 )
 
 func TestOnlyTheInputOfAFindingMayBeRejected(t *testing.T) {
-	var widgets discover.RepositoryObject
+	var widgets objects.RepositoryObject
 	widgets.Object = map[string]any{"spec": map[string]any{"names": map[string]any{"kind": "Widget"}}}
 	for failed, want := range map[string][]string{"admitted-works": {"created", "edited"}, oracle.PathIndependent: {"edited"}} {
 		doc, err := yamledit.Parse([]byte(`timeline:
@@ -22,7 +22,7 @@ func TestOnlyTheInputOfAFindingMayBeRejected(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		AllowRejection(doc.Root, []discover.RepositoryObject{widgets}, failed)
+		AllowRejection(doc.Root, []objects.RepositoryObject{widgets}, failed)
 		var got []string
 		for _, event := range yamledit.Field(doc.Root, "timeline").Content {
 			if yamledit.Text(event, "mayBeRejected") == "true" {

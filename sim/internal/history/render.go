@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -101,12 +102,12 @@ func (s *Scenario) given(script *action.Script) map[string]any {
 // displacedDefaults returns the cluster's default objects that a scenario would lose only because its
 // history adds other objects of the same kind. For example, without the default StorageClass, a claim that
 // names no class is never bound.
-func displacedDefaults(added []map[string]any, installed func() []discover.RepositoryObject) []map[string]any {
+func displacedDefaults(added []map[string]any, installed func() []objects.RepositoryObject) []map[string]any {
 	_, defaults := cluster.Working()
 	return slices.DeleteFunc(defaults, func(d map[string]any) bool {
 		return !slices.ContainsFunc(added, func(o map[string]any) bool { return jsonobj.KindOf(o) == jsonobj.KindOf(d) }) ||
 			slices.ContainsFunc(added, func(o map[string]any) bool { return jsonobj.SameObject(o, d) }) ||
-			slices.ContainsFunc(installed(), func(o discover.RepositoryObject) bool { return o.GetKind() == jsonobj.KindOf(d) })
+			slices.ContainsFunc(installed(), func(o objects.RepositoryObject) bool { return o.GetKind() == jsonobj.KindOf(d) })
 	})
 }
 

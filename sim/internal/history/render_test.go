@@ -3,22 +3,22 @@ package history
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 func TestAddedStorageClassKeepsTheDefault(t *testing.T) {
-	var own discover.RepositoryObject
+	var own objects.RepositoryObject
 	own.SetKind("StorageClass")
 	own.SetName("fast")
-	added, none := []map[string]any{own.Object}, func() []discover.RepositoryObject { return nil }
+	added, none := []map[string]any{own.Object}, func() []objects.RepositoryObject { return nil }
 	if got := displacedDefaults(added, none); len(got) != 1 || jsonobj.KeyOf(got[0]) != "standard" {
 		t.Errorf("got %v, want the default StorageClass", got)
 	}
 	if got := displacedDefaults(nil, none); len(got) > 0 {
 		t.Errorf("got %v for a history that adds nothing, want nothing", got)
 	}
-	if got := displacedDefaults(added, func() []discover.RepositoryObject { return []discover.RepositoryObject{own} }); len(got) > 0 {
+	if got := displacedDefaults(added, func() []objects.RepositoryObject { return []objects.RepositoryObject{own} }); len(got) > 0 {
 		t.Errorf("got %v for an installation with its own class, want nothing", got)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
@@ -45,8 +46,8 @@ type Scenario struct {
 	// Checks holds the expectations that were derived from the runs without faults.
 	Checks oracle.Checks
 
-	crd  discover.RepositoryObject // the CRD of the sample's kind
-	then string                    // the end of the description of a named scenario
+	crd  objects.RepositoryObject // the CRD of the sample's kind
+	then string                   // the end of the description of a named scenario
 }
 
 // Scenarios are the scenarios of one sample, in the order in which to run them. Creation comes first,

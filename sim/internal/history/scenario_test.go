@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -115,7 +116,7 @@ func TestBuiltinKind(t *testing.T) {
 // UID.
 func TestForeignObjectsAreGiven(t *testing.T) {
 	o := findWidgets(t)
-	o.Samples[0].Foreign = discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: House, metadata: {name: a, uid: House-a}}\n---\n{apiVersion: a/v1, kind: Garden, metadata: {name: a}}"))
+	o.Samples[0].Foreign = objects.Parse("", []byte("{apiVersion: a/v1, kind: House, metadata: {name: a, uid: House-a}}\n---\n{apiVersion: a/v1, kind: Garden, metadata: {name: a}}"))
 	text := render(t, o)["widget-created"]
 	if wantAll(t, text, "  objects:\n  - apiVersion: a/v1\n    kind: House"); strings.Contains(text, "Garden") {
 		t.Errorf("want no Garden, got\n%s", text)
@@ -126,7 +127,7 @@ func TestForeignObjectsAreGiven(t *testing.T) {
 func TestNamePrefix(t *testing.T) {
 	o := discover.Operator{}
 	for _, of := range []string{"apiVersion: gears.example/v1, kind: Gear", "apiVersion: meta.gears.example/v1, kind: Gear", "apiVersion: gears.example/v1, kind: Mill"} {
-		o.Samples = append(o.Samples, discover.Sample{RepositoryObject: discover.ParseObjects("", []byte("{"+of+", metadata: {name: one}}"))[0]})
+		o.Samples = append(o.Samples, discover.Sample{RepositoryObject: objects.Parse("", []byte("{"+of+", metadata: {name: one}}"))[0]})
 	}
 	for i, want := range []string{"gear-gears-example", "gear-meta-gears-example", "mill"} {
 		if got := namePrefix(&o, &o.Samples[i]); got != want {
@@ -137,7 +138,7 @@ func TestNamePrefix(t *testing.T) {
 
 // Pods start even if nothing creates the Secrets that they mount.
 func TestPodsStartWithoutSecrets(t *testing.T) {
-	sample := &discover.Sample{RepositoryObject: discover.ParseObjects("", []byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: one}}"))[0]}
+	sample := &discover.Sample{RepositoryObject: objects.Parse("", []byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: one}}"))[0]}
 	text, err := (&Scenario{Operator: &discover.Operator{}, Sample: sample}).YAML()
 	if err != nil || !strings.Contains(string(text), "- startWithout:\n    - '*'") {
 		t.Errorf("want pods to start without their Secrets, got %v:\n%s", err, text)

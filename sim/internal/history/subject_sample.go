@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
@@ -60,17 +61,17 @@ func (s *Scenario) Prefix() string { return namePrefix(s.Operator, s.Sample) }
 // ChangesTo returns the changes that give the scenario's sample the spec of another, one for each field
 // of the spec.
 func (s *Scenario) ChangesTo(other *discover.Sample) (all []delta.FieldChange) {
-	var objects []map[string]any
+	var manifests []map[string]any
 	for _, related := range other.Related {
-		if other.RefersTo(related) && !slices.ContainsFunc(s.Sample.Related, func(own discover.RepositoryObject) bool { return own.Ref() == related.Ref() }) {
-			objects = append(objects, related.Manifest())
+		if other.RefersTo(related) && !slices.ContainsFunc(s.Sample.Related, func(own objects.RepositoryObject) bool { return own.Ref() == related.Ref() }) {
+			manifests = append(manifests, related.Manifest())
 		}
 	}
 	own, _ := s.Sample.Manifest()["spec"].(map[string]any)
 	theirs, _ := other.Manifest()["spec"].(map[string]any)
 	for _, name := range jsonobj.KeysOfEither(own, theirs) {
 		if value, has := theirs[name]; !reflect.DeepEqual(own[name], value) {
-			all = append(all, delta.FieldChange{Path: delta.PathOf("spec", name), Value: value, Remove: !has, Objects: objects})
+			all = append(all, delta.FieldChange{Path: delta.PathOf("spec", name), Value: value, Remove: !has, Objects: manifests})
 		}
 	}
 	return all
@@ -79,14 +80,14 @@ func (s *Scenario) ChangesTo(other *discover.Sample) (all []delta.FieldChange) {
 // inNamespace returns a copy of the scenario whose sample is in another namespace.
 func (s *Scenario) inNamespace(namespace string) *Scenario {
 	moved, sample := *s, *s.Sample
-	sample.RepositoryObject = copyOf([]discover.RepositoryObject{sample.RepositoryObject})[0]
+	sample.RepositoryObject = copyOf([]objects.RepositoryObject{sample.RepositoryObject})[0]
 	sample.Related, sample.Foreign = copyOf(sample.Related), copyOf(sample.Foreign)
 	sample.MoveTo(namespace)
 	moved.Sample = &sample
 	return &moved
 }
 
-func copyOf(objects []discover.RepositoryObject) []discover.RepositoryObject {
+func copyOf(objects []objects.RepositoryObject) []objects.RepositoryObject {
 	objects = slices.Clone(objects)
 	for i := range objects {
 		objects[i].Unstructured = *objects[i].DeepCopy()

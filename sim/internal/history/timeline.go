@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -70,7 +70,7 @@ func (s *Scenario) relatedEvents(script *action.Script) (others, dependents []ev
 		}
 		namespace := other.NamespaceOrDefault()
 		e := event{"at": at.related, "apply": other.Manifest()}
-		if !other.Cluster && slices.ContainsFunc(s.Sample.Related, func(o discover.RepositoryObject) bool { return o.CreatesNamespace(namespace) }) {
+		if !other.Cluster && slices.ContainsFunc(s.Sample.Related, func(o objects.RepositoryObject) bool { return o.CreatesNamespace(namespace) }) {
 			e["at"] = at.inNamespace
 		}
 		switch referenced := s.Sample.RefersTo(other); {

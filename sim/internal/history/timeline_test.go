@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // The operator creates a tenant's namespace, so objects in that namespace are created after the
 // tenant.
 func TestNamespaceCreatedByTheOperator(t *testing.T) {
-	all := discover.ParseObjects("", []byte(`
+	all := objects.Parse("", []byte(`
 {apiVersion: gears.example/v1, kind: Tenant, metadata: {name: mill}}
 ---
 {apiVersion: v1, kind: ConfigMap, metadata: {name: b, namespace: mill}}`))
@@ -32,7 +33,7 @@ func TestNamespaceCreatedByTheOperator(t *testing.T) {
 
 // Objects that a sample refers to are created before it, and objects that refer to it after it.
 func TestOrderOfRelatedObjects(t *testing.T) {
-	all := discover.ParseObjects("", []byte(`
+	all := objects.Parse("", []byte(`
 {apiVersion: gears.example/v1, kind: Gear, metadata: {generateName: small-}, spec: {oil: castor}}
 ---
 {apiVersion: v1, kind: Secret, metadata: {name: castor}}

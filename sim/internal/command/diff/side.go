@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -40,7 +40,7 @@ type side struct {
 	// changedCRDs names the file with the CRDs that the other revision lacks or defines differently, if there are any.
 	changedCRDs []string
 	// own are the installed objects that only this revision has in that form, and foreign those of the other revision.
-	own, foreign []discover.RepositoryObject
+	own, foreign []objects.RepositoryObject
 	// installed holds the objects that either revision installs.
 	installed map[identity]bool
 }
@@ -79,9 +79,9 @@ func (s *side) install(own, other *pipeline.Pipeline) error {
 	return history.WriteCRDs(dir, crds)
 }
 
-func without(all, others []discover.RepositoryObject) []discover.RepositoryObject {
-	return slices.DeleteFunc(slices.Clone(all), func(o discover.RepositoryObject) bool {
-		return slices.ContainsFunc(others, func(other discover.RepositoryObject) bool { return reflect.DeepEqual(o.Object, other.Object) })
+func without(all, others []objects.RepositoryObject) []objects.RepositoryObject {
+	return slices.DeleteFunc(slices.Clone(all), func(o objects.RepositoryObject) bool {
+		return slices.ContainsFunc(others, func(other objects.RepositoryObject) bool { return reflect.DeepEqual(o.Object, other.Object) })
 	})
 }
 

@@ -6,18 +6,18 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 func TestARevisionRunsWithItsOwnRoles(t *testing.T) {
-	role := func(name, rules string) discover.RepositoryObject {
-		return discover.RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{"kind": "Role", "metadata": map[string]any{"name": name}, "rules": rules}}}
+	role := func(name, rules string) objects.RepositoryObject {
+		return objects.RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{"kind": "Role", "metadata": map[string]any{"name": name}, "rules": rules}}}
 	}
 	same, before, after, added := role("a", "same"), role("b", "before"), role("b", "after"), role("c", "added")
-	base := &side{own: []discover.RepositoryObject{before}, foreign: []discover.RepositoryObject{after, added}, installed: map[identity]bool{}}
+	base := &side{own: []objects.RepositoryObject{before}, foreign: []objects.RepositoryObject{after, added}, installed: map[identity]bool{}}
 	sc := &story.Scenario{Pos: story.Pos{File: "scenario.yaml"}}
-	for _, o := range []discover.RepositoryObject{same, after, added} {
+	for _, o := range []objects.RepositoryObject{same, after, added} {
 		base.installed[identityOf(o.Object)] = true
 		sc.Given.Objects = append(sc.Given.Objects, story.Object{Content: o.Object, Pos: story.Pos{File: "installation.yaml"}})
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -30,7 +31,7 @@ func Search(t *loop.T, r *Revisions, starts []StartSample) (reaching []effect.Sh
 	o, options := r.Head.Subject.Operator, r.Head.Options.Search
 	starts = slices.Concat(starts, unwatched(r))
 	s := newSearch(r.Sheet, budgetOf(options.Options.Budget, options.Histories, len(starts), len(r.Sheet.Unanswered())))
-	s.switches = sync.OnceValues(func() ([]discover.Mode, []discover.Flag) { return o.Modes(), discover.DeclaredFlags(o) })
+	s.switches = sync.OnceValues(func() ([]discover.Mode, []gocode.Flag) { return o.Modes(), discover.DeclaredFlags(o) })
 	s.repair = func(side coverage.Side, result loop.CaseResult) bool {
 		p := r.Head
 		if side == coverage.Base {

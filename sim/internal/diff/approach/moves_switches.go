@@ -7,11 +7,12 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // switches proposes the feature gates, flags and variables that the code names.
-func (p *proposer) switches(modes []discover.Mode, flags []discover.Flag) {
+func (p *proposer) switches(modes []discover.Mode, flags []gocode.Flag) {
 	add := func(weight float64, m discover.Mode) {
 		if weight == 0 || p.from.mode != nil && p.from.mode.Switch == m.Switch {
 			return
@@ -50,7 +51,7 @@ func (p *proposer) ofSwitch(name string) float64 {
 	return weight
 }
 
-func (p *proposer) argumentsFor(f discover.Flag) (all []string) {
+func (p *proposer) argumentsFor(f gocode.Flag) (all []string) {
 	var endings []string
 	switch {
 	case p.ofSwitch(f.Name) == 0:

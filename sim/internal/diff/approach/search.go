@@ -6,6 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
@@ -15,7 +16,7 @@ type search struct {
 	sheet  *effect.Sheet
 	budget budget
 	// switches returns the operator's modes and flags.
-	switches func() ([]discover.Mode, []discover.Flag)
+	switches func() ([]discover.Mode, []gocode.Flag)
 	// repair adds what a run has lacked to the cluster of its revision, and reports whether there was anything.
 	repair func(coverage.Side, loop.CaseResult) bool
 

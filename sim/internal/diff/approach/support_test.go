@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
@@ -139,8 +140,8 @@ func (o operator) search(t *testing.T, jobs, cases int, otherKinds ...string) (s
 	code, blocks := o.load()
 	s = newSearch(effect.NewSheet(code), budgetOf(1, cases, 1, 1))
 	s.repair = func(coverage.Side, loop.CaseResult) bool { return false }
-	s.switches = func() ([]discover.Mode, []discover.Flag) {
-		return nil, []discover.Flag{{Name: "other", Type: "Bool", Zero: true}, {Name: "prune", Type: "Bool", Zero: true}}
+	s.switches = func() ([]discover.Mode, []gocode.Flag) {
+		return nil, []gocode.Flag{{Name: "other", Type: "Bool", Zero: true}, {Name: "prune", Type: "Bool", Zero: true}}
 	}
 	caseOf := func(p plan) effect.SharedCase {
 		c := &scriptedCase{o, p, blocks}

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
 
@@ -88,7 +89,7 @@ func (p installer) betterInstallation(t *loop.T) (better *candidate) {
 	// No installation answers a call, and the README's installation is what users have.
 	explained := best.Stage == guess.Admitted && (best.Unanswered || p.Subject.Operator.Documented)
 	for _, c := range p.candidates() {
-		hasGuessed := slices.ContainsFunc(guessed, func(o discover.RepositoryObject) bool {
+		hasGuessed := slices.ContainsFunc(guessed, func(o objects.RepositoryObject) bool {
 			return slices.Contains(c.more, engine.Ref{Kind: o.GetKind(), Name: o.GetName()})
 		})
 		if p.Scope.Interrupted() || !hasGuessed && (best.Ready() || explained) {
@@ -146,7 +147,7 @@ func (p installer) candidates() (all []candidate) {
 
 // attemptInstallation runs the sample of a kind with another installation, in a pipeline that prints and saves
 // nothing. If that fails, the attempt has no steps.
-func (p installer) attemptInstallation(choice discover.Options, like *discover.Sample) (_ setup.Attempt, guessed []discover.RepositoryObject) {
+func (p installer) attemptInstallation(choice discover.Options, like *discover.Sample) (_ setup.Attempt, guessed []objects.RepositoryObject) {
 	options, settings, role := *p.Options, *p.Options.Search, p.role
 	options.Choice, options.Search = choice, &settings
 	options.Keep, settings.Out, role.InitFolder = "", "", ""

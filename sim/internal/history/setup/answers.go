@@ -10,6 +10,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/installations"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -30,10 +32,10 @@ func AnswersOf(s *OperatorUnderTest) Answers {
 
 // An AnsweredObject is an object that one of the user's answers adds to the cluster.
 type AnsweredObject struct {
-	discover.RepositoryObject
+	objects.RepositoryObject
 	Pos syntax.Pos
 	// with are all the objects in the file of a sample.
-	with []discover.RepositoryObject
+	with []objects.RepositoryObject
 }
 
 // steer returns the choices of discovery in dir, with the answers for those that no flag has made.
@@ -59,7 +61,7 @@ func (as Answers) steer(dir string, choice discover.Options) discover.Options {
 // blame adds to an error of discovery the answers that have steered discovery.
 func (as Answers) blame(err error) error {
 	s, all := as.subject, as.List
-	if errors.Is(err, discover.ErrNoChart) {
+	if errors.Is(err, installations.ErrNoChart) {
 		return fmt.Errorf("%s: chartValues: %w; name the chart in the answer {installation: FOLDER}, or delete the values", all.FirstWithChartValues().Pos, err)
 	}
 	if a := all.Main(); a.Main != "" && s.Choice.Main == "" {
@@ -128,14 +130,14 @@ func (as Answers) readManifests(name string, field func(*operator.Answer) *opera
 			from, _ = filepath.Rel(s.Operator.Dir, m.Path) // cannot fail: both paths are absolute
 			text, err = os.ReadFile(m.Path)
 		}
-		var found []discover.RepositoryObject
+		var found []objects.RepositoryObject
 		if err == nil {
-			found, err = discover.ParseManifest(from, text)
+			found, err = objects.ParseManifest(from, text)
 		}
 		switch {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("%s: %s: cannot read %s: %w", a.Pos, name, from, syntax.Cause(err)))
-		case len(found) == 0 || slices.ContainsFunc(found, func(o discover.RepositoryObject) bool { return o.GetName() == "" }):
+		case len(found) == 0 || slices.ContainsFunc(found, func(o objects.RepositoryObject) bool { return o.GetName() == "" }):
 			errs = append(errs, fmt.Errorf("%s: %s: expected a manifest with apiVersion, kind and metadata.name", a.Pos, name))
 		case name == "sample":
 			all = append(all, AnsweredObject{discover.SampleAmong(s.Operator, found), a.Pos, found})

@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -115,8 +116,8 @@ func (a *Attempt) output() []string {
 }
 
 // GuessedObjects returns the guessed objects that the operator read in an attempt.
-func (s *OperatorUnderTest) GuessedObjects(a *Attempt) []discover.RepositoryObject {
-	return slices.DeleteFunc(a.Sample.Guessed(), func(o discover.RepositoryObject) bool {
+func (s *OperatorUnderTest) GuessedObjects(a *Attempt) []objects.RepositoryObject {
+	return slices.DeleteFunc(a.Sample.Guessed(), func(o objects.RepositoryObject) bool {
 		return a.trace == nil || !diagnose.UsesObject(diagnose.Processes(s.Operator), a.Result, o.Ref())
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -33,7 +34,7 @@ func (s *OperatorUnderTest) Readiness(sample *discover.Sample, run *engine.Trace
 	found := diagnose.Readiness(sample, run)
 	if found.State == coverage.Unreported {
 		siblings := func(field, value string) []string {
-			return slices.Concat(s.Operator.StatusEnum(sample.GroupVersionKind().GroupKind(), field), s.Code().DeclaredWith(value))
+			return slices.Concat(synthesis.StatusEnum(s.Operator.CRDs, sample.GroupVersionKind().GroupKind(), field), s.Code().DeclaredWith(value))
 		}
 		if why := diagnose.UnreachedPhase(sample, run, siblings); why != "" {
 			return coverage.Readiness{State: coverage.NeverReady, Evidence: why}

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/supply"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // A complaint is what an operator says about a sample that is not healthy. It tells which content the guessed objects
@@ -20,7 +21,7 @@ type complaint struct {
 	trial   *trial
 	words   map[string]bool
 	// guessed are the guessed objects that the complaint names, or else all that the operator has read.
-	guessed []discover.RepositoryObject
+	guessed []objects.RepositoryObject
 }
 
 func (p *proposer) complaintAbout(t *trial) *complaint {
@@ -42,7 +43,7 @@ func (c *complaint) namedContent() []need {
 	named := slices.DeleteFunc(supply.DataKeys(c.subject.Code, c.trial.Result), func(key string) bool { return !c.words[key] })
 	invented := slices.Concat(c.change(supply.WithType(c.words)), c.change(supply.WithKeys(named)))
 	if len(invented) == 0 { // the objects have the named keys, so a value is wrong
-		for _, value := range discover.OtherValues {
+		for _, value := range objects.OtherValues {
 			invented = append(invented, c.change(supply.WithValue(named, value))...)
 		}
 	}
@@ -69,7 +70,7 @@ func (c *complaint) change(apply supply.InputEdit) []candidate {
 		if description == "" {
 			continue
 		}
-		changed.Guess = &discover.Accompaniment{Text: o.Guess.Text, Why: o.Guess.Why, Details: slices.Concat(o.Guess.Details, []string{"with " + description})}
+		changed.Guess = &objects.Accompaniment{Text: o.Guess.Text, Why: o.Guess.Why, Details: slices.Concat(o.Guess.Details, []string{"with " + description})}
 		next.sample.Replace(changed)
 		changes = append(changes, description+" for "+o.Guess.Text)
 	}
@@ -106,7 +107,7 @@ func (c *complaint) labels() []need {
 			named[key] = value
 		}
 	}
-	withLabels := func(o discover.RepositoryObject) (discover.RepositoryObject, string) {
+	withLabels := func(o objects.RepositoryObject) (objects.RepositoryObject, string) {
 		if lacking := lackingLabels(&o, named); len(lacking) > 0 {
 			return o.WithLabels(lacking), describeLabels(lacking)
 		}
@@ -124,7 +125,7 @@ func (c *complaint) labels() []need {
 	return []need{{Key: describeLabels(named), Candidates: func() []candidate { return all }}}
 }
 
-func lackingLabels(o *discover.RepositoryObject, wanted map[string]string) map[string]string {
+func lackingLabels(o *objects.RepositoryObject, wanted map[string]string) map[string]string {
 	lacking := maps.Clone(wanted)
 	for key := range o.GetLabels() {
 		delete(lacking, key)
@@ -142,7 +143,7 @@ func describeLabels(labels map[string]string) string {
 
 // suspects returns the accompanying objects that may themselves be the reason for the complaint: the guessed ones and,
 // after a rejection, any object that the rejection names.
-func (c *complaint) suspects() []discover.RepositoryObject {
+func (c *complaint) suspects() []objects.RepositoryObject {
 	if c.trial.Ready() {
 		return nil
 	}
@@ -153,7 +154,7 @@ func (c *complaint) suspects() []discover.RepositoryObject {
 		}
 	}
 	if c.trial.Stage == guess.Admitted { // every object but a placeholder was added because it helped
-		all = slices.DeleteFunc(all, func(o discover.RepositoryObject) bool {
+		all = slices.DeleteFunc(all, func(o objects.RepositoryObject) bool {
 			return !o.HoldsData() || o.From != "" || len(o.Guess.Details) > 0 || !c.trial.Sample.RefersTo(o)
 		})
 	}

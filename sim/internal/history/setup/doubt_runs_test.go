@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
@@ -28,7 +29,7 @@ const (
 func setting() doubt.SampleSetting {
 	return doubt.SampleSetting{
 		Operator: &discover.Operator{},
-		Sample:   &discover.Sample{RepositoryObject: discover.ParseObjects("", []byte(sample))[0]},
+		Sample:   &discover.Sample{RepositoryObject: objects.Parse("", []byte(sample))[0]},
 		Guesses:  &setup.Guesses{All: []setup.Guess{{Stub: run.Advice{Kind: run.UnansweredHost, Subject: guessedHost}}}},
 	}
 }

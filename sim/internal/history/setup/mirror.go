@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // A Mirror gives one revision of an operator what preparation adds to another: guessed flags, variables and files, stubs, CRDs,
@@ -61,10 +62,10 @@ func (m *Mirror) Update() (changed bool) {
 }
 
 // lackedBy returns the objects of all whose names are not among those of others.
-func lackedBy(others, all []discover.RepositoryObject) []discover.RepositoryObject {
+func lackedBy(others, all []objects.RepositoryObject) []objects.RepositoryObject {
 	has := map[engine.Ref]bool{}
 	for i := range others {
 		has[others[i].Ref()] = true
 	}
-	return slices.DeleteFunc(slices.Clone(all), func(o discover.RepositoryObject) bool { return has[o.Ref()] })
+	return slices.DeleteFunc(slices.Clone(all), func(o objects.RepositoryObject) bool { return has[o.Ref()] })
 }

@@ -5,15 +5,16 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func TestMirrorPassesOnGuessesButNotTheChange(t *testing.T) {
-	crd := func(name string) (o discover.RepositoryObject) {
+	crd := func(name string) (o objects.RepositoryObject) {
 		o.SetName(name)
 		return o
 	}
-	head := &discover.Operator{Pod: lockstep.Pod{Args: []string{"--new"}}, CRDs: []discover.RepositoryObject{crd("added-by-the-change")}}
+	head := &discover.Operator{Pod: lockstep.Pod{Args: []string{"--new"}}, CRDs: []objects.RepositoryObject{crd("added-by-the-change")}}
 	base := &discover.Operator{Pod: lockstep.Pod{Args: []string{"--old"}}}
 	m := NewMirror(head, base)
 	head.Pod.Args, head.Pod.Env = append(head.Pod.Args, "--guessed"), map[string]string{"ZONE": "a"}

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/supply"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 const (
@@ -129,7 +130,7 @@ func (p *proposer) supplies(t *trial, want discover.Want, gain int) (all []candi
 // asGuess returns a supply whose objects say why they were added.
 func asGuess(supply discover.WantedObject, want discover.Want) discover.WantedObject {
 	o := &supply.Object
-	o.Guess = &discover.Accompaniment{Text: engine.Ref{Kind: o.GetKind(), Namespace: want.Namespace, Name: o.GetName()}.String(), Why: "which the operator looks for"}
+	o.Guess = &objects.Accompaniment{Text: engine.Ref{Kind: o.GetKind(), Namespace: want.Namespace, Name: o.GetName()}.String(), Why: "which the operator looks for"}
 	if want.Selector != "" {
 		o.Guess.Why = "which matches the selector " + want.Selector
 	}
@@ -139,7 +140,7 @@ func asGuess(supply discover.WantedObject, want discover.Want) discover.WantedOb
 	supply.Related = slices.Clone(supply.Related)
 	for i := range supply.Related {
 		other := &supply.Related[i]
-		other.Guess = &discover.Accompaniment{Text: other.Ref().String(), Why: "which the " + o.GetKind() + " refers to"}
+		other.Guess = &objects.Accompaniment{Text: other.Ref().String(), Why: "which the " + o.GetKind() + " refers to"}
 	}
 	return supply
 }
@@ -147,7 +148,7 @@ func asGuess(supply discover.WantedObject, want discover.Want) discover.WantedOb
 // isInvented reports whether a supply has content that the operator might reasonably reject. A Node, a Namespace and
 // an unchanged object of the repository have no such content.
 func isInvented(supply discover.WantedObject) bool {
-	return slices.ContainsFunc(append([]discover.RepositoryObject{supply.Object}, supply.Related...), func(o discover.RepositoryObject) bool {
+	return slices.ContainsFunc(append([]objects.RepositoryObject{supply.Object}, supply.Related...), func(o objects.RepositoryObject) bool {
 		return o.GetKind() != "Node" && o.GetKind() != "Namespace" && (o.From == "" || o.Object["status"] != nil)
 	})
 }
@@ -173,20 +174,20 @@ func (p *proposer) neighbours(t *trial) (all []need) {
 
 // omissions returns the need to do without one of some accompanying objects, or without all of them. Leaving an object
 // out must get the sample admitted or ready, because it could otherwise just hide a failure.
-func omissions(t *trial, objects []discover.RepositoryObject) need {
-	without := func(what string, objects ...discover.RepositoryObject) candidate {
+func omissions(t *trial, omittable []objects.RepositoryObject) need {
+	without := func(what string, omittable ...objects.RepositoryObject) candidate {
 		next := t.setup
-		for _, o := range objects {
+		for _, o := range omittable {
 			next.sample.Omit(o.GetKind(), o.GetName())
 		}
 		return candidate{What: "leaving out " + what, Setup: next, Usable: t.isSurpassedBy}
 	}
 	return need{Key: fmt.Sprint("omit ", len(t.Sample.Omitted)), Speculative: true, Candidates: func() (all []candidate) {
-		for _, o := range objects {
+		for _, o := range omittable {
 			all = append(all, without(o.Ref().String(), o))
 		}
-		if len(objects) > 1 && t.Stage != guess.Admitted {
-			all = append(all, without("all those objects", objects...))
+		if len(omittable) > 1 && t.Stage != guess.Admitted {
+			all = append(all, without("all those objects", omittable...))
 		}
 		return all
 	}}

@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/neighbours"
@@ -35,7 +36,7 @@ func statusNeighbour(o *discover.Operator, kind schema.GroupVersionKind) map[str
 	if kind.GroupKind() == serviceKind {
 		return neighbourOf(kind, "status", map[string]any{"loadBalancer": map[string]any{"ingress": []any{map[string]any{"ip": loadBalancerIP}}}})
 	}
-	if status := o.ReadyStatus(kind.GroupKind()); status != nil {
+	if status := synthesis.ReadyStatus(o.CRDs, kind.GroupKind()); status != nil {
 		return neighbourOf(kind, "status", status)
 	}
 	return nil

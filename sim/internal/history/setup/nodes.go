@@ -10,6 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // A StatefulSet shows only its first waiting pod, and most have three, so nodes are added at least in pairs.
@@ -54,6 +55,6 @@ func (p *proposer) addNode(sample *discover.Sample, t *trial, crowding diagnose.
 	if len(crowding.TopologyKeys) == 0 {
 		problem = " do not fit on one node"
 	}
-	node.Object.Guess = &discover.Accompaniment{Text: "Node " + node.Object.GetName(), Why: "because the pods of the " + sample.GetKind() + problem}
+	node.Object.Guess = &objects.Accompaniment{Text: "Node " + node.Object.GetName(), Why: "because the pods of the " + sample.GetKind() + problem}
 	return sample.Add(node, diagnose.Exists(t.trace))
 }

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // The scripted operator starts five pods one after the other, each in a zone of its own.
@@ -20,7 +20,7 @@ func TestNodesAreAddedUntilAllPodsAreScheduled(t *testing.T) {
 			if i == len(zones) {
 				rest = "spec: {" + apart + `}, status: {conditions: [{type: PodScheduled, status: "False"}]}`
 			}
-			s.creates = append(s.creates, discover.ParseObjects("", fmt.Appendf(nil, "{apiVersion: v1, kind: Pod, metadata: {name: p%d}, %s}", i, rest))...)
+			s.creates = append(s.creates, objects.Parse("", fmt.Appendf(nil, "{apiVersion: v1, kind: Pod, metadata: {name: p%d}, %s}", i, rest))...)
 			if i == len(zones) {
 				return verdict{problem: "a pod is pending"}
 			}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
@@ -73,7 +74,7 @@ func (s *OperatorUnderTest) adoptKeptArgs(keep string) error {
 	}
 	o := s.Operator
 	if t := mainTree(kept, o.Dir, o.Programs[0].Dir); t != nil {
-		if added := discover.AddedArgs(o.Pod.Args, t.Main.Args); len(added) > 0 {
+		if added := commandline.AddedArgs(o.Pod.Args, t.Main.Args); len(added) > 0 {
 			o.Pod.Args = slices.Concat(o.Pod.Args, added)
 			s.Log.Notifyf(render.Kept, "the arguments of an earlier try --keep, from %s: %s", path, strings.Join(added, " "))
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -15,7 +16,7 @@ import (
 // expects the rest of that platform too, and may get less far than without the kind.
 type withoutCRDs struct {
 	Attempt
-	crds []discover.RepositoryObject
+	crds []objects.RepositoryObject
 }
 
 // onlyProbes reports whether the operator has got further CRDs since the attempt, although the sample was ready without them.

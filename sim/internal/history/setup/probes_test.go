@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -27,7 +28,7 @@ func TestWhichCRDsAreWithdrawn(t *testing.T) {
 		"another controller needs it": {attempt(coverage.Ready, run.Result{Checks: []check.Result{{Name: check.Unserved}}}), blocked, false},
 		"the kind leads to a panic":   {ready, attempt(coverage.NeverReady, run.Result{Exits: []run.Exit{{Process: discover.ProgramName, Panicked: true}}}), false},
 	} {
-		before, o := withoutCRDs{Attempt: c.before}, &discover.Operator{CRDs: make([]discover.RepositoryObject, 1)}
+		before, o := withoutCRDs{Attempt: c.before}, &discover.Operator{CRDs: make([]objects.RepositoryObject, 1)}
 		if got := before.onlyProbes(o) && isHarmed(&c.after); got != c.want {
 			t.Errorf("%s: want %v, got %v", name, c.want, got)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
@@ -140,7 +141,7 @@ func (pm *Permissions) Allow(d *run.Denial) bool {
 // binding may come from elsewhere in a real cluster.
 func (pm *Permissions) Excuses(d *run.Denial) bool {
 	rbac := pm.Subject.Operator.RBAC
-	return len(d.GrantedIn) > 0 || rbac != nil && len(d.Causes) > 0 && slices.ContainsFunc(rbac.Broken, func(binding discover.RepositoryObject) bool {
+	return len(d.GrantedIn) > 0 || rbac != nil && len(d.Causes) > 0 && slices.ContainsFunc(rbac.Broken, func(binding objects.RepositoryObject) bool {
 		return binding.GetNamespace() == "" || binding.GetNamespace() == d.Namespace
 	})
 }

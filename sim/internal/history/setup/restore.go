@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -231,7 +232,7 @@ func (s *storedSample) applyTo(sample discover.Sample) discover.Sample {
 		kind, name, _ := strings.Cut(omitted, "/")
 		sample.Omit(kind, name)
 	}
-	byTime := map[string][]discover.RepositoryObject{}
+	byTime := map[string][]objects.RepositoryObject{}
 	for _, stored := range s.Objects {
 		o := sample.WithReferencedKeys(stored.parsed) // the sample may have come to read another key
 		if stored.Created == createdGiven && o.GetUID() == "" {

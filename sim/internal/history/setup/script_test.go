@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
@@ -64,17 +65,17 @@ type scene struct {
 	// gets are the objects that the operator has asked for.
 	gets []engine.Ref
 	// creates are the objects that the operator has created.
-	creates []discover.RepositoryObject
+	creates []objects.RepositoryObject
 }
 
 // get returns an object that comes with the sample, or nil.
-func (s *scene) get(kind, name string) *discover.RepositoryObject {
+func (s *scene) get(kind, name string) *objects.RepositoryObject {
 	ref := engine.Ref{Kind: kind, Namespace: "default", Name: name}
 	s.gets = append(s.gets, ref)
 	return s.find(ref)
 }
 
-func (s *scene) find(ref engine.Ref) *discover.RepositoryObject {
+func (s *scene) find(ref engine.Ref) *objects.RepositoryObject {
 	for _, o := range s.sample.Accompanying() {
 		if o.Ref() == ref {
 			return &o

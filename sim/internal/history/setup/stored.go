@@ -15,6 +15,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
@@ -101,7 +102,7 @@ type storedObject struct {
 	Created     string
 	Object      map[string]any
 
-	parsed discover.RepositoryObject
+	parsed objects.RepositoryObject
 }
 
 // A storedMode is a chosen mode, as discover.Mode.String has it, with the qualified kinds that run in it.
@@ -186,14 +187,14 @@ func (o *storedObject) parse() error {
 	if err != nil {
 		return err
 	}
-	parsed := discover.RepositoryObject{From: o.From}
+	parsed := objects.RepositoryObject{From: o.From}
 	if parsed.UnmarshalJSON(text) != nil || parsed.GetAPIVersion() == "" || parsed.GetName() == "" {
 		return errors.New("expected an object with apiVersion, kind and metadata.name")
 	}
 	parsed.Cluster = parsed.GetNamespace() == "" && !parsed.HoldsData()
 	parsed.Object = parsed.Manifest()
 	if o.Guess != "" {
-		parsed.Guess = &discover.Accompaniment{Text: o.Guess, Why: o.Why, Details: o.Details}
+		parsed.Guess = &objects.Accompaniment{Text: o.Guess, Why: o.Why, Details: o.Details}
 	}
 	o.parsed = parsed
 	return nil
@@ -201,7 +202,7 @@ func (o *storedObject) parse() error {
 
 // storeObject returns a guessed object as the file has it. The short values of a Secret are not encoded, so that the
 // user can read and edit them.
-func storeObject(o *discover.RepositoryObject, created string) storedObject {
+func storeObject(o *objects.RepositoryObject, created string) storedObject {
 	content := o.Manifest()
 	if data, _ := content["data"].(map[string]any); o.GetKind() == "Secret" {
 		plain := map[string]any{}

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
@@ -220,7 +221,7 @@ func (s *OperatorUnderTest) Commit() string {
 }
 
 // Contents returns the content of each object.
-func Contents(objects []discover.RepositoryObject) (all []map[string]any) {
+func Contents(objects []objects.RepositoryObject) (all []map[string]any) {
 	for _, o := range objects {
 		all = append(all, o.Object)
 	}

@@ -3,13 +3,13 @@ package setup
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 func TestPodsFinishOnlyIfTheOperatorWaitsForThat(t *testing.T) {
 	for _, waits := range []bool{true, false} {
 		script := func(s *scene) verdict {
-			s.creates = discover.ParseObjects("", []byte("{apiVersion: v1, kind: Pod, metadata: {name: check}, spec: {restartPolicy: Never}}"))
+			s.creates = objects.Parse("", []byte("{apiVersion: v1, kind: Pod, metadata: {name: check}, spec: {restartPolicy: Never}}"))
 			if waits && s.sample.PodsFinish {
 				return verdict{}
 			}

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
@@ -33,7 +34,7 @@ type Corpus struct {
 
 // examples holds the repository's objects of one kind.
 type examples struct {
-	objects []discover.RepositoryObject
+	objects []objects.RepositoryObject
 	byPath  map[string][]any // distinct values; all items of a list count as its first
 }
 
@@ -59,10 +60,10 @@ func Collect(o *discover.Operator) *Corpus {
 
 // CorpusOf returns a corpus of the given objects, such as those of a scenario. A field that refers to
 // one of their custom kinds gets a copy of the first object of that kind.
-func CorpusOf(objects []map[string]any) *Corpus {
+func CorpusOf(manifests []map[string]any) *Corpus {
 	c := newCorpus()
-	for _, content := range objects {
-		o := discover.RepositoryObject{Unstructured: unstructured.Unstructured{Object: asMap(jsonobj.Clone(content))}}
+	for _, content := range manifests {
+		o := objects.RepositoryObject{Unstructured: unstructured.Unstructured{Object: asMap(jsonobj.Clone(content))}}
 		o.Cluster = o.GetNamespace() == ""
 		if group := o.GroupVersionKind().Group; strings.Contains(group, ".") && !strings.HasSuffix(group, ".k8s.io") {
 			c.addKind(discover.Sample{RepositoryObject: o})
@@ -81,7 +82,7 @@ func (c *Corpus) addKind(s discover.Sample) {
 	}
 }
 
-func (c *Corpus) add(o discover.RepositoryObject) {
+func (c *Corpus) add(o objects.RepositoryObject) {
 	if r := (referent{o.GetKind(), o.GetName()}); (r.kind == "Secret" || r.kind == "ConfigMap") && c.dataKeys[r] == nil {
 		keys := slices.Concat(sortedKeys(asMap(o.Object["data"])), sortedKeys(asMap(o.Object["stringData"])))
 		c.dataKeys[r] = keys[:min(len(keys), maxEntries)]

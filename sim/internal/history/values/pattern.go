@@ -4,7 +4,7 @@ import (
 	"regexp/syntax"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 )
 
 // maxLength limits the length of a generated string.
@@ -18,7 +18,7 @@ func matching(n *node) (all []any) {
 	}
 	var texts []string
 	if n.pattern != "" || n.format != "" {
-		texts = discover.StringsFor(n.format)
+		texts = synthesis.StringsFor(n.format)
 	}
 	length := int(min(maxLength, max(1, n.limit("minLength", 1))))
 	texts = append(texts, strings.Repeat("a", length), strings.Repeat("b", length))

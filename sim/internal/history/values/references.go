@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 )
 
@@ -55,7 +55,7 @@ type referenceIndex struct {
 // referentKind returns the kind of the object that a field names, or "". value is the field's value
 // if it is a struct, and may be nil.
 func (x *referenceIndex) referentKind(field string, n *node, value map[string]any) string {
-	if discover.IsOutputField(field) && !named(field, "target*") {
+	if objects.IsOutputField(field) && !named(field, "target*") {
 		return ""
 	}
 	kind := asString(value["kind"])

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
@@ -20,7 +21,7 @@ func (c *Corpus) Samples(sample *discover.Sample, limit int) (all []discover.Sam
 		return nil
 	}
 	type choice struct {
-		example  discover.RepositoryObject
+		example  objects.RepositoryObject
 		fields   map[string]bool
 		distance int // to the nearest chosen sample
 	}
@@ -77,7 +78,7 @@ func (c *Corpus) reads(key string) bool {
 	return slices.ContainsFunc(c.keys, func(k metadataKey) bool { return k.name == key })
 }
 
-func (c *Corpus) hasOperatorKey(o discover.RepositoryObject) bool {
+func (c *Corpus) hasOperatorKey(o objects.RepositoryObject) bool {
 	return slices.ContainsFunc(slices.Concat(sortedKeys(o.GetAnnotations()), sortedKeys(o.GetLabels())), c.reads)
 }
 

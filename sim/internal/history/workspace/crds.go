@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -44,7 +44,7 @@ func (w *Folders) exportCRDs() ([]string, error) {
 	}
 	paths := []string{filepath.Dir(whole)}
 	if inProject {
-		var rest []discover.RepositoryObject
+		var rest []objects.RepositoryObject
 		paths, rest = w.repositoryCRDs()
 		if len(rest) > 0 {
 			added := filepath.Join(w.support, addedCRDsFile)
@@ -58,7 +58,7 @@ func (w *Folders) exportCRDs() ([]string, error) {
 	return paths, nil
 }
 
-func (w *Folders) exportKinds(path string, kinds []discover.RepositoryObject) error {
+func (w *Folders) exportKinds(path string, kinds []objects.RepositoryObject) error {
 	text, err := history.CRDYAML(kinds)
 	if err == nil {
 		_, err = w.Export(path, text)
@@ -68,7 +68,7 @@ func (w *Folders) exportKinds(path string, kinds []discover.RepositoryObject) er
 
 // hasHomonyms reports whether two CRDs of different groups share a kind. The order of the CRDs then decides which one
 // a scenario means by that kind, and only a copy in one file keeps the order.
-func hasHomonyms(kinds []discover.RepositoryObject) bool {
+func hasHomonyms(kinds []objects.RepositoryObject) bool {
 	seen := map[string]bool{}
 	for _, k := range kinds {
 		name, _, _ := unstructured.NestedString(k.Object, "spec", "names", "kind")
@@ -82,7 +82,7 @@ func hasHomonyms(kinds []discover.RepositoryObject) bool {
 
 // repositoryCRDs returns the repository's files and folders whose CRDs are exactly those that the
 // operator runs with, and the CRDs that are in none of them.
-func (w *Folders) repositoryCRDs() (paths []string, rest []discover.RepositoryObject) {
+func (w *Folders) repositoryCRDs() (paths []string, rest []objects.RepositoryObject) {
 	covered := map[string]bool{}
 	for _, kind := range w.Subject.Operator.CRDs {
 		if covered[kind.GetName()] {
@@ -99,12 +99,12 @@ func (w *Folders) repositoryCRDs() (paths []string, rest []discover.RepositoryOb
 		}
 	}
 	slices.Sort(paths)
-	return paths, slices.DeleteFunc(slices.Clone(w.Subject.Operator.CRDs), func(k discover.RepositoryObject) bool { return covered[k.GetName()] })
+	return paths, slices.DeleteFunc(slices.Clone(w.Subject.Operator.CRDs), func(k objects.RepositoryObject) bool { return covered[k.GetName()] })
 }
 
 // candidatePaths returns the file that defines a CRD. If that is in a folder for CRDs, the folder
 // comes first, so that new CRDs are picked up.
-func (w *Folders) candidatePaths(kind discover.RepositoryObject) []string {
+func (w *Folders) candidatePaths(kind objects.RepositoryObject) []string {
 	group, _, _ := unstructured.NestedString(kind.Object, "spec", "group")
 	plural, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "plural")
 	file := tree.Definition(w.Subject.Operator.Dir, schema.GroupResource{Group: group, Resource: plural})
@@ -135,7 +135,7 @@ func (w *Folders) unchangedCRDs(path string) (names []string) {
 				continue
 			}
 			names = append(names, found.GetName())
-			same = same && slices.ContainsFunc(w.Subject.Operator.CRDs, func(k discover.RepositoryObject) bool {
+			same = same && slices.ContainsFunc(w.Subject.Operator.CRDs, func(k objects.RepositoryObject) bool {
 				return k.GetName() == found.GetName() && reflect.DeepEqual(k.Object["spec"], content["spec"])
 			})
 		}

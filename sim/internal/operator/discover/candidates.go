@@ -9,6 +9,9 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
 // maxCandidates limits the result of Candidates.
@@ -23,10 +26,10 @@ const maxCandidates = 3
 //  3. Other objects of the kind beside the sample, except Secrets and ConfigMaps, whose keys would be arbitrary.
 //
 // Each is a valid copy as a user would create it, under its own name and namespace. No two have the same spec or keys.
-func (o *Operator) Candidates(s *Sample, w Want) (best []RepositoryObject) {
-	var ofKind, peers []RepositoryObject
+func (o *Operator) Candidates(s *Sample, w Want) (best []objects.RepositoryObject) {
+	var ofKind, peers []objects.RepositoryObject
 	for _, example := range o.Examples() {
-		switch kind := groupKind(example); {
+		switch kind := objects.GroupKind(example); {
 		case kind == w.Kind.GroupKind:
 			ofKind = append(ofKind, example)
 		case kind == s.GroupVersionKind().GroupKind():
@@ -34,16 +37,16 @@ func (o *Operator) Candidates(s *Sample, w Want) (best []RepositoryObject) {
 		}
 	}
 	selector, err := labels.Parse(w.Selector)
-	matching := filterObjects(ofKind, func(c RepositoryObject) bool {
+	matching := objects.Filter(ofKind, func(c objects.RepositoryObject) bool {
 		return c.GetName() == w.Name || w.Name == "" && w.Selector != "" && err == nil && selector.Matches(labels.Set(c.GetLabels()))
 	})
 	found := slices.Concat(beside(s.RepositoryObject, matching), matching, counterparts(s.RepositoryObject, w.Name, peers, ofKind))
-	if !holdsData(w.Kind.Kind) {
+	if !objects.HoldsData(w.Kind.Kind) {
 		found = append(found, beside(s.RepositoryObject, ofKind)...)
 	}
 	for _, c := range found {
-		c, ok := asCreated(c, o.CRDs)
-		same := func(other RepositoryObject) bool { return reflect.DeepEqual(shapeOf(other), shapeOf(c)) }
+		c, ok := objects.AsCreated(c, o.CRDs)
+		same := func(other objects.RepositoryObject) bool { return reflect.DeepEqual(shapeOf(other), shapeOf(c)) }
 		if ok && !slices.ContainsFunc(best, same) && !runsOperator(c, o.chosen) {
 			if best = append(best, c); len(best) == maxCandidates {
 				break
@@ -55,28 +58,24 @@ func (o *Operator) Candidates(s *Sample, w Want) (best []RepositoryObject) {
 
 // runsOperator reports whether an object is a workload with an image of the installation. Such a workload is no
 // application for the operator to act on.
-func runsOperator(object RepositoryObject, installation []RepositoryObject) bool {
-	return slices.ContainsFunc(workloads([]RepositoryObject{object}), func(w *workload) bool {
-		return slices.ContainsFunc(workloads(installation), func(own *workload) bool { return own.container.Image == w.container.Image })
+func runsOperator(object objects.RepositoryObject, installation []objects.RepositoryObject) bool {
+	return slices.ContainsFunc(workloads.In([]objects.RepositoryObject{object}), func(w *workloads.Workload) bool {
+		return slices.ContainsFunc(workloads.In(installation), func(own *workloads.Workload) bool { return own.Container.Image == w.Container.Image })
 	})
 }
 
-func filterObjects(all []RepositoryObject, keep func(RepositoryObject) bool) []RepositoryObject {
-	return slices.DeleteFunc(slices.Clone(all), func(o RepositoryObject) bool { return !keep(o) })
-}
-
 // beside returns the objects in the file of o, and then the others in its folder. A Markdown page counts as one file.
-func beside(o RepositoryObject, all []RepositoryObject) []RepositoryObject {
+func beside(o objects.RepositoryObject, all []objects.RepositoryObject) []objects.RepositoryObject {
 	if o.From == "" {
 		return nil
 	}
-	file := func(o RepositoryObject) string {
+	file := func(o objects.RepositoryObject) string {
 		name, _, _ := strings.Cut(o.From, ":")
 		return name
 	}
 	return slices.Concat(
-		filterObjects(all, func(other RepositoryObject) bool { return file(other) == file(o) }),
-		filterObjects(all, func(other RepositoryObject) bool {
+		objects.Filter(all, func(other objects.RepositoryObject) bool { return file(other) == file(o) }),
+		objects.Filter(all, func(other objects.RepositoryObject) bool {
 			return file(other) != file(o) && filepath.Dir(other.From) == filepath.Dir(o.From)
 		}),
 	)
@@ -110,8 +109,8 @@ func mentionsIn(path string, value any, siblings map[string]any) (all []mention)
 
 // counterparts returns those of the objects that a peer names in a field in which the sample has the given name. The
 // objects of peers that agree with the sample in the neighbouring fields come first.
-func counterparts(sample RepositoryObject, name string, peers, objects []RepositoryObject) []RepositoryObject {
-	var agreeing, others []RepositoryObject
+func counterparts(sample objects.RepositoryObject, name string, peers, ofKind []objects.RepositoryObject) []objects.RepositoryObject {
+	var agreeing, others []objects.RepositoryObject
 	own := slices.DeleteFunc(mentionsIn("", sample.Object["spec"], nil), func(m mention) bool { return m.value != name || name == "" })
 	for _, peer := range peers {
 		for _, theirs := range mentionsIn("", peer.Object["spec"], nil) {
@@ -119,7 +118,7 @@ func counterparts(sample RepositoryObject, name string, peers, objects []Reposit
 			if i < 0 {
 				continue
 			}
-			named := beside(peer, filterObjects(objects, func(o RepositoryObject) bool { return o.GetName() == theirs.value }))
+			named := beside(peer, objects.Filter(ofKind, func(o objects.RepositoryObject) bool { return o.GetName() == theirs.value }))
 			if reflect.DeepEqual(own[i].siblings, theirs.siblings) {
 				agreeing = append(agreeing, named...)
 			} else {
@@ -130,11 +129,9 @@ func counterparts(sample RepositoryObject, name string, peers, objects []Reposit
 	return append(agreeing, others...)
 }
 
-func holdsData(kind string) bool { return kind == "Secret" || kind == "ConfigMap" }
-
 // shapeOf returns what makes a candidate worth a run of its own: the type and the keys of its data, or else its spec.
-func shapeOf(o RepositoryObject) any {
-	if !holdsData(o.GetKind()) {
+func shapeOf(o objects.RepositoryObject) any {
+	if !objects.HoldsData(o.GetKind()) {
 		return o.Object["spec"]
 	}
 	data, _ := o.Manifest()["data"].(map[string]any)
@@ -142,20 +139,18 @@ func shapeOf(o RepositoryObject) any {
 	return append(slices.Sorted(maps.Keys(data)), cmp.Or(secretType, "Opaque"))
 }
 
-// asCreated returns a copy of an object as a user would create it: in the storage version, and without what only the
-// API server and controllers write. ok is false if the API server would not accept the copy.
-func asCreated(o RepositoryObject, crds []RepositoryObject) (_ RepositoryObject, ok bool) {
-	o.Unstructured = *o.DeepCopy()
-	if o.GetKind() != "Node" { // a node registers itself with its status
-		delete(o.Object, "status")
+// Substitutes returns the repository's Secrets or ConfigMaps that could take the place of a guessed one, under its
+// name. The likeliest comes first.
+func Substitutes(o *Operator, s *Sample, guessed objects.RepositoryObject) (all []objects.RepositoryObject) {
+	kind, _ := o.KindCalled(guessed.GetKind())
+	for _, c := range o.Candidates(s, Want{Kind: kind, Namespace: guessed.NamespaceOrDefault(), Name: guessed.GetName()}) {
+		c.SetName(guessed.GetName())
+		c.SetNamespace(guessed.NamespaceOrDefault())
+		c.SetUID(guessed.GetUID())
+		c.Guess = &objects.Accompaniment{Text: guessed.Guess.Text, Why: guessed.Guess.Why}
+		if c.From != guessed.From {
+			all = append(all, s.WithReferencedKeys(c.WithLabels(guessed.GetLabels())))
+		}
 	}
-	o.SetUID("")
-	o.SetResourceVersion("")
-	o.SetOwnerReferences(nil)
-	if d, custom := crdFor(crds, o); custom {
-		o = toStorageVersion(d, o)
-		return o, validateCustom(d, o) == nil
-	}
-	o = encodeSecretData(o)
-	return o, builtinResource(o) != nil && validateBuiltin(o) == nil
+	return all
 }

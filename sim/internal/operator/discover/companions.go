@@ -7,6 +7,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -21,25 +24,25 @@ type Companion struct {
 
 // findCompanions returns the installation's processes other than the operator. It skips programs of
 // other projects, such as a database.
-func findCompanions(programs []Program, own *workload, all []RepositoryObject) (processes []Companion) {
-	for _, w := range workloads(all) {
-		replicas := w.deployment.Spec.Replicas
-		if w.deployment.Name == own.deployment.Name && w.namespace() == own.namespace() || replicas != nil && *replicas == 0 {
+func findCompanions(programs []Program, own *workloads.Workload, all []objects.RepositoryObject) (processes []Companion) {
+	for _, w := range workloads.In(all) {
+		replicas := w.Deployment.Spec.Replicas
+		if w.Deployment.Name == own.Deployment.Name && w.Namespace() == own.Namespace() || replicas != nil && *replicas == 0 {
 			continue
 		}
-		program := programOf(programs, w.container, own.container)
+		program := programOf(programs, w.Container, own.Container)
 		if program == "" {
 			continue
 		}
-		name := strings.ReplaceAll(w.deployment.Name, ".", "-")
+		name := strings.ReplaceAll(w.Deployment.Name, ".", "-")
 		if name == ProgramName {
 			name += "-beside"
 		}
 		if slices.ContainsFunc(processes, func(p Companion) bool { return p.Name == name }) {
 			continue // skip a duplicate name: another container of one Deployment, or a Deployment in another namespace
 		}
-		pod, _ := w.pod(all)
-		pod.Env = withPodEnv(pod.Env, pod.Namespace)
+		pod, _ := w.Pod(all)
+		pod.Env = workloads.WithPodEnv(pod.Env, pod.Namespace)
 		processes = append(processes, Companion{Name: name, Program: program, Pod: pod})
 	}
 	return processes
@@ -58,7 +61,7 @@ func (o *Operator) RemoveCompanion(name string) bool {
 // Otherwise the name of the command or image must match the folder.
 func programOf(programs []Program, c, own *corev1.Container) string {
 	binary := func(c *corev1.Container) string {
-		if command := withoutInit(c.Command); len(command) > 0 {
+		if command := commandline.WithoutInit(c.Command); len(command) > 0 {
 			return path.Base(command[0])
 		}
 		return ""

@@ -9,20 +9,24 @@ import (
 	"slices"
 	"strings"
 
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/kustomize"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
 // findCRDs returns the CRDs of the operator's kinds, and messages for Operator.Missing. installed are the objects
 // of the installation.
-func (repo *repository) findCRDs(installed []RepositoryObject) (crds []RepositoryObject, missing []string) {
-	valid, missing := repo.crds(installed)
-	fromExamples, fromGoTypes := repo.uninstalledCRDs(valid)
+func findCRDs(repo *repository.Contents, installed []objects.RepositoryObject) (crds []objects.RepositoryObject, missing []string) {
+	valid, missing := validCRDs(repo, installed)
+	fromExamples, fromGoTypes := uninstalledCRDs(repo, valid)
 	if len(fromGoTypes) > 0 {
 		missing = append(missing, fmt.Sprintf("CRDs for %s: they are synthesized from the Go types, without a schema, so these objects are not validated. "+
 			"As for all custom resources, requests must use JSON", kindNames(fromGoTypes)))
@@ -30,15 +34,17 @@ func (repo *repository) findCRDs(installed []RepositoryObject) (crds []Repositor
 	return slices.Concat(valid, fromExamples, fromGoTypes), missing
 }
 
-// crds returns the CRDs of the installation, and those elsewhere in the repository that the
+// validCRDs returns the CRDs of the installation, and those elsewhere in the repository that the
 // installation lacks. It skips kustomize patches, which look like CRDs but have no spec.names.
 // rejected has a message for each CRD that the API server does not accept or does not serve.
-func (repo *repository) crds(installed []RepositoryObject) (all []RepositoryObject, rejected []string) {
+func validCRDs(repo *repository.Contents, installed []objects.RepositoryObject) (all []objects.RepositoryObject, rejected []string) {
 	problems := map[string]string{}
-	for _, o := range append(slices.Clone(installed), repo.objects...) {
+	for _, o := range append(slices.Clone(installed), repo.Objects...) {
 		names, _, _ := unstructured.NestedMap(o.Object, "spec", "names")
-		same := func(other RepositoryObject) bool { return other.GetName() == o.GetName() || SameKind(o, other) }
-		if o.GetKind() != crdKind || len(names) == 0 || slices.ContainsFunc(all, same) || repo.locateObject(o).isExample() {
+		same := func(other objects.RepositoryObject) bool {
+			return other.GetName() == o.GetName() || objects.SameKind(o, other)
+		}
+		if o.GetKind() != objects.CRDKind || len(names) == 0 || slices.ContainsFunc(all, same) || repo.LocateObject(o).IsExample() {
 			continue
 		}
 		frozen.Freeze(o.Object) // crd.Define hashes the CRD for every object that is validated
@@ -54,52 +60,41 @@ func (repo *repository) crds(installed []RepositoryObject) (all []RepositoryObje
 		delete(problems, o.GetName())
 		all = append(all, o)
 	}
-	repo.addKustomizeLabels(all)
-	slices.SortFunc(all, func(a, b RepositoryObject) int { return strings.Compare(a.GetName(), b.GetName()) })
+	addKustomizeLabels(repo, all)
+	slices.SortFunc(all, func(a, b objects.RepositoryObject) int { return strings.Compare(a.GetName(), b.GetName()) })
 	return all, slices.Sorted(maps.Values(problems))
-}
-
-// SameKind reports whether two CRDs define the same group and kind. An API server serves only the
-// first.
-func SameKind(a, b RepositoryObject) bool { return definedKind(a) == definedKind(b) }
-
-// isValidCRD reports whether an object is a CRD that the API server accepts.
-func isValidCRD(o RepositoryObject) bool {
-	if o.GetKind() != crdKind {
-		return false
-	}
-	_, err := crd.Define(o.Object)
-	return err == nil
 }
 
 // exampleCRD returns the CRD that tests or examples have for an object's kind, as a slice of at
 // most one.
-func (repo *repository) exampleCRD(o RepositoryObject) []RepositoryObject {
-	i := slices.IndexFunc(repo.objects, func(d RepositoryObject) bool {
-		return definesKindOf(d, o) && !repo.locateObject(d).isProposal() && isValidCRD(d)
+func exampleCRD(repo *repository.Contents, o objects.RepositoryObject) []objects.RepositoryObject {
+	i := slices.IndexFunc(repo.Objects, func(d objects.RepositoryObject) bool {
+		return objects.DefinesKindOf(d, o) && !repo.LocateObject(d).IsProposal() && objects.IsValidCRD(d)
 	})
 	if i < 0 {
 		return nil
 	}
-	return repo.objects[i : i+1]
+	return repo.Objects[i : i+1]
 }
 
 // addKustomizeLabels gives CRDs that were read from files the labels that the kustomization of
 // their folder adds. Some operators read a kind's capabilities from those labels.
-func (repo *repository) addKustomizeLabels(crds []RepositoryObject) {
-	built := map[string][]RepositoryObject{}
+func addKustomizeLabels(repo *repository.Contents, crds []objects.RepositoryObject) {
+	built := map[string][]objects.RepositoryObject{}
 	for i, d := range crds {
 		folder := path.Dir(filepath.ToSlash(d.From))
 		if path.Base(folder) == "bases" {
 			folder = path.Dir(folder)
 		}
-		if !isManifest(d.From) || !slices.Contains(repo.kustomizations, filepath.FromSlash(folder)) {
+		if !repofile.IsManifest(d.From) || !slices.Contains(repo.Kustomizations, filepath.FromSlash(folder)) {
 			continue
 		}
 		if _, known := built[folder]; !known {
-			built[folder], _, _ = buildKustomization(repo.dir, folder) // a folder that cannot be built adds no labels
+			built[folder], _, _ = kustomize.Build(repo.Dir, folder) // a folder that cannot be built adds no labels
 		}
-		same := func(o RepositoryObject) bool { return o.GetKind() == crdKind && o.GetName() == d.GetName() }
+		same := func(o objects.RepositoryObject) bool {
+			return o.GetKind() == objects.CRDKind && o.GetName() == d.GetName()
+		}
 		if at := slices.IndexFunc(built[folder], same); at >= 0 {
 			meta, _, _ := unstructured.NestedMap(d.Object, "metadata") // a copy
 			crds[i].Object = maps.Clone(d.Object)
@@ -109,79 +104,40 @@ func (repo *repository) addKustomizeLabels(crds []RepositoryObject) {
 	}
 }
 
-const crdKind = "CustomResourceDefinition"
-
-// countCRDs returns how many of the objects are CRDs.
-func countCRDs(all []RepositoryObject) int {
-	return len(filterObjects(all, func(o RepositoryObject) bool { return o.GetKind() == crdKind }))
-}
-
-// definesKindOf reports whether a CRD defines the kind of an object.
-func definesKindOf(d, object RepositoryObject) bool {
-	return specText(d, "names", "kind") == object.GetKind() && specText(d, "group") == groupKind(object).Group
-}
-
-// crdFor returns the CRD that defines the kind of an object, or false if there is none.
-func crdFor(crds []RepositoryObject, o RepositoryObject) (RepositoryObject, bool) {
-	return findCRD(crds, groupKind(o))
-}
-
 // kindNames returns the kinds that CRDs define, separated by commas.
-func kindNames(crds []RepositoryObject) string {
+func kindNames(crds []objects.RepositoryObject) string {
 	names := make([]string, 0, len(crds))
 	for _, d := range crds {
-		names = append(names, definedKind(d).Kind)
+		names = append(names, objects.DefinedKind(d).Kind)
 	}
 	return strings.Join(names, ", ")
 }
 
-// findVersion returns the first version of a CRD that matches, or nil if there is none or it has no schema.
-func findVersion(kind RepositoryObject, matches func(apiextensionsv1.CustomResourceDefinitionVersion) bool) *apiextensionsv1.CustomResourceDefinitionVersion {
-	var d apiextensionsv1.CustomResourceDefinition
-	if runtime.DefaultUnstructuredConverter.FromUnstructured(kind.Object, &d) != nil {
-		return nil
-	}
-	i := slices.IndexFunc(d.Spec.Versions, matches)
-	if i < 0 || d.Spec.Versions[i].Schema == nil || d.Spec.Versions[i].Schema.OpenAPIV3Schema == nil {
-		return nil
-	}
-	return &d.Spec.Versions[i]
-}
-
-// SpecSchema returns the schema of spec in the sample's version of a CRD, or nil.
-func SpecSchema(kind, sample RepositoryObject) *apiextensionsv1.JSONSchemaProps {
-	version := findVersion(kind, func(v apiextensionsv1.CustomResourceDefinitionVersion) bool {
-		return definedKind(kind).Group+"/"+v.Name == sample.GetAPIVersion()
-	})
-	if version == nil {
-		return nil
-	}
-	return new(version.Schema.OpenAPIV3Schema.Properties["spec"])
-}
-
 // AddCRDFiles adds the CRDs in files of other projects, with their kustomize patches, and returns the names of those that are new.
 func (o *Operator) AddCRDFiles(files []string) (added []string) {
-	var found []RepositoryObject
-	isUnwanted := func(d RepositoryObject) bool { return d.GetKind() != crdKind || containsObject(o.CRDs, &d) }
-	for _, file := range files {
-		text, _ := readText(file) // the error is ignored: the caller has just read this file
-		found = append(found, slices.DeleteFunc(concreteObjects(file, text), isUnwanted)...)
+	var found []objects.RepositoryObject
+	isUnwanted := func(d objects.RepositoryObject) bool {
+		return d.GetKind() != objects.CRDKind || objects.Contains(o.CRDs, &d)
 	}
-	return addAcceptedCRDs(o, withKustomizePatches(found))
+	for _, file := range files {
+		text, _ := repofile.Read(file) // the error is ignored: the caller has just read this file
+		found = append(found, slices.DeleteFunc(objects.ParseConcrete(file, text), isUnwanted)...)
+	}
+	return addAcceptedCRDs(o, kustomize.WithKustomizePatches(found))
 }
 
 // AddCRDs adds CRDs such as CRDFromGoTypes returns, and returns the names of those that are new. It leaves out a CRD
 // for a group of Kubernetes itself, and one that the API server would reject, because no scenario could run with it.
 func (o *Operator) AddCRDs(contents []map[string]any) (added []string) {
-	var all []RepositoryObject
+	var all []objects.RepositoryObject
 	for _, content := range contents {
-		d := RepositoryObject{Unstructured: unstructured.Unstructured{Object: content}}
-		group := definedKind(d).Group
+		d := objects.RepositoryObject{Unstructured: unstructured.Unstructured{Object: content}}
+		group := objects.DefinedKind(d).Group
 		if strings.HasSuffix(group, ".k8s.io") || strings.HasSuffix(group, ".kubernetes.io") {
 			d.Unstructured = *d.DeepCopy()
 			d.SetAnnotations(map[string]string{"api-approved.kubernetes.io": "unapproved, derived from Go types"})
 		}
-		if !isBuiltinGroup(group) {
+		if !objects.IsBuiltinGroup(group) {
 			all = append(all, d)
 		}
 	}
@@ -189,8 +145,8 @@ func (o *Operator) AddCRDs(contents []map[string]any) (added []string) {
 }
 
 // addAcceptedCRDs adds the CRDs that the API server accepts and that are not Absent, and returns the names of the new ones.
-func addAcceptedCRDs(o *Operator, all []RepositoryObject) (added []string) {
-	o.CRDs, added = appendCRDs(o.CRDs, slices.DeleteFunc(all, func(d RepositoryObject) bool {
+func addAcceptedCRDs(o *Operator, all []objects.RepositoryObject) (added []string) {
+	o.CRDs, added = appendCRDs(o.CRDs, slices.DeleteFunc(all, func(d objects.RepositoryObject) bool {
 		if slices.Contains(o.Absent, d.GetName()) {
 			return true
 		}
@@ -201,10 +157,10 @@ func addAcceptedCRDs(o *Operator, all []RepositoryObject) (added []string) {
 }
 
 // appendCRDs appends the CRDs whose names are new to known, and also returns those names.
-func appendCRDs(known, more []RepositoryObject) (all []RepositoryObject, added []string) {
+func appendCRDs(known, more []objects.RepositoryObject) (all []objects.RepositoryObject, added []string) {
 	all = known
 	for _, d := range more {
-		if !slices.ContainsFunc(all, func(other RepositoryObject) bool { return other.GetName() == d.GetName() }) {
+		if !slices.ContainsFunc(all, func(other objects.RepositoryObject) bool { return other.GetName() == d.GetName() }) {
 			all, added = append(all, d), append(added, d.GetName())
 		}
 	}
@@ -213,12 +169,12 @@ func appendCRDs(known, more []RepositoryObject) (all []RepositoryObject, added [
 
 // CRDOf returns the CRD of a sample's kind. For a built-in kind it returns an equivalent object that
 // holds only the names and the scope. The sample must come from this operator.
-func (o *Operator) CRDOf(s *Sample) RepositoryObject {
+func (o *Operator) CRDOf(s *Sample) objects.RepositoryObject {
 	all := slices.Concat(o.CRDs, o.builtinCRDs)
 	if s.RuntimeCRD != nil {
 		all = append(all, *s.RuntimeCRD)
 	}
-	return all[slices.IndexFunc(all, func(d RepositoryObject) bool { return definesKindOf(d, s.RepositoryObject) })]
+	return all[slices.IndexFunc(all, func(d objects.RepositoryObject) bool { return objects.DefinesKindOf(d, s.RepositoryObject) })]
 }
 
 // uninstalledCRDs returns CRDs for the kinds that have samples but no installed CRD: only tests
@@ -227,40 +183,54 @@ func (o *Operator) CRDOf(s *Sample) RepositoryObject {
 // fromExamples are CRDs found in tests or examples. fromGoTypes are synthesized from the Go types.
 // If a group has no CRD at all, fromGoTypes covers all of its kinds, including those without a
 // sample.
-func (repo *repository) uninstalledCRDs(crds []RepositoryObject) (fromExamples, fromGoTypes []RepositoryObject) {
+func uninstalledCRDs(repo *repository.Contents, crds []objects.RepositoryObject) (fromExamples, fromGoTypes []objects.RepositoryObject) {
 	sampled := map[apischema.GroupKind]bool{}
 	groups := map[string]bool{}
-	for _, o := range repo.objects {
-		kind, at := groupKind(o), repo.locateObject(o)
-		if sampled[kind] || !strings.Contains(kind.Group, ".") || !at.isExample() || at.isProposal() || isBuiltinGroup(kind.Group) || isServed(crds, o) {
+	for _, o := range repo.Objects {
+		kind, at := objects.GroupKind(o), repo.LocateObject(o)
+		if sampled[kind] || !strings.Contains(kind.Group, ".") || !at.IsExample() || at.IsProposal() || objects.IsBuiltinGroup(kind.Group) || objects.IsServed(crds, o) {
 			continue
 		}
 		sampled[kind], groups[kind.Group] = true, true
-		fromExamples = append(fromExamples, repo.exampleCRD(o)...)
+		fromExamples = append(fromExamples, exampleCRD(repo, o)...)
 	}
 	for _, group := range slices.Sorted(maps.Keys(groups)) {
-		var defined []RepositoryObject // the group's CRDs, anywhere in the repository
-		for _, o := range repo.objects {
-			if hasGroup([]RepositoryObject{o}, group) && isValidCRD(o) {
+		var defined []objects.RepositoryObject // the group's CRDs, anywhere in the repository
+		for _, o := range repo.Objects {
+			if hasGroup([]objects.RepositoryObject{o}, group) && objects.IsValidCRD(o) {
 				defined = append(defined, o)
 			}
 		}
-		declared := goKinds(repo.dir, group)
+		declared := gocode.KindsOf(repo.Dir, group)
 		for _, resource := range slices.Sorted(maps.Keys(declared)) {
-			kind := apischema.GroupKind{Group: group, Kind: declared[resource].kind}
-			isDefined := slices.ContainsFunc(defined, func(d RepositoryObject) bool { return definedKind(d) == kind || d.GetName() == resource+"."+group })
+			kind := apischema.GroupKind{Group: group, Kind: declared[resource].Kind}
+			isDefined := slices.ContainsFunc(defined, func(d objects.RepositoryObject) bool {
+				return objects.DefinedKind(d) == kind || d.GetName() == resource+"."+group
+			})
 			if isDefined || len(defined) > 0 && !sampled[kind] {
 				continue
 			}
-			content := declared[resource].toCRD(apischema.GroupResource{Group: group, Resource: grantedPlural(roleRules(repo.objects), kind)})
-			fromGoTypes = append(fromGoTypes, RepositoryObject{Unstructured: unstructured.Unstructured{Object: content}})
+			content := declared[resource].ToCRD(apischema.GroupResource{Group: group, Resource: grantedPlural(objects.RoleRules(repo.Objects), kind)})
+			fromGoTypes = append(fromGoTypes, objects.RepositoryObject{Unstructured: unstructured.Unstructured{Object: content}})
 		}
 	}
-	repo.addKustomizeLabels(fromExamples)
+	addKustomizeLabels(repo, fromExamples)
 	return fromExamples, fromGoTypes
 }
 
 // hasGroup reports whether an API group is built in or belongs to one of the CRDs.
-func hasGroup(crds []RepositoryObject, group string) bool {
-	return isBuiltinGroup(group) || slices.ContainsFunc(crds, func(d RepositoryObject) bool { return definedKind(d).Group == group })
+func hasGroup(crds []objects.RepositoryObject, group string) bool {
+	return objects.IsBuiltinGroup(group) || slices.ContainsFunc(crds, func(d objects.RepositoryObject) bool { return objects.DefinedKind(d).Group == group })
+}
+
+// grantedPlural returns the resource name that the rules use for a kind, or else its Plural.
+func grantedPlural(rules []rbacv1.PolicyRule, kind apischema.GroupKind) string {
+	for _, name := range gocode.ResourceNames(kind.Kind) {
+		if slices.ContainsFunc(rules, func(r rbacv1.PolicyRule) bool {
+			return slices.Contains(r.APIGroups, kind.Group) && slices.Contains(r.Resources, name)
+		}) {
+			return name
+		}
+	}
+	return gocode.Plural(kind.Kind)
 }

@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/kustomize"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -20,10 +22,10 @@ func TestCRDOfADependencyHasItsPatches(t *testing.T) {
 			"crd/kustomization.yaml": "resources: [bases/gears.yaml]\npatches: [{path: patches/scope.yaml, target: {name: gears.gears.example}}]\n",
 		})
 		o, files := &Operator{}, []string{filepath.Join(dir, "crd/bases/gears.yaml")}
-		if len(o.AddCRDFiles(files)) != 1 || jsonobj.String(o.CRDs[0].Object, "spec", "scope") != want || specText(o.CRDs[0], "conversion", "strategy") == "Webhook" {
+		if len(o.AddCRDFiles(files)) != 1 || jsonobj.String(o.CRDs[0].Object, "spec", "scope") != want || objects.SpecText(o.CRDs[0], "conversion", "strategy") == "Webhook" {
 			t.Errorf("%s: want the scope %s and no webhook, got %v", text, want, o.CRDs)
 		}
-		if got := WithPatchFiles(files); len(got) != 3 {
+		if got := kustomize.WithPatchFiles(files); len(got) != 3 {
 			t.Errorf("want all three files, got %q", got)
 		}
 	}

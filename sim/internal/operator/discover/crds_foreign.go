@@ -5,26 +5,29 @@ import (
 	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
-	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // separateForeignCRDs tells the operator's own kinds from those of other projects, whose CRDs a repository keeps for
 // its tests. Only own kinds get samples. served has the own CRDs too, and lacks the CRDs in examples that the
 // operator has no permission to use. installed are the objects of the installation.
-func (repo *repository) separateForeignCRDs(crds, installed []RepositoryObject) (own, served []RepositoryObject) {
-	rules := roleRules(slices.Concat(installed, slices.DeleteFunc(slices.Clone(repo.objects), func(o RepositoryObject) bool {
-		return !o.IsRBAC() || repo.locateObject(o).isExample()
+func separateForeignCRDs(repo *repository.Contents, crds, installed []objects.RepositoryObject) (own, served []objects.RepositoryObject) {
+	rules := objects.RoleRules(slices.Concat(installed, slices.DeleteFunc(slices.Clone(repo.Objects), func(o objects.RepositoryObject) bool {
+		return !o.IsRBAC() || repo.LocateObject(o).IsExample()
 	})))
 	ownGroups := map[string]bool{}
 	for _, d := range crds {
-		group := definedKind(d).Group
+		group := objects.DefinedKind(d).Group
 		if _, known := ownGroups[group]; !known {
-			ownGroups[group] = hasGroup(installed, group) || writesStatus(rules, group) || len(goKinds(repo.dir, group)) > 0
+			ownGroups[group] = hasGroup(installed, group) || writesStatus(rules, group) || len(gocode.KindsOf(repo.Dir, group)) > 0
 		}
 	}
-	hasOwn := slices.ContainsFunc(crds, func(d RepositoryObject) bool { return ownGroups[definedKind(d).Group] })
+	hasOwn := slices.ContainsFunc(crds, func(d objects.RepositoryObject) bool { return ownGroups[objects.DefinedKind(d).Group] })
 	for _, d := range crds {
-		group, isExample := definedKind(d).Group, repo.locateObject(d).isExample()
+		group, isExample := objects.DefinedKind(d).Group, repo.LocateObject(d).IsExample()
 		granted := slices.ContainsFunc(rules, func(r rbacv1.PolicyRule) bool {
 			return slices.Contains(r.APIGroups, group) || slices.Contains(r.APIGroups, rbacv1.APIGroupAll)
 		})
@@ -48,20 +51,9 @@ func writesStatus(rules []rbacv1.PolicyRule, group string) bool {
 	})
 }
 
-// roleRules returns the rules of the Roles and ClusterRoles among the objects.
-func roleRules(objects []RepositoryObject) (all []rbacv1.PolicyRule) {
-	for _, o := range objects {
-		var role rbacv1.ClusterRole
-		if strings.HasSuffix(o.GetKind(), "Role") && runtime.DefaultUnstructuredConverter.FromUnstructured(o.Object, &role) == nil {
-			all = append(all, role.Rules...)
-		}
-	}
-	return all
-}
-
 // GrantedResources returns the resources of an API group that the roles of the installation name.
 func GrantedResources(o *Operator, group string) (all []string) {
-	for _, rule := range roleRules(o.Installed) {
+	for _, rule := range objects.RoleRules(o.Installed) {
 		for _, name := range rule.Resources {
 			if slices.Contains(rule.APIGroups, group) && name != rbacv1.ResourceAll && !strings.Contains(name, "/") && !slices.Contains(all, name) {
 				all = append(all, name)

@@ -7,6 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -26,7 +27,7 @@ func TestPluralOfAGoType(t *testing.T) {
 		"api/v1/types.go": "package v1\n\nconst GroupName = \"gears.example\"\n\ntype Relay struct{ metav1.ObjectMeta }\n\ntype RelayList struct{}\n",
 	})
 	for requested, want := range map[string]string{"relays": "relays", "relaies": "relays", "relay": "relay", "gears": ""} {
-		content := CRDFromGoTypes([]string{dir}, apischema.GroupResource{Group: "gears.example", Resource: requested})
+		content := gocode.CRDFromGoTypes([]string{dir}, apischema.GroupResource{Group: "gears.example", Resource: requested})
 		if got, _, _ := unstructured.NestedString(content, "spec", "names", "plural"); got != want {
 			t.Errorf("%s: got %q, want %q", requested, got, want)
 		}

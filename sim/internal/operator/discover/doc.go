@@ -10,6 +10,25 @@
 // Some missing prerequisites are visible only when the operator runs. Package diagnose finds them
 // in a trace and calls the methods of Operator and Sample that add them.
 //
+// # Packages
+//
+// This package assembles the Operator, and chooses its samples and the objects that they need. Its subfolders read the
+// repository, and each imports only those above it:
+//
+//   - repofile walks and reads files.
+//   - placeholders invents the values of variables, keys and certificates.
+//   - commandline reads arguments and start scripts.
+//   - buildfiles reads Dockerfiles and Makefiles.
+//   - gocode reads the imports, flags and kinds that the Go source declares.
+//   - objects parses and validates manifests.
+//   - synthesis makes objects from schemas.
+//   - helm renders charts.
+//   - kustomize builds kustomizations.
+//   - olm installs bundles.
+//   - workloads derives the pod of a Deployment.
+//   - repository scans the files, and classifies their paths.
+//   - installations chooses among kustomizations, charts, manifests and bundles.
+//
 // # Program
 //
 // A program is built with the -tags of its build command, and with the -ldflags -X of its Dockerfile's go build. The

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
 )
 
 // FileOrigin says in a sentence how a real pod gets a file that the repository lacks, or returns "".
@@ -27,13 +29,7 @@ func buildOutput(o *Operator, name string) (dockerfile, source string) {
 	if o.repo == nil {
 		return "", ""
 	}
-	d, s := findImageStage(o.repo, o.Programs[0].Dir, o.Pod.Command)
-	for to := name; s != nil && to != "/" && to != "."; to = path.Dir(to) {
-		if source := s.built[to]; source != "" {
-			return d.path, source + name[len(to):]
-		}
-	}
-	return "", ""
+	return o.repo.Build.BuildOutput(o.Programs[0].Dir, o.Pod.Command, name)
 }
 
 // A FileValue is a plausible content of a file that the pod lacks.
@@ -50,19 +46,19 @@ const maxFileValues = 2
 // version number for any other output of a build.
 func FileValues(o *Operator, name string) (all []FileValue) {
 	shared := map[string]int{}
-	_ = walkFiles(o.Dir, func(file string) error { // errors are ignored: Find has already read these folders
+	_ = repofile.Walk(o.Dir, func(file string) error { // errors are ignored: Find has already read these folders
 		for at := filepath.ToSlash(file); at != "."; at = path.Dir(at) {
-			if n := sharedSuffix(at, name); n > 0 && !slices.Contains(o.repo.generated, file) {
+			if n := sharedSuffix(at, name); n > 0 && !slices.Contains(o.repo.Generated, file) {
 				shared[at] = n
 			}
 		}
 		return nil
 	})
-	found := slices.SortedFunc(maps.Keys(shared), func(a, b string) int { return cmp.Or(cmp.Compare(shared[b], shared[a]), compareDepth(a, b)) })
+	found := slices.SortedFunc(maps.Keys(shared), func(a, b string) int { return cmp.Or(cmp.Compare(shared[b], shared[a]), repofile.CompareDepth(a, b)) })
 	for _, from := range found[:min(len(found), maxFileValues)] {
 		all = append(all, FileValue{From: from})
 	}
-	if _, source := buildOutput(o, name); isManifest(name) {
+	if _, source := buildOutput(o, name); repofile.IsManifest(name) {
 		all = append(all, FileValue{Text: "{}"})
 	} else if source != "" {
 		all = append(all, FileValue{Text: "1.0.0"})

@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -31,7 +32,7 @@ func TestFileValues(t *testing.T) {
 // A CRD that the API server rejects would make every scenario invalid.
 func TestAddCRDsLeavesOutBadGuesses(t *testing.T) {
 	definition := func(group string) map[string]any {
-		return ParseObjects("", []byte(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: gates.`+group+`},
+		return objects.Parse("", []byte(`{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: gates.`+group+`},
   spec: {group: `+group+`, scope: Namespaced, names: {kind: Gate, plural: gates},
     versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}`))[0].Object
 	}

@@ -9,6 +9,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/placeholders"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
 )
 
 // maxComplaint is how many of a program's last lines may say which flag it lacks.
@@ -16,9 +20,9 @@ const maxComplaint = 8
 
 // MissingFlags returns the flags without a value that the output of a program names. The output is that of
 // a program that has exited. If its last line names any, those are all: earlier lines may only mention a default.
-func (o *Operator) MissingFlags(output []string) (all []Flag) {
+func (o *Operator) MissingFlags(output []string) (all []gocode.Flag) {
 	for _, lines := range [][]string{output[max(0, len(output)-1):], output} {
-		for _, f := range o.declared().flags {
+		for _, f := range o.declared().Flags {
 			if LacksFlag(o, f) && o.Complains(lines, f) {
 				all = append(all, f)
 			}
@@ -35,36 +39,19 @@ var usageLine = regexp.MustCompile(`^(-\w, )?--?[\w.\[\]-]+([ =]\S+)?((\t|  ).*)
 
 // Complains reports whether the last lines of an output name a flag or repeat its usage text, as in "--image is
 // required". The lines of the help do not count, because the help names every flag.
-func (o *Operator) Complains(output []string, f Flag) bool {
+func (o *Operator) Complains(output []string, f gocode.Flag) bool {
 	output = slices.DeleteFunc(slices.Clone(output), func(line string) bool {
 		line, _, _ = strings.Cut(strings.TrimSpace(line), " (default ")
-		return line == "" || usageLine.MatchString(line) || slices.ContainsFunc(o.declared().flags, func(f Flag) bool { return f.Usage == line })
+		return line == "" || usageLine.MatchString(line) || slices.ContainsFunc(o.declared().Flags, func(f gocode.Flag) bool { return f.Usage == line })
 	})
-	name, usage := phrase(f.Name), phrase(f.Usage)
+	name, usage := repofile.Phrase(f.Name), repofile.Phrase(f.Usage)
 	return slices.ContainsFunc(output[max(0, len(output)-maxComplaint):], func(line string) bool {
 		if len(f.Name) == 1 && slices.Contains(strings.Fields(line), "-"+f.Name) {
 			return true
 		}
-		line = phrase(line)
+		line = repofile.Phrase(line)
 		return len(f.Name) > 1 && strings.Contains(line, name) || len(strings.Fields(usage)) > 1 && strings.Contains(line, usage)
 	})
-}
-
-var (
-	wordBoundary = regexp.MustCompile(`([a-z0-9])([A-Z])`)
-	nonWord      = regexp.MustCompile(`[^a-z0-9]+`)
-)
-
-// phrase returns the lower-case words of a text or a name, each between spaces, so that a substring matches only
-// whole words. For example, both "bindAddress" and "bind-address" become " bind address ".
-func phrase(text string) string {
-	return nonWord.ReplaceAllString(" "+strings.ToLower(wordBoundary.ReplaceAllString(text, "$1 $2"))+" ", " ")
-}
-
-// hasWord reports whether a text or a name has one of the words or phrases.
-func hasWord(text string, some ...string) bool {
-	text = phrase(text)
-	return slices.ContainsFunc(some, func(word string) bool { return strings.Contains(text, " "+word+" ") })
 }
 
 // A FlagValue is a plausible value of a flag.
@@ -79,7 +66,7 @@ const maxFlagValues = 3
 // FlagValues proposes values for a flag, the best first: those in the repository's documents and manifests,
 // and one that fits its name. Hosts are replaced by names in the simulated
 // cluster. It proposes no path, because that would be one of this machine.
-func (o *Operator) FlagValues(f Flag) (all []FlagValue) {
+func (o *Operator) FlagValues(f gocode.Flag) (all []FlagValue) {
 	add := func(value, from string) {
 		if value == "" || strings.ContainsAny(value[:1], "/~.-") {
 			return
@@ -93,7 +80,7 @@ func (o *Operator) FlagValues(f Flag) (all []FlagValue) {
 		return nil
 	}
 	use := regexp.MustCompile(`(?m)^(.*[\s"'\x60\[,])?--?` + regexp.QuoteMeta(f.Name) + `[= ]["']?([\w:/@.=~-]+)(?:$|[\s"'\x60\],])`)
-	o.repo.visitDocuments(func(file string, text []byte) {
+	o.repo.VisitDocuments(func(file string, text []byte) {
 		for _, found := range use.FindAllSubmatch(text, -1) {
 			// Many commands have a flag of one letter.
 			if len(all) < maxFlagValues-1 && (len(f.Name) > 1 || strings.Contains(string(found[1]), filepath.Base(o.Programs[0].Dir))) {
@@ -106,36 +93,38 @@ func (o *Operator) FlagValues(f Flag) (all []FlagValue) {
 }
 
 // typicalFlagValue returns a value that fits the name and type of a flag. namespace is that of the operator's pod.
-func typicalFlagValue(f Flag, namespace string) string {
+func typicalFlagValue(f gocode.Flag, namespace string) string {
 	switch about := f.Name + " " + f.Usage; {
 	case f.Type == "Int":
 		return "1"
 	case f.Type == "Duration":
 		return "1m"
-	case hasWord(f.Name, "namespace"):
+	case repofile.HasWord(f.Name, "namespace"):
 		return cmp.Or(namespace, "default")
-	case hasWord(f.Name, "image"):
+	case repofile.HasWord(f.Name, "image"):
 		return "example:1.0"
-	case hasWord(about, "url", "uri", "endpoint"):
+	case repofile.HasWord(about, "url", "uri", "endpoint"):
 		return "http://host"
 	case isAddress(f):
 		return "host:80"
 	}
-	return cmp.Or(typicalValue(f.Name), "example")
+	return cmp.Or(placeholders.ForVariable(f.Name), "example")
 }
 
-func isPath(f Flag) bool { return hasWord(f.Name, "file", "path", "dir", "directory", "kubeconfig") }
+func isPath(f gocode.Flag) bool {
+	return repofile.HasWord(f.Name, "file", "path", "dir", "directory", "kubeconfig")
+}
 
-func isAddress(f Flag) bool {
-	return hasWord(f.Name+" "+f.Usage, "address", "addr", "host", "hostname", "server") && !hasWord(f.Name, "image")
+func isAddress(f gocode.Flag) bool {
+	return repofile.HasWord(f.Name+" "+f.Usage, "address", "addr", "host", "hostname", "server") && !repofile.HasWord(f.Name, "image")
 }
 
 // insideCluster replaces the host in the value of a flag with the name of a Service, so that the operator calls
 // the simulated cluster. The Service is named after the scheme of a URL, or else after the flag. For example,
 // amqp://localhost:5672 becomes amqp://amqp.default.svc:5672.
-func insideCluster(f Flag, value string) string {
+func insideCluster(f gocode.Flag, value string) string {
 	service := func(name, port string) string {
-		host := strings.ReplaceAll(strings.TrimSpace(phrase(name)), " ", "-") + ".default.svc"
+		host := strings.ReplaceAll(strings.TrimSpace(repofile.Phrase(name)), " ", "-") + ".default.svc"
 		if port == "" {
 			return host
 		}
@@ -150,28 +139,11 @@ func insideCluster(f Flag, value string) string {
 		return u.String()
 	}
 	host, port, err := net.SplitHostPort(value)
-	if _, notNumber := strconv.Atoi(port); err == nil && notNumber == nil && host != "" && !hasWord(f.Name, "image") {
+	if _, notNumber := strconv.Atoi(port); err == nil && notNumber == nil && host != "" && !repofile.HasWord(f.Name, "image") {
 		return service(f.Name, port)
 	}
 	if net.ParseIP(value) != nil || value == "localhost" || isAddress(f) && err != nil && strings.Contains(value, ".") {
 		return service(f.Name, "")
 	}
 	return value
-}
-
-// maxDocument is the size in bytes of the largest file that visitDocuments reads. Larger ones are CRDs and
-// API references.
-const maxDocument = 256 << 10
-
-// visitDocuments calls visit for each file that may show how the program is started.
-func (repo *repository) visitDocuments(visit func(file string, text []byte)) {
-	_ = walkFiles(repo.dir, func(file string) error { // errors are ignored: Find has already read these folders
-		isDocument := isMarkdown(file) || isManifest(file) || filepath.Base(file) == "Makefile" || filepath.Ext(file) == ".sh"
-		// What vmreplay wrote must not change its next choice.
-		if isDocument && !slices.Contains(repo.generated, file) && !strings.HasPrefix(filepath.Base(file), "vmreplay.") {
-			left := int64(maxDocument)
-			visit(file, repo.readWithin(file, maxDocument, &left))
-		}
-		return nil
-	})
 }

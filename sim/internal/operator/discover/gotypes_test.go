@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -20,11 +21,11 @@ func TestCRDsFromGoTypes(t *testing.T) {
 		"example/street.yaml":          "{apiVersion: houses.example/v1, kind: Street, metadata: {name: one}}",
 		"main.go":                      "package main\nfunc main() {}\n",
 	})
-	want := map[string]*goKind{
-		"houses":  {kind: "House", versions: []string{"v1alpha1"}, status: true},
-		"streets": {kind: "Street", versions: []string{"v1"}, cluster: true},
+	want := map[string]*gocode.GoKind{
+		"houses":  {Kind: "House", Versions: []string{"v1alpha1"}, Status: true},
+		"streets": {Kind: "Street", Versions: []string{"v1"}, Cluster: true},
 	}
-	if diff := cmp.Diff(want, goKinds(dir, "houses.example"), cmp.AllowUnexported(goKind{})); diff != "" {
+	if diff := cmp.Diff(want, gocode.KindsOf(dir, "houses.example")); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	// The Street has a sample but no CRD, and is used. The group's other kinds get CRDs too, so
@@ -90,11 +91,11 @@ type DoorList struct {
 `, "\n", "\r\n"),
 		"other/v1/types.go": "package v1\n\nconst Group = \"houses.example.com\"\n\ntype Roof struct{ metav1.ObjectMeta }\ntype RoofList struct{}\n",
 	})
-	want := map[string]*goKind{
-		"houses":  {kind: "House", versions: []string{"v1"}},
-		"streets": {kind: "Street", versions: []string{"v1"}, cluster: true, status: true},
+	want := map[string]*gocode.GoKind{
+		"houses":  {Kind: "House", Versions: []string{"v1"}},
+		"streets": {Kind: "Street", Versions: []string{"v1"}, Cluster: true, Status: true},
 	}
-	if diff := cmp.Diff(want, goKinds(dir, "houses.example"), cmp.AllowUnexported(goKind{})); diff != "" {
+	if diff := cmp.Diff(want, gocode.KindsOf(dir, "houses.example")); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/installations"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -17,7 +18,7 @@ func TestChartValues(t *testing.T) {
 		"config/default/operator.yaml":      operatorDeployment,
 	}
 	values := map[string]any{"mill": map[string]any{"size": 3, "szie": 4}, "pinned": false, "other": []any{"a"}}
-	if _, err := Find(testfiles.New(t, files), Options{Values: values}); !errors.Is(err, ErrNoChart) || !strings.Contains(err.Error(), "config/default") {
+	if _, err := Find(testfiles.New(t, files), Options{Values: values}); !errors.Is(err, installations.ErrNoChart) || !strings.Contains(err.Error(), "config/default") {
 		t.Errorf("without a chart, got %v", err)
 	}
 	files["chart/Chart.yaml"] = "{apiVersion: v2, name: gears, version: 1.0.0}"
@@ -42,7 +43,7 @@ spec:
         {{- end }}
 `
 	dir := testfiles.New(t, files)
-	if _, err := Find(dir, Options{Values: values, Installation: "config/default"}); !errors.Is(err, ErrNoChart) {
+	if _, err := Find(dir, Options{Values: values, Installation: "config/default"}); !errors.Is(err, installations.ErrNoChart) {
 		t.Errorf("with another installation, got %v", err)
 	}
 	o, err := Find(dir, Options{Values: values})

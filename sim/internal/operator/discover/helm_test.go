@@ -2,16 +2,21 @@ package discover
 
 import (
 	"bytes"
+	"crypto/tls"
 	"fmt"
 	"log"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -26,7 +31,7 @@ func TestFindInChart(t *testing.T) {
 	}
 	pod := lockstep.Pod{
 		Args: []string{"--teeth=12", "--namespace=gears", "--kubernetes=37"}, Namespace: "gears", Image: map[string]string{}, Files: map[string]string{}, Services: map[string]string{},
-		Command: "/controller", Env: withPodEnv(map[string]string{"TEETH": "12", "NAMESPACE": "gears", "KEY": randomPlaceholder}, "gears"),
+		Command: "/controller", Env: workloads.WithPodEnv(map[string]string{"TEETH": "12", "NAMESPACE": "gears", "KEY": "vmreplay"}, "gears"),
 	}
 	if diff := cmp.Diff(pod, o.Pod); diff != "" || o.Programs[0].Dir != "cmd/controller" || o.Source != "charts/gears with installCRDs=true" {
 		t.Errorf("want the controller's pod, found that of %s from %q (-want +got):\n%s", o.Programs[0].Dir, o.Source, diff)
@@ -61,14 +66,16 @@ func TestFindInChart(t *testing.T) {
 func TestSymlinkInChart(t *testing.T) {
 	dir := t.TempDir()
 	testfiles.Write(t, filepath.Join(dir, "Chart.yaml"), "{apiVersion: v2, name: gears, version: 1.0.0}")
-	if err := os.Symlink("Chart.yaml", filepath.Join(dir, "link.yaml")); err != nil {
+	testfiles.Write(t, filepath.Join(dir, "gear.yaml"), "{apiVersion: v1, kind: ConfigMap, metadata: {name: gear}}")
+	testfiles.Write(t, filepath.Join(dir, "templates/a.yaml"), `{{ .Files.Get "link.yaml" }}`)
+	if err := os.Symlink("gear.yaml", filepath.Join(dir, "link.yaml")); err != nil {
 		t.Fatal(err)
 	}
 	var printed bytes.Buffer
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(&printed)
-	if c, err := loadChart(dir); err != nil || len(c.Files) != 1 || printed.Len() > 0 {
-		t.Errorf("want a chart with a file, and no log output, got %v and %q", err, &printed)
+	if r, _, err := helm.Render(dir, ".", nil); err != nil || len(r.Objects) != 1 || printed.Len() > 0 {
+		t.Errorf("want the object of the linked file, and no log output, got %v, %v and %q", r, err, &printed)
 	}
 }
 
@@ -110,13 +117,13 @@ func TestSamplesFromTheInstalledChart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	installed, _, err := renderChart(dir, "charts/ring", nil)
+	installed, _, err := helm.Render(dir, "charts/ring", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	again := &repository{dir: dir, charts: []string{"charts/ring"}}
-	if again.addChartSamples(o.CRDs, installed.objects); len(again.objects) != 1 || again.objects[0].GetKind() != "Ring" {
-		t.Errorf("want only the Ring, got %v", again.objects)
+	again := &repository.Contents{Dir: dir, Charts: []string{"charts/ring"}}
+	if addChartSamples(again, o.CRDs, installed.Objects); len(again.Objects) != 1 || again.Objects[0].GetKind() != "Ring" {
+		t.Errorf("want only the Ring, got %v", again.Objects)
 	}
 }
 
@@ -152,17 +159,17 @@ data:
 	for _, name := range []string{"a", "b", "c"} {
 		files["gears/templates/"+name+".yaml"] = `{{ index .Values.global.digests "` + name + `" 1 }}`
 	}
-	r, _, err := renderChart(testfiles.New(t, files), "gears", nil)
-	if err != nil || len(r.objects) != 1 {
+	r, _, err := helm.Render(testfiles.New(t, files), "gears", nil)
+	if err != nil || len(r.Objects) != 1 {
 		t.Fatalf("want the settings, got %v, %v", r, err)
 	}
 	want := map[string]any{"edition": "", "image": "gear", "range": "10.244.0.0/16", "ranges": "10.244.0.0/16", "every": "none", "certificate": ""}
-	if diff := cmp.Diff(want, r.objects[0].Object["data"]); diff != "" {
+	if diff := cmp.Diff(want, r.Objects[0].Object["data"]); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	missing := strings.Join(r.missing, "\n")
+	missing := strings.Join(r.Missing, "\n")
 	for _, want := range []string{"3 templates of the chart gears, which fail with its default values; the first is gears/templates/", "named templates of the chart gears, which failed and were replaced by stubs: "} {
-		if len(r.missing) != 2 || !strings.Contains(missing, want) {
+		if len(r.Missing) != 2 || !strings.Contains(missing, want) {
 			t.Errorf("want %s..., got\n%s", want, missing)
 		}
 	}
@@ -175,14 +182,14 @@ func TestHelmHooks(t *testing.T) {
 		fmt.Fprintf(&template, "---\n{{- if true -}}\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: map-%d, annotations: {helm.sh/hook: %q}}\n{{ end }}\n", i, hook)
 	}
 	template.WriteString("---\n{apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {helm.sh/hook: pre-install}}}\n")
-	r, _, err := renderChart(testfiles.New(t, map[string]string{
+	r, _, err := helm.Render(testfiles.New(t, map[string]string{
 		"gears/Chart.yaml": "{apiVersion: v2, name: gears, version: 1.0.0}", "gears/templates/all.yaml": template.String(),
 	}), "gears", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := []string{"ConfigMap gears/map-0", "ConfigMap gears/map-1", "ConfigMap gears/map-2"}
-	if diff := cmp.Diff(want, installedNames(&Operator{Installed: r.objects})); diff != "" {
+	if diff := cmp.Diff(want, installedNames(&Operator{Installed: r.Objects})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -193,12 +200,12 @@ func TestMissingLibraryChart(t *testing.T) {
 		"gears/Chart.yaml":       "{apiVersion: v2, name: gears, version: 1.0.0, dependencies: [{name: common, version: 1.0.0, repository: 'https://charts.example'}]}",
 		"gears/templates/a.yaml": `name: {{ include "common.name" . }}`,
 	})
-	r, err := renderOnce(dir, "gears", nil, "")
+	r, err := helm.RenderWith(dir, "gears", nil, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(r.missing) != 1 || !strings.HasPrefix(r.missing[0], "the chart common,") || !r.partial {
-		t.Errorf("want a partial chart with one message about the chart common, got %t and %q", r.partial, r.missing)
+	if len(r.Missing) != 1 || !strings.HasPrefix(r.Missing[0], "the chart common,") || !r.Partial {
+		t.Errorf("want a partial chart with one message about the chart common, got %t and %q", r.Partial, r.Missing)
 	}
 }
 
@@ -209,10 +216,10 @@ func TestChartWithoutItsFileIsReported(t *testing.T) {
 	}
 }
 
-func renderGears(t *testing.T, files map[string]string) *renderedChart {
+func renderGears(t *testing.T, files map[string]string) *helm.RenderedChart {
 	t.Helper()
-	r, _, err := renderChart(testfiles.New(t, files), ".", nil)
-	if err != nil || len(r.objects) == 0 {
+	r, _, err := helm.Render(testfiles.New(t, files), ".", nil)
+	if err != nil || len(r.Objects) == 0 {
 		t.Fatalf("want objects, got %v, %v", r, err)
 	}
 	return r
@@ -225,8 +232,8 @@ func TestChartForHelm4(t *testing.T) {
 		"templates/a.yaml": `{apiVersion: v1, kind: ConfigMap, metadata: {name: a},
   data: {size: "{{ mustToYaml .Values.mill.size }}", every: "{{ durationSeconds .Values.mill.every }}"}}`,
 	})
-	if diff := cmp.Diff(map[string]string{"size": "2", "every": "60"}, r.objects[0].Data()); diff != "" || len(r.missing) > 0 {
-		t.Errorf("got the messages %q and other data (-want +got):\n%s", r.missing, diff)
+	if diff := cmp.Diff(map[string]string{"size": "2", "every": "60"}, r.Objects[0].Data()); diff != "" || len(r.Missing) > 0 {
+		t.Errorf("got the messages %q and other data (-want +got):\n%s", r.Missing, diff)
 	}
 }
 
@@ -238,8 +245,8 @@ func TestChartOfTheFirstAPIVersionWithADependency(t *testing.T) {
 		"charts/oil/Chart.yaml":       "{name: oil, version: 1.0.0}",
 		"charts/oil/templates/a.yaml": `{apiVersion: v1, kind: ConfigMap, metadata: {name: "{{ .Chart.Name }}-{{ .Values.grade }}"}}`,
 	})
-	if len(r.objects) != 1 || r.objects[0].GetName() != "grease-thick" {
-		t.Errorf("want only the ConfigMap grease-thick, got %v", r.objects)
+	if len(r.Objects) != 1 || r.Objects[0].GetName() != "grease-thick" {
+		t.Errorf("want only the ConfigMap grease-thick, got %v", r.Objects)
 	}
 }
 
@@ -256,8 +263,38 @@ func TestFailedTemplateIsReportedOnOneLine(t *testing.T) {
 			"templates/a.yaml": action,
 			"templates/b.yaml": "{apiVersion: v1, kind: ConfigMap, metadata: {name: b}}",
 		})
-		if len(r.missing) != 1 || !strings.Contains(r.missing[0], want) || strings.Contains(r.missing[0], "\n") {
-			t.Errorf("%s: want one line with %q, got %q", action, want, r.missing)
+		if len(r.Missing) != 1 || !strings.Contains(r.Missing[0], want) || strings.Contains(r.Missing[0], "\n") {
+			t.Errorf("%s: want one line with %q, got %q", action, want, r.Missing)
+		}
+	}
+}
+
+func TestGeneratedCertificatesOfAChartStayValid(t *testing.T) {
+	for _, algorithm := range []string{"ecdsa", "ed25519"} {
+		dir := t.TempDir()
+		for name, text := range map[string]string{
+			"Chart.yaml": "{apiVersion: v2, name: gears, version: 1.0.0}",
+			"templates/ca.yaml": `{{ $ca := genCAWithKey "ca" 1 (genPrivateKey "` + algorithm + `") }}
+{apiVersion: v1, kind: Secret, metadata: {name: ca}, data: {ca.crt: {{ b64enc $ca.Cert }}, ca.key: {{ b64enc $ca.Key }} }}`,
+		} {
+			path := filepath.Join(dir, "gears", name)
+			if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+				t.Fatal(err)
+			}
+			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		var renders []map[string]string
+		for range 2 {
+			chart, err := helm.RenderWith(dir, "gears", nil, "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			renders = append(renders, chart.Objects[0].Data())
+		}
+		if _, err := tls.X509KeyPair([]byte(renders[0]["ca.crt"]), []byte(renders[0]["ca.key"])); err != nil || !reflect.DeepEqual(renders[0], renders[1]) {
+			t.Errorf("%s: got %v and the error %v, want the same valid pair twice", algorithm, renders, err)
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/kubenode"
 )
 
@@ -13,30 +15,30 @@ import (
 // example, a sample with storageClassName: fast in the namespace shop needs that class and that namespace.
 type prerequisites struct {
 	samples   []Sample
-	installed []RepositoryObject
+	installed []objects.RepositoryObject
 }
 
 // InitialObjects returns the objects that the cluster has before the operator starts: those of the
 // installation, the namespaces and classes that it and the samples need, and the operator's node.
 // It does not include the CRDs.
-func (o *Operator) InitialObjects() (all []RepositoryObject) {
+func (o *Operator) InitialObjects() (all []objects.RepositoryObject) {
 	needed := prerequisites{samples: o.Samples, installed: o.Installed}
 	for _, object := range slices.Concat(needed.namespaces(o.Pod.Namespace), needed.storageClasses(o.classes), needed.podClasses(), o.Installed) {
-		if !isServed(o.CRDs, object) {
+		if !objects.IsServed(o.CRDs, object) {
 			continue // a kind of another project, such as cert-manager's Certificate
 		}
 		object.Unstructured = *object.DeepCopy()
-		moveStringData(&object)
+		objects.MoveStringData(&object)
 		switch {
-		case isClusterScoped(o.CRDs, object):
+		case objects.IsClusterScoped(o.CRDs, object):
 			object.SetNamespace("") // some manifests give a cluster-scoped object a namespace, which the API server ignores
 		case object.GetNamespace() == "":
 			object.SetNamespace(o.Pod.Namespace)
 		}
 		all = append(all, object)
 	}
-	node := kubenode.New(nodeName, kubenode.Address(1), kubenode.Capacity{CPU: "16", Memory: "64Gi", Pods: "110"}, nil)
-	if own := (RepositoryObject{Unstructured: unstructured.Unstructured{Object: node}}); !containsObject(all, &own) {
+	node := kubenode.New(workloads.NodeName, kubenode.Address(1), kubenode.Capacity{CPU: "16", Memory: "64Gi", Pods: "110"}, nil)
+	if own := (objects.RepositoryObject{Unstructured: unstructured.Unstructured{Object: node}}); !objects.Contains(all, &own) {
 		all = append(all, own)
 	}
 	return all
@@ -44,7 +46,7 @@ func (o *Operator) InitialObjects() (all []RepositoryObject) {
 
 // namespaces returns the Namespaces that the pod, the samples and the installation use. It omits
 // those that the installation has, or that the operator creates for a sample.
-func (p prerequisites) namespaces(podNamespace string) (all []RepositoryObject) {
+func (p prerequisites) namespaces(podNamespace string) (all []objects.RepositoryObject) {
 	names := []string{"default", cmp.Or(podNamespace, "default")}
 	for _, s := range p.samples {
 		names = append(names, s.NamespaceOrDefault())
@@ -59,11 +61,11 @@ func (p prerequisites) namespaces(podNamespace string) (all []RepositoryObject) 
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		installed := slices.ContainsFunc(p.installed, func(i RepositoryObject) bool { return i.GetKind() == "Namespace" && i.GetName() == name })
+		installed := slices.ContainsFunc(p.installed, func(i objects.RepositoryObject) bool { return i.GetKind() == "Namespace" && i.GetName() == name })
 		if !installed && !slices.ContainsFunc(p.samples, func(s Sample) bool {
-			return s.CreatesNamespace(name) || slices.ContainsFunc(s.Related, func(w RepositoryObject) bool { return w.CreatesNamespace(name) })
+			return s.CreatesNamespace(name) || slices.ContainsFunc(s.Related, func(w objects.RepositoryObject) bool { return w.CreatesNamespace(name) })
 		}) {
-			namespace := RepositoryObject{}
+			namespace := objects.RepositoryObject{}
 			namespace.SetUnstructuredContent(map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": name}})
 			all = append(all, namespace)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -96,7 +97,7 @@ func TestCustomResourcesInTheInstallation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Installed = concreteObjects("", []byte(`
+	o.Installed = objects.ParseConcrete("", []byte(`
 {apiVersion: gears.example/v1, kind: Ring, metadata: {name: settings}, spec: {teeth: 6, size: small, metal: TIN}}
 ---
 {apiVersion: gears.example/v1, kind: Ring, metadata: {name: wrong}, spec: {teeth: many}}`))
@@ -104,7 +105,7 @@ func TestCustomResourcesInTheInstallation(t *testing.T) {
 	if missing := o.Missing[len(o.Missing)-1]; !strings.Contains(missing, "Ring wrong of the installation, which the API server rejects: ") {
 		t.Errorf("want a message about the invalid Ring, got %s", missing)
 	}
-	rings := slices.DeleteFunc(o.InitialObjects(), func(o RepositoryObject) bool { return o.GetKind() != "Ring" })
+	rings := slices.DeleteFunc(o.InitialObjects(), func(o objects.RepositoryObject) bool { return o.GetKind() != "Ring" })
 	if len(rings) != 1 || rings[0].GetName() != "settings" {
 		t.Errorf("want only the valid Ring, got %v", rings)
 	}

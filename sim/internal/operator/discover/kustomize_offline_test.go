@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/kustomize"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -62,7 +63,7 @@ func TestRemoteAddress(t *testing.T) {
 		"github.com/org/repo/config": true, "git@localhost:org/repo.git": true, "ssh://git@localhost/org/repo": true, "HTTPS://localhost/a.yaml": true, "file:///org/repo": true,
 		"../crd": false, "bases/gears.io_gears.yaml": false, "gears@v1.yaml": false, "key=settings.txt": false,
 	} {
-		if got := remoteAddress.MatchString(entry); got != want {
+		if got := kustomize.IsRemoteAddress(entry); got != want {
 			t.Errorf("%s: want %v, got %v", entry, want, got)
 		}
 	}

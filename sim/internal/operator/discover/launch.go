@@ -1,7 +1,6 @@
 package discover
 
 import (
-	"bytes"
 	"fmt"
 	"maps"
 	"os"
@@ -10,6 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -17,13 +20,10 @@ import (
 // maxScripts bounds a chain of start scripts, each of which starts the next.
 const maxScripts = 4
 
-// shells are the interpreters that a container's command may name before a script.
-var shells = []string{"sh", "bash", "ash", "dash"}
-
 // A launch finds the command line with which a container starts its Go program. The manifest may name only a start
 // script, or nothing, in which case the image's entry point applies.
 type launch struct {
-	repo    *repository
+	repo    *repository.Contents
 	program string // the folder of the main package
 	pod     *lockstep.Pod
 
@@ -49,8 +49,8 @@ func (l *launch) missing() []string {
 }
 
 // completePod gives a pod the files of its image, and the command line that its program finally gets.
-func completePod(repo *repository, p *lockstep.Pod, program string) *launch {
-	repo.addImageFiles(p, program)
+func completePod(repo *repository.Contents, p *lockstep.Pod, program string) *launch {
+	repo.Build.AddImageFiles(p, program)
 	l := &launch{repo: repo, program: program, pod: p}
 	line, scripted := l.commandLine(), false
 	for range maxScripts {
@@ -58,13 +58,13 @@ func completePod(repo *repository, p *lockstep.Pod, program string) *launch {
 		if !isScript {
 			break
 		}
-		line, scripted = withoutInit(next), true
+		line, scripted = commandline.WithoutInit(next), true
 	}
 	switch {
 	case scripted:
-		elects, _ := electionFlag(line[1:])
+		elects, _ := commandline.ElectionFlag(line[1:])
 		l.elects = l.elects || elects
-		p.Command, p.Args = line[0], overrideFlags(line[1:])
+		p.Command, p.Args = line[0], commandline.OverrideFlags(line[1:])
 	case p.Command == "" && l.readsOwnName():
 		p.Command = line[0]
 	}
@@ -80,10 +80,8 @@ func (l *launch) commandLine() []string {
 	if len(p.Args) > 0 && strings.Contains(p.Args[0], "/") && l.scriptFile(p.Args[0]) != "" {
 		return p.Args // the base image's entry point, if it has one, executes its arguments
 	}
-	if _, image := findImageStage(l.repo, l.program, ""); image != nil {
-		if line := image.commandLine(p.Args); len(line) > 0 && !strings.HasPrefix(line[0], "-") {
-			return line
-		}
+	if line := l.repo.Build.CommandLine(l.program, p.Args); len(line) > 0 && !strings.HasPrefix(line[0], "-") {
+		return line
 	}
 	return slices.Concat([]string{""}, p.Args)
 }
@@ -94,19 +92,19 @@ func (l *launch) follow(line []string) (next []string, isScript bool) {
 	if name == "" {
 		return nil, false
 	}
-	started, err := ReadStartScript(text, args, l.pod.Env)
+	started, err := commandline.ReadStartScript(text, args, l.pod.Env)
 	if l.lastScript, l.err = name, err; err != nil {
 		return slices.Concat([]string{""}, args), true
 	}
 	l.unknown = append(l.unknown, started.Unknown...)
 	maps.Copy(l.pod.Env, started.Exported)
-	l.elects = simplifyPod(l.pod) || l.elects
+	l.elects = workloads.SimplifyPod(l.pod) || l.elects
 	return started.Line, true
 }
 
 // script returns the shell script that a command line runs, with its arguments. name is "" if there is none.
 func (l *launch) script(line []string) (name, text string, args []string) {
-	if slices.Contains(shells, path.Base(line[0])) {
+	if commandline.IsShell(line[0]) {
 		line = line[1:]
 		for ; len(line) > 1 && strings.HasPrefix(line[0], "-"); line = line[1:] {
 			if !strings.HasPrefix(line[0], "--") && strings.Contains(line[0], "c") { // as in -ec; the word after the text is $0
@@ -118,7 +116,7 @@ func (l *launch) script(line []string) (name, text string, args []string) {
 		return "", "", nil
 	}
 	file := l.scriptFile(line[0])
-	content, _ := os.ReadFile(filepath.Join(l.repo.dir, file)) // scriptFile has read the file
+	content, _ := os.ReadFile(filepath.Join(l.repo.Dir, file)) // scriptFile has read the file
 	return filepath.ToSlash(file), string(content), line[1:]
 }
 
@@ -137,26 +135,20 @@ func (l *launch) scriptFile(inImage string) string {
 			candidates = append(candidates, filepath.Join(l.program, from, strings.TrimPrefix(inImage, to)))
 		}
 	}
-	for _, d := range l.repo.dockerfiles {
-		if !l.repo.locate(filepath.Dir(d.path)).isExample() {
-			candidates = append(candidates, filepath.Join(filepath.Dir(d.path), path.Base(inImage)))
+	for _, folder := range l.repo.Build.DockerfileFolders() {
+		if !l.repo.Locate(folder).IsExample() {
+			candidates = append(candidates, filepath.Join(folder, path.Base(inImage)))
 		}
 	}
 	for _, file := range candidates {
-		if text, err := readText(filepath.Join(l.repo.dir, file)); err == nil && isShellScript(text) {
+		if text, err := repofile.Read(filepath.Join(l.repo.Dir, file)); err == nil && commandline.IsShellScript(text) {
 			return file
 		}
 	}
 	return ""
 }
 
-func isShellScript(text []byte) bool {
-	first, _, _ := bytes.Cut(text, []byte("\n"))
-	interpreter, isScript := strings.CutPrefix(string(first), "#!")
-	return isScript && slices.ContainsFunc(strings.Fields(interpreter), func(word string) bool { return slices.Contains(shells, path.Base(word)) })
-}
-
 // readsOwnName reports whether the main package reads os.Args[0], by which one binary may play several programs.
 func (l *launch) readsOwnName() bool {
-	return len(source.Containing(source.Package(filepath.Join(l.repo.dir, l.program)), "os.Args[0]")) > 0
+	return len(source.Containing(source.Package(filepath.Join(l.repo.Dir, l.program)), "os.Args[0]")) > 0
 }

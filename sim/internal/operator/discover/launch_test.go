@@ -6,13 +6,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 func TestPodKnowsItsAddresses(t *testing.T) {
 	variable := "image: operator, env: [{name: IPS, valueFrom: {fieldRef: {fieldPath: status.podIPs}}}]"
-	all := concreteObjects("operator.yaml", []byte(strings.Replace(operatorDeployment, "image: operator", variable, 1)))
-	if got := workloads(all)[0].env(all)["IPS"]; got != "127.0.0.1" {
+	all := objects.ParseConcrete("operator.yaml", []byte(strings.Replace(operatorDeployment, "image: operator", variable, 1)))
+	pod, _ := workloads.In(all)[0].Pod(all)
+	if got := pod.Env["IPS"]; got != "127.0.0.1" {
 		t.Errorf("want the pod's address, got %q", got)
 	}
 }

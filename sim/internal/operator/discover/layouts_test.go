@@ -10,6 +10,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"golang.org/x/tools/txtar"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -106,7 +107,7 @@ func TestAddedArgs(t *testing.T) {
 		{"run -a=1", "run -a=1", ""},
 		{"run -a=2 -c", "run -a=1 -b 1 -c", "-b 1"}, // the installation has changed
 	} {
-		if got := strings.Join(AddedArgs(strings.Fields(test.installed), strings.Fields(test.all)), " "); got != test.want {
+		if got := strings.Join(commandline.AddedArgs(strings.Fields(test.installed), strings.Fields(test.all)), " "); got != test.want {
 			t.Errorf("%+v: got %q", test, got)
 		}
 	}

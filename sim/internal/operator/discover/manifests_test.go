@@ -11,6 +11,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"sigs.k8s.io/yaml"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -61,11 +62,11 @@ func TestTemplates(t *testing.T) {
 		"${{ outputs.url }}": false, "http://{{args.url}}": false, "{{ steps['url'] }}": false,
 	} {
 		text := fmt.Appendf(nil, "apiVersion: a/v1\nkind: Widget\nspec:\n  url: |\n    at %s\n", value)
-		if got := len(concreteObjects("", text)) == 0; got != isTemplate {
+		if got := len(objects.ParseConcrete("", text)) == 0; got != isTemplate {
 			t.Errorf("%s: want a template: %v, got %v", value, isTemplate, got)
 		}
 	}
-	if all := concreteObjects("", []byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {url: \"{{.Name}}\"}}")); len(all) != 1 {
+	if all := objects.ParseConcrete("", []byte("{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {url: \"{{.Name}}\"}}")); len(all) != 1 {
 		t.Error("want the ConfigMap to be kept: its data is a template for the program")
 	}
 }

@@ -6,6 +6,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
 // A Mode is a way to run the operator's program that the installation does not use: with one more boolean
@@ -21,7 +26,7 @@ type Mode struct {
 }
 
 func newMode(name string, args []string, env map[string]string) Mode {
-	return Mode{Name: strings.ReplaceAll(strings.TrimSpace(phrase(name)), " ", "-"), Switch: name, Args: args, Env: env}
+	return Mode{Name: strings.ReplaceAll(strings.TrimSpace(repofile.Phrase(name)), " ", "-"), Switch: name, Args: args, Env: env}
 }
 
 // String returns the mode's variables and arguments as a shell has them.
@@ -46,7 +51,7 @@ var unsafeSwitches = []string{
 var idleSwitches = []string{"help", "version", "http2", "leader", "debug", "pprof", "profiling", "metrics"}
 
 func isProposable(name string) bool {
-	return !hasWord(name, unsafeSwitches...) && !hasWord(name, idleSwitches...)
+	return !repofile.HasWord(name, unsafeSwitches...) && !repofile.HasWord(name, idleSwitches...)
 }
 
 // Modes proposes other ways to run the operator. The modes that the repository's documents and manifests mention
@@ -55,7 +60,7 @@ func isProposable(name string) bool {
 func (o *Operator) Modes() []Mode {
 	var all []Mode
 	if o.chart != nil {
-		all = o.chart.modes(o.repo.namesOf(&o.Programs[0]), &o.Pod)
+		all = o.chart.modes(workloads.NamesOf(o.repo.Dir, o.Programs[0].Dir), &o.Pod)
 	}
 	d := o.declared()
 	args, env := slices.Clone(o.Pod.Args), []map[string]string{o.Pod.Env}
@@ -67,17 +72,17 @@ func (o *Operator) Modes() []Mode {
 	for _, m := range all {
 		args, env = append(args, m.Args...), append(env, m.Env)
 	}
-	for _, f := range d.flags {
-		if f.Type == "Bool" && f.Zero && !setsFlag(args, f.Name) {
+	for _, f := range d.Flags {
+		if f.Type == "Bool" && f.Zero && !commandline.SetsFlag(args, f.Name) {
 			all = append(all, newMode(f.Name, []string{"--" + f.Name}, nil))
 		}
 	}
-	for _, gate := range d.gates {
-		if o.repo.code.hasGatesFlag && !setsGate(args, o.Pod.Env, gate) {
+	for _, gate := range d.Gates {
+		if o.repo.Code.HasGatesFlag && !setsGate(args, o.Pod.Env, gate) {
 			all = append(all, newMode(gate, []string{gatesWith(o.Pod.Args, gate)}, nil))
 		}
 	}
-	for _, name := range d.variables {
+	for _, name := range d.Variables {
 		if !slices.ContainsFunc(env, func(set map[string]string) bool { _, has := set[name]; return has }) {
 			all = append(all, newMode(name, nil, map[string]string{name: "true"}))
 		}
@@ -88,14 +93,14 @@ func (o *Operator) Modes() []Mode {
 		named[m.Name] = true
 		return repeated || !isProposable(m.Switch)
 	})
-	o.repo.sortByMentions(all)
+	sortByMentions(o.repo, all)
 	return all
 }
 
 // UnsetSwitches returns the arguments of the modes that consist of one flag which the pod does not set.
 func (o *Operator) UnsetSwitches() (args []string) {
 	for _, m := range o.Modes() {
-		if len(m.Args) == 1 && len(m.Env) == 0 && !setsFlag(o.Pod.Args, flagName(m.Args[0])) {
+		if len(m.Args) == 1 && len(m.Env) == 0 && !commandline.SetsFlag(o.Pod.Args, commandline.FlagName(m.Args[0])) {
 			args = append(args, m.Args[0])
 		}
 	}
@@ -103,12 +108,12 @@ func (o *Operator) UnsetSwitches() (args []string) {
 }
 
 // sortByMentions puts the modes first that the most documents mention, because users are likely to run those.
-func (repo *repository) sortByMentions(all []Mode) {
+func sortByMentions(repo *repository.Contents, all []Mode) {
 	if len(all) < 2 {
 		return
 	}
 	files := map[string]int{}
-	repo.visitDocuments(func(_ string, text []byte) {
+	repo.VisitDocuments(func(_ string, text []byte) {
 		for _, m := range all {
 			if bytes.Contains(text, []byte(m.Switch)) {
 				files[m.Name]++

@@ -1,15 +1,13 @@
 package discover
 
 import (
-	"bytes"
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 
-	"helm.sh/helm/v4/pkg/chart/common"
-	chart "helm.sh/helm/v4/pkg/chart/v2"
-
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -28,12 +26,8 @@ type installedChart struct {
 
 // modes returns a mode for each boolean value of the chart that changes nothing in the operator's pod but its
 // arguments or environment. running is the pod that the scenarios use, with the user's arguments.
-func (ic *installedChart) modes(names *programNames, running *lockstep.Pod) (all []Mode) {
-	c, err := loadChart(filepath.Join(ic.dir, ic.folder))
-	if err != nil {
-		return nil // unreachable: the chart was already rendered without an error
-	}
-	values := slices.DeleteFunc(switches("", c.Values, ""), func(value string) bool { return !isProposable(value) || !reachesContainer(c, value) })
+func (ic *installedChart) modes(names *workloads.ProgramNames, running *lockstep.Pod) (all []Mode) {
+	values := slices.DeleteFunc(helm.ContainerSwitches(filepath.Join(ic.dir, ic.folder)), func(value string) bool { return !isProposable(value) })
 	if len(values) == 0 {
 		return nil
 	}
@@ -46,26 +40,18 @@ func (ic *installedChart) modes(names *programNames, running *lockstep.Pod) (all
 	return all
 }
 
-// reachesContainer reports whether a template with containers may use a value.
-func reachesContainer(c *chart.Chart, value string) bool {
-	return slices.ContainsFunc(c.Templates, func(t *common.File) bool {
-		lacks := func(name string) bool { return !bytes.Contains(t.Data, []byte("."+name)) }
-		return bytes.Contains(t.Data, []byte("containers:")) && !slices.ContainsFunc(strings.Split(value, "."), lacks)
-	})
-}
-
 // pod returns the operator's pod as the chart renders it with the named value set to true, or nil.
-func (ic *installedChart) pod(names programNames, value string) *lockstep.Pod {
-	r, err := renderStable(ic.dir, ic.folder, ic.values, value)
+func (ic *installedChart) pod(names workloads.ProgramNames, value string) *lockstep.Pod {
+	r, err := helm.RenderWith(ic.dir, ic.folder, ic.values, value)
 	if err != nil {
 		return nil
 	}
-	names.deployment = ic.deployment
-	w := bestWorkload(r.objects, &names)
+	names.Deployment = ic.deployment
+	w := workloads.Best(r.Objects, &names)
 	if w == nil {
 		return nil
 	}
-	pod, _ := w.pod(r.objects)
+	pod, _ := w.Pod(r.Objects)
 	return &pod
 }
 
@@ -110,10 +96,20 @@ func modeBetween(running, from, to *lockstep.Pod, name string) (_ Mode, ok bool)
 func flagGroups(args []string) map[string][]string {
 	groups, name := map[string][]string{}, ""
 	for _, arg := range args {
-		if flagName(arg) != "" {
-			name = flagName(arg)
+		if commandline.FlagName(arg) != "" {
+			name = commandline.FlagName(arg)
 		}
 		groups[name] = append(groups[name], arg)
 	}
 	return groups
+}
+
+// UnknownValues returns the dotted paths of those Options.Values without which the chart renders the same objects,
+// such as a misspelled name or a value that repeats the default.
+func UnknownValues(o *Operator) []string {
+	ic := o.chart
+	if ic == nil || len(ic.values) == 0 {
+		return nil
+	}
+	return helm.ValuesWithoutEffect(ic.dir, ic.folder, ic.values, ic.switched)
 }

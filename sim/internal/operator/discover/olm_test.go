@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -145,7 +146,7 @@ func TestBundleGetsWhatOLMSupplies(t *testing.T) {
 		t.Errorf("got %+v", o.Pod)
 	}
 	service := jsonobj.Map(o.CRDs[1].Object, "spec", "conversion", "webhook", "clientConfig", "service")
-	if service["name"] != "gears-operator-service" || service["namespace"] != "mill" || service["path"] != "/convert" || specText(o.CRDs[0], "conversion", "strategy") == "Webhook" {
+	if service["name"] != "gears-operator-service" || service["namespace"] != "mill" || service["path"] != "/convert" || objects.SpecText(o.CRDs[0], "conversion", "strategy") == "Webhook" {
 		t.Errorf("want a conversion webhook for Gear alone, got %v", o.CRDs)
 	}
 }

@@ -8,6 +8,11 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -30,13 +35,13 @@ type Operator struct {
 	// ElectionTurnedOff reports that the installation turns leader election on, and Pod has it off.
 	ElectionTurnedOff bool
 	// InitFiles are the files from init containers for which Pod lacks the installation's flags.
-	InitFiles []InitFile
+	InitFiles []workloads.InitFile
 	// Companions are the other processes of the repository that the installation starts.
 	Companions []Companion
 	// Installed are the objects of the installation, except CRDs and workloads.
-	Installed []RepositoryObject
+	Installed []objects.RepositoryObject
 	// CRDs define the operator's kinds, and any kinds of other projects that were added.
-	CRDs []RepositoryObject
+	CRDs []objects.RepositoryObject
 	// Absent names the CRDs that must not be added, because the operator only probes for their kinds.
 	Absent []string
 	// Samples has one sample for each kind that has any.
@@ -58,19 +63,19 @@ type Operator struct {
 	chart       *installedChart // nil unless the installation is a chart
 	plain       bool            // the installation consists of plain manifests
 	incomplete  []string        // reasons why the installation may lack RBAC roles or role bindings
-	repo        *repository
-	manifests   []RepositoryObject // the objects in the repository's files
-	ownObjects  []RepositoryObject // the operator's own Pod and its owners, which InstallOwnObjects may install
-	settings    []RepositoryObject // configuration objects, such as ConfigMaps, that InstallSettings may install
-	classes     []RepositoryObject // the repository's StorageClasses, which samples may name
-	builtinCRDs []RepositoryObject // CRD-like descriptions of the samples' built-in kinds
-	spare       []Sample           // the samples of the Unselected kinds
+	repo        *repository.Contents
+	manifests   []objects.RepositoryObject // the objects in the repository's files
+	ownObjects  []objects.RepositoryObject // the operator's own Pod and its owners, which InstallOwnObjects may install
+	settings    []objects.RepositoryObject // configuration objects, such as ConfigMaps, that InstallSettings may install
+	classes     []objects.RepositoryObject // the repository's StorageClasses, which samples may name
+	builtinCRDs []objects.RepositoryObject // CRD-like descriptions of the samples' built-in kinds
+	spare       []Sample                   // the samples of the Unselected kinds
 
-	chosen       []RepositoryObject  // all objects of the installation, as the repository has them
-	initFolders  []string            // the folders that init containers fill
-	gitAnswers   map[string][]byte   // see GitAnswers
-	testData     *[]RepositoryObject // the objects in testdata folders; nil until Examples has read them
-	declarations *declarations       // see declared
+	chosen       []objects.RepositoryObject  // all objects of the installation, as the repository has them
+	initFolders  []string                    // the folders that init containers fill
+	gitAnswers   map[string][]byte           // see GitAnswers
+	testData     *[]objects.RepositoryObject // the objects in testdata folders; nil until Examples has read them
+	declarations *gocode.ProgramDeclarations // see declared
 }
 
 // StubEntries holds the entries of a scenario's given.systems, given.exec and given.logs, by keyword.
@@ -87,9 +92,9 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 	if err != nil {
 		return nil, err
 	}
-	o := &Operator{Dir: repo.dir, Programs: repo.rankPrograms(), repo: repo, manifests: repo.objects, gitAnswers: map[string][]byte{}}
-	o.Profile = options.adoptProfile(repo.dir)
-	if err := selectProgram(o.Programs, dir, options.Main, len(repo.charts) > 0); err != nil {
+	o := &Operator{Dir: repo.Dir, Programs: rankPrograms(repo), repo: repo, manifests: repo.Objects, gitAnswers: map[string][]byte{}}
+	o.Profile = options.adoptProfile(repo.Dir)
+	if err := selectProgram(o.Programs, dir, options.Main, len(repo.Charts) > 0); err != nil {
 		return nil, err
 	}
 	install := installFromRepository
@@ -114,29 +119,29 @@ func FindContext(ctx context.Context, dir string, options Options) (*Operator, e
 
 // installFromRepository sets the pod, the CRDs and the installed objects. It returns the CRDs of the operator's own
 // kinds, and all objects of the installation.
-func installFromRepository(o *Operator, options Options) (own, installed []RepositoryObject, err error) {
+func installFromRepository(o *Operator, options Options) (own, installed []objects.RepositoryObject, err error) {
 	if installed, err = o.findInstallation(options); err != nil {
 		return nil, nil, err
 	}
 	completePods(o, options.Args)
-	crds, missingCRDs := o.repo.findCRDs(installed)
-	own, crds = o.repo.separateForeignCRDs(crds, installed)
+	crds, missingCRDs := findCRDs(o.repo, installed)
+	own, crds = separateForeignCRDs(o.repo, crds, installed)
 	accepted, rejected, incomplete := dropRejected(o.Installed, crds)
 	o.CRDs, o.Installed = crds, accepted
 	o.Missing = slices.Concat(o.Missing, missingCRDs, rejected)
 	o.incomplete = append(o.incomplete, incomplete...)
-	o.settings, o.classes = o.repo.settings(options.Settings), o.repo.storageClasses()
+	o.settings, o.classes = findSettings(o.repo, options.Settings), findStorageClasses(o.repo)
 	return own, installed, nil
 }
 
 // completePods adds what the manifests leave to the images. args are the user's arguments for the operator.
 func completePods(o *Operator, args []string) {
-	o.Pod.Env = withPodEnv(o.Pod.Env, o.Pod.Namespace)
+	o.Pod.Env = workloads.WithPodEnv(o.Pod.Env, o.Pod.Namespace)
 	own := completePod(o.repo, &o.Pod, o.Programs[0].Dir)
 	applyProfile(o, own)
-	o.Pod.Args, o.Missing = withUserArgs(o.Pod.Args, args), append(o.Missing, own.missing()...)
+	o.Pod.Args, o.Missing = commandline.WithUserArgs(o.Pod.Args, args), append(o.Missing, own.missing()...)
 	o.ElectionTurnedOff = o.ElectionTurnedOff || own.elects
-	if elects, set := electionFlag(args); set && !elects {
+	if elects, set := commandline.ElectionFlag(args); set && !elects {
 		o.ElectionTurnedOff = false
 	}
 	for i := range o.Companions {
@@ -167,22 +172,22 @@ func selectProgram(programs []Program, dir, main string, hasChart bool) error {
 }
 
 // findSamples sets Samples, restricted to the chosen kinds if there are any. own are the CRDs of the operator's own kinds.
-func (o *Operator) findSamples(ctx context.Context, own, installed []RepositoryObject, options Options) error {
+func (o *Operator) findSamples(ctx context.Context, own, installed []objects.RepositoryObject, options Options) error {
 	repo, kinds := o.repo, useProfileSamples(o.repo, o.Profile, options.Kinds)
-	repo.addChartSamples(own, installed)
+	addChartSamples(repo, own, installed)
 	addBundleSamples(repo, own)
-	repo.rbacGroups = rbacGroups(slices.Concat(installed, repo.objects))
+	repo.RBACGroups = rbacGroups(slices.Concat(installed, repo.Objects))
 	var withoutSample []string
-	o.Samples, withoutSample = repo.samples(own, o.CRDs)
+	o.Samples, withoutSample = chooseSamples(repo, own, o.CRDs)
 	history := &gitHistory{dir: o.Dir, program: o.Programs[0].Dir, answers: o.gitAnswers}
 	o.Missing = append(o.Missing, history.findPreviousSpecs(ctx, o.Samples, o.CRDs)...)
 	if len(own) == 0 {
-		o.Samples, o.builtinCRDs = repo.builtinSamples()
+		o.Samples, o.builtinCRDs = builtinSamples(repo)
 	}
 	if !options.UsualSamples {
 		o.Samples = withSamplesOf(o, o.Samples, options.Kinds)
 	}
-	unusable := repo.unusableSamples(own, o.Samples, kinds)
+	unusable := unusableSamples(repo, own, o.Samples, kinds)
 	if len(kinds) > 0 && len(o.Samples) > 0 { // selectKinds then accepts only kinds that have a sample
 		withoutSample = nil
 	}
@@ -194,7 +199,7 @@ func (o *Operator) findSamples(ctx context.Context, own, installed []RepositoryO
 	o.Missing = append(o.Missing, sampleMessages(o.Samples, unusable, withoutSample)...)
 
 	// The objects of a bug report replace the repository's samples, and may accompany each other.
-	repo.objects = slices.Concat(options.Reported, repo.objects)
+	repo.Objects = slices.Concat(options.Reported, repo.Objects)
 	reported, invalid := reportedSamples(options.Reported, o.Samples, o.CRDs, o.SampleFrom)
 	o.Missing = append(o.Missing, invalid...)
 	if len(reported) > 0 {

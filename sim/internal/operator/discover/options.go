@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
@@ -30,7 +32,7 @@ type Options struct {
 	// Settings is the folder that InstallSettings prefers.
 	Settings string
 	// Reported are the objects of a bug report, which take the place of the repository's samples.
-	Reported []RepositoryObject
+	Reported []objects.RepositoryObject
 }
 
 // Resolve returns the folder to pass to Find. If folder holds a main package below the root of its
@@ -52,9 +54,9 @@ func (opts *Options) Resolve(folder string) string {
 // scan reads a folder. If the folder is a module without CRDs, charts or kustomizations, inside a
 // git repository whose root is not a module, those files are probably elsewhere in the repository.
 // scan then reads the whole repository and sets Main to the module's program.
-func (opts *Options) scan(ctx context.Context, folder string) (*repository, error) {
-	repo, err := scanRepository(folder)
-	if err != nil || len(repo.code.mains) == 0 || len(repo.charts)+len(repo.kustomizations) > 0 || slices.ContainsFunc(repo.objects, func(o RepositoryObject) bool { return o.GetKind() == crdKind }) {
+func (opts *Options) scan(ctx context.Context, folder string) (*repository.Contents, error) {
+	repo, err := repository.Scan(folder)
+	if err != nil || len(repo.Code.Mains) == 0 || len(repo.Charts)+len(repo.Kustomizations) > 0 || slices.ContainsFunc(repo.Objects, func(o objects.RepositoryObject) bool { return o.GetKind() == objects.CRDKind }) {
 		return repo, err
 	}
 	file, _ := git(ctx, folder, "ls-files", "--full-name", "go.mod") // empty outside a git repository
@@ -64,8 +66,8 @@ func (opts *Options) scan(ctx context.Context, folder string) (*repository, erro
 	if err != nil || module == "." || source.ModuleOf(root) != "" {
 		return repo, err
 	}
-	opts.Main = filepath.Join(module, cmp.Or(opts.Main, repo.rankPrograms()[0].Dir))
-	return scanRepository(root)
+	opts.Main = filepath.Join(module, cmp.Or(opts.Main, rankPrograms(repo)[0].Dir))
+	return repository.Scan(root)
 }
 
 // selectKinds returns the samples of the chosen kinds, or all samples if no kind is chosen. In a repository without any

@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -52,7 +53,7 @@ func TestFindOutsideTheModule(t *testing.T) {
 }
 
 func TestSelectKinds(t *testing.T) {
-	all := ParseObjects("", []byte("{apiVersion: a/v1, kind: Backup, metadata: {name: a}}\n---\n{apiVersion: a/v1, kind: Cluster, metadata: {name: b}}"))
+	all := objects.Parse("", []byte("{apiVersion: a/v1, kind: Backup, metadata: {name: a}}\n---\n{apiVersion: a/v1, kind: Cluster, metadata: {name: b}}"))
 	samples := []Sample{{RepositoryObject: all[0]}, {RepositoryObject: all[1]}}
 	samples, err := selectKinds(samples, nil)
 	if err != nil || len(samples) != 2 {

@@ -4,11 +4,14 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
 // The operator can follow the owner references from its Pod up to its Deployment.
 func TestOwnObjects(t *testing.T) {
-	all := workloads(ParseObjects("", []byte(`
+	all := workloads.In(objects.Parse("", []byte(`
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: gears, namespace: factory}
@@ -17,12 +20,12 @@ spec:
   selector: {matchLabels: {app: gears}}
   template:
     metadata: {labels: {app: gears}}
-    spec: {containers: [{name: gears, image: gears}]}`)))[0].ownObjects()
+    spec: {containers: [{name: gears, image: gears}]}`)))[0].OwnObjects()
 	if len(all) != 3 {
 		t.Fatalf("want a Deployment, a ReplicaSet and a Pod, got %v", all)
 	}
 	// With different templates, the Deployment would create another ReplicaSet and replace the Pod.
-	template := func(of RepositoryObject) any { return of.Object["spec"].(map[string]any)["template"] }
+	template := func(of objects.RepositoryObject) any { return of.Object["spec"].(map[string]any)["template"] }
 	if diff := cmp.Diff(template(all[0]), template(all[1])); diff != "" {
 		t.Errorf("want the same template in both (-Deployment +ReplicaSet):\n%s", diff)
 	}

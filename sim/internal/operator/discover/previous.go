@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/jsonmergepatch"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // A PreviousSpec is the spec that a sample had in the previous release.
@@ -26,19 +27,19 @@ type PreviousSpec struct {
 
 // findPreviousSpecs sets Previous for each sample whose spec was different in the previous release. It returns a
 // message for each old sample that the current CRD rejects.
-func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, crds []RepositoryObject) (missing []string) {
+func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, crds []objects.RepositoryObject) (missing []string) {
 	release := h.lastRelease(ctx)
 	if release == "" {
 		return nil
 	}
 	for i := range samples {
 		s := &samples[i]
-		kind, _ := crdFor(crds, s.RepositoryObject)
+		kind, _ := objects.CRDFor(crds, s.RepositoryObject)
 		old := h.sampleAt(ctx, s, release, kind)
 		if old == nil {
 			continue
 		}
-		if err := validateCustom(kind, *old); err != nil {
+		if err := objects.ValidateCustom(kind, *old); err != nil {
 			missing = append(missing, fmt.Sprintf("backward compatibility: the current CRD rejects the sample %s of release %s, or drops some of its fields: %v", s.GetKind(), release, err))
 		}
 		s.Previous = s.previousSpec(*old, kind)
@@ -50,23 +51,23 @@ func (h *gitHistory) findPreviousSpecs(ctx context.Context, samples []Sample, cr
 }
 
 // sampleAt returns a sample as a release had it, or nil if the release had the same spec or no such sample.
-func (h *gitHistory) sampleAt(ctx context.Context, s *Sample, release string, kind RepositoryObject) (old *RepositoryObject) {
+func (h *gitHistory) sampleAt(ctx context.Context, s *Sample, release string, kind objects.RepositoryObject) (old *objects.RepositoryObject) {
 	path, _, _ := strings.Cut(s.From, ":") // drop the ":line" suffix of a Markdown code block
 	if path == "" {
 		return nil // a synthesized sample has no file, and so no earlier version
 	}
 	text := h.fileAt(ctx, release, path)
-	read := concreteObjects
+	read := objects.ParseConcrete
 	if path != s.From {
-		read = markdownObjects
+		read = objects.ParseMarkdown
 	}
 	for _, other := range read(path, text) {
-		now := toStorageVersion(kind, other)
+		now := objects.ToStorageVersion(kind, other)
 		switch {
-		case !definesKindOf(kind, other) || other.GetName() != s.GetName() || other.Object["spec"] == nil:
+		case !objects.DefinesKindOf(kind, other) || other.GetName() != s.GetName() || other.Object["spec"] == nil:
 		case reflect.DeepEqual(other.Object["spec"], s.RepositoryObject.Object["spec"]):
 			return nil
-		case now.GetAPIVersion() != other.GetAPIVersion() && specText(kind, "conversion", "strategy") == "Webhook": // skip it: the conversion webhook's result is unknown
+		case now.GetAPIVersion() != other.GetAPIVersion() && objects.SpecText(kind, "conversion", "strategy") == "Webhook": // skip it: the conversion webhook's result is unknown
 		case old == nil:
 			old = &now
 		}
@@ -76,7 +77,7 @@ func (h *gitHistory) sampleAt(ctx context.Context, s *Sample, release string, ki
 
 // previousSpec returns the spec of an old sample as the current CRD prunes and defaults it, or nil
 // if the CRD rejects the sample.
-func (s *Sample) previousSpec(old, kind RepositoryObject) *PreviousSpec {
+func (s *Sample) previousSpec(old, kind objects.RepositoryObject) *PreviousSpec {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
 		return nil
@@ -86,7 +87,7 @@ func (s *Sample) previousSpec(old, kind RepositoryObject) *PreviousSpec {
 		return nil
 	}
 	spec, _ := content["spec"].(map[string]any)
-	if validateCustom(kind, RepositoryObject{Unstructured: unstructured.Unstructured{Object: content}}) != nil {
+	if objects.ValidateCustom(kind, objects.RepositoryObject{Unstructured: unstructured.Unstructured{Object: content}}) != nil {
 		return nil
 	}
 	var texts [3][]byte

@@ -8,6 +8,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 )
 
@@ -22,7 +26,7 @@ func (opts *Options) adoptProfile(dir string) *operator.Profile {
 }
 
 // installFromProfile is installFromRepository for a profile that has Kinds.
-func installFromProfile(o *Operator, options Options) (own, installed []RepositoryObject, _ error) {
+func installFromProfile(o *Operator, options Options) (own, installed []objects.RepositoryObject, _ error) {
 	p := o.Profile
 	if options.Installation+options.Deployment != "" || len(options.Values) > 0 {
 		return nil, nil, fmt.Errorf("expected no choice of an installation, because %s installs %s, found one: remove --installation, --deployment and the values of a chart", p.Source(), p.Program)
@@ -36,12 +40,12 @@ func installFromProfile(o *Operator, options Options) (own, installed []Reposito
 	return own, own, nil
 }
 
-func profileKinds(p *operator.Profile, dir string) ([]RepositoryObject, error) {
+func profileKinds(p *operator.Profile, dir string) ([]objects.RepositoryObject, error) {
 	manifest, err := p.Kinds(dir)
 	if err != nil {
 		return nil, err
 	}
-	crds := ParseObjects(p.Source(), []byte(manifest))
+	crds := objects.Parse(p.Source(), []byte(manifest))
 	for _, d := range crds {
 		frozen.Freeze(d.Object) // crd.Define hashes the CRD for every object that is validated
 		if _, err := crd.Define(d.Object); err != nil {
@@ -59,14 +63,14 @@ func applyProfile(o *Operator, l *launch) {
 	}
 	l.pod.Command = cmp.Or(l.pod.Command, p.Command)
 	for _, arg := range p.Args {
-		if slices.ContainsFunc(o.declared().flags, func(f Flag) bool { return f.Name == flagName(arg) }) {
+		if slices.ContainsFunc(o.declared().Flags, func(f gocode.Flag) bool { return f.Name == commandline.FlagName(arg) }) {
 			l.pod.Args = append(slices.Clip(l.pod.Args), arg)
 		} else {
 			o.Missing = append(o.Missing, fmt.Sprintf("the flag --%s in this revision of %s: the program starts without %s, which %s would pass. "+
-				"If the flag has another name here, pass it after \"--\"", flagName(arg), p.Program, arg, p.Source()))
+				"If the flag has another name here, pass it after \"--\"", commandline.FlagName(arg), p.Program, arg, p.Source()))
 		}
 	}
-	l.unknown = slices.DeleteFunc(l.unknown, func(arg string) bool { return setsFlag(p.Args, flagName(arg)) })
+	l.unknown = slices.DeleteFunc(l.unknown, func(arg string) bool { return commandline.SetsFlag(p.Args, commandline.FlagName(arg)) })
 	for name, value := range p.Variables {
 		if _, declared := l.pod.Env[name]; declared {
 			l.pod.Env[name] = value
@@ -82,12 +86,12 @@ func addProfileCluster(o *Operator) {
 	if o.Profile == nil {
 		return
 	}
-	for _, object := range concreteObjects(o.Profile.Source(), []byte(o.Profile.Cluster(o.Dir)+profileTables(o))) {
-		if object.GetKind() == crdKind {
-			o.CRDs, _ = appendCRDs(o.CRDs, []RepositoryObject{object})
+	for _, object := range objects.ParseConcrete(o.Profile.Source(), []byte(o.Profile.Cluster(o.Dir)+profileTables(o))) {
+		if object.GetKind() == objects.CRDKind {
+			o.CRDs, _ = appendCRDs(o.CRDs, []objects.RepositoryObject{object})
 			continue
 		}
-		o.Installed = append(slices.DeleteFunc(o.Installed, func(other RepositoryObject) bool { return other.Ref() == object.Ref() }), object)
+		o.Installed = append(slices.DeleteFunc(o.Installed, func(other objects.RepositoryObject) bool { return other.Ref() == object.Ref() }), object)
 	}
 }
 
@@ -105,18 +109,18 @@ func profileTables(o *Operator) string {
 
 // useProfileSamples replaces the repository's objects of some kinds with the profile's samples. It returns the kinds to
 // test: the chosen ones, or else those of the samples.
-func useProfileSamples(repo *repository, p *operator.Profile, chosen []string) (kinds []string) {
+func useProfileSamples(repo *repository.Contents, p *operator.Profile, chosen []string) (kinds []string) {
 	if p == nil {
 		return chosen
 	}
-	samples := concreteObjects(p.Source(), []byte(p.Samples))
+	samples := objects.ParseConcrete(p.Source(), []byte(p.Samples))
 	for _, s := range samples {
-		repo.objects = slices.DeleteFunc(slices.Clone(repo.objects), func(other RepositoryObject) bool {
-			return groupKind(other) == s.GroupVersionKind().GroupKind()
+		repo.Objects = slices.DeleteFunc(slices.Clone(repo.Objects), func(other objects.RepositoryObject) bool {
+			return objects.GroupKind(other) == s.GroupVersionKind().GroupKind()
 		})
 		kinds = append(kinds, strings.ToLower(s.GetKind()))
 	}
-	repo.objects = append(repo.objects, samples...)
+	repo.Objects = append(repo.Objects, samples...)
 	if len(chosen) > 0 {
 		return chosen
 	}

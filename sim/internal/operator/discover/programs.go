@@ -1,17 +1,18 @@
 package discover
 
 import (
-	"bytes"
 	"cmp"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
 // A Program is a main package of the repository.
@@ -26,56 +27,13 @@ type Program struct {
 	score int
 }
 
-// goCode is the import graph of a repository's Go packages, and what the scan noticed in their files.
-type goCode struct {
-	dir          string
-	mains        map[string][]string // the imports of each main package, by folder
-	packages     map[string][]string // the imports of each other package, by folder
-	managers     []string            // the folders of the packages that create a controller-runtime manager
-	hasGatesFlag bool                // some Go file mentions the flag --feature-gates
-}
-
-// module returns the module path, or "" for the root of a Go workspace, which has no go.mod.
-func (code *goCode) module() string { return source.ModulePath(code.dir) }
-
-// addGoFile records a Go file's imports, and whether it creates a manager or has the flag --feature-gates.
-func (code *goCode) addGoFile(folder string, text []byte) {
-	code.hasGatesFlag = code.hasGatesFlag || bytes.Contains(text, []byte(`"feature-gates"`))
-	mayCreate := bytes.Contains(text, []byte(".New(")) || bytes.Contains(text, []byte(".NewManager(")) // much faster than the pattern
-	if mayCreate && newManager.Match(text) && !slices.Contains(code.managers, folder) {
-		code.managers = append(code.managers, folder)
-	}
-	pkg, imported, err := source.Header(text)
-	if err != nil {
-		return // skip a file that does not parse; the compiler reports the error later
-	}
-	imports := code.packages
-	if pkg == "main" {
-		imports = code.mains
-	}
-	imports[folder] = append(imports[folder], "")
-	imports[folder] = append(imports[folder], imported...)
-}
-
-// newManager matches a call that creates a controller-runtime manager.
-var newManager = regexp.MustCompile(`\b(ctrl|controllerruntime|manager)\.New(Manager)?\(`)
-
-// createsManager reports whether an imported package of the module creates a manager. It follows
-// imports to the given depth.
-func (code *goCode) createsManager(imports []string, module string, depth int) bool {
-	return slices.ContainsFunc(imports, func(i string) bool {
-		own, isOwn := strings.CutPrefix(i, module+"/")
-		return isOwn && (slices.Contains(code.managers, own) || depth > 1 && code.createsManager(code.packages[own], module, depth-1))
-	})
-}
-
 // toolWords mark the paths of development tools and clients.
 var toolWords = []string{"hack", "test", "e2e", "example", "docs", "tools", "gen", "kubectl", "cli", "plugin"}
 
 // rankPrograms returns the main packages, the most likely operator first.
-func (repo *repository) rankPrograms() (all []Program) {
-	module := repo.code.module()
-	for folder, imports := range repo.code.mains {
+func rankPrograms(repo *repository.Contents) (all []Program) {
+	module := repo.Code.Module()
+	for folder, imports := range repo.Code.Mains {
 		p := Program{Dir: folder}
 		rate := func(points int, why string, found bool) {
 			if found {
@@ -85,26 +43,27 @@ func (repo *repository) rankPrograms() (all []Program) {
 		}
 		rate(5, "creates a manager", slices.ContainsFunc(imports, func(i string) bool {
 			return i == "sigs.k8s.io/controller-runtime" || strings.HasSuffix(i, "controller-runtime/pkg/manager")
-		}) || repo.code.createsManager(imports, module, 2))
+		}) || repo.Code.CreatesManager(imports, module, 2))
 		rate(3, "uses leader election", slices.ContainsFunc(imports, func(i string) bool { return strings.HasSuffix(i, "/leaderelection") }))
 		rate(2, "imports controllers", slices.ContainsFunc(imports, func(i string) bool {
 			return !strings.Contains(i, "controller-runtime") && slices.ContainsFunc(strings.Split(i, "/"), func(part string) bool {
 				return strings.HasPrefix(part, "controller") || strings.HasPrefix(part, "reconciler") || part == "operator"
 			})
 		}))
-		lines := buildLines(repo.buildScripts, folder, module)
-		rate(4, "is built by a Dockerfile or Makefile", lines != nil)
-		p.Flags = buildTags(repo.buildScripts, lines)
+		tags, isBuilt := repo.Build.Builds(folder)
+		rate(4, "is built by a Dockerfile or Makefile", isBuilt)
+		p.Flags = tags
 		rate(2, "is in kubebuilder's default location", folder == "." || folder == "cmd")
 		name := filepath.Base(folder)
-		rate(4, "is named like an operator or the project", slices.Contains(operatorWords, name) || name == filepath.Base(repo.dir))
-		rate(1, "has a name that ends like an operator's", slices.ContainsFunc(operatorWords, func(role string) bool { return strings.HasSuffix(name, "-"+role) }))
-		rate(5, "has a Helm chart in its folder", slices.ContainsFunc(repo.charts, func(chart string) bool { return strings.HasPrefix(chart, folder+"/") }))
-		rate(-9, "looks like a development tool", repo.locate(folder).has(toolWords...))
+		rate(4, "is named like an operator or the project", workloads.IsOperatorWord(name) || name == filepath.Base(repo.Dir))
+		dash := strings.LastIndex(name, "-")
+		rate(1, "has a name that ends like an operator's", dash >= 0 && workloads.IsOperatorWord(name[dash+1:]))
+		rate(5, "has a Helm chart in its folder", slices.ContainsFunc(repo.Charts, func(chart string) bool { return strings.HasPrefix(chart, folder+"/") }))
+		rate(-9, "looks like a development tool", repo.Locate(folder).Has(toolWords...))
 		all = append(all, p)
 	}
 	slices.SortFunc(all, func(a, b Program) int {
-		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(len(words(a.Dir)), len(words(b.Dir))), strings.Compare(a.Dir, b.Dir))
+		return cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(len(repofile.Words(a.Dir)), len(repofile.Words(b.Dir))), strings.Compare(a.Dir, b.Dir))
 	})
 	return all
 }
@@ -117,7 +76,7 @@ const maxOtherPrograms = 3
 func OtherControllers(o *Operator) (all []string) {
 	for _, p := range o.Programs[1:] {
 		runs := slices.ContainsFunc(o.Companions, func(c Companion) bool { return c.Program == p.Dir })
-		if !runs && len(all) < maxOtherPrograms && o.repo.code.hasControllers(o.repo.code.closure(p.Dir)) {
+		if !runs && len(all) < maxOtherPrograms && o.repo.Code.HasControllers(o.repo.Code.Closure(p.Dir)) {
 			all = append(all, p.Dir)
 		}
 	}
@@ -142,8 +101,25 @@ func programDirs(programs []Program) string {
 // programStartedBy returns the index of the program whose folder has the name of the container's
 // command, or -1. It ignores tools.
 func programStartedBy(programs []Program, c *corev1.Container) int {
-	command := withoutInit(c.Command)
+	command := commandline.WithoutInit(c.Command)
 	return slices.IndexFunc(programs, func(p Program) bool {
 		return len(command) > 0 && filepath.Base(p.Dir) == path.Base(command[0]) && p.score >= 0
 	})
+}
+
+// BuildFlags returns the go build flags of the program in a folder.
+func (o *Operator) BuildFlags(folder string) []string {
+	i := slices.IndexFunc(o.Programs, func(p Program) bool { return p.Dir == folder })
+	if i < 0 {
+		return nil
+	}
+	return o.Programs[i].Flags
+}
+
+// addLinkerFlags gives each program its linker flags. image is the installed image, or "".
+func addLinkerFlags(o *Operator, image string) {
+	for i := range o.Programs {
+		p := &o.Programs[i]
+		p.Flags = append(p.Flags, o.repo.Build.LinkerFlags(p.Dir, image)...)
+	}
 }

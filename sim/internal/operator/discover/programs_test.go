@@ -1,8 +1,11 @@
 package discover
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -21,7 +24,7 @@ func TestRankPrograms(t *testing.T) {
 		{map[string][]string{"cmd/brake": {"", "lib.example/leaderelection", "lib.example/controller"}, "cmd/controller": {"", "gears.example/reconciler/gear"}}, "charts", "cmd/controller"},
 		{map[string][]string{"cmd/gear-brake": {"", "lib.example/leaderelection"}, "cmd/gear-controller": {"", "lib.example/leaderelection"}}, "charts", "cmd/gear-controller"},
 	} {
-		if got := (&repository{code: goCode{mains: c.mains}, charts: []string{c.chart}}).rankPrograms()[0].Dir; got != c.want {
+		if got := rankPrograms(&repository.Contents{Code: gocode.ImportGraph{Mains: c.mains}, Charts: []string{c.chart}})[0].Dir; got != c.want {
 			t.Errorf("of %v with a chart in %s: want %s, got %s", c.mains, c.chart, c.want, got)
 		}
 	}
@@ -37,9 +40,9 @@ func TestManagerInImportedPackage(t *testing.T) {
 		"cmd/ring/Makefile":   "\tgo build ./cmd/ring\n\tgo build main.go\n",
 		"internal/one/one.go": "package one\n\nvar mgr, err = ctrl.NewManager(config, options)\n",
 	})
-	found, err := scanRepository(dir)
-	if err != nil || found.rankPrograms()[0].Dir != "." {
-		t.Errorf("want the program in the root, got %v and %+v", err, found.rankPrograms())
+	found, err := repository.Scan(dir)
+	if err != nil || rankPrograms(found)[0].Dir != "." {
+		t.Errorf("want the program in the root, got %v and %+v", err, rankPrograms(found))
 	}
 }
 
@@ -52,6 +55,28 @@ func TestCommandSelectsTheProgram(t *testing.T) {
 	for _, tt := range []struct{ main, want string }{{"", "cmd/gears-master"}, {"cmd/operator", "cmd/operator"}} {
 		if o, err := Find(dir, Options{Main: tt.main}); err != nil || o.Programs[0].Dir != tt.want {
 			t.Errorf("--main=%s: want %s, got %+v, %v", tt.main, tt.want, o, err)
+		}
+	}
+}
+
+// A program gets the variables that its Dockerfile links, as far as no command computes them.
+func TestLinkerFlagsOfADockerfile(t *testing.T) {
+	const build = "RUN go build -ldflags '-X a/b.Other=1' ./other && \\\n go build -ldflags=\"-s -X 'a/b.Version=${V}' -X main.edition=$E -X a/b.Date=$(date)\" ./cmd\n"
+	for _, c := range []struct{ dockerfile, makefile, want string }{
+		{"ARG OS V=dev E=\"free\"\n" + build, "", "-X=a/b.Version=dev -X=gears.example/cmd.edition=free"},
+		{"ARG V=\"a b\"\nFROM golang\nARG V\n" + build, "", "'-X=a/b.Version=a b'"},
+		{"ENV V=${W:-1}\n" + build, "", "-X=a/b.Version=1"},
+		{"ARG V\n" + build, "", ""},
+		{"ARG V=dev\n" + build, "N ?= 2\nTAG = v$(N)\nimage:\n\tdocker build -f x/Dockerfile --build-arg V=3 .\n\tdocker build \\\n --build-arg V=${TAG} .\n", "-X=a/b.Version=v2"},
+		{"ARG V=dev\n" + build, "TAG = $(shell git describe)\nimage:\n\tdocker build --build-arg V=$(TAG) .\n", "-X=a/b.Version=dev"},
+		{"ARG F\nRUN go build -ldflags \"$F\" ./cmd\n", "F = -X a/b.C=$(shell date)\nF += -X 'a/b.D=1'\nimage:\n\tdocker build --build-arg F=\"$(F)\" .\n", "-X=a/b.D=1"},
+	} {
+		o, err := Find(testfiles.New(t, map[string]string{"go.mod": "module gears.example\n", "cmd/main.go": mainFile, "Dockerfile": c.dockerfile, "Makefile": c.makefile}), Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.TrimPrefix(strings.Join(o.BuildFlags("cmd"), " "), "-ldflags=-s -w "); got != c.want {
+			t.Errorf("%s%s: want %q, got %q", c.dockerfile, c.makefile, c.want, got)
 		}
 	}
 }

@@ -11,6 +11,9 @@ import (
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -22,11 +25,8 @@ type RBAC struct {
 	// Allow lists the permissions that are granted in addition to the roles, as in given.rbac.allow.
 	Allow []string
 	// Broken are the BrokenBindings of all processes. A denial that one of them could explain is no finding.
-	Broken []RepositoryObject
+	Broken []objects.RepositoryObject
 }
-
-// IsRBAC reports whether the object is a role or a binding.
-func (o *RepositoryObject) IsRBAC() bool { return o.GroupVersionKind().Group == rbacv1.GroupName }
 
 // ServiceAccountOf returns the namespace and the name of a pod's ServiceAccount.
 func ServiceAccountOf(pod lockstep.Pod) (namespace, name string) {
@@ -42,11 +42,11 @@ func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 	}
 	namespace, name := ServiceAccountOf(pod)
 	problems := []string{"the installation has no roles"}
-	if hasRoles(o.Installed) {
+	if objects.HasRoles(o.Installed) {
 		initial, user := o.InitialObjects(), serviceaccount.MakeUsername(namespace, name)
 		problems = bindingProblems(initial, user)
 		if broken := o.BrokenBindings(pod); len(broken) > 0 {
-			rest := filterObjects(initial, func(object RepositoryObject) bool { return !containsObject(broken, &object) })
+			rest := objects.Filter(initial, func(object objects.RepositoryObject) bool { return !objects.Contains(broken, &object) })
 			if len(bindingProblems(rest, user)) == 0 {
 				problems = nil
 			}
@@ -60,28 +60,28 @@ func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 	}
 	var uninstalled []string
 	if o.plain {
-		uninstalled = o.repo.uninstalledBindings(o.manifests, o.Installed, name)
+		uninstalled = uninstalledBindings(o.repo, o.manifests, o.Installed, name)
 	}
 	return slices.Concat(o.incomplete, uninstalled)
 }
 
 // BrokenBindings returns the bindings that look intended for a pod but grant it nothing, such as one whose role does
 // not exist. A ClusterRoleBinding has no namespace.
-func (o *Operator) BrokenBindings(pod lockstep.Pod) []RepositoryObject {
+func (o *Operator) BrokenBindings(pod lockstep.Pod) []objects.RepositoryObject {
 	initial, user := o.InitialObjects(), serviceaccount.MakeUsername(ServiceAccountOf(pod))
 	problems := bindingProblems(initial, user)
-	return filterObjects(initial, func(binding RepositoryObject) bool {
+	return objects.Filter(initial, func(binding objects.RepositoryObject) bool {
 		if len(problems) == 0 || !binding.IsRBAC() || binding.Object["roleRef"] == nil {
 			return false
 		}
-		rest := filterObjects(initial, func(other RepositoryObject) bool { return other.Ref() != binding.Ref() })
+		rest := objects.Filter(initial, func(other objects.RepositoryObject) bool { return other.Ref() != binding.Ref() })
 		return len(bindingProblems(rest, user)) < len(problems)
 	})
 }
 
 // bindingProblems loads the roles and bindings among the initial objects into an API server, and returns what is
 // wrong with the bindings of a user.
-func bindingProblems(initial []RepositoryObject, user string) []string {
+func bindingProblems(initial []objects.RepositoryObject, user string) []string {
 	server := apiserver.New(apiserver.Options{Cluster: true, RBAC: &apiserver.RBAC{}})
 	for _, object := range initial {
 		if !object.IsRBAC() && object.GetKind() != "ServiceAccount" {
@@ -95,16 +95,12 @@ func bindingProblems(initial []RepositoryObject, user string) []string {
 }
 
 // roleSwitches describes the values that make the installation's chart create more roles or bindings.
-func (ic *installedChart) roleSwitches(installed []RepositoryObject) (all []string) {
-	c, err := loadChart(filepath.Join(ic.dir, ic.folder))
-	if err != nil {
-		return nil // unreachable: the chart was already rendered without an error
+func (ic *installedChart) roleSwitches(installed []objects.RepositoryObject) (all []string) {
+	count := func(all []objects.RepositoryObject) int {
+		return len(objects.Filter(all, func(object objects.RepositoryObject) bool { return object.IsRBAC() }))
 	}
-	count := func(objects []RepositoryObject) int {
-		return len(filterObjects(objects, func(object RepositoryObject) bool { return object.IsRBAC() }))
-	}
-	for _, value := range switches("", c.Values, "rbac", "role", "serviceaccount") {
-		if r, err := renderOnce(ic.dir, ic.folder, ic.values, value); err == nil && count(r.objects) > count(installed) {
+	for _, value := range helm.Switches(filepath.Join(ic.dir, ic.folder), "rbac", "role", "serviceaccount") {
+		if r, err := helm.RenderWith(ic.dir, ic.folder, ic.values, value); err == nil && count(r.Objects) > count(installed) {
 			all = append(all, fmt.Sprintf("the chart %s creates some of its roles or bindings only with %s=true", ic.folder, value))
 		}
 	}
@@ -113,17 +109,17 @@ func (ic *installedChart) roleSwitches(installed []RepositoryObject) (all []stri
 
 // uninstalledBindings describes a binding of the ServiceAccount that an installation of plain
 // manifests lacks. Users may be told to apply its file too.
-func (repo *repository) uninstalledBindings(manifests, installed []RepositoryObject, account string) []string {
+func uninstalledBindings(repo *repository.Contents, manifests, installed []objects.RepositoryObject, account string) []string {
 	for _, object := range manifests {
 		subjects, _, _ := unstructured.NestedSlice(object.Object, "subjects") // subjects is nil unless the object is a RoleBinding or ClusterRoleBinding
 		names := slices.ContainsFunc(subjects, func(subject any) bool {
 			s, _ := subject.(map[string]any)
 			return s["kind"] == rbacv1.ServiceAccountKind && s["name"] == account
 		})
-		same := func(other RepositoryObject) bool {
+		same := func(other objects.RepositoryObject) bool {
 			return other.GetKind() == object.GetKind() && other.GetName() == object.GetName()
 		}
-		if names && object.IsRBAC() && !repo.locate(object.From).isExample() && !slices.ContainsFunc(installed, same) {
+		if names && object.IsRBAC() && !repo.Locate(object.From).IsExample() && !slices.ContainsFunc(installed, same) {
 			return []string{fmt.Sprintf("the %s %s in %s also names the ServiceAccount, but is not part of the installation", object.GetKind(), object.GetName(), object.From)}
 		}
 	}

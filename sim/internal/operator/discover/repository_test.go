@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -21,7 +23,7 @@ func TestLinkedManifests(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if found, err := scanRepository(dir); err != nil || len(found.objects) != 1 || found.objects[0].From != "linked.yaml" {
+	if found, err := repository.Scan(dir); err != nil || len(found.Objects) != 1 || found.Objects[0].From != "linked.yaml" {
 		t.Errorf("want the ConfigMap, got %v, %v", found, err)
 	}
 }
@@ -49,11 +51,11 @@ func TestSyntaxErrors(t *testing.T) {
 	const broken = "apiVersion: v1\nkind: KIND\nmetadata:\n\tname: a\n"
 	o, err := Find(testfiles.New(t, map[string]string{
 		"main.go":               mainFile,
-		"crds/gears.yaml":       strings.Replace(broken, "KIND", crdKind, 1),
+		"crds/gears.yaml":       strings.Replace(broken, "KIND", objects.CRDKind, 1),
 		"deploy/operator.yaml":  strings.Replace(broken, "KIND", "Deployment", 1),
 		"deploy/template.yaml":  strings.Replace(broken, "KIND", "Deployment", 1) + "{{ .Values }}",
 		"deploy/settings.yaml":  strings.Replace(broken, "KIND", "ConfigMap", 1),
-		"test/crds/wheels.yaml": strings.Replace(broken, "KIND", crdKind, 1),
+		"test/crds/wheels.yaml": strings.Replace(broken, "KIND", objects.CRDKind, 1),
 	}), Options{})
 	if err != nil {
 		t.Fatal(err)

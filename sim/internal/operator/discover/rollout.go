@@ -6,12 +6,14 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // Recreates reports whether the installation stops the operator's pod before it starts the next one, as a
 // StatefulSet and a Deployment with the strategy Recreate do.
 func (o *Operator) Recreates() bool {
-	return slices.ContainsFunc(slices.Concat(o.ownObjects, o.Installed), func(own RepositoryObject) bool {
+	return slices.ContainsFunc(slices.Concat(o.ownObjects, o.Installed), func(own objects.RepositoryObject) bool {
 		strategy, _, _ := unstructured.NestedString(own.Object, "spec", "strategy", "type")
 		return own.GetUID() == "operator" && (own.GetKind() == "StatefulSet" || strategy == "Recreate")
 	})
@@ -19,11 +21,11 @@ func (o *Operator) Recreates() bool {
 
 // Validate returns an error if the operator's CRDs would reject the spec of a stored object, or prune it.
 func (o *Operator) Validate(stored map[string]any) error {
-	object := RepositoryObject{Unstructured: *(&unstructured.Unstructured{Object: stored}).DeepCopy()}
+	object := objects.RepositoryObject{Unstructured: *(&unstructured.Unstructured{Object: stored}).DeepCopy()}
 	delete(object.Object, "status")
 	object.Object["metadata"] = map[string]any{"name": object.GetName(), "namespace": object.GetNamespace()}
-	if d, custom := crdFor(o.CRDs, object); custom {
-		return validateCustom(d, object)
+	if d, custom := objects.CRDFor(o.CRDs, object); custom {
+		return objects.ValidateCustom(d, object)
 	}
 	return nil
 }
@@ -32,7 +34,7 @@ func (o *Operator) Validate(stored map[string]any) error {
 // operator's main package.
 func (o *Operator) CRDFile(kind string) string {
 	for _, crd := range o.manifests {
-		if definedKind(crd).Kind == kind && kind != "" {
+		if objects.DefinedKind(crd).Kind == kind && kind != "" {
 			file, _, _ := strings.Cut(crd.From, ":")
 			return file
 		}

@@ -3,6 +3,8 @@ package discover
 import (
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // A Focus selects the kinds that lead to some code.
@@ -60,11 +62,11 @@ func withSamplesOf(o *Operator, samples []Sample, kinds []string) []Sample {
 			continue
 		}
 		object, ok := prototypes{crds: o.CRDs, repo: o.repo}.prototype(kind, "example", -1) // supplied nodes count from 0
-		if i := slices.IndexFunc(o.repo.objects, func(m RepositoryObject) bool {
-			at := o.repo.locateObject(m)
-			return !kind.Custom && m.GroupVersionKind().GroupKind() == kind.GroupKind && at.isSamples() && !at.isInvalid() && validateBuiltin(m) == nil
+		if i := slices.IndexFunc(o.repo.Objects, func(m objects.RepositoryObject) bool {
+			at := o.repo.LocateObject(m)
+			return !kind.Custom && m.GroupVersionKind().GroupKind() == kind.GroupKind && at.IsSamples() && !at.IsInvalid() && objects.ValidateBuiltin(m) == nil
 		}); i >= 0 {
-			object, ok = asCreated(o.repo.objects[i], o.CRDs)
+			object, ok = objects.AsCreated(o.repo.Objects[i], o.CRDs)
 		}
 		if !ok {
 			continue

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -33,7 +34,7 @@ func TestFocusSelectsAndAddsSamples(t *testing.T) {
 		lacking := Focus{strings.Fields(c.focus), c.only}.Apply(o)
 		var kinds []string
 		for i := range o.Samples {
-			kinds = append(kinds, definedKind(o.CRDOf(&o.Samples[i])).Kind)
+			kinds = append(kinds, objects.DefinedKind(o.CRDOf(&o.Samples[i])).Kind)
 		}
 		if got := fmt.Sprint(kinds, o.Unselected, lacking); got != c.want {
 			t.Errorf("%+v: got %s", c, got)

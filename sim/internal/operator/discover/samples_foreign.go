@@ -10,13 +10,15 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // foreignObjects returns the objects whose kinds belong to other projects, by file.
-func (repo *repository) foreignObjects(crds []RepositoryObject) map[string][]RepositoryObject {
-	all := map[string][]RepositoryObject{}
-	for _, o := range repo.objects {
-		if !isServed(crds, o) {
+func foreignObjects(repo *repository.Contents, crds []objects.RepositoryObject) map[string][]objects.RepositoryObject {
+	all := map[string][]objects.RepositoryObject{}
+	for _, o := range repo.Objects {
+		if !objects.IsServed(crds, o) {
 			all[o.From] = append(all[o.From], o)
 		}
 	}
@@ -25,9 +27,9 @@ func (repo *repository) foreignObjects(crds []RepositoryObject) map[string][]Rep
 
 // rbacGroups returns the API groups that the Roles and ClusterRoles among the objects grant access
 // to.
-func rbacGroups(objects []RepositoryObject) map[string]bool {
+func rbacGroups(all []objects.RepositoryObject) map[string]bool {
 	groups := map[string]bool{}
-	for _, rule := range roleRules(objects) {
+	for _, rule := range objects.RoleRules(all) {
 		for _, group := range rule.APIGroups {
 			groups[group] = true
 		}
@@ -57,7 +59,7 @@ func (o *Operator) SetForeignOwners() {
 		all := s.Foreign
 		s.Foreign = nil
 		for _, f := range all {
-			d, custom := crdFor(o.CRDs, f)
+			d, custom := objects.CRDFor(o.CRDs, f)
 			if !custom {
 				continue
 			}
@@ -65,7 +67,7 @@ func (o *Operator) SetForeignOwners() {
 			if err != nil {
 				continue
 			}
-			f.Cluster = isClusterScoped(o.CRDs, f)
+			f.Cluster = objects.IsClusterScoped(o.CRDs, f)
 			if !f.Cluster {
 				f.SetNamespace(f.NamespaceOrDefault())
 			}
@@ -81,12 +83,12 @@ func (o *Operator) SetForeignOwners() {
 
 // asStored returns an object as the API server would store it, without the fields that only an
 // older version had.
-func asStored(kind, o RepositoryObject) (RepositoryObject, error) {
+func asStored(kind, o objects.RepositoryObject) (objects.RepositoryObject, error) {
 	r, err := crd.Define(kind.Object)
 	if err != nil {
 		return o, err
 	}
-	o = toStorageVersion(kind, o)
+	o = objects.ToStorageVersion(kind, o)
 	decoded, err := r.Rules.Code().Codec.Decode(o.Object)
 	if err != nil {
 		return o, err
@@ -95,15 +97,15 @@ func asStored(kind, o RepositoryObject) (RepositoryObject, error) {
 	if err != nil {
 		return o, err
 	}
-	return o, validateCustom(kind, o)
+	return o, objects.ValidateCustom(kind, o)
 }
 
-func uidOf(f RepositoryObject) types.UID {
+func uidOf(f objects.RepositoryObject) types.UID {
 	return types.UID(fmt.Sprintf("%s-%s", f.GetKind(), f.GetName()))
 }
 
 // setOwner makes owner the controller of o if its spec refers to o.
-func setOwner(owner RepositoryObject, o *RepositoryObject) {
+func setOwner(owner objects.RepositoryObject, o *objects.RepositoryObject) {
 	if !hasReference(owner.Object["spec"], o.GetKind(), o.GetName()) {
 		return
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -74,13 +75,13 @@ spec: {size: ${WIDGET_COUNT}, color: "${COLOR:=red}"}
 // If it is still invalid, it is dropped.
 func TestForeignObjectsOfOldVersions(t *testing.T) {
 	house := strings.Replace(crdYAML("House", "other.example"), "x-kubernetes-preserve-unknown-fields: true", "properties: {spec: {type: object, properties: {rooms: {type: integer, maximum: 9}}}}", 1)
-	old := func(rooms int64) RepositoryObject {
-		return RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{
+	old := func(rooms int64) objects.RepositoryObject {
+		return objects.RepositoryObject{Unstructured: unstructured.Unstructured{Object: map[string]any{
 			"apiVersion": "other.example/v1beta1", "kind": "House", "metadata": map[string]any{"name": "a"},
 			"spec": map[string]any{"rooms": rooms, "stairs": "steep"},
 		}}}
 	}
-	o := &Operator{CRDs: concreteObjects("house.yaml", []byte(house)), Samples: []Sample{{Foreign: []RepositoryObject{old(3), old(10)}}}}
+	o := &Operator{CRDs: objects.ParseConcrete("house.yaml", []byte(house)), Samples: []Sample{{Foreign: []objects.RepositoryObject{old(3), old(10)}}}}
 	o.SetForeignOwners()
 	if all := o.Samples[0].Foreign; len(all) != 1 || !reflect.DeepEqual(all[0].Object["spec"], map[string]any{"rooms": int64(3)}) || all[0].GetAPIVersion() != "other.example/v1" {
 		t.Errorf("want one House of three rooms without stairs, got %v", all)

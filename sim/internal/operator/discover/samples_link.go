@@ -4,13 +4,15 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // linkSamples adds the samples of other kinds that a sample names to its related objects, such as
 // the Cluster of a Backup, so that they are created first. In a synthesized sample it first sets
 // the fields that are named after a kind, such as "stage", "clusterName" or "clusterRef", to that
 // kind's sample.
-func linkSamples(samples []Sample, crds []RepositoryObject) {
+func linkSamples(samples []Sample, crds []objects.RepositoryObject) {
 	done := map[*Sample]bool{}
 	var visit func(s *Sample)
 	visit = func(s *Sample) {
@@ -30,7 +32,7 @@ func linkSamples(samples []Sample, crds []RepositoryObject) {
 			}
 			return
 		}
-		next := Sample{RepositoryObject: RepositoryObject{Unstructured: *s.DeepCopy(), From: s.From, Cluster: s.Cluster}, Synthesized: true, Related: slices.Clone(s.Related)}
+		next := Sample{RepositoryObject: objects.RepositoryObject{Unstructured: *s.DeepCopy(), From: s.From, Cluster: s.Cluster}, Synthesized: true, Related: slices.Clone(s.Related)}
 		next.setReferences(next.RepositoryObject.Object["spec"], func(kind string) *Sample {
 			i := slices.IndexFunc(samples, func(other Sample) bool {
 				return strings.EqualFold(other.GetKind(), kind) && !s.groupHasKind(&other, samples)
@@ -41,7 +43,7 @@ func linkSamples(samples []Sample, crds []RepositoryObject) {
 			visit(&samples[i])
 			return &samples[i]
 		})
-		if d, custom := crdFor(crds, s.RepositoryObject); custom && validateCustom(d, next.RepositoryObject) == nil {
+		if d, custom := objects.CRDFor(crds, s.RepositoryObject); custom && objects.ValidateCustom(d, next.RepositoryObject) == nil {
 			*s = next
 		}
 	}
@@ -115,7 +117,7 @@ func (s *Sample) addRelated(other *Sample) bool {
 		s.SetNamespace(other.NamespaceOrDefault())
 	}
 	for _, o := range append(slices.Clone(other.Related), other.RepositoryObject) {
-		if o.Ref() != s.RepositoryObject.Ref() && !containsObject(s.Related, &o) {
+		if o.Ref() != s.RepositoryObject.Ref() && !objects.Contains(s.Related, &o) {
 			s.Related = append(s.Related, o)
 		}
 	}

@@ -7,26 +7,29 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // A synthesized sample refers to the samples of other kinds and has them as related objects.
 func TestLinkSamples(t *testing.T) {
-	var kinds []RepositoryObject
+	var kinds []objects.RepositoryObject
 	for kind, fields := range map[string]string{
 		"Mill": "{}", "Gear": "{millName: {type: string}, of: {type: object, properties: {kind: {type: string, enum: [Mill]}, name: {type: string}}, required: [kind, name]}}",
 		"Wheel": "{gearRef: {type: object, properties: {name: {type: string}}, required: [name]}, size: {type: string}}",
 		"Press": "{at: {type: string}}",
 	} {
-		kinds = append(kinds, ParseObjects("", fmt.Appendf(nil, `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %[2]ss.gears.example}, spec: {
+		kinds = append(kinds, objects.Parse("", fmt.Appendf(nil, `{apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: %[2]ss.gears.example}, spec: {
   group: gears.example, scope: Namespaced, names: {kind: %[1]s, plural: %[2]ss, singular: %[2]s, listKind: %[1]sList},
   versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object, properties: %[3]s, required: %[4]s}}}}}]}}`,
 			kind, strings.ToLower(kind), fields, map[string]string{"Mill": "[]", "Press": "[]", "Gear": "[millName, of]", "Wheel": "[gearRef, size]"}[kind]))...)
 	}
-	slices.SortFunc(kinds, func(a, b RepositoryObject) int { return strings.Compare(b.GetName(), a.GetName()) }) // the Wheel comes first
-	tree := &repository{objects: append(
-		ParseObjects("config/samples/mill.yaml", []byte(`{apiVersion: gears.example/v1, kind: Mill, metadata: {name: old, namespace: river}, spec: {}}`)),
-		ParseObjects("config/samples/press.yaml", []byte(`{apiVersion: gears.example/v1, kind: Press, metadata: {name: new}, spec: {at: old}}`))...)}
-	samples, _ := tree.samples(kinds, kinds)
+	slices.SortFunc(kinds, func(a, b objects.RepositoryObject) int { return strings.Compare(b.GetName(), a.GetName()) }) // the Wheel comes first
+	tree := &repository.Contents{Objects: append(
+		objects.Parse("config/samples/mill.yaml", []byte(`{apiVersion: gears.example/v1, kind: Mill, metadata: {name: old, namespace: river}, spec: {}}`)),
+		objects.Parse("config/samples/press.yaml", []byte(`{apiVersion: gears.example/v1, kind: Press, metadata: {name: new}, spec: {at: old}}`))...)}
+	samples, _ := chooseSamples(tree, kinds, kinds)
 	found := map[string]any{}
 	for _, s := range samples {
 		var with []string
@@ -49,7 +52,7 @@ func TestLinkSamples(t *testing.T) {
 // If every kind exists in an old and a new group, a sample is linked to the one of its own group.
 func TestLinkSamplesWithinAGroup(t *testing.T) {
 	sample := func(group, kind, name, spec string) Sample {
-		return Sample{RepositoryObject: ParseObjects("", fmt.Appendf(nil, "{apiVersion: %s/v1, kind: %s, metadata: {name: %s}, spec: {%s}}", group, kind, name, spec))[0]}
+		return Sample{RepositoryObject: objects.Parse("", fmt.Appendf(nil, "{apiVersion: %s/v1, kind: %s, metadata: {name: %s}, spec: {%s}}", group, kind, name, spec))[0]}
 	}
 	samples := []Sample{
 		sample("old.example", "Mill", "river", ""), sample("new.example", "Mill", "river", ""),
@@ -64,9 +67,9 @@ func TestLinkSamplesWithinAGroup(t *testing.T) {
 }
 
 func TestAFieldNameIsNoReference(t *testing.T) {
-	sample := ParseObjects("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, spec: {oil: [{name: castor}], mills: {old-mill: {}}}}"))[0]
+	sample := objects.Parse("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, spec: {oil: [{name: castor}], mills: {old-mill: {}}}}"))[0]
 	for name, want := range map[string]bool{"castor": true, "old-mill": true, "name": false, "oil": false} {
-		other := ParseObjects("", []byte("{apiVersion: v1, kind: Secret, metadata: {name: "+name+"}}"))[0]
+		other := objects.Parse("", []byte("{apiVersion: v1, kind: Secret, metadata: {name: "+name+"}}"))[0]
 		if got := sample.RefersTo(other); got != want {
 			t.Errorf("RefersTo(%q) = %v, want %v", name, got, want)
 		}

@@ -6,6 +6,9 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/util/validation"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
 )
 
 // maxOtherNames is how many names ProposeNames adds.
@@ -16,19 +19,19 @@ const maxOtherNames = 2
 // complaint is what the operator said about the sample, and names that occur in the complaint come first. Other
 // names are proposed only if the operator ignored the sample.
 func (o *Operator) ProposeNames(s *Sample, complaint string, ignored bool) {
-	if len(s.Foreign) > 0 || slices.ContainsFunc(s.Related, func(other RepositoryObject) bool { return other.RefersTo(s.RepositoryObject) }) {
+	if len(s.Foreign) > 0 || slices.ContainsFunc(s.Related, func(other objects.RepositoryObject) bool { return other.RefersTo(s.RepositoryObject) }) {
 		return // other objects depend on the name
 	}
 	var named, others []Sample
-	for _, name := range o.declared().names {
+	for _, name := range o.declared().Names {
 		if name == s.GetName() || len(validation.IsDNS1123Subdomain(name)) > 0 {
 			continue
 		}
 		renamed := s.Renamed(name)
-		if !s.Builtin && validateCustom(o.CRDOf(s), renamed.RepositoryObject) != nil {
+		if !s.Builtin && objects.ValidateCustom(o.CRDOf(s), renamed.RepositoryObject) != nil {
 			continue
 		}
-		if strings.Contains(phrase(complaint), phrase(name)) {
+		if strings.Contains(repofile.Phrase(complaint), repofile.Phrase(name)) {
 			named = append(named, *renamed)
 		} else if ignored {
 			others = append(others, *renamed)

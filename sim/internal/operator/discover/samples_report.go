@@ -4,36 +4,39 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // unusableSamples explains why files in a samples folder were not used, for the kinds that have no
 // other sample. Otherwise their author could not tell why a sample was synthesized. If some kinds
 // are chosen, it leaves out the samples of others.
-func (repo *repository) unusableSamples(crds []RepositoryObject, samples []Sample, chosen []string) (all []string) {
+func unusableSamples(repo *repository.Contents, crds []objects.RepositoryObject, samples []Sample, chosen []string) (all []string) {
 	for _, kind := range crds {
-		if slices.ContainsFunc(samples, func(s Sample) bool { return !s.Synthesized && definesKindOf(kind, s.RepositoryObject) }) {
+		if slices.ContainsFunc(samples, func(s Sample) bool { return !s.Synthesized && objects.DefinesKindOf(kind, s.RepositoryObject) }) {
 			continue
 		}
-		for _, o := range repo.objects {
-			if definedKind(kind).Group != groupKind(o).Group || !repo.locateObject(o).isSamples() || repo.locateObject(o).isInvalid() {
+		for _, o := range repo.Objects {
+			if objects.DefinedKind(kind).Group != objects.GroupKind(o).Group || !repo.LocateObject(o).IsSamples() || repo.LocateObject(o).IsInvalid() {
 				continue
 			}
 			if len(chosen) > 0 && !slices.ContainsFunc(chosen, func(name string) bool { return strings.EqualFold(name, o.GetKind()) }) {
 				continue
 			}
-			if !isServed(crds, o) {
+			if !objects.IsServed(crds, o) {
 				all = append(all, fmt.Sprintf("a CRD for the kind %q, which the sample in %s uses", o.GetKind(), o.From))
 			}
-			if !definesKindOf(kind, o) {
+			if !objects.DefinesKindOf(kind, o) {
 				continue
 			}
-			if err := validateCustom(kind, toStorageVersion(kind, o)); err != nil {
+			if err := objects.ValidateCustom(kind, objects.ToStorageVersion(kind, o)); err != nil {
 				all = append(all, fmt.Sprintf("a valid sample of %s: the one in %s is invalid: %v", o.GetKind(), o.From, err))
 				break
 			}
 		}
 	}
-	return append(all, repo.syntaxErrors...)
+	return append(all, repo.SyntaxErrors...)
 }
 
 // sampleMessages returns the messages for Operator.Missing about synthesized, unusable and absent samples.

@@ -9,6 +9,10 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // SampleOfRuntimeKind returns a sample of a kind whose CRD the operator creates at run time, because most of such
@@ -24,29 +28,29 @@ func (o *Operator) SampleOfRuntimeKind(s *Sample, created map[string]any) *Sampl
 		return nil
 	}
 	path = append([]string{"spec"}, path...)
-	var pairs [][2]RepositoryObject // a sample that makes the operator create a CRD, and a sample of that CRD's kind
+	var pairs [][2]objects.RepositoryObject // a sample that makes the operator create a CRD, and a sample of that CRD's kind
 	for _, definer := range o.manifests {
 		name, _, _ := unstructured.NestedString(definer.Object, path...)
-		if definer.GroupVersionKind() != s.GroupVersionKind() || name == "" || o.repo.locateObject(definer).isInvalid() || definer.Object["status"] != nil {
+		if definer.GroupVersionKind() != s.GroupVersionKind() || name == "" || o.repo.LocateObject(definer).IsInvalid() || definer.Object["status"] != nil {
 			continue
 		}
-		if i := slices.IndexFunc(o.manifests, func(x RepositoryObject) bool { return o.repo.isExampleOf(o.CRDs, name, definer, x) }); i >= 0 {
-			pairs = append(pairs, [2]RepositoryObject{definer, o.manifests[i]})
+		if i := slices.IndexFunc(o.manifests, func(x objects.RepositoryObject) bool { return isExampleOf(o.repo, o.CRDs, name, definer, x) }); i >= 0 {
+			pairs = append(pairs, [2]objects.RepositoryObject{definer, o.manifests[i]})
 		}
 	}
 	if len(pairs) == 0 {
 		return nil
 	}
-	best := slices.MinFunc(pairs, func(a, b [2]RepositoryObject) int {
-		return cmp.Or(cmp.Compare(embeddedRank(o.CRDs, a[0]), embeddedRank(o.CRDs, b[0])), cmp.Compare(o.repo.locateObject(a[0]).rank(), o.repo.locateObject(b[0]).rank()), cmp.Compare(size(a[0]), size(b[0])))
+	best := slices.MinFunc(pairs, func(a, b [2]objects.RepositoryObject) int {
+		return cmp.Or(cmp.Compare(embeddedRank(o.CRDs, a[0]), embeddedRank(o.CRDs, b[0])), cmp.Compare(o.repo.LocateObject(a[0]).Rank(), o.repo.LocateObject(b[0]).Rank()), cmp.Compare(objects.Size(a[0]), objects.Size(b[0])))
 	})
 	definer, example := best[0], best[1]
 	definer.Cluster, example.Cluster = s.Cluster, cluster
 	gvk := example.GroupVersionKind()
 	plural, _ := meta.UnsafeGuessKindToResource(gvk)
-	kind := &RepositoryObject{}
-	kind.Object = (&goKind{kind: gvk.Kind, versions: []string{gvk.Version}, cluster: cluster}).toCRD(plural.GroupResource())
-	return &Sample{RepositoryObject: example, Related: []RepositoryObject{definer}, RuntimeCRD: kind}
+	kind := &objects.RepositoryObject{}
+	kind.Object = (&gocode.GoKind{Kind: gvk.Kind, Versions: []string{gvk.Version}, Cluster: cluster}).ToCRD(plural.GroupResource())
+	return &Sample{RepositoryObject: example, Related: []objects.RepositoryObject{definer}, RuntimeCRD: kind}
 }
 
 // pathTo returns the path of the first field whose value is text, or nil.
@@ -65,15 +69,15 @@ func pathTo(content any, text string) []string {
 
 // isExampleOf reports whether x is a usable sample of the kind that definer defines, in the same
 // folder.
-func (repo *repository) isExampleOf(crds []RepositoryObject, kind string, definer, x RepositoryObject) bool {
+func isExampleOf(repo *repository.Contents, crds []objects.RepositoryObject, kind string, definer, x objects.RepositoryObject) bool {
 	return x.GetKind() == kind && filepath.Dir(x.From) == filepath.Dir(definer.From) && x.GetName() != "" && strings.Contains(x.GroupVersionKind().Group, ".") &&
-		x.Object["status"] == nil && !repo.locateObject(x).isInvalid() && !repo.locateObject(x).has("assert", "asserts", "assertion", "assertions") && !isServed(crds, x)
+		x.Object["status"] == nil && !repo.LocateObject(x).IsInvalid() && !repo.LocateObject(x).Has("assert", "asserts", "assertion", "assertions") && !objects.IsServed(crds, x)
 }
 
 // embeddedRank ranks a sample from which the operator creates a CRD by the objects embedded in its
 // spec; lower is better. Objects of kinds that the API server serves are best. With no embedded
 // objects the operator has little to do, and with objects of other projects it can do nothing.
-func embeddedRank(crds []RepositoryObject, definer RepositoryObject) int {
+func embeddedRank(crds []objects.RepositoryObject, definer objects.RepositoryObject) int {
 	const served, none, foreign = 0, 1, 2
 	rank := none
 	var visit func(any)
@@ -84,11 +88,11 @@ func embeddedRank(crds []RepositoryObject, definer RepositoryObject) int {
 				visit(item)
 			}
 		case map[string]any:
-			inner := RepositoryObject{Unstructured: unstructured.Unstructured{Object: x}}
+			inner := objects.RepositoryObject{Unstructured: unstructured.Unstructured{Object: x}}
 			switch {
 			case inner.GetKind() == "" || x["metadata"] == nil:
 				visit(slices.Collect(maps.Values(x)))
-			case !isServed(crds, inner):
+			case !objects.IsServed(crds, inner):
 				rank = foreign
 			case rank == none:
 				rank = served

@@ -5,13 +5,16 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // A proposal may never have been implemented, so any other file is a better source of samples.
 func TestProposalsRankLast(t *testing.T) {
-	o := func(from string) RepositoryObject { return RepositoryObject{From: from} }
+	o := func(from string) objects.RepositoryObject { return objects.RepositoryObject{From: from} }
 	for _, better := range []string{"config/samples/gear.yaml", "docs/gear.md:3", "deploy/gear.yaml", "test/gear.yaml"} {
-		if proposal := "docs/proposals/gear.md:8"; new(repository).locateObject(o(better)).rank() >= new(repository).locateObject(o(proposal)).rank() {
+		if proposal := "docs/proposals/gear.md:8"; new(repository.Contents).LocateObject(o(better)).Rank() >= new(repository.Contents).LocateObject(o(proposal)).Rank() {
 			t.Errorf("want %s before %s", better, proposal)
 		}
 	}
@@ -20,12 +23,12 @@ func TestProposalsRankLast(t *testing.T) {
 // A Secret that a sample names is found in another file of the same folder.
 func TestRelatedObjectsInTheFolder(t *testing.T) {
 	secret := "{apiVersion: v1, kind: Secret, metadata: {name: oil}, stringData: {from: FILE}}"
-	found := &repository{objects: slices.Concat(
-		ParseObjects("samples/secrets.yaml", []byte(strings.ReplaceAll(secret, "FILE", "beside"))),
-		ParseObjects("samples/gear.yaml", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one}, spec: {oilSecret: oil}}")),
-		ParseObjects("samples/other.yaml", []byte("{apiVersion: v1, kind: Secret, metadata: {name: water}}")),
-		ParseObjects("docs/oil.yaml", []byte(strings.ReplaceAll(secret, "FILE", "elsewhere"))))}
-	all := found.relatedObjects(found.objects[1], nil)
+	found := &repository.Contents{Objects: slices.Concat(
+		objects.Parse("samples/secrets.yaml", []byte(strings.ReplaceAll(secret, "FILE", "beside"))),
+		objects.Parse("samples/gear.yaml", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one}, spec: {oilSecret: oil}}")),
+		objects.Parse("samples/other.yaml", []byte("{apiVersion: v1, kind: Secret, metadata: {name: water}}")),
+		objects.Parse("docs/oil.yaml", []byte(strings.ReplaceAll(secret, "FILE", "elsewhere"))))}
+	all := relatedObjects(found, found.Objects[1], nil)
 	if text, _ := json.Marshal(all); len(all) != 1 || all[0].GetName() != "oil" || all[0].From != "samples/secrets.yaml" {
 		t.Errorf("want the named Secret from the same folder, got %s", text)
 	}
@@ -33,13 +36,13 @@ func TestRelatedObjectsInTheFolder(t *testing.T) {
 
 // All objects of the operator's other kinds that a sample's spec names are found in its folder.
 func TestRelatedCustomResources(t *testing.T) {
-	kinds := []RepositoryObject{ParseObjects("", []byte(crdYAML("Flow", "gears.example")))[0], ParseObjects("", []byte(crdYAML("Step", "gears.example")))[0]}
-	found := &repository{objects: slices.Concat(
-		ParseObjects("samples/flow.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: all, labels: {of: c}}, spec: {steps: [a, b, other]}}")),
-		ParseObjects("samples/flows.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: other}}")),
-		ParseObjects("samples/steps.yaml", []byte("{apiVersion: gears.example/v1, kind: Step, metadata: {name: a}}\n---\n{apiVersion: gears.example/v1, kind: Step, metadata: {name: b}}\n---\n{apiVersion: gears.example/v1, kind: Step, metadata: {name: c}}")))}
+	kinds := []objects.RepositoryObject{objects.Parse("", []byte(crdYAML("Flow", "gears.example")))[0], objects.Parse("", []byte(crdYAML("Step", "gears.example")))[0]}
+	found := &repository.Contents{Objects: slices.Concat(
+		objects.Parse("samples/flow.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: all, labels: {of: c}}, spec: {steps: [a, b, other]}}")),
+		objects.Parse("samples/flows.yaml", []byte("{apiVersion: gears.example/v1, kind: Flow, metadata: {name: other}}")),
+		objects.Parse("samples/steps.yaml", []byte("{apiVersion: gears.example/v1, kind: Step, metadata: {name: a}}\n---\n{apiVersion: gears.example/v1, kind: Step, metadata: {name: b}}\n---\n{apiVersion: gears.example/v1, kind: Step, metadata: {name: c}}")))}
 	var names []string
-	for _, o := range found.relatedObjects(found.objects[0], kinds) {
+	for _, o := range relatedObjects(found, found.Objects[0], kinds) {
 		names = append(names, o.GetKind()+" "+o.GetName())
 	}
 	if !slices.Equal(names, []string{"Step a", "Step b"}) {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // ReferenceVariants returns a copy of the sample for each field that can refer to a Secret, the
@@ -40,8 +42,8 @@ spec:
                     type: object
                     required: [url]
                     properties: {url: {type: string}, keySecretRef: *ref, oldSecretRef: *ref}`
-	kind := ParseObjects("", []byte(definition))[0]
-	s := &Sample{RepositoryObject: ParseObjects("", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one}, spec: {teeth: 12}}"))[0]}
+	kind := objects.Parse("", []byte(definition))[0]
+	s := &Sample{RepositoryObject: objects.Parse("", []byte("{apiVersion: gears.example/v1, kind: Gear, metadata: {name: one}, spec: {teeth: 12}}"))[0]}
 	all := s.ReferenceVariants(kind)
 	fields := make([]string, 0, len(all))
 	for _, other := range all {
@@ -51,7 +53,7 @@ spec:
 		t.Fatalf("want variants with %v, got %v", want, fields)
 	}
 	spec, _ := all[0].RepositoryObject.Object["spec"].(map[string]any)
-	if named := referencedObjects(spec, "default"); spec["teeth"] != int64(12) || len(named) != 1 || named[0].GetName() != "example-keysecretref" {
+	if named := objects.ReferencedBy(spec, "default"); spec["teeth"] != int64(12) || len(named) != 1 || named[0].GetName() != "example-keysecretref" {
 		t.Errorf("want the teeth of the sample and one Secret, got %v", spec)
 	}
 	s.RepositoryObject.Object["spec"] = spec
@@ -60,7 +62,7 @@ spec:
 	}
 	// If the sample sets just one of several mutually exclusive fields, the copy replaces that
 	// field.
-	free := ParseObjects("", []byte(strings.Replace(definition, "required: [teeth]", "nullable: false", 1)))[0]
+	free := objects.Parse("", []byte(strings.Replace(definition, "required: [teeth]", "nullable: false", 1)))[0]
 	s.RepositoryObject.Object["spec"] = map[string]any{"pod": map[string]any{}}
 	other, _ := s.ReferenceVariants(free)[0].RepositoryObject.Object["spec"].(map[string]any)
 	if _, has := other["pod"]; has || other["stores"] == nil {

@@ -5,19 +5,21 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 )
 
 // settingKinds are the kinds of configuration objects that a program typically reads by name at
 // startup.
 var settingKinds = []string{"ConfigMap", "Secret", "Service", "ServiceAccount"}
 
-// settings returns the repository's objects of the settingKinds, from all folders except examples. Those
+// findSettings returns the repository's objects of the settingKinds, from all folders except examples. Those
 // of the preferred folder come first.
-func (repo *repository) settings(preferred string) []RepositoryObject {
-	var first, others []RepositoryObject
-	for _, o := range repo.objects {
+func findSettings(repo *repository.Contents, preferred string) []objects.RepositoryObject {
+	var first, others []objects.RepositoryObject
+	for _, o := range repo.Objects {
 		switch {
-		case !slices.Contains(settingKinds, o.GetKind()) || repo.locateObject(o).isExample():
+		case !slices.Contains(settingKinds, o.GetKind()) || repo.LocateObject(o).IsExample():
 		case filepath.Dir(o.From) == preferred:
 			first = append(first, o)
 		default:
@@ -31,16 +33,18 @@ func (repo *repository) settings(preferred string) []RepositoryObject {
 // together with the other settings of its folder: some projects are installed from several folders.
 // It returns the folder and the number of added objects. The folder is "" if there is no such object.
 func (o *Operator) InstallSettings(wanted engine.Ref) (folder string, added int) {
-	i := slices.IndexFunc(o.settings, func(setting RepositoryObject) bool { return setting.Ref() == wanted && validateBuiltin(setting) == nil })
+	i := slices.IndexFunc(o.settings, func(setting objects.RepositoryObject) bool {
+		return setting.Ref() == wanted && objects.ValidateBuiltin(setting) == nil
+	})
 	if i < 0 {
 		return "", 0
 	}
 	folder = filepath.Dir(o.settings[i].From)
-	o.settings = slices.DeleteFunc(o.settings, func(setting RepositoryObject) bool {
+	o.settings = slices.DeleteFunc(o.settings, func(setting objects.RepositoryObject) bool {
 		if filepath.Dir(setting.From) != folder {
 			return false
 		}
-		if !containsObject(o.Installed, &setting) && validateBuiltin(setting) == nil {
+		if !objects.Contains(o.Installed, &setting) && objects.ValidateBuiltin(setting) == nil {
 			o.Installed = append(o.Installed, setting)
 			added++
 		}

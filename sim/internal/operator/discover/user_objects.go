@@ -7,23 +7,24 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // Install adds an object of the user's to the installation, or a CRD to the CRDs. The object replaces those with its name,
 // also among the objects that come with the samples. Install fails if the API server would reject the object. It accepts
 // an object of an unknown kind, because a run may yet show that the operator needs the kind's CRD.
-func Install(o *Operator, object RepositoryObject) error {
-	if object.GetKind() == crdKind {
+func Install(o *Operator, object objects.RepositoryObject) error {
+	if object.GetKind() == objects.CRDKind {
 		_, err := crd.Define(object.Object)
-		o.CRDs = append(slices.DeleteFunc(o.CRDs, func(d RepositoryObject) bool { return d.GetName() == object.GetName() }), object)
+		o.CRDs = append(slices.DeleteFunc(o.CRDs, func(d objects.RepositoryObject) bool { return d.GetName() == object.GetName() }), object)
 		return err
 	}
-	object.Cluster = isClusterScoped(o.CRDs, object)
+	object.Cluster = objects.IsClusterScoped(o.CRDs, object)
 	object.Object = object.Manifest()
 	if err := validateObject(o, object); err != nil {
 		return err
 	}
-	o.Installed = append(slices.DeleteFunc(o.Installed, func(other RepositoryObject) bool {
+	o.Installed = append(slices.DeleteFunc(o.Installed, func(other objects.RepositoryObject) bool {
 		return other.GetKind() == object.GetKind() && other.GetName() == object.GetName() && (object.Cluster || cmp.Or(other.GetNamespace(), o.Pod.Namespace) == object.GetNamespace())
 	}), object)
 	for i := range o.Samples {
@@ -36,20 +37,20 @@ func Install(o *Operator, object RepositoryObject) error {
 }
 
 // validateObject returns the error with which the API server would reject an object. It accepts any object of an unknown group.
-func validateObject(o *Operator, object RepositoryObject) error {
+func validateObject(o *Operator, object objects.RepositoryObject) error {
 	kind := object.GroupVersionKind().GroupKind()
-	if d, custom := findCRD(o.CRDs, kind); custom {
-		return validateCustom(d, object)
+	if d, custom := objects.FindCRD(o.CRDs, kind); custom {
+		return objects.ValidateCustom(d, object)
 	}
-	if builtinResource(object) == nil && isBuiltinGroup(kind.Group) {
+	if objects.BuiltinResource(object) == nil && objects.IsBuiltinGroup(kind.Group) {
 		return fmt.Errorf("%s has no kind %s", object.GetAPIVersion(), kind.Kind)
 	}
-	return validateBuiltin(object)
+	return objects.ValidateBuiltin(object)
 }
 
 // leaveOut removes an object from those that come with the sample and its alternatives.
-func (s *Sample) leaveOut(object *RepositoryObject) {
-	is := func(other RepositoryObject) bool { return other.Ref() == object.Ref() }
+func (s *Sample) leaveOut(object *objects.RepositoryObject) {
+	is := func(other objects.RepositoryObject) bool { return other.Ref() == object.Ref() }
 	s.Related, s.Foreign = slices.DeleteFunc(slices.Clone(s.Related), is), slices.DeleteFunc(slices.Clone(s.Foreign), is)
 	for i := range s.alternatives {
 		s.alternatives[i].leaveOut(object)
@@ -58,16 +59,16 @@ func (s *Sample) leaveOut(object *RepositoryObject) {
 
 // UseSample makes an object the only sample of its kind. file holds all the objects of its file. A sample of a further
 // kind is added only if add is set.
-func UseSample(o *Operator, object RepositoryObject, file []RepositoryObject, add bool) error {
+func UseSample(o *Operator, object objects.RepositoryObject, file []objects.RepositoryObject, add bool) error {
 	for _, other := range file {
 		if err := validateObject(o, other); err != nil && other.Ref() != object.Ref() {
 			return fmt.Errorf("its file has the %s %s: %w", other.GetKind(), other.GetName(), err)
 		}
 	}
-	if !slices.ContainsFunc(o.repo.objects, func(known RepositoryObject) bool { return known.From == object.From }) { // discovery skips some folders
-		o.repo.objects = append(o.repo.objects, file...)
+	if !slices.ContainsFunc(o.repo.Objects, func(known objects.RepositoryObject) bool { return known.From == object.From }) { // discovery skips some folders
+		o.repo.Objects = append(o.repo.Objects, file...)
 	}
-	if !isServed(o.CRDs, object) {
+	if !objects.IsServed(o.CRDs, object) {
 		return fmt.Errorf("the repository has no CRD for the kind %s of %s", object.GetKind(), object.GetAPIVersion())
 	}
 	s, valid := o.SampleFrom(object)
@@ -89,7 +90,7 @@ func UseSample(o *Operator, object RepositoryObject, file []RepositoryObject, ad
 
 // SampleAmong returns the object of a file that is its sample: the last one of a kind that has a sample, because a
 // file usually has an object after those that it refers to.
-func SampleAmong(o *Operator, all []RepositoryObject) RepositoryObject {
+func SampleAmong(o *Operator, all []objects.RepositoryObject) objects.RepositoryObject {
 	for _, object := range slices.Backward(all) {
 		if slices.ContainsFunc(o.Samples, func(s Sample) bool { return s.GetKind() == object.GetKind() }) {
 			return object

@@ -4,11 +4,13 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 func TestVariableValues(t *testing.T) {
 	o := &Operator{
-		manifests: ParseObjects("dev.yaml", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: a},
+		manifests: objects.Parse("dev.yaml", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: a},
   spec: {template: {spec: {containers: [{name: a, env: [{name: SITE_NAME, value: north}, {name: BROKER_URL, value: "amqp://broker.example:5672"}]}]}}}}`)),
 	}
 	var got []string

@@ -9,6 +9,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -22,7 +24,7 @@ func TestMountedVolumes(t *testing.T) {
 - {name: both, projected: {sources: [{configMap: {name: settings, items: [{key: b, path: c}]}}, {secret: {name: login}}]}}
 - {name: scratch, emptyDir: {}}
 `
-	all := make([]RepositoryObject, 2)
+	all := make([]objects.RepositoryObject, 2)
 	unmarshal := func(text string, into any) {
 		t.Helper()
 		if err := yaml.Unmarshal([]byte(text), into); err != nil {
@@ -66,10 +68,11 @@ func TestMountedVolumes(t *testing.T) {
 			`[{name: claim, mountPath: /data}, {name: scratch, mountPath: /tmp}, {name: login, mountPath: ""}]`, lockstep.Pod{Files: files{"/data/": ""}},
 		},
 	} {
-		w, got := &workload{deployment: &appsv1.Deployment{}, container: &corev1.Container{}}, lockstep.Pod{Files: files{}}
-		unmarshal(volumes, &w.deployment.Spec.Template.Spec.Volumes)
-		unmarshal(test.mounts, &w.container.VolumeMounts)
-		w.mountVolumes(&got, all)
+		w := &workloads.Workload{Deployment: &appsv1.Deployment{}, Container: &corev1.Container{}}
+		unmarshal(volumes, &w.Deployment.Spec.Template.Spec.Volumes)
+		unmarshal(test.mounts, &w.Container.VolumeMounts)
+		got, _ := w.Pod(all)
+		test.want.Namespace = "default"
 		if diff := cmp.Diff(test.want, got, cmpopts.EquateEmpty()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 )
 
 // A ServedKind is a kind that the cluster serves.
@@ -33,29 +34,11 @@ func (o *Operator) KindCalled(name string) (ServedKind, bool) {
 		}
 	}
 	for _, d := range o.CRDs {
-		if kind := definedKind(d); is(kind.Kind, specText(d, "names", "plural"), kind.Group) {
-			return ServedKind{GroupKind: kind, Cluster: specText(d, "scope") == "Cluster", Custom: true}, true
+		if kind := objects.DefinedKind(d); is(kind.Kind, objects.SpecText(d, "names", "plural"), kind.Group) {
+			return ServedKind{GroupKind: kind, Cluster: objects.SpecText(d, "scope") == "Cluster", Custom: true}, true
 		}
 	}
 	return ServedKind{}, false
-}
-
-func specText(o RepositoryObject, path ...string) string {
-	text, _, _ := unstructured.NestedString(o.Object, append([]string{"spec"}, path...)...)
-	return text
-}
-
-func definedKind(d RepositoryObject) apischema.GroupKind {
-	return apischema.GroupKind{Group: specText(d, "group"), Kind: specText(d, "names", "kind")}
-}
-
-// findCRD returns the CRD that defines a kind, or false if there is none.
-func findCRD(crds []RepositoryObject, kind apischema.GroupKind) (RepositoryObject, bool) {
-	i := slices.IndexFunc(crds, func(d RepositoryObject) bool { return definedKind(d) == kind })
-	if i < 0 {
-		return RepositoryObject{}, false
-	}
-	return crds[i], true
 }
 
 // A Want is an object that the operator looks for and that does not exist.
@@ -81,9 +64,9 @@ func (w Want) String() string {
 // A WantedObject is an object that satisfies a Want.
 type WantedObject struct {
 	// Object is the object. Its From is "" if the repository has none like it.
-	Object RepositoryObject
+	Object objects.RepositoryObject
 	// Related are the objects that Object refers to.
-	Related []RepositoryObject
+	Related []objects.RepositoryObject
 	// Initial makes the objects exist before the operator starts, as they are. Otherwise the user creates
 	// them before the sample, which drops their status and calls the webhooks.
 	Initial bool
@@ -97,12 +80,12 @@ func (o *Operator) Supplies(s *Sample, w Want) (all []WantedObject, _ error) {
 		name = fmt.Sprintf("selected-%d", n)
 	}
 	maker := prototypes{crds: o.CRDs, manifests: o.manifests, repo: o.repo}
-	var found []RepositoryObject
+	var found []objects.RepositoryObject
 	if w.Kind.Kind != "Node" { // a node of a test has no usable address or capacity
 		found = o.Candidates(s, w)
 	}
 	usual, ok := maker.prototype(w.Kind, name, len(s.Foreign))
-	if ok && !slices.ContainsFunc(found, func(c RepositoryObject) bool { return c.From == usual.From }) {
+	if ok && !slices.ContainsFunc(found, func(c objects.RepositoryObject) bool { return c.From == usual.From }) {
 		found = append(found, usual)
 	}
 	for _, object := range found {
@@ -116,36 +99,36 @@ func (o *Operator) Supplies(s *Sample, w Want) (all []WantedObject, _ error) {
 }
 
 // suppliesOf returns the ways to satisfy a want with one object, which gets the given name.
-func suppliesOf(o *Operator, object RepositoryObject, related []RepositoryObject, w Want, name string) (all []WantedObject, _ error) {
+func suppliesOf(o *Operator, object objects.RepositoryObject, related []objects.RepositoryObject, w Want, name string) (all []WantedObject, _ error) {
 	object.Cluster = w.Kind.Cluster
 	for i := range related {
-		related[i].Cluster = isClusterScoped(o.CRDs, related[i])
-		related[i].moveTo(object.NamespaceOrDefault(), cmp.Or(w.Namespace, object.NamespaceOrDefault()))
+		related[i].Cluster = objects.IsClusterScoped(o.CRDs, related[i])
+		related[i].MoveBetween(object.NamespaceOrDefault(), cmp.Or(w.Namespace, object.NamespaceOrDefault()))
 	}
 	if !object.Cluster {
 		object.SetNamespace(w.Namespace)
 	}
 	object.SetName(name)
 	if w.Selector != "" {
-		matching, err := matchingLabels(object.GetLabels(), w.Selector)
+		matching, err := synthesis.MatchingLabels(object.GetLabels(), w.Selector)
 		if err != nil {
 			return nil, err
 		}
 		object.SetLabels(matching)
 	}
-	for _, placeholder := range referencedObjects(object.Object["spec"], object.NamespaceOrDefault()) {
-		if !containsObject(related, &placeholder) {
+	for _, placeholder := range objects.ReferencedBy(object.Object["spec"], object.NamespaceOrDefault()) {
+		if !objects.Contains(related, &placeholder) {
 			related = append(related, placeholder)
 		}
 	}
-	d, custom := findCRD(o.CRDs, w.Kind.GroupKind)
-	if custom && validateCustom(d, object) != nil || validateBuiltin(object) != nil {
+	d, custom := objects.FindCRD(o.CRDs, w.Kind.GroupKind)
+	if custom && objects.ValidateCustom(d, object) != nil || objects.ValidateBuiltin(object) != nil {
 		return nil, nil //nolint:nilerr // an object that the server would reject is no candidate
 	}
 	if object.GetKind() != "Node" { // a node registers itself, with its status
 		all = append(all, WantedObject{Object: object, Related: related})
 	}
-	if status := o.ReadyStatus(w.Kind.GroupKind); status != nil {
+	if status := synthesis.ReadyStatus(o.CRDs, w.Kind.GroupKind); status != nil {
 		object.Unstructured = *object.DeepCopy()
 		object.Object["status"] = status
 	}
@@ -153,12 +136,12 @@ func suppliesOf(o *Operator, object RepositoryObject, related []RepositoryObject
 }
 
 func (s *Sample) hasNamed(kind, name string) bool {
-	return slices.ContainsFunc(slices.Concat(s.Related, s.Foreign), func(o RepositoryObject) bool { return o.GetKind() == kind && o.GetName() == name })
+	return slices.ContainsFunc(slices.Concat(s.Related, s.Foreign), func(o objects.RepositoryObject) bool { return o.GetKind() == kind && o.GetName() == name })
 }
 
 // Has reports whether an object accompanies the sample.
-func (s *Sample) Has(o *RepositoryObject) bool {
-	return containsObject(s.Related, o) || containsObject(s.Foreign, o)
+func (s *Sample) Has(o *objects.RepositoryObject) bool {
+	return objects.Contains(s.Related, o) || objects.Contains(s.Foreign, o)
 }
 
 // Add makes a supply accompany the sample, and reports whether it is new. exists reports the objects that
@@ -167,7 +150,7 @@ func (s *Sample) Add(supply WantedObject, exists func(engine.Ref) bool) bool {
 	if s.Has(&supply.Object) {
 		return false
 	}
-	all := slices.DeleteFunc(slices.Clone(supply.Related), func(o RepositoryObject) bool { return s.Has(&o) || o.Ref() == s.Ref() || exists(o.Ref()) })
+	all := slices.DeleteFunc(slices.Clone(supply.Related), func(o objects.RepositoryObject) bool { return s.Has(&o) || o.Ref() == s.Ref() || exists(o.Ref()) })
 	all = append(all, supply.Object)
 	if !supply.Initial {
 		s.Related = slices.Concat(all, s.Related)

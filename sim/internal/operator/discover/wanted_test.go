@@ -10,6 +10,8 @@ import (
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -33,7 +35,7 @@ func TestMatchingLabels(t *testing.T) {
 		"os,!os":                    "its requirements on the label os contradict each other",
 		"a in (x),a notin (x),b=ok": "its requirements on the label a contradict each other",
 	} {
-		set, err := matchingLabels(map[string]string{"os": "linux"}, selector)
+		set, err := synthesis.MatchingLabels(map[string]string{"os": "linux"}, selector)
 		got := set.String()
 		if err != nil {
 			got = err.Error()
@@ -112,10 +114,10 @@ func TestReadyStatus(t *testing.T) {
 		"readyToUse": true, "observedGeneration": int64(1), "phase": "Bound", "artifact": map[string]any{"url": "https://example.com"},
 		"conditions": []any{map[string]any{"type": "Ready", "status": "True"}},
 	}
-	if diff := cmp.Diff(want, o.ReadyStatus(apischema.GroupKind{Group: "a.example", Kind: "Source"})); diff != "" {
+	if diff := cmp.Diff(want, synthesis.ReadyStatus(o.CRDs, apischema.GroupKind{Group: "a.example", Kind: "Source"})); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
-	if got := o.ReadyStatus(apischema.GroupKind{Group: "a.example", Kind: "Note"}); got != nil {
+	if got := synthesis.ReadyStatus(o.CRDs, apischema.GroupKind{Group: "a.example", Kind: "Note"}); got != nil {
 		t.Errorf("want no status for a kind without one, got %v", got)
 	}
 }
@@ -155,7 +157,7 @@ func TestFinalizerOfAnotherProject(t *testing.T) {
 		"cmd/main.go": mainFile, "config/crd/gear.yaml": crdYAML("Gear", "a.example"),
 		"config/samples/gear.yaml": "{apiVersion: a.example/v1, kind: Gear, metadata: {name: one}}",
 	})
-	o.CRDs = append(o.CRDs, ParseObjects("", []byte(crdYAML("App", "apps.b.example")))...)
+	o.CRDs = append(o.CRDs, objects.Parse("", []byte(crdYAML("App", "apps.b.example")))...)
 	app, gear := apischema.GroupKind{Group: "apps.b.example", Kind: "App"}, apischema.GroupKind{Group: "a.example", Kind: "Gear"}
 	_, theirs := o.FinalizerOwner("prune.b.example", app)
 	_, oursOnTheirs := o.FinalizerOwner("a.example/hold", app)

@@ -3,19 +3,22 @@ package discover
 import (
 	"slices"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 )
 
 // Of several Deployments with the same image, the one named after the project is the operator.
 func TestBestWorkload(t *testing.T) {
-	p := &programNames{project: []string{"gears"}}
+	p := workloads.NamesOf("gears", "cmd")
 	for _, order := range [][]string{{"gears-cert-controller", "gears"}, {"gears", "gears-cert-controller"}, {"gears-access-manager", "gears"}} {
-		var all []RepositoryObject
+		var all []objects.RepositoryObject
 		for _, name := range order {
 			args := map[string]string{"gears": "--workers=1", "gears-cert-controller": "certcontroller", "gears-access-manager": "access"}[name]
-			all = append(all, ParseObjects("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: `+name+`},
+			all = append(all, objects.Parse("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: `+name+`},
 				spec: {template: {spec: {containers: [{name: `+name+`, image: "example/gears:v1", args: [`+args+`]}]}}}}`))...)
 		}
-		if best := bestWorkload(all, p); best == nil || best.deployment.Name != "gears" || best.score <= 0 {
+		if best := workloads.Best(all, p); best == nil || best.Deployment.Name != "gears" || best.Score <= 0 {
 			t.Errorf("of %v want gears, got %+v", order, best)
 		}
 	}
@@ -23,13 +26,13 @@ func TestBestWorkload(t *testing.T) {
 
 // A workload that has all words of the program's name beats one with a simpler name.
 func TestBestWorkloadByFullName(t *testing.T) {
-	p := &programNames{own: []string{"gears", "mill", "manager"}, project: []string{"gears"}}
-	var all []RepositoryObject
+	p := workloads.NamesOf("gears", "cmd/gears-mill-manager")
+	var all []objects.RepositoryObject
 	for _, name := range []string{"gears-operator", "gears-mill-manager"} {
-		all = append(all, ParseObjects("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: `+name+`},
+		all = append(all, objects.Parse("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: `+name+`},
 			spec: {template: {spec: {containers: [{name: `+name+`, image: "example/`+name+`:v1"}]}}}}`))...)
 	}
-	if best := bestWorkload(all, p); best == nil || best.deployment.Name != "gears-mill-manager" {
+	if best := workloads.Best(all, p); best == nil || best.Deployment.Name != "gears-mill-manager" {
 		t.Errorf("want gears-mill-manager, got %+v", best)
 	}
 }
@@ -44,8 +47,8 @@ func TestCommand(t *testing.T) {
 		`args: [/etc/gears.yaml, -v]`:               {"", "/etc/gears.yaml", "-v"},
 		`image: gears`:                              {""},
 	} {
-		all := ParseObjects("", []byte("{apiVersion: apps/v1, kind: Deployment, metadata: {name: gears-brake-controller}, spec: {template: {spec: {containers: [{name: brake, "+container+"}]}}}}"))
-		if pod, _ := workloads(all)[0].pod(all); !slices.Equal(append([]string{pod.Command}, pod.Args...), want) {
+		all := objects.Parse("", []byte("{apiVersion: apps/v1, kind: Deployment, metadata: {name: gears-brake-controller}, spec: {template: {spec: {containers: [{name: brake, "+container+"}]}}}}"))
+		if pod, _ := workloads.In(all)[0].Pod(all); !slices.Equal(append([]string{pod.Command}, pod.Args...), want) {
 			t.Errorf("%s: want %q, got %q and %q", container, want, pod.Command, pod.Args)
 		}
 	}
@@ -53,17 +56,17 @@ func TestCommand(t *testing.T) {
 
 // Init containers do not run, so a flag that names one of their files is dropped and reported.
 func TestInitContainerFiles(t *testing.T) {
-	all := ParseObjects("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: gears}, spec: {template: {spec: {
+	all := objects.Parse("", []byte(`{apiVersion: apps/v1, kind: Deployment, metadata: {name: gears}, spec: {template: {spec: {
 		volumes: [{name: made, emptyDir: {}}, {name: own, emptyDir: {}}],
 		initContainers: [{name: copy, volumeMounts: [{name: made, mountPath: /there}]}],
 		containers: [{name: gears, volumeMounts: [{name: made, mountPath: /made}, {name: own, mountPath: /own}],
 			args: [--list=/made/list.json, --other, /made/other.json, --out=/own/x, --made, -v]}]}}}}`))
-	w := workloads(all)[0]
-	pod, _ := w.pod(all)
+	w := workloads.In(all)[0]
+	pod, _ := w.Pod(all)
 	if got, want := pod.Args, []string{"--out=/own/x", "--made", "-v"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if got, want := missingInitFiles(w.initFiles()), []string{"files from an init container, because init containers do not run: the operator starts without --list=/made/list.json, --other /made/other.json"}; !slices.Equal(got, want) {
+	if got, want := missingInitFiles(w.InitFiles()), []string{"files from an init container, because init containers do not run: the operator starts without --list=/made/list.json, --other /made/other.json"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -29,7 +30,7 @@ type RealCheckout struct {
 	Config tree.Config
 	Setup  run.NeighbourSetup
 	// Installed are all objects of the installation, which the scenarios of the pack may load as a fixture.
-	Installed []discover.RepositoryObject
+	Installed []objects.RepositoryObject
 }
 
 // Name returns the name of the neighbour, which is also that of its tree.
@@ -102,7 +103,7 @@ func examine(ctx context.Context, dir string) (*RealCheckout, error) {
 func kindsOf(o *discover.Operator, withSchema bool) ([]kind.Resource, error) {
 	var text []byte
 	for i, d := range o.CRDs {
-		isRepeated := slices.ContainsFunc(o.CRDs[:i], func(first discover.RepositoryObject) bool { return discover.SameKind(first, d) })
+		isRepeated := slices.ContainsFunc(o.CRDs[:i], func(first objects.RepositoryObject) bool { return objects.SameKind(first, d) })
 		if isRepeated || hasSchema(d) != withSchema {
 			continue
 		}
@@ -122,7 +123,7 @@ func kindsOf(o *discover.Operator, withSchema bool) ([]kind.Resource, error) {
 	return crd.Read(text)
 }
 
-func hasSchema(definition discover.RepositoryObject) bool {
+func hasSchema(definition objects.RepositoryObject) bool {
 	versions, _, _ := unstructured.NestedFieldNoCopy(definition.Object, "spec", "versions")
 	list, _ := versions.([]any)
 	return slices.ContainsFunc(list, func(version any) bool {

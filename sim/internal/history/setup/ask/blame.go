@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
@@ -29,12 +29,12 @@ func (e *evidence) first(matches func(*suspect) bool) *suspect {
 
 // namedMissing returns the read that got nothing and that the operator's error names.
 func (e *evidence) namedMissing() *suspect {
-	var flags []discover.Flag
+	var flags []gocode.Flag
 	if e.stage == guess.Exits { // elsewhere, the words of a flag such as --namespace are too common
 		flags = e.subject.Operator.MissingFlags(e.failure.Texts)
 	}
 	return e.first(func(s *suspect) bool {
-		isNamed := s.IsNamedIn(e.words) || slices.ContainsFunc(flags, func(f discover.Flag) bool { return "--"+f.Name == s.Name })
+		isNamed := s.IsNamedIn(e.words) || slices.ContainsFunc(flags, func(f gocode.Flag) bool { return "--"+f.Name == s.Name })
 		return s.Missing && s.Name != "" && isNamed && (s.Type != diagnose.Call || s.Stub.Kind != 0)
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/supply"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -105,7 +106,7 @@ func identityOf(content map[string]any) map[string]any {
 
 // blankData returns a blank for each key of a Secret or ConfigMap. The keys that the operator's code looks up replace
 // those of a placeholder, and those that the error names are the likeliest of them.
-func (e *evidence) blankData(o *discover.RepositoryObject) any {
+func (e *evidence) blankData(o *objects.RepositoryObject) any {
 	keys := supply.DataKeys(e.subject.Code, e.run)
 	if named := slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !e.words[key] }); len(named) > 0 {
 		keys = named

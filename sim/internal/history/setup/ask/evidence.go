@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
@@ -27,7 +28,7 @@ type evidence struct {
 	sample  *discover.Sample
 	stage   guess.Stage
 	run     *run.Result
-	initial []discover.RepositoryObject
+	initial []objects.RepositoryObject
 
 	failure diagnose.Complaint
 	words   map[string]bool
@@ -46,7 +47,7 @@ type suspect struct {
 	guess string
 	line  int
 	// object is what a read of an object got, or nil.
-	object *discover.RepositoryObject
+	object *objects.RepositoryObject
 	// installed reports that the object is one that the cluster has anyway, such as a Namespace.
 	installed bool
 }
@@ -98,7 +99,7 @@ func (e *evidence) suspectOf(r diagnose.Read) suspect {
 // isEmptyList reports whether a read is a list that found nothing for an operator that does not start.
 func (e *evidence) isEmptyList(r *diagnose.Read) bool {
 	selector, err := labels.Parse(r.Selector)
-	return err == nil && e.stage == guess.Exits && r.Name == "" && !r.FillsCache && !slices.ContainsFunc(e.initial, func(o discover.RepositoryObject) bool {
+	return err == nil && e.stage == guess.Exits && r.Name == "" && !r.FillsCache && !slices.ContainsFunc(e.initial, func(o objects.RepositoryObject) bool {
 		return o.GetKind() == r.Kind && (r.Namespace == "" || r.Namespace == o.GetNamespace()) && selector.Matches(labels.Set(o.GetLabels()))
 	})
 }
@@ -120,7 +121,7 @@ func stubLine(p *project.File, callee string) int {
 }
 
 func (e *evidence) findObject(s *suspect) {
-	is := func(o *discover.RepositoryObject) bool {
+	is := func(o *objects.RepositoryObject) bool {
 		return o.GetKind() == s.Kind && o.GetName() == s.Name && (s.Namespace == "" || s.Namespace == o.NamespaceOrDefault())
 	}
 	for _, a := range e.subject.Answered {

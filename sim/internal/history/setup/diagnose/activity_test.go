@@ -6,11 +6,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // Writes during startup and Lease renewals do not count as acting on a sample.
 func TestActs(t *testing.T) {
-	house := &discover.Sample{RepositoryObject: discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: House}"))[0]}
+	house := &discover.Sample{RepositoryObject: objects.Parse("", []byte("{apiVersion: a/v1, kind: House}"))[0]}
 	write := func(process, kind string) engine.Step {
 		return engine.Step{Point: engine.Point{Process: process, Kind: kind}, Changes: []engine.Change{{Ref: engine.Ref{Kind: kind, Name: "a"}, After: revision{}}}}
 	}
@@ -44,7 +45,7 @@ func TestFindHandler(t *testing.T) {
 		{sends(discover.ProgramName, "list"), true, discover.ProgramName}, {sends("painter", "watch"), true, "painter"},
 		{sends("hooks", "get"), false, discover.ProgramName}, {sends("kubelet", "watch"), false, discover.ProgramName},
 	} {
-		s := &discover.Sample{RepositoryObject: discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: House}"))[0]}
+		s := &discover.Sample{RepositoryObject: objects.Parse("", []byte("{apiVersion: a/v1, kind: House}"))[0]}
 		if got := FindHandler(&o, s, c.run); got != c.found || s.Process() != c.by {
 			t.Errorf("%+v: want %v and %s, got %v and %s", c.run.Steps[0].Point, c.found, c.by, got, s.Process())
 		}

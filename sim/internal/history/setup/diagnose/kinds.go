@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
 
@@ -30,7 +31,7 @@ func MissingKinds(result *engine.Trace) (all []apischema.GroupResource) {
 	add := func(kind string, groups ...string) {
 		plural := ""
 		if kind != "" {
-			plural = discover.Plural(kind)
+			plural = gocode.Plural(kind)
 		}
 		for _, group := range groups {
 			if missing := (apischema.GroupResource{Group: group, Resource: plural}); !slices.Contains(all, missing) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // The most informative problem in a status is returned in the operator's own words.
@@ -18,7 +19,7 @@ func TestStatusProblem(t *testing.T) {
 		`{conditions: [{type: Available, status: "False", message: "", reason: Waits}]}`:                                                                                        "Available is False: Waits",
 		`{phase: Running, lastError: "", conditions: [{type: Ready, status: "True"}, {type: Degraded, status: "False"}, {type: Paused, status: "False"}], note: "failed once"}`: "",
 	} {
-		o := discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, status: "+status+"}"))[0]
+		o := objects.Parse("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, status: "+status+"}"))[0]
 		step := engine.Step{Point: engine.Point{Process: discover.ProgramName}, Changes: []engine.Change{{Ref: engine.Ref{Kind: "Gear", Name: "one"}, After: revision{content: o.Object}}}}
 		if got := StatusProblem(&discover.Sample{RepositoryObject: o}, &engine.Trace{Steps: []engine.Step{step}}); got != want {
 			t.Errorf("%s: want %q, got %q", status, want, got)
@@ -30,7 +31,7 @@ func TestStatusProblem(t *testing.T) {
 func TestWarningEvents(t *testing.T) {
 	s := gear("")
 	event := func(text string) engine.Step {
-		o := discover.ParseObjects("", []byte("{apiVersion: v1, kind: Event, metadata: {name: e}, "+text+"}"))[0]
+		o := objects.Parse("", []byte("{apiVersion: v1, kind: Event, metadata: {name: e}, "+text+"}"))[0]
 		return engine.Step{Point: engine.Point{Process: discover.ProgramName}, Changes: []engine.Change{{Ref: engine.Ref{Kind: "Event", Name: "e"}, After: revision{content: o.Object}}}}
 	}
 	warning := event("involvedObject: {kind: Gear, name: one}, type: Warning, reason: Stuck, message: no oil")

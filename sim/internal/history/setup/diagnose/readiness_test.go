@@ -7,6 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -17,7 +18,7 @@ func afterCreation(writes ...string) *engine.Trace {
 	last := map[engine.Ref]engine.Revision{}
 	process := engine.User
 	for _, fields := range append([]string{"kind: Gear, metadata: {name: one}"}, writes...) {
-		o := discover.ParseObjects("", []byte("{apiVersion: a/v1, "+fields+"}"))[0]
+		o := objects.Parse("", []byte("{apiVersion: a/v1, "+fields+"}"))[0]
 		c := engine.Change{Ref: engine.Ref{Kind: o.GetKind(), Name: o.GetName()}, After: revision{content: o.Object}}
 		c.Before, last[c.Ref] = last[c.Ref], c.After
 		run.Steps = append(run.Steps, engine.Step{Point: engine.Point{Process: process, Kind: o.GetKind()}, Outcome: "200", Changes: []engine.Change{c}})

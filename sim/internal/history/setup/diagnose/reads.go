@@ -15,6 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
@@ -231,7 +232,7 @@ func (r *Read) IsNamedIn(words map[string]bool) bool {
 		namesKind := false
 		for word := range words {
 			word, _, _ = strings.Cut(strings.ToLower(word), ".")
-			namesKind = namesKind || word == kind || word == discover.Plural(r.Kind)
+			namesKind = namesKind || word == kind || word == gocode.Plural(r.Kind)
 		}
 		return namesKind && (r.Name == "" || words[r.Name])
 	default:

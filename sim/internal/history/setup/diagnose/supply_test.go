@@ -8,6 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -97,7 +98,7 @@ func TestSupplyMovesTheSample(t *testing.T) {
 		want    string
 	}{{[]string{"gears"}, "gears"}, {[]string{"gears", "default"}, "default"}, {[]string{""}, "default"}, {nil, "default"}} {
 		s, run := gear(""), &engine.Trace{}
-		s.Related = discover.ParseObjects("", []byte("{apiVersion: v1, kind: Secret, metadata: {name: key}}"))
+		s.Related = objects.Parse("", []byte("{apiVersion: v1, kind: Secret, metadata: {name: key}}"))
 		for _, namespace := range c.watched {
 			run.Steps = append(run.Steps, request(discover.ProgramName, "watch", "Gear", namespace, "200").Steps...)
 		}

@@ -3,6 +3,7 @@ package diagnose
 import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 )
 
 // A revision is an engine.Revision that has only content.
@@ -15,7 +16,7 @@ func (r revision) Content() map[string]any { return r.content }
 
 // gear returns a sample named "one" with more fields in YAML flow style.
 func gear(fields string) *discover.Sample {
-	return &discover.Sample{RepositoryObject: discover.ParseObjects("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, "+fields+"}"))[0]}
+	return &discover.Sample{RepositoryObject: objects.Parse("", []byte("{apiVersion: a/v1, kind: Gear, metadata: {name: one}, "+fields+"}"))[0]}
 }
 
 // request returns a trace with one request.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
@@ -20,7 +21,7 @@ func (r namedRevision) Ref() engine.Ref { return r.ref }
 
 // creation returns a step in which a process creates an object, given in YAML flow style.
 func creation(process, kind, metadata string) engine.Step {
-	o := discover.ParseObjects("", []byte("{apiVersion: v1, kind: "+kind+", metadata: {"+metadata+"}}"))[0]
+	o := objects.Parse("", []byte("{apiVersion: v1, kind: "+kind+", metadata: {"+metadata+"}}"))[0]
 	ref := engine.Ref{Kind: kind, Namespace: o.GetNamespace(), Name: o.GetName()}
 	return engine.Step{
 		Point:   engine.Point{Process: process, Verb: "create", Kind: kind, Object: ref.Key()},

@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
@@ -70,8 +71,8 @@ func (c *Catalogue) fieldsOf(manifest map[string]any) []delta.FieldChanges {
 	return fields
 }
 
-func objectOf(manifest map[string]any) discover.RepositoryObject {
-	object := discover.RepositoryObject{Unstructured: unstructured.Unstructured{Object: manifest}}
+func objectOf(manifest map[string]any) objects.RepositoryObject {
+	object := objects.RepositoryObject{Unstructured: unstructured.Unstructured{Object: manifest}}
 	object.Cluster = object.GetNamespace() == ""
 	return object
 }

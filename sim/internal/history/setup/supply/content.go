@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
@@ -72,12 +72,12 @@ func renewal(in action.Input) []action.Departure {
 
 // contentsOf returns a Secret or ConfigMap with some more keys: with placeholders, with a certificate in every key that
 // has plain text, and with a URL in those.
-func (s *Vicinity) contentsOf(object discover.RepositoryObject, keys []string) (all []action.SuppliedObject) {
+func (s *Vicinity) contentsOf(object objects.RepositoryObject, keys []string) (all []action.SuppliedObject) {
 	complete, added := WithKeys(keys)(object)
 	if added != "" {
 		all = append(all, action.SuppliedObject{Manifest: complete.Manifest(), Note: "with " + added})
 	}
-	for _, content := range []struct{ note, value string }{{"with a valid certificate", s.validCertificate()}, {"with a URL", discover.OtherValues[0]}} {
+	for _, content := range []struct{ note, value string }{{"with a valid certificate", s.validCertificate()}, {"with a URL", objects.OtherValues[0]}} {
 		data := complete.Data()
 		for key, text := range data {
 			if !strings.HasPrefix(text, pemStart) && !json.Valid([]byte(text)) {

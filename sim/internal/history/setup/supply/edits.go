@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
 
@@ -24,7 +24,7 @@ func lookupsIn(field string, code func() *coverage.Codebase, run *run.Result) []
 // DataKeys returns the keys that the code of a run has looked up in Secrets and ConfigMaps.
 func DataKeys(code func() *coverage.Codebase, run *run.Result) (keys []string) {
 	for _, lookup := range lookupsIn("Data", code, run) {
-		if discover.IsDataKey(lookup.Key) {
+		if objects.IsDataKey(lookup.Key) {
 			keys = append(keys, lookup.Key)
 		}
 	}
@@ -44,12 +44,12 @@ func LabelsInCode(code func() *coverage.Codebase, run *run.Result) iter.Seq2[str
 }
 
 // An InputEdit gives a copy of an object other content, and describes the change. The description is "" if nothing changes.
-type InputEdit func(discover.RepositoryObject) (_ discover.RepositoryObject, description string)
+type InputEdit func(objects.RepositoryObject) (_ objects.RepositoryObject, description string)
 
 // WithType gives a Secret the type that the words of an error name, and the keys of that type.
 func WithType(words map[string]bool) InputEdit {
-	secretType, keys := discover.SecretTypeNamed(words)
-	return func(o discover.RepositoryObject) (discover.RepositoryObject, string) {
+	secretType, keys := objects.SecretTypeNamed(words)
+	return func(o objects.RepositoryObject) (objects.RepositoryObject, string) {
 		if o.GetKind() != "Secret" || secretType == "" || o.Object["type"] == secretType {
 			return o, ""
 		}
@@ -61,7 +61,7 @@ func WithType(words map[string]bool) InputEdit {
 
 // WithKeys adds a placeholder for each of some keys that a Secret or ConfigMap lacks.
 func WithKeys(keys []string) InputEdit {
-	return func(o discover.RepositoryObject) (discover.RepositoryObject, string) {
+	return func(o objects.RepositoryObject) (objects.RepositoryObject, string) {
 		present := o.Data()
 		lacking := slices.DeleteFunc(slices.Clone(keys), func(key string) bool {
 			_, has := present[key]
@@ -76,7 +76,7 @@ func WithKeys(keys []string) InputEdit {
 
 // WithValue gives a value to those of the keys that still have a placeholder.
 func WithValue(keys []string, value string) InputEdit {
-	return func(o discover.RepositoryObject) (discover.RepositoryObject, string) {
+	return func(o objects.RepositoryObject) (objects.RepositoryObject, string) {
 		values := map[string]string{}
 		for _, key := range keys {
 			if o.HoldsData() && o.HasPlaceholder(key) {

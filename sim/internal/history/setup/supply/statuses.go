@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
@@ -38,7 +39,7 @@ func (s *Vicinity) Statuses(in action.Input) (all []action.InputStatus) {
 			continue
 		}
 		phases := s.outcomes(kind.Kind, field)
-		if allowed := s.Operator.StatusEnum(kind, field); len(allowed) > 0 {
+		if allowed := synthesis.StatusEnum(s.Operator.CRDs, kind, field); len(allowed) > 0 {
 			phases = slices.DeleteFunc(append(phases, allowed...), func(phase string) bool { return !slices.Contains(allowed, phase) })
 		}
 		for _, phase := range firstDistinct(slices.DeleteFunc(phases, func(phase string) bool { return phase == ready[field] })) {
@@ -54,7 +55,7 @@ func (s *Vicinity) Statuses(in action.Input) (all []action.InputStatus) {
 // readyStatus returns the smallest status that says that an input is ready, or nil if no controller can write one.
 func (s *Vicinity) readyStatus(in action.Input) map[string]any {
 	object := objectOf(in.Manifest)
-	ready := s.Operator.ReadyStatus(object.GroupVersionKind().GroupKind())
+	ready := synthesis.ReadyStatus(s.Operator.CRDs, object.GroupVersionKind().GroupKind())
 	if ready == nil || !s.hasStatusSubresource(in.Manifest) {
 		return nil
 	}

@@ -3,7 +3,7 @@ package supply
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 )
@@ -15,7 +15,7 @@ println(c.Type == "Degraded", c.Type == "Opaque", o.Status.Phase == "Aborted")`
 
 func TestStatusesAreThoseThatTheCodeOrTheSchemaNames(t *testing.T) {
 	s := surroundingsOf(t, programOf(comparesStatuses), nil)
-	s.Operator.CRDs = append(s.Operator.CRDs, discover.ParseObjects("", []byte(crdText("Bare", "subresources: {status: {}}")))...)
+	s.Operator.CRDs = append(s.Operator.CRDs, objects.Parse("", []byte(crdText("Bare", "subresources: {status: {}}")))...)
 	for name, c := range map[string]struct {
 		manifest map[string]any
 		want     []string

@@ -1,0 +1,2 @@
+// Package installations chooses the kustomization, chart, manifest or OLM bundle that installs a program.
+package installations

@@ -1,0 +1,2 @@
+// Package kustomize builds a kustomization without the network.
+package kustomize
