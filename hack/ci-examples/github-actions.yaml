@@ -26,7 +26,7 @@ env:
 
 jobs:
   bundle:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v7
         with: {fetch-depth: 0} # upgrade scenarios need the tags
@@ -58,7 +58,7 @@ jobs:
 
   shard:
     needs: bundle
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     strategy:
       fail-fast: false
       matrix:
@@ -91,7 +91,7 @@ jobs:
 
   merge:
     needs: shard
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     steps:
       # In a checkout, findings name the repository's own files.
       - uses: actions/checkout@v7

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -155,5 +156,18 @@ func TestWorkflowRespectsTheUsersFiles(t *testing.T) {
 	save("tests.yml", "run: vmreplay test ./...")
 	if own, text := write("operators/b", "last-command"); own != ".github/workflows/tests.yml" || text != "" {
 		t.Errorf("want no workflow beside the user's own, got %q and\n%s", own, text)
+	}
+}
+
+// The step that allows user namespaces depends on the runner's system, so only the one that vmreplay's own CI uses is known
+// to work.
+func TestWorkflowRunsOnTheTestedRunner(t *testing.T) {
+	own, err := os.ReadFile("../../../.github/workflows/ci.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	runsOn := regexp.MustCompile(`runs-on: .*`)
+	if got, want := runsOn.FindString(workflowText), runsOn.Find(own); got != string(want) || strings.Contains(got, "latest") {
+		t.Errorf("got %q, want %q with a fixed version", got, want)
 	}
 }
