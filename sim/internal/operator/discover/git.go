@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // A gitHistory answers questions about the earlier releases of a repository. It records each answer, because a
@@ -34,7 +34,7 @@ func (h *gitHistory) lastRelease(ctx context.Context) string {
 // fileAt returns the text of a file in a release, or nothing if the release lacks it.
 func (h *gitHistory) fileAt(ctx context.Context, release, path string) []byte {
 	text, _ := h.git(ctx, "cat-file", "blob", "refs/tags/"+release+":./"+path)
-	return repofile.Normalize(text)
+	return userfile.Normalize(text)
 }
 
 // hadWebhooks reports whether a release has a mutating webhook configuration.

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
@@ -58,7 +59,7 @@ func AuthorOf(path string) (Author, error) {
 	} else if err != nil {
 		return Absent, err
 	}
-	text = bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\r\n"), []byte("\n"))
+	text = userfile.Normalize(text)
 	first, body, _ := bytes.Cut(text, []byte("\n"))
 	switch {
 	case string(first) == header(path, body):

@@ -15,8 +15,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/placeholders"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // A RenderedChart is what `helm install` would create from a chart with its default values and the user's.
@@ -85,11 +85,11 @@ func renderOnce(dir, folder string, user map[string]any, set string) (*RenderedC
 		return nil, err
 	}
 	for _, definition := range c.CRDObjects() {
-		r.Objects = append(r.Objects, objects.Parse(folder, repofile.Normalize(definition.File.Data))...)
+		r.Objects = append(r.Objects, objects.Parse(folder, userfile.Normalize(definition.File.Data))...)
 	}
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		if !strings.HasSuffix(name, "NOTES.txt") {
-			r.Objects = append(r.Objects, objects.Parse(folder, gluedSeparator.ReplaceAll(repofile.Normalize([]byte(texts[name])), []byte("---\n$1")))...)
+			r.Objects = append(r.Objects, objects.Parse(folder, gluedSeparator.ReplaceAll(userfile.Normalize([]byte(texts[name])), []byte("---\n$1")))...)
 		}
 	}
 	r.Objects = slices.DeleteFunc(r.Objects, isSkippedHook)

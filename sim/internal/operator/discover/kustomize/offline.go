@@ -15,7 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
 // offlineFS is the disk as kustomize sees it. It hides every entry that would make kustomize
@@ -137,7 +137,7 @@ func remoteInPlugin(text []byte) string {
 	if !bytes.Contains(text, []byte(konfig.BuiltinPluginApiVersion)) {
 		return ""
 	}
-	documents, _ := objects.SplitDocuments(repofile.Normalize(text)) // kustomize reports syntax errors
+	documents, _ := objects.SplitDocuments(userfile.Normalize(text)) // kustomize reports syntax errors
 	var plugins []any
 	for _, document := range documents {
 		var fields map[string]any
