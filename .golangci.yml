@@ -28,11 +28,11 @@ linters:
     # Which package may import which.
     depguard:
       rules:
-        lockstep:
-          # lockstep is compiled into users' modules, which may use any Kubernetes version.
-          files: ["**/sim/lockstep/*.go", "!$test"]
+        agent:
+          # The agent is compiled into users' modules, which may use any Kubernetes version.
+          files: ["**/sim/lockstep/*.go", "**/sim/internal/agent/**", "!$test"]
           list-mode: strict
-          allow: ["$gostd"]
+          allow: ["$gostd", github.com/vmreplay/vmreplay/sim/internal/agent]
         controllers:
           # Controllers under test receive only a *rest.Config and a context, as in production.
           files: ["**/sim/packs/ovn/migration/*.go", "**/sim/packs/deckhouse/machine/*.go", "!$test"]
@@ -63,8 +63,8 @@ linters:
             - pkg: go/parser
               desc: use util/goparse, because the source may be written for a newer Go
         core:
-          # Only lockstep may import math/rand: it seeds the global source for the code under test.
-          files: ["!$test", "!**/sim/lockstep/*.go"]
+          # Only the agent may import math/rand: it seeds the global source for the code under test.
+          files: ["!$test", "!**/sim/internal/agent/**"]
           deny:
             - pkg: math/rand$
               desc: use math/rand/v2 with the seed of the run

@@ -283,11 +283,12 @@ EOF
 @test "docs/start/install.md and the release of docs/contributing/compatibility.md" {
   grep -qF "manual_commands 'go mod download'" "$BATS_TEST_DIRNAME/install.bats"
   grep -qF "manual_commands ../vmreplay/" "$BATS_TEST_DIRNAME/install.bats"
-  mkdir -p ../release/{hack,sim/cmd/vmreplay}
+  mkdir -p ../release/{hack,sim/cmd/vmreplay,sim/internal}
   cd ../release
   cp -r "$checkout"/{Makefile,README.md,LICENSE} .
   cp -r "$checkout"/hack/{release,tools,night} hack/
   cp -r "$checkout/sim/lockstep" sim/
+  cp -r "$checkout/sim/internal/agent" sim/internal/
   printf 'module github.com/vmreplay/vmreplay\n\ngo 1.25\n' >go.mod
   printf 'package main\n\nfunc main() {}\n' >sim/cmd/vmreplay/main.go
   export GIT_AUTHOR_NAME=test GIT_AUTHOR_EMAIL=test@example.com GIT_COMMITTER_NAME=test GIT_COMMITTER_EMAIL=test@example.com

@@ -15,8 +15,9 @@ setup_file() {
 publish_release() {
   (cd "$checkout" && go mod download) # the module cache is the proxy of all other modules
   cd "$BATS_FILE_TMPDIR"
-  mkdir -p release/sim/cmd/vmreplay release/hack
+  mkdir -p release/sim/cmd/vmreplay release/sim/internal release/hack
   cp -r "$checkout/sim/lockstep" release/sim/
+  cp -r "$checkout/sim/internal/agent" release/sim/internal/
   cp -r "$checkout/hack/release" release/hack/
   printf 'module github.com/vmreplay/vmreplay\n\ngo 1.25\n' >release/go.mod
   cat >release/sim/cmd/vmreplay/main.go <<'END'

@@ -91,7 +91,7 @@ END
   {
     echo 'package tools; import "example.com/tools/replaytest"'
     echo 'var _, _, _ = replaytest.Run, replaytest.Spec, replaytest.Handle[int, int]'
-    for method in $(sed -n 's/^func (e \*Env) \([A-Z][A-Za-z]*\)(.*/\1/p' "$checkout"/sim/lockstep/*.go); do
+    for method in $(sed -n 's/^func (e \*Env) \([A-Z][A-Za-z]*\)(.*/\1/p' "$checkout"/sim/internal/agent/*.go); do
       echo "var _ = (*replaytest.Env).$method"
     done
   } >tools.go

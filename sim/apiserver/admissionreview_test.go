@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 func TestWebhooksOfABareServerSeeTheOptionsAsGiven(t *testing.T) {
@@ -23,7 +23,7 @@ func TestWebhooksOfABareServerSeeTheOptionsAsGiven(t *testing.T) {
 			return json.Unmarshal(q.Options.Raw, &got)
 		})}, nil)
 		mustCreate(t, s, validatingHook)
-		header := map[string]string{lockstep.RemoteUser: "admin", "User-Agent": "suite.test/v0"}
+		header := map[string]string{protocol.RemoteUser: "admin", "User-Agent": "suite.test/v0"}
 		r := s.Serve(&engine.Request{Method: http.MethodPost, Path: configMaps + query, Header: header, Body: []byte(`{"metadata":{"name":"a"}}`)})
 		if r.Status != http.StatusCreated || len(asked) != 1 {
 			t.Fatalf("expected one call of the webhook, found %q and %s", asked, r.Body)

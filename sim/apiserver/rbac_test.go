@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // Package conformance compares the decisions with a real server's. These tests cover what a real
@@ -33,7 +33,7 @@ func sendAs(s *Server, header map[string]string, method, path, body string) *eng
 	return s.Serve(&engine.Request{Process: "web", Method: method, Path: path, Header: header, Body: []byte(body)})
 }
 
-func asWeb() map[string]string { return map[string]string{lockstep.RemoteUser: webUser} }
+func asWeb() map[string]string { return map[string]string{protocol.RemoteUser: webUser} }
 
 const (
 	secretsPath = "/api/v1/namespaces/default/secrets"
@@ -52,7 +52,7 @@ func TestRBACAppliesToWhichRequests(t *testing.T) {
 		{"a configured user", RBAC{Users: map[string]string{"web": webUser}}, map[string]string{}, http.StatusForbidden},
 		{"an exempt process", RBAC{Exempt: []string{"web"}}, asWeb(), http.StatusOK},
 		{"an added permission", RBAC{Allowed: []engine.Permission{{Verb: "list", Resource: "secrets"}}}, asWeb(), http.StatusOK},
-		{"other credentials", RBAC{}, map[string]string{lockstep.RemoteUser: webUser, lockstep.Delegated: "true"}, http.StatusOK},
+		{"other credentials", RBAC{}, map[string]string{protocol.RemoteUser: webUser, protocol.Delegated: "true"}, http.StatusOK},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			got := sendAs(newRBACServer(t, test.options, ""), test.header, "GET", secretsPath, "")

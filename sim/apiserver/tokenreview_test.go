@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 func TestTokenReview(t *testing.T) {
@@ -27,7 +27,7 @@ func TestTokenReview(t *testing.T) {
 	}
 	token := issue()
 	review("junk", "", "")
-	review(lockstep.Token, "", "admin")
+	review(protocol.Token, "", "admin")
 	review(loopback.Name, "", "admin")
 	review(token, "", "system:serviceaccount:default:a")
 	review(token, `"vault"`, "")

@@ -13,7 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 const hookRules = `
@@ -66,7 +66,7 @@ func TestWebhooksSeeRequestUser(t *testing.T) {
 		return nil
 	}), validatingHook)
 	for i, by := range []string{"system:serviceaccount:system:gears", "ann", ""} {
-		r := s.Serve(&engine.Request{Method: "POST", Path: configMaps, Header: map[string]string{lockstep.RemoteUser: by}, Body: fmt.Appendf(nil, `{"metadata":{"name":"%d"}}`, i)})
+		r := s.Serve(&engine.Request{Method: "POST", Path: configMaps, Header: map[string]string{protocol.RemoteUser: by}, Body: fmt.Appendf(nil, `{"metadata":{"name":"%d"}}`, i)})
 		if r.Status != 201 {
 			t.Fatalf("%s", r.Body)
 		}

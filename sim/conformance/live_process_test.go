@@ -18,11 +18,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A liveProcess is a controller that runs as an ordinary client of a real server. It implements
-// lockstep.Host by recording what the controller does, without delaying its requests.
+// agent.Host by recording what the controller does, without delaying its requests.
 type liveProcess struct {
 	host   *liveHost
 	name   string
@@ -53,8 +54,8 @@ func startLive(h *liveHost, name string, args []string) *liveProcess {
 		case <-p.ctx.Done():
 			return
 		}
-		err := h.programs[name](p.ctx, lockstep.NewEnv(name, args, restarted, p))
-		exit := lockstep.Arrival{Kind: lockstep.Exit}
+		err := h.programs[name](p.ctx, agent.NewEnv(name, args, restarted, p))
+		exit := protocol.Arrival{Kind: protocol.Exit}
 		if err != nil {
 			exit.Text = err.Error()
 		}
@@ -68,26 +69,26 @@ func (p *liveProcess) stop() {
 	p.cancel()
 }
 
-func (p *liveProcess) deliver(a lockstep.Arrival) {
+func (p *liveProcess) deliver(a protocol.Arrival) {
 	a.Process = p.name
 	if !p.dead.Load() {
 		p.host.deliver(a)
 	}
 }
 
-// Note implements lockstep.Host.
+// Note implements agent.Host.
 func (p *liveProcess) Note(source, op, key, text string) {
-	p.deliver(lockstep.Arrival{Kind: lockstep.Note, Source: source, Op: op, Key: key, Text: text})
+	p.deliver(protocol.Arrival{Kind: protocol.Note, Source: source, Op: op, Key: key, Text: text})
 }
 
 var errDead = errors.New("the process was killed")
 
-// Call implements lockstep.Host. External systems are faked in memory.
+// Call implements agent.Host. External systems are faked in memory.
 func (p *liveProcess) Call(ctx context.Context, system, op string, args []string) ([]byte, error) {
 	if p.dead.Load() {
 		return nil, errDead
 	}
-	answer := p.host.call(lockstep.Arrival{Kind: lockstep.Call, Process: p.name, System: system, Op: op, Args: args})
+	answer := p.host.call(protocol.Arrival{Kind: protocol.Call, Process: p.name, System: system, Op: op, Args: args})
 	select {
 	case a := <-answer:
 		if a.Error != "" {
@@ -101,7 +102,7 @@ func (p *liveProcess) Call(ctx context.Context, system, op string, args []string
 	}
 }
 
-// Transport implements lockstep.Host. It sends requests to the real server.
+// Transport implements agent.Host. It sends requests to the real server.
 func (p *liveProcess) Transport() http.RoundTripper { return liveTransport{p} }
 
 type liveTransport struct{ p *liveProcess }

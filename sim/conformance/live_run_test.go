@@ -10,10 +10,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A liveHost drives a scenario run (simulator.SimulatedCluster) in real time. One goroutine handles everything that
@@ -22,14 +23,14 @@ import (
 type liveHost struct {
 	world     *simulator.SimulatedCluster
 	api       *liveAPI
-	programs  map[string]lockstep.Program
+	programs  map[string]agent.Program
 	processes map[string]*liveProcess
-	answers   map[uint64]chan lockstep.Action // response channels of pending calls to external systems, by exchange ID
+	answers   map[uint64]chan protocol.Action // response channels of pending calls to external systems, by exchange ID
 	exchanges uint64
 
 	mu       sync.Mutex
 	arrived  []func()
-	arrivals []lockstep.Arrival
+	arrivals []protocol.Arrival
 	failed   error
 	closed   bool
 	wake     chan struct{}
@@ -48,7 +49,7 @@ func runLive(ctx context.Context, p *controlPlane, scenario *run.Story, variant 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	h := &liveHost{programs: simulator.Programs(scenario, variant), processes: map[string]*liveProcess{},
-		answers: map[uint64]chan lockstep.Action{}, wake: make(chan struct{}, 1)}
+		answers: map[uint64]chan protocol.Action{}, wake: make(chan struct{}, 1)}
 	start := time.Now()
 	h.world, err = simulator.NewWorld(scenario, variant, start, sim.Options{Server: func(clock engine.Clock) (simulator.API, simulator.State) {
 		h.api = newLiveAPI(ctx, p, h, clock, start)
@@ -98,7 +99,7 @@ func (h *liveHost) loop(ctx context.Context, start time.Time, length time.Durati
 	}
 }
 
-func (h *liveHost) turn(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (h *liveHost) turn(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	turn := h.world.Quiesced(now, arrivals)
 	for _, a := range turn.Actions {
 		h.do(a)
@@ -106,15 +107,15 @@ func (h *liveHost) turn(now time.Duration, arrivals []lockstep.Arrival) lockstep
 	return turn
 }
 
-func (h *liveHost) do(a lockstep.Action) {
+func (h *liveHost) do(a protocol.Action) {
 	switch a.Kind {
-	case lockstep.Start:
+	case protocol.Start:
 		h.processes[a.Process] = startLive(h, a.Process, a.Args)
-	case lockstep.Stop:
+	case protocol.Stop:
 		if p := h.processes[a.Process]; p != nil {
 			p.stop()
 		}
-	case lockstep.Respond, lockstep.Fail:
+	case protocol.Respond, protocol.Fail:
 		h.answers[a.ID] <- a
 		delete(h.answers, a.ID)
 	default:
@@ -124,7 +125,7 @@ func (h *liveHost) do(a lockstep.Action) {
 
 // collect returns and clears the callbacks and process messages queued for the run's goroutine. It
 // also returns any error of the test harness.
-func (h *liveHost) collect() ([]func(), []lockstep.Arrival, error) {
+func (h *liveHost) collect() ([]func(), []protocol.Arrival, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	arrived, arrivals := h.arrived, h.arrivals
@@ -142,13 +143,13 @@ func (h *liveHost) Post(f func()) {
 
 // deliver queues a message from a process, such as a log line or a call to an external system, for
 // the engine.
-func (h *liveHost) deliver(a lockstep.Arrival) {
+func (h *liveHost) deliver(a protocol.Arrival) {
 	h.put(func() { h.arrivals = append(h.arrivals, a) })
 }
 
 // call delivers a call to an external system and returns the channel for its response.
-func (h *liveHost) call(a lockstep.Arrival) <-chan lockstep.Action {
-	answer := make(chan lockstep.Action, 1)
+func (h *liveHost) call(a protocol.Arrival) <-chan protocol.Action {
+	answer := make(chan protocol.Action, 1)
 	h.Post(func() {
 		h.exchanges++
 		a.ID = h.exchanges

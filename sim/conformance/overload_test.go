@@ -20,7 +20,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -78,7 +78,7 @@ func injected(t *testing.T, effect engine.Effect) rejection {
 	e := engine.New(engine.Config{
 		End: time.Minute, Server: apiserver.New(apiserver.Options{}), Schedule: []engine.Fault{{Point: "p: create ConfigMap default #1", Effect: effect}},
 	})
-	turn := e.Quiesced(0, []lockstep.Arrival{{Kind: lockstep.Request, ID: 1, Process: "p", Method: http.MethodPost, Path: configMapsPath, Body: []byte("{}")}})
+	turn := e.Quiesced(0, []protocol.Arrival{{Kind: protocol.Request, ID: 1, Process: "p", Method: http.MethodPost, Path: configMapsPath, Body: []byte("{}")}})
 	a := e.Quiesced(turn.Until, nil).Actions[0]
 	return rejectionOf(a.Status, a.Header["Retry-After"], a.Body)
 }

@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // TestRBAC sends the same requests as several ServiceAccounts to the real and the simulated server,
@@ -99,7 +99,7 @@ func simulatedRBAC(t *testing.T, objects []*unstructured.Unstructured) rbacServe
 			t.Fatal(err)
 		}
 	}
-	return rbacServer{&http.Client{Transport: s.Transport()}, "http://simulated.invalid", lockstep.RemoteUser}
+	return rbacServer{&http.Client{Transport: s.Transport()}, "http://simulated.invalid", protocol.RemoteUser}
 }
 
 func realRBAC(t *testing.T, objects []*unstructured.Unstructured, namespaces []string) rbacServer {

@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -53,7 +54,7 @@ func By(namespace, lease string, program lockstep.Program) lockstep.Program {
 		lead := func(leading context.Context) {
 			defer func() {
 				if v := recover(); v != nil {
-					lockstep.Panicked(v, debug.Stack())
+					bubble.Panicked(v, debug.Stack())
 				}
 			}()
 			err := program(leading, env)

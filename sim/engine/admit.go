@@ -3,21 +3,21 @@ package engine
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A waiter is a request or call that awaits its reply, or an open watch that awaits events.
 type waiter struct {
 	engine  *Engine
-	id      uint64 // the ID that lockstep gave the request or call
+	id      uint64 // the ID that the agent gave the request or call
 	process string
 	item    *item
 	feed    *feed // the watch's event queue; nil unless this is an open watch
 }
 
 // reply sends the reply and removes the waiter.
-func (w *waiter) reply(a lockstep.Action) {
+func (w *waiter) reply(a protocol.Action) {
 	delete(w.engine.waiting, w.id)
 	a.ID = w.id
 	w.engine.out = append(w.engine.out, a)
@@ -25,21 +25,21 @@ func (w *waiter) reply(a lockstep.Action) {
 
 // reset resets the connection instead of replying.
 func (w *waiter) reset() Outcome {
-	w.reply(lockstep.Action{Kind: lockstep.Fail, Error: "read: connection reset by peer"})
+	w.reply(protocol.Action{Kind: protocol.Fail, Error: "read: connection reset by peer"})
 	return Outcome{Text: OutcomeReset}
 }
 
 // admit handles one message from a process, such as a request, a cancellation or a log line.
-func (e *Engine) admit(a *lockstep.Arrival) {
+func (e *Engine) admit(a *protocol.Arrival) {
 	switch a.Kind {
-	case lockstep.Request:
+	case protocol.Request:
 		e.admitRequest(a)
-	case lockstep.Call:
+	case protocol.Call:
 		e.admitCall(a)
-	case lockstep.Cancel:
+	case protocol.Cancel:
 		e.forget(a.ID)
-	case lockstep.Note:
-		if a.Source == lockstep.SourceCode {
+	case protocol.Note:
+		if a.Source == protocol.SourceCode {
 			e.admitCode(a.Process, a.Callers)
 			return
 		}
@@ -47,17 +47,17 @@ func (e *Engine) admit(a *lockstep.Arrival) {
 			e.trace.MissingCapabilities = append(e.trace.MissingCapabilities, Note{Process: a.Process, Text: a.Text})
 			return
 		}
-		if a.Source == lockstep.SourceRecovered {
+		if a.Source == protocol.SourceRecovered {
 			e.trace.Recovered = append(e.trace.Recovered, Note{At: e.now, After: len(e.trace.Steps), Process: a.Process, Source: a.Source, Text: a.Text, Callers: a.Callers})
 			return
 		}
 		e.Note(Note{Process: a.Process, Source: a.Source, Op: a.Op, Key: a.Key, Text: a.Text, Callers: a.Callers, Worker: a.Worker})
-	case lockstep.Exit:
+	case protocol.Exit:
 		e.Note(Note{Process: a.Process, Source: SourceProcess, Op: OpExit, Text: a.Text})
 		if e.cfg.Exited != nil {
 			e.cfg.Exited(a.Process, a.Text)
 		}
-	case lockstep.Panic:
+	case protocol.Panic:
 		e.Note(Note{Process: a.Process, Source: SourceProcess, Op: OpPanic, Text: a.Text})
 		e.end(Stop{Cause: StopPanic, Point: Point{Process: a.Process}, Text: a.Text})
 	}
@@ -99,8 +99,8 @@ func (e *Engine) StartProcess(name string) {
 	e.out = append(e.out, e.startAction(name))
 }
 
-func (e *Engine) startAction(process string) lockstep.Action {
-	a := lockstep.Action{Kind: lockstep.Start, Process: process}
+func (e *Engine) startAction(process string) protocol.Action {
+	a := protocol.Action{Kind: protocol.Start, Process: process}
 	if e.cfg.StartArgs != nil {
 		a.Args = e.cfg.StartArgs(process)
 	}
@@ -119,5 +119,5 @@ func (e *Engine) StopProcess(name string) {
 	for _, id := range ids {
 		e.forget(id)
 	}
-	e.out = append(e.out, lockstep.Action{Kind: lockstep.Stop, Process: name})
+	e.out = append(e.out, protocol.Action{Kind: protocol.Stop, Process: name})
 }

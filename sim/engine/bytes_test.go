@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 type largeRevision struct{ revision }
@@ -38,7 +38,7 @@ func TestLimitOfBytes(t *testing.T) {
 func TestLimitOfRecordedAnswers(t *testing.T) {
 	const path = "/pod/a"
 	e, _ := newEngine(func(c *engine.Config) { c.Limits.Bytes, c.Exchanges = len(path), true })
-	drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "p", path), request(2, "p", path)}}, time.Minute)
+	drive(e, map[time.Duration][]protocol.Arrival{0: {request(1, "p", path), request(2, "p", path)}}, time.Minute)
 	var answers []string
 	for _, step := range e.Trace().Steps {
 		answers = append(answers, string(step.Exchange.Answer))

@@ -3,10 +3,10 @@
 // a trace.
 //
 // An Engine is single-threaded. It never blocks, starts no goroutine and never reads a clock:
-// lockstep passes it the virtual time and the messages from the processes, and it returns actions.
+// The agent passes it the virtual time and the messages from the processes, and it returns actions.
 // A run is therefore a pure function of the configuration and of the controllers' requests.
 //
 // All pending work is on one agenda, ordered by due time and then by insertion order. Each item is
-// a decision with a stable name, its Point. The engine depends only on lockstep's messages and the
+// a decision with a stable name, its Point. The engine depends only on the messages of package protocol and the
 // Server and Watch interfaces. It contains no API semantics and no fake.
 package engine

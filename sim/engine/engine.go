@@ -6,10 +6,10 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
-// An Engine executes one run. It implements lockstep.Engine for the controller processes, and Gate
+// An Engine executes one run. It implements protocol.Engine for the controller processes, and Gate
 // for the fake cluster components and the scenario's timeline.
 type Engine struct {
 	cfg      Config
@@ -31,7 +31,7 @@ type Engine struct {
 	systemOutages systemOutages
 	latest        uint64 // the highest resourceVersion of any object written so far
 
-	out     []lockstep.Action
+	out     []protocol.Action
 	waiting map[uint64]*waiter // pending requests and calls, by request ID
 	feeds   []*feed            // open watches, in the order in which they were opened
 	rules   []*Rule
@@ -102,15 +102,15 @@ func New(cfg Config) *Engine {
 	return e
 }
 
-// Quiesced implements lockstep.Engine.
-func (e *Engine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+// Quiesced implements protocol.Engine.
+func (e *Engine) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	e.now = now
 	e.out = e.out[:0]
 	for i := range arrivals {
 		e.admit(&arrivals[i])
 	}
 	e.grantDue()
-	turn := lockstep.Turn{Actions: e.out, Until: e.cfg.End}
+	turn := protocol.Turn{Actions: e.out, Until: e.cfg.End}
 	if len(e.agenda) > 0 {
 		turn.Until = min(turn.Until, e.agenda[0].due)
 	}
@@ -144,7 +144,7 @@ func (e *Engine) Advance(until time.Duration) (started []string) {
 		e.now = max(e.now, e.agenda[0].due)
 		e.grant(e.next(e.now))
 		for _, a := range e.out {
-			if a.Kind == lockstep.Start {
+			if a.Kind == protocol.Start {
 				started = append(started, a.Process)
 			}
 		}

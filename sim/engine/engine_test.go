@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 const ms = time.Millisecond
@@ -32,7 +32,7 @@ func want(t *testing.T, what string, got, want any) {
 
 func TestRequestsAreAnsweredOneAtATime(t *testing.T) {
 	e, _ := newEngine(nil)
-	log := drive(e, map[time.Duration][]lockstep.Arrival{
+	log := drive(e, map[time.Duration][]protocol.Arrival{
 		0:      {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/absent"), request(3, "b", "/Pod/x")},
 		5 * ms: {request(4, "a", "/Pod/x")},
 	}, time.Minute)
@@ -52,8 +52,8 @@ func TestRequestsAreAnsweredOneAtATime(t *testing.T) {
 // goroutines block again.
 func TestOneGrantPerQuiescentPoint(t *testing.T) {
 	e, s := newEngine(nil)
-	e.Quiesced(0, []lockstep.Arrival{request(1, "a", "/Pod/watch"), request(2, "b", "/Pod/x"), request(3, "c", "/Pod/y")})
-	for i, want := range []lockstep.ActionKind{lockstep.Open, lockstep.Respond, lockstep.Respond} {
+	e.Quiesced(0, []protocol.Arrival{request(1, "a", "/Pod/watch"), request(2, "b", "/Pod/x"), request(3, "c", "/Pod/y")})
+	for i, want := range []protocol.ActionKind{protocol.Open, protocol.Respond, protocol.Respond} {
 		turn := e.Quiesced(ms, nil)
 		if len(turn.Actions) != 1 || turn.Actions[0].Kind != want {
 			t.Fatalf("turn %d has the actions %v, want one %s", i+1, turn.Actions, want)
@@ -120,7 +120,7 @@ func TestWatchDeliversInOrderEachWithItsLatency(t *testing.T) {
 		}
 		return engine.Outcome{Text: "ok"}
 	})
-	log := drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "c", "/Pod/watch")}}, time.Minute)
+	log := drive(e, map[time.Duration][]protocol.Arrival{0: {request(1, "c", "/Pod/watch")}}, time.Minute)
 	want(t, "actions", log, []string{"1ms open 1 ", "12ms send 1 d/a", "12ms send 1 d/b", "12ms send 1 d/a"})
 	want(t, "steps", steps(e), []string{
 		"1ms c: watch Pod #1: 200",
@@ -136,7 +136,7 @@ func TestAnswersToWritesMayBeLate(t *testing.T) {
 	e, _ := newEngine(func(c *engine.Config) { c.Latency.Answer = 3 * ms })
 	write := request(1, "c", "/Pod/x")
 	write.Method = "CREATE"
-	log := drive(e, map[time.Duration][]lockstep.Arrival{0: {write, request(2, "c", "/Pod/y")}}, time.Minute)
+	log := drive(e, map[time.Duration][]protocol.Arrival{0: {write, request(2, "c", "/Pod/y")}}, time.Minute)
 	want(t, "actions", log, []string{"1ms respond 2 /Pod/y", "4ms respond 1 /Pod/x"})
 	want(t, "steps", steps(e), []string{"1ms c: create Pod x #1: 200", "1ms c: get Pod y #1: 200", "4ms c: answer Pod x create #1: ok"})
 }
@@ -151,9 +151,9 @@ func TestCalls(t *testing.T) {
 			return []byte(system + op + args[0]), nil
 		}
 	})
-	log := drive(e, map[time.Duration][]lockstep.Arrival{0: {
-		{Kind: lockstep.Call, ID: 1, Process: "p", System: "nb", Op: "list", Args: []string{"x"}},
-		{Kind: lockstep.Call, ID: 2, Process: "p", System: "nb", Op: "bad", Args: []string{"x"}},
+	log := drive(e, map[time.Duration][]protocol.Arrival{0: {
+		{Kind: protocol.Call, ID: 1, Process: "p", System: "nb", Op: "list", Args: []string{"x"}},
+		{Kind: protocol.Call, ID: 2, Process: "p", System: "nb", Op: "bad", Args: []string{"x"}},
 	}}, time.Minute)
 	want(t, "actions", log, []string{"0s respond 1 nblistx", "1ms respond 2 no such port"})
 	want(t, "steps", steps(e), []string{"0s p: call nb x list #1: ok", "1ms p: call nb x bad #1: no such port"})
@@ -212,7 +212,7 @@ func TestLimitOfNotes(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			e, _ := newEngine(func(c *engine.Config) { c.Limits.Notes, c.End = 100, time.Hour })
 			for at := time.Duration(0); e.Stopped().Cause == "" && at < time.Minute; at += max(test.every, 1) {
-				e.Quiesced(at, []lockstep.Arrival{{Kind: lockstep.Note, Process: "c", Source: lockstep.SourceLog, Text: test.text}})
+				e.Quiesced(at, []protocol.Arrival{{Kind: protocol.Note, Process: "c", Source: protocol.SourceLog, Text: test.text}})
 			}
 			want(t, "stop", e.Stopped(), engine.Stop{Cause: engine.StopBudget, Point: engine.Point{Process: "c"}, Text: test.want})
 			want(t, "notes", len(e.Trace().Notes), test.kept)
@@ -240,7 +240,7 @@ func TestSilentLoop(t *testing.T) {
 			}
 			e.Advance(ms)
 			for range 21 {
-				e.Note(engine.Note{Process: "c", Source: "q", Op: lockstep.QueueGet, Key: "d/x"})
+				e.Note(engine.Note{Process: "c", Source: "q", Op: protocol.QueueGet, Key: "d/x"})
 			}
 			got := ""
 			if stop := e.Stopped(); stop.Cause == engine.StopHotLoop {
@@ -259,7 +259,7 @@ func TestStopForgetsTheProcess(t *testing.T) {
 		e.StopProcess("a")
 		return engine.Outcome{Text: "ok"}
 	})
-	log := drive(e, map[time.Duration][]lockstep.Arrival{
+	log := drive(e, map[time.Duration][]protocol.Arrival{
 		0:      {request(1, "a", "/Pod/watch"), request(2, "b", "/Pod/watch")},
 		2500e3: {request(3, "a", "/Pod/x"), request(4, "b", "/Pod/x")},
 	}, time.Minute)
@@ -271,9 +271,9 @@ func TestStopForgetsTheProcess(t *testing.T) {
 
 func TestCancelDropsTheRequest(t *testing.T) {
 	e, s := newEngine(nil)
-	drive(e, map[time.Duration][]lockstep.Arrival{
+	drive(e, map[time.Duration][]protocol.Arrival{
 		0:     {request(1, "a", "/Pod/x")},
-		500e3: {{Kind: lockstep.Cancel, ID: 1, Process: "a"}},
+		500e3: {{Kind: protocol.Cancel, ID: 1, Process: "a"}},
 	}, time.Minute)
 	if s.served != 0 {
 		t.Errorf("the server answered %d requests, want none", s.served)
@@ -282,8 +282,8 @@ func TestCancelDropsTheRequest(t *testing.T) {
 
 func TestPanicEndsTheRun(t *testing.T) {
 	e, _ := newEngine(nil)
-	drive(e, map[time.Duration][]lockstep.Arrival{
-		time.Second: {{Kind: lockstep.Panic, Process: "a", Text: "boom"}},
+	drive(e, map[time.Duration][]protocol.Arrival{
+		time.Second: {{Kind: protocol.Panic, Process: "a", Text: "boom"}},
 	}, time.Minute)
 	want(t, "stop", e.Stopped(), engine.Stop{Cause: engine.StopPanic, Point: engine.Point{Process: "a"}, Text: "boom"})
 	if end := e.Trace().End; end != time.Second {
@@ -293,11 +293,11 @@ func TestPanicEndsTheRun(t *testing.T) {
 
 func TestNotesRecordThePrecedingStep(t *testing.T) {
 	e, _ := newEngine(nil)
-	drive(e, map[time.Duration][]lockstep.Arrival{
+	drive(e, map[time.Duration][]protocol.Arrival{
 		0:      {request(1, "a", "/Pod/x")},
-		5 * ms: {{Kind: lockstep.Note, Process: "a", Source: "q", Op: lockstep.QueueAdd, Key: "d/x"}},
+		5 * ms: {{Kind: protocol.Note, Process: "a", Source: "q", Op: protocol.QueueAdd, Key: "d/x"}},
 	}, time.Minute)
-	want(t, "notes", e.Trace().Notes, []engine.Note{{At: 5 * ms, Process: "a", Source: "q", Op: lockstep.QueueAdd, Key: "d/x", After: 1}})
+	want(t, "notes", e.Trace().Notes, []engine.Note{{At: 5 * ms, Process: "a", Source: "q", Op: protocol.QueueAdd, Key: "d/x", After: 1}})
 }
 
 // Turn.Lookahead, the time within which the engine promises not to reply, is the shortest

@@ -17,12 +17,15 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // randomProgram writes, reads, calls, sleeps and logs at random from several goroutines, using its
 // own seeded source. It also reacts to watch events with writes.
-func randomProgram(ctx context.Context, env *lockstep.Env) error {
+func randomProgram(ctx context.Context, env *agent.Env) error {
 	answer, err := env.Call(ctx, "chance", "seed")
 	if err != nil {
 		return err
@@ -37,7 +40,7 @@ func randomProgram(ctx context.Context, env *lockstep.Env) error {
 	return nil
 }
 
-func ask(ctx context.Context, env *lockstep.Env, method, path string) (*http.Response, error) {
+func ask(ctx context.Context, env *agent.Env, method, path string) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, method, "http://cluster/Pod/"+path, nil)
 	if err != nil {
 		return nil, err
@@ -45,7 +48,7 @@ func ask(ctx context.Context, env *lockstep.Env, method, path string) (*http.Res
 	return env.Transport().RoundTrip(req)
 }
 
-func act(ctx context.Context, env *lockstep.Env, number uint64, r *rand.Rand) {
+func act(ctx context.Context, env *agent.Env, number uint64, r *rand.Rand) {
 	pauses := []time.Duration{0, time.Microsecond, time.Millisecond, 2 * time.Millisecond, time.Second, 7 * time.Second}
 	for n := 0; n < 40 && ctx.Err() == nil; n++ {
 		name := fmt.Sprintf("%d-%d", number, n)
@@ -68,7 +71,7 @@ func act(ctx context.Context, env *lockstep.Env, number uint64, r *rand.Rand) {
 	}
 }
 
-func react(ctx context.Context, env *lockstep.Env) {
+func react(ctx context.Context, env *agent.Env) {
 	resp, err := ask(ctx, env, http.MethodGet, "watch")
 	if err != nil {
 		return
@@ -115,10 +118,10 @@ func (b *broadcastServer) Serve(r *engine.Request) *engine.Response {
 // foreseeCounter counts the actions that an engine returns ahead of time from Foresee.
 type foreseeCounter struct {
 	*engine.Engine
-	foreseen map[lockstep.ActionKind]int
+	foreseen map[protocol.ActionKind]int
 }
 
-func (s foreseeCounter) Foresee(idle func(string) bool) (lockstep.Action, bool) {
+func (s foreseeCounter) Foresee(idle func(string) bool) (protocol.Action, bool) {
 	a, ok := s.Engine.Foresee(idle)
 	s.foreseen[a.Kind]++
 	return a, ok
@@ -129,7 +132,7 @@ const serveEnv = "TEST_RANDOM_PROGRAM"
 // TestServeRandomProgram is the entry point of the child processes of TestProcessesAreKeptInStep.
 func TestServeRandomProgram(t *testing.T) {
 	if name := os.Getenv(serveEnv); name != "" {
-		lockstep.Serve(t, map[string]lockstep.Program{name: randomProgram})
+		bubble.Serve(t, map[string]agent.Program{name: randomProgram})
 	}
 }
 
@@ -137,9 +140,9 @@ func TestServeRandomProgram(t *testing.T) {
 // two of them run in child processes, even though the children receive many actions early.
 func TestProcessesAreKeptInStep(t *testing.T) {
 	names := []string{"x", "y", "z"}
-	apart := &lockstep.Ensemble{}
+	apart := &coordinator.Ensemble{}
 	for _, name := range names[:2] {
-		r := &lockstep.Remote{Command: func() *exec.Cmd {
+		r := &coordinator.Remote{Command: func() *exec.Cmd {
 			c := exec.Command(os.Args[0], "-test.run=^TestServeRandomProgram$")
 			c.Env = append(os.Environ(), serveEnv+"="+name)
 			return c
@@ -147,20 +150,20 @@ func TestProcessesAreKeptInStep(t *testing.T) {
 		t.Cleanup(r.Close)
 		apart.Remotes = append(apart.Remotes, r)
 	}
-	steps, foreseen := 0, map[lockstep.ActionKind]int{}
+	steps, foreseen := 0, map[protocol.ActionKind]int{}
 	for seed := range uint64(40) {
-		play := func(run func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report, programs ...string) *engine.Trace {
+		play := func(run func(func(time.Time) protocol.Engine, bubble.Options) protocol.Report, programs ...string) *engine.Trace {
 			e := crashingEngine(seed, names)
-			o := lockstep.Options{T: t, Programs: map[string]lockstep.Program{}}
+			o := bubble.Options{T: t, Programs: map[string]agent.Program{}}
 			for _, name := range programs {
 				o.Programs[name] = randomProgram
 			}
-			if rep := run(func(time.Time) lockstep.Engine { return foreseeCounter{e, foreseen} }, o); !rep.Clean() {
+			if rep := run(func(time.Time) protocol.Engine { return foreseeCounter{e, foreseen} }, o); !rep.Clean() {
 				t.Fatalf("seed %d: the run ended badly: %+v", seed, rep)
 			}
 			return e.Trace()
 		}
-		want, got := play(lockstep.Run, names...), play(apart.Run, names[2])
+		want, got := play(bubble.Run, names...), play(apart.Run, names[2])
 		if diff := cmp.Diff(lines(want), lines(got)); diff != "" || want.Hash != got.Hash {
 			t.Fatalf("seed %d (-one bubble +three):\n%s", seed, diff)
 		}
@@ -169,7 +172,7 @@ func TestProcessesAreKeptInStep(t *testing.T) {
 	if steps < 10_000 {
 		t.Errorf("the runs have %d steps, want many", steps)
 	}
-	for _, kind := range []lockstep.ActionKind{lockstep.Start, lockstep.Respond, lockstep.Open, lockstep.Send} {
+	for _, kind := range []protocol.ActionKind{protocol.Start, protocol.Respond, protocol.Open, protocol.Send} {
 		if foreseen[kind] == 0 {
 			t.Errorf("no action of the kind %s was foreseen: %v", kind, foreseen)
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // externalPoint returns the name (Point) under which traces and faults refer to a request to a host
@@ -36,15 +36,15 @@ func (d *Decision) RestartCallee(lasts time.Duration) Outcome {
 		return d.Run()
 	}
 	d.Applied(lasts)
-	r.reply(lockstep.Action{Kind: lockstep.Fail, Error: lockstep.Refused})
-	return Outcome{Text: lockstep.Refused}
+	r.reply(protocol.Action{Kind: protocol.Fail, Error: protocol.Refused})
+	return Outcome{Text: protocol.Refused}
 }
 
 // Asked returns the path without its query, or the SQL statement or Redis command that the path
 // encodes.
 func (r *Request) Asked() string {
 	path, _, _ := strings.Cut(r.Path, "?")
-	if !lockstep.IsText(r.Method) {
+	if !protocol.IsText(r.Method) {
 		return path
 	}
 	text, err := url.PathUnescape(strings.TrimPrefix(path, "/"))

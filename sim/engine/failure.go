@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // goneFrame returns the watch event that makes a client relist.
@@ -21,8 +21,8 @@ func (e *Engine) breakStream(id uint64, tooLate bool, fromJSON func([]byte) []by
 		if fromJSON != nil { // the stream is in protobuf
 			frame = fromJSON(frame)
 		}
-		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: frame})
+		e.out = append(e.out, protocol.Action{Kind: protocol.Send, ID: id, Body: frame})
 	}
-	e.out = append(e.out, lockstep.Action{Kind: lockstep.End, ID: id})
+	e.out = append(e.out, protocol.Action{Kind: protocol.End, ID: id})
 	e.forget(id)
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // revision is a minimal engine.Revision.
@@ -73,13 +73,13 @@ func (s *server) Serve(r *engine.Request) *engine.Response {
 
 func (s *server) JSON(r *engine.Request) ([]byte, error) { return r.Body, nil }
 
-func request(id uint64, process, path string) lockstep.Arrival {
-	return lockstep.Arrival{Kind: lockstep.Request, ID: id, Process: process, Method: "GET", Path: path}
+func request(id uint64, process, path string) protocol.Arrival {
+	return protocol.Arrival{Kind: protocol.Request, ID: id, Process: process, Method: "GET", Path: path}
 }
 
-// drive takes the place of lockstep: it passes each process message, such as a request, to the
+// drive takes the place of the agent: it passes each process message, such as a request, to the
 // engine at its time, and returns one line for each resulting action.
-func drive(e *engine.Engine, arrivals map[time.Duration][]lockstep.Arrival, end time.Duration) []string {
+func drive(e *engine.Engine, arrivals map[time.Duration][]protocol.Arrival, end time.Duration) []string {
 	var log []string
 	now := time.Duration(0)
 	for range 100_000 {

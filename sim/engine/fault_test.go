@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // effect adapts a function to engine.Effect.
@@ -62,7 +62,7 @@ func TestFaultsOfRequests(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			test.fault.Point = second
 			e, s := newEngine(func(c *engine.Config) { c.Schedule = []engine.Fault{test.fault} })
-			log := drive(e, map[time.Duration][]lockstep.Arrival{
+			log := drive(e, map[time.Duration][]protocol.Arrival{
 				0: {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/x"), request(3, "a", "/Pod/x")},
 			}, time.Minute)
 			want(t, "actions", log, test.actions)
@@ -103,7 +103,7 @@ func TestFaultsOfWatches(t *testing.T) {
 				}
 				return engine.Outcome{Text: "ok"}
 			})
-			log := drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "c", "/Pod/watch")}}, time.Minute)
+			log := drive(e, map[time.Duration][]protocol.Arrival{0: {request(1, "c", "/Pod/watch")}}, time.Minute)
 			want(t, "actions", log[1:], test.want)
 			if broken := test.fault.Effect != nil; s.watches[0].closed != broken {
 				t.Errorf("the server's watch is closed: %v, want %v", s.watches[0].closed, broken)
@@ -121,7 +121,7 @@ func TestErrorEndsTheWatch(t *testing.T) {
 		s.watches[0].sink(engine.Event{Type: engine.Error, Frame: func() []byte { return []byte("too old") }})
 		return engine.Outcome{Text: "ok"}
 	})
-	log := drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "c", "/Pod/watch")}}, time.Minute)
+	log := drive(e, map[time.Duration][]protocol.Arrival{0: {request(1, "c", "/Pod/watch")}}, time.Minute)
 	want(t, "actions", log, []string{"1ms open 1 ", "12ms send 1 too old", "12ms end 1 "})
 }
 
@@ -146,7 +146,7 @@ func TestCrashes(t *testing.T) {
 					done++
 					return engine.Outcome{Text: "200"}
 				})
-				drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "a", "/Pod/x")}}, time.Minute)
+				drive(e, map[time.Duration][]protocol.Arrival{0: {request(1, "a", "/Pod/x")}}, time.Minute)
 				process, carriedOut := "a", s.served
 				if strings.HasPrefix(point, "kubelet") {
 					process, carriedOut = "kubelet", done
@@ -187,7 +187,7 @@ func TestUnapplied(t *testing.T) {
 			{Point: "a: get Pod x #2", Effect: do(breaking(false))}, // Break does not apply to a request
 		}
 	})
-	drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/x")}}, time.Minute)
+	drive(e, map[time.Duration][]protocol.Arrival{0: {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/x")}}, time.Minute)
 	want(t, "unapplied", e.Unapplied(), []string{"a: get Pod y #1", "a: get Pod x #2"})
 }
 
@@ -205,7 +205,7 @@ func TestPostponedDecisions(t *testing.T) {
 			return nil
 		}
 	})
-	drive(e, map[time.Duration][]lockstep.Arrival{
+	drive(e, map[time.Duration][]protocol.Arrival{
 		0:        {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/y"), request(3, "b", "/Pod/x"), request(4, "b", "/Pod/x")},
 		500 * ms: {request(5, "a", "/Pod/z")},
 	}, time.Minute)

@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 func TestInjectGivesTheRunOfTheSameSchedule(t *testing.T) {
 	run := func(configure func(*engine.Config)) ([]string, uint64) {
 		e, _ := newEngine(configure)
-		log := drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/y"), request(3, "a", "/Pod/x")}}, time.Minute)
+		log := drive(e, map[time.Duration][]protocol.Arrival{0: {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/y"), request(3, "a", "/Pod/x")}}, time.Minute)
 		return log, e.Trace().Hash
 	}
 	const point = "a: get Pod x #2"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // noteBudget counts log lines and queue operations, weighted by length, in total and for the
@@ -18,7 +18,7 @@ func (s *noteBudget) add(n *Note) {
 	if second := n.At.Truncate(time.Second); second != s.second {
 		s.second, s.inSecond = second, 0
 	}
-	weight := lockstep.Weight(n.Text)
+	weight := protocol.Weight(n.Text)
 	s.total, s.inSecond = s.total+weight, s.inSecond+weight
 }
 
@@ -45,7 +45,7 @@ func (e *Engine) Note(n Note) {
 		return
 	}
 	e.trace.Notes = append(e.trace.Notes, n)
-	if n.Op != lockstep.QueueGet {
+	if n.Op != protocol.QueueGet {
 		return
 	}
 	// A hot loop that only reads caches makes no requests, so count its dequeues instead.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // VerbDisconnect is the verb of the step in which an outage closes one watch, or the connections of one process to an
@@ -78,7 +78,7 @@ func (e *Engine) deferIfDown(it *item) bool {
 // refuseConnection fails a request because the API server is down.
 func (r *request) refuseConnection() Outcome {
 	r.recordExchange(r.req.Body, nil)
-	r.reply(lockstep.Action{Kind: lockstep.Fail, Error: lockstep.Refused})
+	r.reply(protocol.Action{Kind: protocol.Fail, Error: protocol.Refused})
 	return Outcome{Text: OutcomeAPIDown}
 }
 
@@ -96,6 +96,6 @@ func (r *request) resumesTooLate() bool {
 
 // expire answers a watch with a stream whose only event is 410 Gone.
 func (r *request) expire() Outcome {
-	r.reply(lockstep.Action{Kind: lockstep.Respond, Status: http.StatusOK, Header: map[string]string{"Content-Type": "application/json"}, Body: goneFrame()})
+	r.reply(protocol.Action{Kind: protocol.Respond, Status: http.StatusOK, Header: map[string]string{"Content-Type": "application/json"}, Body: goneFrame()})
 	return Outcome{Text: OutcomeWatchBroken}
 }

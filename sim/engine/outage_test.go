@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // The server answers again as soon as an outage ends, but the fault is healed only when the clients have had their
@@ -17,7 +17,7 @@ func TestOutageHealsAfterTheRecovery(t *testing.T) {
 			stop := do(func(d *engine.Decision) engine.Outcome { return d.StopServer(lasts, recovery) })
 			e, s := newEngine(func(c *engine.Config) { c.Schedule = []engine.Fault{{Point: "a: get Pod x #1", Effect: stop}} })
 			// Each request takes a millisecond to reach the server, so the outage begins at 1ms.
-			drive(e, map[time.Duration][]lockstep.Arrival{
+			drive(e, map[time.Duration][]protocol.Arrival{
 				0:          {request(1, "a", "/Pod/x")},
 				lasts - ms: {request(2, "a", "/Pod/x")},
 				lasts:      {request(3, "a", "/Pod/x")},
@@ -36,7 +36,7 @@ func TestWhichWatchesResumeAfterAnOutage(t *testing.T) {
 		stop := do(func(d *engine.Decision) engine.Outcome { return d.StopServer(time.Second, 0) })
 		e, s := newEngine(func(c *engine.Config) { c.Schedule = []engine.Fault{{Point: "a: get Pod x #1", Effect: stop}} })
 		e.Committed(engine.Change{After: revision{version: 7}})
-		drive(e, map[time.Duration][]lockstep.Arrival{
+		drive(e, map[time.Duration][]protocol.Arrival{
 			0:               {request(1, "a", "/Pod/x")},
 			2 * time.Second: {request(2, "a", "/Pod/watch/?"+query)},
 		}, time.Minute)

@@ -3,7 +3,7 @@ package engine
 import (
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // Values of Step.Outcome that are neither an HTTP status nor an error. They are part of the run hash
@@ -65,7 +65,7 @@ func (s *Step) Class() OutcomeClass {
 		return ClassOK
 	case OutcomeReset, OutcomeAPIDown, outcomeSystemDown:
 		return ClassReset
-	case lockstep.Refused:
+	case protocol.Refused:
 		return ClassRefused
 	case OutcomeKilled:
 		return ClassKilled

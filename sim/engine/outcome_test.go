@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 func TestOutcomeStatusAndClass(t *testing.T) {
@@ -24,7 +24,7 @@ func TestOutcomeStatusAndClass(t *testing.T) {
 		{"503 ServiceUnavailable", 503, engine.ClassServerError, true},
 		{"connection reset", 0, engine.ClassReset, true},
 		{"killed", 0, engine.ClassKilled, true},
-		{lockstep.Refused, 0, engine.ClassRefused, false},
+		{protocol.Refused, 0, engine.ClassRefused, false},
 		{"watch broken", 0, engine.ClassWatchBroken, false},
 		{"4 pods are not ready", 0, engine.ClassOther, false},
 		{"4xx", 0, engine.ClassOther, false},

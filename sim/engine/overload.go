@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // TimeOut answers a request to the API server with 504, as when its handler exceeds the deadline. It
@@ -59,6 +59,6 @@ func (r *request) throttle() Outcome {
 // reject replies with an injected failure, without calling the server.
 func (r *request) reject(status int, header map[string]string, body []byte) Outcome {
 	r.recordExchange(r.req.Body, body)
-	r.reply(lockstep.Action{Kind: lockstep.Respond, Status: status, Header: header, Body: body})
+	r.reply(protocol.Action{Kind: protocol.Respond, Status: status, Header: header, Body: body})
 	return Outcome{Text: strconv.Itoa(status) + " " + apifault.Reason(status)}
 }

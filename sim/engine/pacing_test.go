@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 func TestRequestsBeyondTheBurstWaitForTokens(t *testing.T) {
 	e, _ := newEngine(nil)
 	e.LimitRequests("a", 10, 2)
-	drive(e, map[time.Duration][]lockstep.Arrival{
+	drive(e, map[time.Duration][]protocol.Arrival{
 		0:           {request(1, "a", "/Pod/x"), request(2, "a", "/Pod/x"), request(3, "a", "/Pod/x"), request(4, "a", "/Pod/x"), request(5, "b", "/Pod/x")},
 		time.Second: {request(6, "a", "/Pod/x")},
 	}, time.Minute)
@@ -23,9 +23,9 @@ func TestRequestsBeyondTheBurstWaitForTokens(t *testing.T) {
 }
 
 func TestJitterDependsOnlyOnTheSeedAndTheRequest(t *testing.T) {
-	latency := func(seed uint64, others ...lockstep.Arrival) time.Duration {
+	latency := func(seed uint64, others ...protocol.Arrival) time.Duration {
 		e, _ := newEngine(func(c *engine.Config) { c.Seed, c.Latency.Jitter = seed, 1 })
-		drive(e, map[time.Duration][]lockstep.Arrival{0: append(others, request(9, "b", "/Pod/x"))}, time.Minute)
+		drive(e, map[time.Duration][]protocol.Arrival{0: append(others, request(9, "b", "/Pod/x"))}, time.Minute)
 		all := e.Trace().Steps
 		return all[slices.IndexFunc(all, func(s engine.Step) bool { return s.Point.Process == "b" })].At
 	}

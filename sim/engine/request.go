@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A request is a pending API request.
@@ -19,7 +19,7 @@ type request struct {
 	foreseen *Response // the response, if Foresee has already computed it
 }
 
-func (e *Engine) admitRequest(a *lockstep.Arrival) {
+func (e *Engine) admitRequest(a *protocol.Arrival) {
 	r := &request{
 		waiter:  waiter{engine: e, id: a.ID, process: a.Process},
 		req:     &Request{Process: a.Process, Host: a.System, Method: a.Method, Path: a.Path, Header: a.Header, Body: a.Body},
@@ -50,8 +50,8 @@ func (r *request) run() Outcome {
 	e, id := r.engine, r.id
 	resp := r.serve()
 	if resp.Refused {
-		r.reply(lockstep.Action{Kind: lockstep.Fail, Error: lockstep.Refused})
-		return Outcome{Text: lockstep.Refused}
+		r.reply(protocol.Action{Kind: protocol.Fail, Error: protocol.Refused})
+		return Outcome{Text: protocol.Refused}
 	}
 	out := outcomeOf(resp)
 	if resp.Watch == nil {
@@ -60,7 +60,7 @@ func (r *request) run() Outcome {
 	}
 	e.out = append(e.out, r.action(resp))
 	r.feed = e.open(r.process, r.info.Kind, resp.Watch, func(ev Event) {
-		e.out = append(e.out, lockstep.Action{Kind: lockstep.Send, ID: id, Body: e.skewResponse(r.process, ev.Frame(), ev.JSON, resp.FromJSON)})
+		e.out = append(e.out, protocol.Action{Kind: protocol.Send, ID: id, Body: e.skewResponse(r.process, ev.Frame(), ev.JSON, resp.FromJSON)})
 	})
 	r.feed.exchange, r.feed.broken = id, func(tooLate bool) { e.breakStream(id, tooLate, resp.FromJSON) }
 	return out
@@ -79,16 +79,16 @@ func outcomeOf(resp *Response) Outcome {
 func (r *request) ref() Ref { return Ref{r.info.Kind, r.info.Namespace, r.info.Name} }
 
 // action converts a response into the action that delivers it to the process.
-func (r *request) action(resp *Response) lockstep.Action {
-	a := lockstep.Action{Kind: lockstep.Respond, ID: r.id, Status: resp.Status, Header: resp.Header, Body: resp.Body}
+func (r *request) action(resp *Response) protocol.Action {
+	a := protocol.Action{Kind: protocol.Respond, ID: r.id, Status: resp.Status, Header: resp.Header, Body: resp.Body}
 	if resp.Watch != nil {
-		a.Kind = lockstep.Open
+		a.Kind = protocol.Open
 	}
 	return a
 }
 
 // respond replies immediately, or after Latency.Answer for a write.
-func (r *request) respond(a lockstep.Action) {
+func (r *request) respond(a protocol.Action) {
 	late := r.engine.cfg.Latency.Answer
 	if late == 0 || !IsWrite(r.info.Verb) {
 		r.reply(a)
@@ -169,10 +169,10 @@ func (r *request) refuse(status int) Outcome {
 // A call is a pending call to an external system.
 type call struct {
 	waiter
-	lockstep.Arrival
+	protocol.Arrival
 }
 
-func (e *Engine) admitCall(a *lockstep.Arrival) {
+func (e *Engine) admitCall(a *protocol.Arrival) {
 	if a.Op == OpAwaitOutage {
 		e.awaitOutage(a)
 		return
@@ -193,7 +193,7 @@ func (e *Engine) admitCall(a *lockstep.Arrival) {
 
 func (c *call) run() Outcome {
 	answer, failed := c.invoke()
-	c.reply(lockstep.Action{Kind: lockstep.Respond, Body: answer, Error: failed})
+	c.reply(protocol.Action{Kind: protocol.Respond, Body: answer, Error: failed})
 	if failed != "" {
 		return Outcome{Text: failed}
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // cannedServer takes each request for one with the same verb, and gives each the same response.
@@ -27,7 +27,7 @@ func (s *cannedServer) stepFor(t *testing.T, path string) engine.Step {
 	t.Helper()
 	run := func() []engine.Step {
 		e := engine.New(engine.Config{Server: s, End: time.Second})
-		drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "a", path)}}, time.Second)
+		drive(e, map[time.Duration][]protocol.Arrival{0: {request(1, "a", path)}}, time.Second)
 		return e.Trace().Steps
 	}
 	first := run()

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // OpAwaitOutage is an operation of every external system, for a binding that holds connections to the system. The call
@@ -84,12 +84,12 @@ func (w *waiter) refuseInOutage() Outcome {
 	case *request:
 		refused.recordExchange(refused.req.Body, nil)
 	}
-	w.reply(lockstep.Action{Kind: lockstep.Fail, Error: lockstep.Refused})
+	w.reply(protocol.Action{Kind: protocol.Fail, Error: protocol.Refused})
 	return Outcome{Text: outcomeSystemDown}
 }
 
 // awaitOutage admits a call of OpAwaitOutage.
-func (e *Engine) awaitOutage(a *lockstep.Arrival) {
+func (e *Engine) awaitOutage(a *protocol.Arrival) {
 	c := &call{waiter{engine: e, id: a.ID, process: a.Process}, *a}
 	e.waiting[a.ID] = &c.waiter
 	e.systemOutages.awaiting = append(e.systemOutages.awaiting, c)
@@ -113,6 +113,6 @@ func (e *Engine) announceOutages() {
 
 func (c *call) announceOutage() Outcome {
 	left := max(0, c.engine.systemOutages.until[c.System]-c.engine.now)
-	c.reply(lockstep.Action{Kind: lockstep.Respond, Body: strconv.AppendInt(nil, int64(left), 10)})
+	c.reply(protocol.Action{Kind: protocol.Respond, Body: strconv.AppendInt(nil, int64(left), 10)})
 	return Outcome{Text: outcomeSystemDown}
 }

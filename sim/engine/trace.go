@@ -29,7 +29,7 @@ type Step struct {
 	Query string
 	// Invalid holds what is wrong with each field, if the API server rejected the step's object as invalid.
 	Invalid map[string]string
-	// Worker is the reconcile that sent the request or call, as in lockstep.Arrival.
+	// Worker is the reconcile that sent the request or call, as in protocol.Arrival.
 	Worker string
 }
 
@@ -63,14 +63,14 @@ type Note struct {
 	At      time.Duration
 	Process string
 	Source  string // a queue's name, or "log"
-	Op      string // a queue's operation (lockstep.QueueAdd, ...), or a log level ("info", "warning", "error")
+	Op      string // a queue's operation (protocol.QueueAdd, ...), or a log level ("info", "warning", "error")
 	Key     string // the queue key
 	Text    string // log message; error text; delay of add-after
 	// After is the number of steps in the trace before this log line or queue operation.
 	After int
 	// Callers is the call stack in the program's own code, innermost first.
 	Callers []string
-	// Worker is the reconcile that logged the line or used the queue, as in lockstep.Arrival.
+	// Worker is the reconcile that logged the line or used the queue, as in protocol.Arrival.
 	Worker string
 }
 

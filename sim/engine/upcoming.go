@@ -1,6 +1,6 @@
 package engine
 
-import "github.com/vmreplay/vmreplay/sim/lockstep"
+import "github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 
 // UpcomingEvents looks at no more than maxUpcoming events, and stops after maxUpcomingBytes, which usually fit into a pipe.
 const (
@@ -11,7 +11,7 @@ const (
 // UpcomingEvents returns the watch events that the next calls of Quiesced deliver, one in each call, if no time passes,
 // nothing arrives and the run goes on. After each of them a further decision is due at once. A run that may have faults
 // gets no forecast.
-func (e *Engine) UpcomingEvents() (actions []lockstep.Action) {
+func (e *Engine) UpcomingEvents() (actions []protocol.Action) {
 	if e.ended || e.schedule != nil || len(e.rules) > 0 || e.outage.until > 0 {
 		return nil
 	}
@@ -28,7 +28,7 @@ func (e *Engine) UpcomingEvents() (actions []lockstep.Action) {
 		frame := event.Frame()
 		event.Frame = func() []byte { return frame } // for the real delivery
 		size += len(frame)
-		actions = append(actions, lockstep.Action{Kind: lockstep.Send, ID: due[i].feed.exchange, Body: frame})
+		actions = append(actions, protocol.Action{Kind: protocol.Send, ID: due[i].feed.exchange, Body: frame})
 	}
 	return actions
 }

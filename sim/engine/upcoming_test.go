@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A letterServer answers each request with a watch that has an event for each letter of the path. "!" is an error.
@@ -54,9 +54,9 @@ func TestUpcomingEvents(t *testing.T) {
 			latency := engine.Latency{Request: time.Millisecond, Deliver: time.Millisecond}
 			isPure := func() bool { return !test.converts }
 			e := engine.New(engine.Config{Server: letterServer{}, End: time.Hour, Latency: latency, Schedule: test.schedule, PureReads: isPure})
-			var requests []lockstep.Arrival
+			var requests []protocol.Arrival
 			for i, path := range test.watches {
-				requests = append(requests, lockstep.Arrival{Kind: lockstep.Request, Process: "p", ID: uint64(i + 1), Path: path})
+				requests = append(requests, protocol.Arrival{Kind: protocol.Request, Process: "p", ID: uint64(i + 1), Path: path})
 			}
 			turn := e.Quiesced(0, requests)
 			for range len(requests) + 1 { // opens the watches, and delivers one event

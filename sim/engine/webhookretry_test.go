@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // slowWebhookServer has a webhook that responds only after three retries.
@@ -28,7 +28,7 @@ func (s *slowWebhookServer) Serve(r *engine.Request) *engine.Response {
 func TestUnanswered(t *testing.T) {
 	s := &slowWebhookServer{}
 	e := engine.New(engine.Config{Server: s, End: time.Second})
-	log := drive(e, map[time.Duration][]lockstep.Arrival{0: {request(1, "p", "/Pod/a")}, 5 * time.Millisecond: {request(2, "p", "/Pod/b")}}, time.Second)
+	log := drive(e, map[time.Duration][]protocol.Arrival{0: {request(1, "p", "/Pod/a")}, 5 * time.Millisecond: {request(2, "p", "/Pod/b")}}, time.Second)
 	want := []string{"6ms p: get Pod b #1: 200", "71ms p: get Pod a #1: 200"}
 	if diff := cmp.Diff(want, steps(e)); diff != "" {
 		t.Errorf("steps (-want +got):\n%s\n%v", diff, log)

@@ -1,9 +1,8 @@
 package lockstep
 
-import "embed"
+import _ "embed"
 
-// Source holds this package's source files, for injection into a module that does not require
-// vmreplay. It includes the tests and this file, which such a module does not need.
+// Source is the source of this package, for compiling it into modules that do not depend on this one.
 //
-//go:embed *.go
-var Source embed.FS
+//go:embed lockstep.go
+var Source []byte

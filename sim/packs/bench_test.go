@@ -20,8 +20,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/migration"
@@ -157,7 +157,7 @@ func BenchmarkPack(b *testing.B) {
 // exhausts its step budget.
 func BenchmarkHotLoop(b *testing.B) {
 	s := loadScenario(b, "ovn/already-scheduled.yaml")
-	spinning := sim.Subject{Type: "kube-ovn", Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	spinning := sim.Subject{Type: "kube-ovn", Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		for i := 0; ctx.Err() == nil; i++ {
 			sendGet(ctx, env, fmt.Sprintf("/api/v1/namespaces/default/pods/p%d", i%1000))
 		}

@@ -11,16 +11,16 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // reportAges returns a program that records in the trace the age of a node, and of a timestamp that
 // it writes itself, according to its own clock. It uses the given content type.
-func reportAges(contentType string) lockstep.Program {
-	return func(ctx context.Context, env *lockstep.Env) error {
+func reportAges(contentType string) agent.Program {
+	return func(ctx context.Context, env *agent.Env) error {
 		config := sim.RESTConfig(env)
 		config.ContentType = contentType
 		client, err := kubernetes.NewForConfig(config)
@@ -61,7 +61,7 @@ func TestClockOffset(t *testing.T) {
 			age   string
 		}{{0, "0s"}, {time.Minute, "1m0s"}, {-time.Minute, "-1m0s"}} {
 			t.Run(contentType+" "+test.clock.String(), func(t *testing.T) {
-				subject := sim.Subject{Type: "kube-ovn", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+				subject := sim.Subject{Type: "kube-ovn", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 					return reportAges(contentType)(ctx, env)
 				}}
 				o := sim.Options{Subjects: []sim.Subject{subject}}
@@ -134,6 +134,6 @@ func instantOf(t *testing.T, text any) time.Time {
 // not applied.
 func TestClockOffsetWithoutEffect(t *testing.T) {
 	s := compileScenario(t, "until: 60s\nexpect:\n  - {name: time-passes, never: 1 == 2}\nschedule:\n  - {point: 'kube-ovn-controller: start #1', clock: 30s}\n")
-	r := runProgram(t, s, func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
+	r := runProgram(t, s, func(ctx context.Context, _ *agent.Env) error { <-ctx.Done(); return nil })
 	wantLines(t, checkResult(t, r, check.ScheduleApplies).Message, "these faults of the schedule had no effect:", "start #1")
 }

@@ -13,8 +13,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -26,7 +26,7 @@ import (
 func runElection(t *testing.T, schedule ...engine.Fault) *sim.Result {
 	t.Helper()
 	scenario := replicated(t, "default/ctl")
-	work := func(ctx context.Context, env *lockstep.Env, _ string) error {
+	work := func(ctx context.Context, env *agent.Env, _ string) error {
 		client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 		if err != nil {
 			return err

@@ -17,11 +17,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
@@ -29,13 +29,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
-func waits(ctx context.Context, _ *lockstep.Env) error {
+func waits(ctx context.Context, _ *agent.Env) error {
 	<-ctx.Done()
 	return nil
 }
 
 // connects stands for the real controller, whose OVSDB server loads its rows from the store.
-func connects(ctx context.Context, env *lockstep.Env) error {
+func connects(ctx context.Context, env *agent.Env) error {
 	if _, err := env.Call(ctx, ovsdbstore.System, "rows"); err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func connects(ctx context.Context, env *lockstep.Env) error {
 }
 
 // ignoredIn runs a scenario twice with a program in place of its controller, and returns what the simulation ignores.
-func ignoredIn(t *testing.T, s *run.Story, program lockstep.Program) vacuity.Ignored {
+func ignoredIn(t *testing.T, s *run.Story, program agent.Program) vacuity.Ignored {
 	t.Helper()
 	first := simulator.IgnoredInputs(runProgram(t, s, program), true)
 	if diff := cmp.Diff(first, simulator.IgnoredInputs(runProgram(t, s, program), true)); diff != "" {
@@ -204,7 +204,7 @@ until: 2s`,
 }
 
 func TestIgnoredFieldOfAControllerIsANote(t *testing.T) {
-	got := ignoredIn(t, compileScenario(t, "given: {fakes: cluster}\nuntil: 5s"), func(ctx context.Context, env *lockstep.Env) error {
+	got := ignoredIn(t, compileScenario(t, "given: {fakes: cluster}\nuntil: 5s"), func(ctx context.Context, env *agent.Env) error {
 		pods := clientcorev1.NewForConfigOrDie(sim.RESTConfig(env)).Pods("default")
 		for _, name := range []string{"a", "b"} {
 			spec := corev1.PodSpec{HostNetwork: true, Containers: []corev1.Container{{Name: "a", Image: "a"}}}

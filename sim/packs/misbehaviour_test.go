@@ -11,8 +11,9 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -25,19 +26,19 @@ const idle = "until: 60s\nexpect:\n  - name: time-passes\n    never: 1 == 2\n"
 func TestControllersThatMisbehave(t *testing.T) {
 	tests := []struct {
 		name    string
-		program lockstep.Program
+		program agent.Program
 		check   string // the check that fails; empty if the run has no verdict
 		status  run.Status
 		says    []string
 	}{
 		{
 			name:    "panics",
-			program: func(context.Context, *lockstep.Env) error { panic("boom") },
+			program: func(context.Context, *agent.Env) error { panic("boom") },
 			check:   check.NoPanic, says: []string{"kube-ovn-controller panicked: boom", "misbehaviour_test.go"},
 		},
 		{
 			name: "panics where client-go catches it",
-			program: func(ctx context.Context, _ *lockstep.Env) error {
+			program: func(ctx context.Context, _ *agent.Env) error {
 				go wait.UntilWithContext(ctx, func(context.Context) { panic("worker") }, time.Second)
 				<-ctx.Done()
 				return nil
@@ -46,12 +47,12 @@ func TestControllersThatMisbehave(t *testing.T) {
 		},
 		{
 			name:    "returns",
-			program: func(context.Context, *lockstep.Env) error { return errors.New("no leader") },
+			program: func(context.Context, *agent.Env) error { return errors.New("no leader") },
 			check:   check.NoExit, says: []string{"kube-ovn-controller ended by itself at 0s: no leader"},
 		},
 		{
 			name: "leaves a goroutine",
-			program: func(ctx context.Context, _ *lockstep.Env) error {
+			program: func(ctx context.Context, _ *agent.Env) error {
 				go func() { select {} }()
 				<-ctx.Done()
 				return nil
@@ -60,14 +61,14 @@ func TestControllersThatMisbehave(t *testing.T) {
 		},
 		{
 			name: "does not stop",
-			program: func(context.Context, *lockstep.Env) error {
+			program: func(context.Context, *agent.Env) error {
 				select {}
 			},
 			check: check.NoLeak, says: []string{"process kube-ovn-controller did not return"},
 		},
 		{
 			name: "requests one object forever",
-			program: func(ctx context.Context, env *lockstep.Env) error {
+			program: func(ctx context.Context, env *agent.Env) error {
 				for ctx.Err() == nil {
 					sendGet(ctx, env, "/api/v1/namespaces/default/pods/x")
 				}
@@ -77,8 +78,8 @@ func TestControllersThatMisbehave(t *testing.T) {
 		},
 		{
 			name: "requeues one key forever",
-			program: func(ctx context.Context, env *lockstep.Env) error {
-				queue := lockstep.Queue(env, "nodes", workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]()))
+			program: func(ctx context.Context, env *agent.Env) error {
+				queue := agent.Queue(env, "nodes", workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[string]()))
 				go func() { <-ctx.Done(); queue.ShutDown() }()
 				for queue.Add("node-a"); ; {
 					key, shutdown := queue.Get()
@@ -93,9 +94,9 @@ func TestControllersThatMisbehave(t *testing.T) {
 		},
 		{
 			name: "logs forever",
-			program: func(ctx context.Context, env *lockstep.Env) error {
+			program: func(ctx context.Context, env *agent.Env) error {
 				for ctx.Err() == nil {
-					env.Note(lockstep.SourceLog, "info", "", "still here")
+					env.Note(protocol.SourceLog, "info", "", "still here")
 				}
 				return nil
 			},
@@ -103,7 +104,7 @@ func TestControllersThatMisbehave(t *testing.T) {
 		},
 		{
 			name: "blocks on a channel outside the simulation",
-			program: func(context.Context, *lockstep.Env) error {
+			program: func(context.Context, *agent.Env) error {
 				<-outside
 				return nil
 			},
@@ -124,14 +125,14 @@ func TestControllersThatMisbehave(t *testing.T) {
 		})
 	}
 	t.Run("later runs are unaffected", func(t *testing.T) {
-		r := runProgram(t, compileScenario(t, idle), func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
+		r := runProgram(t, compileScenario(t, idle), func(ctx context.Context, _ *agent.Env) error { <-ctx.Done(); return nil })
 		if r.Red() || r.Status != run.Judged {
 			t.Error(summary(r))
 		}
 	})
 }
 
-func sendGet(ctx context.Context, env *lockstep.Env, path string) {
+func sendGet(ctx context.Context, env *agent.Env, path string) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://cluster"+path, nil)
 	if err != nil {
 		panic(err)

@@ -9,13 +9,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // doNothing is a controller that only waits to be stopped.
-func doNothing(ctx context.Context, _ *lockstep.Env) error {
+func doNothing(ctx context.Context, _ *agent.Env) error {
 	<-ctx.Done()
 	return nil
 }

@@ -7,14 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // createConfigMaps watches ConfigMaps, creates three, and reads two. The VMI of the fixture owns the last two.
-func createConfigMaps(ctx context.Context, env *lockstep.Env) error {
+func createConfigMaps(ctx context.Context, env *agent.Env) error {
 	const owned = `,"ownerReferences":[{"apiVersion":"kubevirt.io/v1","kind":"VirtualMachineInstance","name":"vm","uid":"vmi-1"}]`
 	for _, r := range [][3]string{
 		{"GET", "?watch=true"}, {"POST", "", `"name":"part-a"`}, {"POST", "", `"name":"part-b"` + owned},

@@ -15,13 +15,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // reportStatefulSet records in the trace how a typed client sees a StatefulSet in a get, a list and a watch.
-func reportStatefulSet(ctx context.Context, env *lockstep.Env, _ string) error {
+func reportStatefulSet(ctx context.Context, env *agent.Env, _ string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err

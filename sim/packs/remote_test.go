@@ -12,8 +12,10 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
@@ -29,16 +31,16 @@ func TestServeVMIM(t *testing.T) {
 	}
 	subjects := packs.Simulator().Subjects()
 	i := slices.IndexFunc(subjects, func(s sim.Subject) bool { return s.Type == "kube-ovn" })
-	lockstep.Serve(t, map[string]lockstep.Program{
-		"kube-ovn-controller": func(ctx context.Context, env *lockstep.Env) error {
+	bubble.Serve(t, map[string]agent.Program{
+		"kube-ovn-controller": func(ctx context.Context, env *agent.Env) error {
 			return subjects[i].Run(ctx, env, os.Getenv(envVariant))
 		},
 	})
 }
 
 // remote returns a Remote that starts this test binary as its child process.
-func remote(tb testing.TB, variant string) *lockstep.Remote {
-	r := &lockstep.Remote{Command: func() *exec.Cmd {
+func remote(tb testing.TB, variant string) *coordinator.Remote {
+	r := &coordinator.Remote{Command: func() *exec.Cmd {
 		c := exec.Command(os.Args[0], "-test.run=^TestServeVMIM$")
 		c.Env = append(os.Environ(), envVariant+"="+variant)
 		return c

@@ -12,8 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
@@ -106,9 +107,9 @@ func TestBackOffIsExact(t *testing.T) {
 			continue
 		}
 		switch n.Op {
-		case lockstep.QueueGet:
+		case protocol.QueueGet:
 			starts = append(starts, n.At)
-		case lockstep.QueueDone:
+		case protocol.QueueDone:
 			ends = append(ends, n.At)
 		}
 	}
@@ -190,7 +191,7 @@ func TestSurprise(t *testing.T) {
 func TestJudgeFindsNondeterminism(t *testing.T) {
 	scenario := compileScenario(t, "until: 10s\nexpect:\n  - name: impossible\n    always: 1 == 2\n")
 	runs := 0
-	r := runProgram(t, scenario, func(ctx context.Context, env *lockstep.Env) error {
+	r := runProgram(t, scenario, func(ctx context.Context, env *agent.Env) error {
 		runs++
 		sendGet(ctx, env, fmt.Sprintf("/api/v1/namespaces/default/pods/p%d", runs))
 		<-ctx.Done()
@@ -206,7 +207,7 @@ func TestJudgeFindsNondeterminism(t *testing.T) {
 func TestJitterIsSeeded(t *testing.T) {
 	scenario := compileScenario(t, "until: 10s\nexpect:\n  - name: holds\n    never: 1 == 2\n")
 	hash := func(seed uint64) uint64 {
-		subject := sim.Subject{Type: "kube-ovn", Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+		subject := sim.Subject{Type: "kube-ovn", Run: func(ctx context.Context, env *agent.Env, _ string) error {
 			time.Sleep(wait.Jitter(time.Second, 1))
 			sendGet(ctx, env, "/api/v1/namespaces/default/pods/x")
 			<-ctx.Done()
@@ -242,7 +243,7 @@ func TestCompileRefusesObjects(t *testing.T) {
 // TestLongRunIsNotHung checks that a virtual month of an idle cluster completes and is not reported
 // as hung.
 func TestLongRunIsNotHung(t *testing.T) {
-	r := runProgram(t, compileScenario(t, "until: 720h\n"), func(ctx context.Context, _ *lockstep.Env) error { <-ctx.Done(); return nil })
+	r := runProgram(t, compileScenario(t, "until: 720h\n"), func(ctx context.Context, _ *agent.Env) error { <-ctx.Done(); return nil })
 	if r.Status != run.Judged || r.Red() {
 		t.Error(summary(r))
 	}

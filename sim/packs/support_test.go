@@ -11,8 +11,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -47,9 +47,9 @@ verdicts:
 }
 
 // runProgram runs a scenario with program in place of the controller.
-func runProgram(t *testing.T, scenario *run.Story, program lockstep.Program) *sim.Result {
+func runProgram(t *testing.T, scenario *run.Story, program agent.Program) *sim.Result {
 	t.Helper()
-	subject := sim.Subject{Type: "kube-ovn", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	subject := sim.Subject{Type: "kube-ovn", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		return program(ctx, env)
 	}}
 	return sim.Judge(t, scenario, "none", sim.Options{Subjects: []sim.Subject{subject}, Stuck: time.Second})

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -28,7 +28,7 @@ until: 5500ms
 `
 
 // callsAllSystems holds a connection to the database, and calls each system once a second.
-func callsAllSystems(ctx context.Context, env *lockstep.Env) error {
+func callsAllSystems(ctx context.Context, env *agent.Env) error {
 	go env.Call(ctx, ovsdbstore.System, engine.OpAwaitOutage)
 	client := http.Client{Transport: env.Systems()}
 	for {
@@ -86,7 +86,7 @@ func TestOutageOfTheWrongSystem(t *testing.T) {
 }
 
 // givesUp tries for two seconds to create an instance, which outlasts any single failure.
-func givesUp(ctx context.Context, env *lockstep.Env, _ string) error {
+func givesUp(ctx context.Context, env *agent.Env, _ string) error {
 	client := http.Client{Transport: env.Systems()}
 	for range 20 {
 		select {

@@ -10,9 +10,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -83,7 +83,7 @@ func (d *document) replaceable() []string {
 }
 
 // main declares the field that runs a program's unmodified main function.
-func (d *document) main(pod *lockstep.Pod) syntax.Field {
+func (d *document) main(pod *agent.Pod) syntax.Field {
 	return d.Mapping("main", "run the package's own main function, with the arguments, environment and files of its Deployment", syntax.Mapping{What: "main", Fields: syntax.Fields{
 		d.Text("command", "the program's name in os.Args[0], such as /bin/web-hooks; some programs choose their role by it", &pod.Command),
 		d.lines("args", "the command-line arguments", "--leader-elect", &pod.Args),

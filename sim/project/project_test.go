@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -74,7 +74,7 @@ exec: [{command: ls}]
 		Trees: []project.Tree{
 			{Name: "new", Config: tree.Config{
 				Tree: tree.Tree{Dir: "../..", Package: "./cmd"},
-				Main: &lockstep.Pod{Args: []string{"-v", "1"}, Env: map[string]string{"POD_NAMESPACE": "system", "EMPTY": ""}, Services: map[string]string{"hooks.system.svc:443": "9443"}},
+				Main: &agent.Pod{Args: []string{"-v", "1"}, Env: map[string]string{"POD_NAMESPACE": "system", "EMPTY": ""}, Services: map[string]string{"hooks.system.svc:443": "9443"}},
 			}},
 			{Name: "old", Config: tree.Config{
 				Tree:    tree.Tree{Dir: "../../old", Package: "./pkg", Flags: []string{"-tags=integration"}},

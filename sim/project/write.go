@@ -6,7 +6,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -23,7 +23,7 @@ type Sketch struct {
 type Program struct {
 	Name, Dir, Package string
 	Flags              []string // the go build flags
-	Pod                lockstep.Pod
+	Pod                agent.Pod
 }
 
 // These types define the order of the keys in the file.

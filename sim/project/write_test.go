@@ -7,12 +7,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 func TestSketchKeepsEveryFieldOfAPod(t *testing.T) {
-	pod := lockstep.Pod{
+	pod := agent.Pod{
 		Command: "/manager", Args: []string{"-v"}, Env: map[string]string{"A": "b"}, Namespace: "shop", ServiceAccount: "manager",
 		Files: map[string]string{"/etc/a": "text"}, Image: map[string]string{"/app": "."}, WorkingDir: "/app",
 		Certificates: []string{"/certs"}, CertificateFiles: []string{"/app/ca.crt"},

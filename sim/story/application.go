@@ -8,7 +8,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -101,7 +101,7 @@ func (d *document) applicationRoute(r *ApplicationRoute) syntax.Mapping {
 	last := len(m.Fields) - 1
 	m.Fields[last] = d.template(m.Fields[last], func() any { return r.Answer })
 	m.Fields = append(m.Fields,
-		d.Name("exec", "a command that is executed in the pod, in which * matches any text; answer is its output", &r.Path, func(syntax.Name) { r.Method = lockstep.MethodExec }),
+		d.Name("exec", "a command that is executed in the pod, in which * matches any text; answer is its output", &r.Path, func(syntax.Name) { r.Method = protocol.MethodExec }),
 		d.Number("exitCode", "the exit code of the command; if it is not 0, answer is written to standard error", &r.ExitCode, 0, 255),
 		d.template(d.Name("when", "a CEL expression that must be true for the route to match", &r.When, func(n syntax.Name) {
 			if !strings.HasPrefix(n.Text, "${") {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -117,7 +117,7 @@ func (d *document) route(r *Route) syntax.Mapping {
 	for _, method := range methods {
 		fields = append(fields, d.Name(method, cmp.Or(methodTexts[method], pathText), new(string), func(path syntax.Name) {
 			r.Method, r.Path = strings.ToUpper(method), path.Text
-			if !lockstep.IsText(r.Method) {
+			if !protocol.IsText(r.Method) {
 				d.isPath(path)
 			}
 		}))

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"text/template"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
@@ -65,7 +65,7 @@ func render(text string, functions template.FuncMap, data any) ([]byte, error) {
 // Bind returns a starter binding, the test file that builds the controller, for the source tree's
 // package. It compiles as it is, and its comments say what to fill in. For the style "main", pod
 // supplies the pod's settings.
-func Bind(tree Tree, style string, pod lockstep.Pod) ([]byte, error) {
+func Bind(tree Tree, style string, pod agent.Pod) ([]byte, error) {
 	text, ok := styles[style]
 	if !ok {
 		return nil, nearest.Unknown("--style: unknown style", style, Styles())
@@ -83,8 +83,8 @@ func Bind(tree Tree, style string, pod lockstep.Pod) ([]byte, error) {
 	}
 	data := struct {
 		Name, Package, Folder, Program string
-		Pod                            lockstep.Pod
-	}{m.Name, m.ImportPath, tree.Package, discover.ProgramName, lockstep.Pod{
+		Pod                            agent.Pod
+	}{m.Name, m.ImportPath, tree.Package, discover.ProgramName, agent.Pod{
 		Command: pod.Command, Args: append([]string{}, pod.Args...), Certificates: append([]string{}, pod.Certificates...), Namespace: cmp.Or(pod.Namespace, "default"), ServiceAccount: cmp.Or(pod.ServiceAccount, "default"),
 		Env: maps.Collect(maps.All(pod.Env)), Files: maps.Collect(maps.All(pod.Files)), Services: maps.Collect(maps.All(pod.Services)),
 		Secrets: maps.Collect(maps.All(pod.Secrets)), Image: maps.Collect(maps.All(pod.Image)), WorkingDir: cmp.Or(pod.WorkingDir, "/"),

@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -32,7 +32,7 @@ func TestBindCompiles(t *testing.T) {
 			if !night.Enabled() && test.plain {
 				t.Skip("nightly: gate-manager.bats covers another version of controller-runtime")
 			}
-			text, err := Bind(test.tree, test.style, lockstep.Pod{})
+			text, err := Bind(test.tree, test.style, agent.Pod{})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -54,7 +54,7 @@ func TestBindCompiles(t *testing.T) {
 
 func TestBindWritesSingleCertificates(t *testing.T) {
 	dir := testfiles.New(t, map[string]string{"go.mod": tinyMod, "main.go": "package main\n"})
-	text, err := Bind(Tree{Dir: dir, Package: "."}, styleMain, lockstep.Pod{CertificateFiles: []string{"/app/ca.crt"}})
+	text, err := Bind(Tree{Dir: dir, Package: "."}, styleMain, agent.Pod{CertificateFiles: []string{"/app/ca.crt"}})
 	if want := `CertificateFiles: []string{"/app/ca.crt"},`; err != nil || !strings.Contains(string(text), want) {
 		t.Errorf("want %s, got %v and\n%s", want, err, text)
 	}
@@ -83,7 +83,7 @@ func TestBindRefuses(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			if _, err := Bind(test.tree, test.style, lockstep.Pod{}); err == nil || !strings.Contains(err.Error(), test.want) {
+			if _, err := Bind(test.tree, test.style, agent.Pod{}); err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("got %v, want %q in it", err, test.want)
 			}
 		})

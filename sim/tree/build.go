@@ -21,7 +21,7 @@ type BuildError = build.CompileError
 
 // Debug configures a build for a debugger. The tree's own packages are compiled without
 // optimization, with debug information and with absolute paths. Its dependencies come from the build
-// cache, as in a normal build. The children report lockstep.Visits.
+// cache, as in a normal build. The children report protocol.Visit messages.
 type Debug struct {
 	// Output receives what the programs of a binding print. It may be nil.
 	Output io.Writer

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
@@ -190,8 +190,8 @@ func (a *Actor) program(process story.Controller) (string, error) {
 
 // Ensemble builds the binaries that a run of the given variant needs, and assigns each controller
 // to the binary of its source tree.
-func (c Cast) Ensemble(controllers []story.Controller, variant string) (*lockstep.Ensemble, error) {
-	e := &lockstep.Ensemble{Roles: map[string]lockstep.Role{}}
+func (c Cast) Ensemble(controllers []story.Controller, variant string) (*coordinator.Ensemble, error) {
+	e := &coordinator.Ensemble{Roles: map[string]coordinator.Role{}}
 	for _, process := range controllers {
 		a, set := c.Of(process, variant)
 		if a == nil {

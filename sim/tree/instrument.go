@@ -9,7 +9,7 @@ import (
 
 // Traced instruments a Go file so that it records the branches that it takes, the statements that it
 // executes and, in runs that ask for it, the functions that it enters. path is the file's name in
-// recorded locations, and from is lockstep's import path. Line numbers do not change. Generated files
+// recorded locations, and from is the import path of package tracing. Line numbers do not change. Generated files
 // and files that do not parse are returned unchanged.
 func Traced(text []byte, path, from string) []byte {
 	return instrument.Traced(text, path, from)

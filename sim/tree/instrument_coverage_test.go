@@ -11,8 +11,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -140,8 +141,8 @@ func TestCoverageEqualsThatOfGoTest(t *testing.T) {
 	if err := s.Build(s.Sets); err != nil {
 		t.Fatal(err)
 	}
-	begin := func(time.Time) lockstep.Engine { return &noteEngine{} }
-	first, again := s.Runner(None)(begin, lockstep.Options{}), s.Runner(None)(begin, lockstep.Options{})
+	begin := func(time.Time) protocol.Engine { return &noteEngine{} }
+	first, again := s.Runner(None)(begin, bubble.Options{}), s.Runner(None)(begin, bubble.Options{})
 	if !slices.Equal(first.Blocks, again.Blocks) {
 		t.Errorf("expected the same blocks twice, found\n%x\n%x", first.Blocks, again.Blocks)
 	}

@@ -7,7 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A tracer filters out the messages about executed functions, so that its engine sees the same
@@ -17,10 +18,10 @@ type tracer struct {
 	ran []string
 }
 
-func (e *tracer) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
-	var rest []lockstep.Arrival
+func (e *tracer) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
+	var rest []protocol.Arrival
 	for _, a := range arrivals {
-		if a.Source == lockstep.SourceCode {
+		if a.Source == protocol.SourceCode {
 			e.ran = append(e.ran, a.Callers...)
 		} else {
 			rest = append(rest, a)
@@ -33,7 +34,7 @@ func (e *tracer) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 func testTracedRunsAreTheSame(t *testing.T, s *Subject) {
 	runOnce := func(traced bool) *tracer {
 		e := &tracer{electionEngine: &electionEngine{}}
-		if rep := s.Runner(None)(func(time.Time) lockstep.Engine { return e }, lockstep.Options{Seed: 1, Callers: traced}); !rep.Clean() {
+		if rep := s.Runner(None)(func(time.Time) protocol.Engine { return e }, bubble.Options{Seed: 1, Callers: traced}); !rep.Clean() {
 			t.Fatalf("the run did not end cleanly: %+v", rep)
 		}
 		return e
@@ -49,8 +50,8 @@ func testTracedRunsAreTheSame(t *testing.T, s *Subject) {
 
 // A run reports the same branches each time, and whether its process is shared with other runs.
 func testRunsReportBranches(t *testing.T, s *Subject) {
-	begin := func(time.Time) lockstep.Engine { return &electionEngine{} }
-	o := lockstep.Options{Seed: 1}
+	begin := func(time.Time) protocol.Engine { return &electionEngine{} }
+	o := bubble.Options{Seed: 1}
 	first, again, alone := s.Runner(None)(begin, o), s.Runner(None)(begin, o), s.Alone(None)(begin, o)
 	if len(first.Branches) < 3 || !slices.Equal(first.Branches, again.Branches) || !slices.Equal(first.Branches, alone.Branches) {
 		t.Errorf("expected the same branches three times, found\n%v\n%v\n%v", first.Branches, again.Branches, alone.Branches)

@@ -16,9 +16,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -154,7 +157,7 @@ func TestIsolation(t *testing.T) {
 	config := Config{Tree: Tree{Dir: testfiles.New(t, files), Package: "."}, Cache: t.TempDir()}
 	operator := func(t *testing.T, programs isolation.Programs, env map[string]string) *Subject {
 		t.Helper()
-		config.Main, config.Isolation = &lockstep.Pod{Env: env}, isolation.Settings{Programs: programs, Log: log}
+		config.Main, config.Isolation = &agent.Pod{Env: env}, isolation.Settings{Programs: programs, Log: log}
 		s := open(t, config)
 		if err := s.Build(s.Sets); err != nil {
 			t.Fatal(err)
@@ -243,7 +246,7 @@ func logOf(t *testing.T, s *Subject, programs isolation.Programs) []string {
 	t.Helper()
 	var engine podEngine
 	controller := story.Controller{Name: "p", Type: story.TypeTree, Program: discover.ProgramName, StartedPrograms: string(programs)}
-	if report := s.Runner(None, controller)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{}); !report.Clean() || len(engine.log) == 0 {
+	if report := s.Runner(None, controller)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{}); !report.Clean() || len(engine.log) == 0 {
 		t.Fatalf("want a clean run, got %+v and %q", report, engine.log)
 	}
 	return engine.log
@@ -257,9 +260,9 @@ func init() {
 	if len(args) < 2 {
 		return
 	}
-	remote := &lockstep.Remote{Once: true, Command: func() *exec.Cmd { return exec.Command(args[0], args[1:]...) }}
-	ensemble := lockstep.Ensemble{Remotes: []*lockstep.Remote{remote}, Roles: map[string]lockstep.Role{"p": {Remote: remote, Program: discover.ProgramName}}}
-	report := ensemble.Run(func(time.Time) lockstep.Engine { return &podEngine{} }, lockstep.Options{Stuck: time.Hour})
+	remote := &coordinator.Remote{Once: true, Command: func() *exec.Cmd { return exec.Command(args[0], args[1:]...) }}
+	ensemble := coordinator.Ensemble{Remotes: []*coordinator.Remote{remote}, Roles: map[string]coordinator.Role{"p": {Remote: remote, Program: discover.ProgramName}}}
+	report := ensemble.Run(func(time.Time) protocol.Engine { return &podEngine{} }, bubble.Options{Stuck: time.Hour})
 	panic(fmt.Sprintf("the operator should spin forever: %+v", report))
 }
 

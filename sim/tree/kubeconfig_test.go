@@ -10,8 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -47,7 +48,7 @@ func TestUsersClusterIsOutOfReach(t *testing.T) {
 	t.Setenv("REGION", "north")
 	_, s := operatorWith(t, loggingInMain)
 	var engine podEngine
-	s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+	s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 	if diff := cmp.Diff([]string{"info : token: region:", "ended: exit status 0"}, engine.log); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
 	}

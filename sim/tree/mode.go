@@ -4,19 +4,20 @@ import (
 	"fmt"
 	"os/exec"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
 // remoteOf returns the child processes that run a controller with a patch set. A controller with
 // arguments, variables or restrictions of its own gets separate children of the same binary.
-func (s *Subject) remoteOf(c story.Controller, set string) *lockstep.Remote {
+func (s *Subject) remoteOf(c story.Controller, set string) *coordinator.Remote {
 	plain := s.remotes[set]
 	var variables []string
 	if c.Mode != nil {
-		variables = append(variables, (&lockstep.Mode{Args: c.Mode.Args, Env: c.Mode.Env}).Variable())
+		variables = append(variables, (&agent.Mode{Args: c.Mode.Args, Env: c.Mode.Env}).Variable())
 	}
 	usual := s.environment.settings.Policy()
 	if own := usual.Stricter(isolation.Programs(c.StartedPrograms)); own != usual {

@@ -8,7 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -142,8 +144,8 @@ func (s *Subject) treeOf(c story.Controller, set string) (*Subject, string) {
 
 // ensemble assigns each of a scenario's controllers to the binary of its source tree. Built-in
 // controllers run in this process.
-func (s *Subject) ensemble(set string, controllers []story.Controller) *lockstep.Ensemble {
-	e := &lockstep.Ensemble{Remotes: []*lockstep.Remote{s.remotes[set]}, Roles: map[string]lockstep.Role{}}
+func (s *Subject) ensemble(set string, controllers []story.Controller) *coordinator.Ensemble {
+	e := &coordinator.Ensemble{Remotes: []*coordinator.Remote{s.remotes[set]}, Roles: map[string]coordinator.Role{}}
 	for _, c := range controllers {
 		if a, _ := s.actorOf(c); a != nil {
 			c.Program, _ = a.program(c) // building the cast has reported the error
@@ -158,7 +160,7 @@ func (s *Subject) ensemble(set string, controllers []story.Controller) *lockstep
 }
 
 // numberReplicas numbers the processes of an ensemble that compete for the same Lease in their own code.
-func numberReplicas(e *lockstep.Ensemble, controllers []story.Controller) {
+func numberReplicas(e *coordinator.Ensemble, controllers []story.Controller) {
 	replicas := map[string]int{} // by Lease
 	for _, c := range controllers {
 		if role, isReal := e.Roles[c.Name]; isReal && c.ElectsItself() {
@@ -169,8 +171,8 @@ func numberReplicas(e *lockstep.Ensemble, controllers []story.Controller) {
 	}
 }
 
-func (s *Subject) role(c story.Controller, set string) lockstep.Role {
-	return lockstep.Role{Remote: s.remoteOf(c, set), Program: cmp.Or(c.Program, c.Name), Lease: c.Lease}
+func (s *Subject) role(c story.Controller, set string) coordinator.Role {
+	return coordinator.Role{Remote: s.remoteOf(c, set), Program: cmp.Or(c.Program, c.Name), Lease: c.Lease}
 }
 
 // Elects reports whether the binding runs leader election when a scenario written for a built-in
@@ -179,12 +181,12 @@ func (s *Subject) Elects() bool { return s.binding.Elects }
 
 // Runner returns the function, for simulator.Options, that runs a scenario's controllers with a patch
 // set. The set must have been built.
-func (s *Subject) Runner(set string, controllers ...story.Controller) func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report {
+func (s *Subject) Runner(set string, controllers ...story.Controller) func(func(time.Time) protocol.Engine, bubble.Options) protocol.Report {
 	return s.ensemble(set, controllers).Run
 }
 
 // Alone is like Runner, but each run gets fresh processes.
-func (s *Subject) Alone(set string, controllers ...story.Controller) func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report {
+func (s *Subject) Alone(set string, controllers ...story.Controller) func(func(time.Time) protocol.Engine, bubble.Options) protocol.Report {
 	e := s.ensemble(set, controllers)
 	e.Alone = true
 	return e.Run

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/build"
 	"github.com/vmreplay/vmreplay/sim/internal/build/tripwire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A wiredSet knows where the binary of a patch set differs from those of its subsets, and which scenarios have got there.
@@ -115,7 +115,7 @@ func (s *Subject) takeObserver(w *wiredSet) *observer {
 		return o
 	}
 	o := &observer{Subject: &Subject{tree: s.tree, binding: s.binding, environment: s.environment, others: s.others, cast: s.cast}}
-	o.remotes = map[string]*lockstep.Remote{
+	o.remotes = map[string]*coordinator.Remote{
 		w.set.Name: adjusted(s.remotes[w.set.Name], func(cmd *exec.Cmd) { cmd.Env = append(cmd.Environ(), tripwire.Variable+"="+o.file) }),
 	}
 	return o
@@ -144,8 +144,8 @@ func tripsAny(tripped []tripwire.Wire, c *tripwire.Contrast) bool {
 }
 
 // adjusted returns separate children of the binary of plain, whose commands adjust has changed.
-func adjusted(plain *lockstep.Remote, adjust func(*exec.Cmd)) *lockstep.Remote {
-	return &lockstep.Remote{Isolate: plain.Isolate, Once: plain.Once, Seeded: plain.Seeded, Output: plain.Output, Command: func() *exec.Cmd {
+func adjusted(plain *coordinator.Remote, adjust func(*exec.Cmd)) *coordinator.Remote {
+	return &coordinator.Remote{Isolate: plain.Isolate, Once: plain.Once, Seeded: plain.Seeded, Output: plain.Output, Command: func() *exec.Cmd {
 		cmd := plain.Command()
 		adjust(cmd)
 		return cmd

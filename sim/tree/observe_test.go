@@ -8,7 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
@@ -66,7 +67,7 @@ func buildAll(t *testing.T, c Config) *Subject {
 func observe(s *Subject, program string) (sameRuns []string) {
 	return s.Observe(program, All, func(observed *Subject) {
 		run := observed.Runner(All, story.Controller{Name: "p", Program: program, Type: story.TypeTree})
-		run(func(time.Time) lockstep.Engine { return &noteEngine{} }, lockstep.Options{})
+		run(func(time.Time) protocol.Engine { return &noteEngine{} }, bubble.Options{})
 	})
 }
 

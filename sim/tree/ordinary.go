@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -15,7 +15,7 @@ var ErrNoMain = errors.New("expected an operator that runs from its own main fun
 type Ordinary struct {
 	Binary string
 	// Pod has the paths of its image relative to Dir.
-	Pod lockstep.Pod
+	Pod agent.Pod
 	Dir string
 }
 

@@ -9,9 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -20,17 +22,17 @@ import (
 type electionEngine struct {
 	log    strings.Builder
 	winner string
-	open   []lockstep.Arrival
+	open   []protocol.Arrival
 }
 
-func (o *electionEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (o *electionEngine) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	if now == 0 && len(arrivals) == 0 && o.log.Len() == 0 {
 		fmt.Fprintln(&o.log, "start")
-		return lockstep.Turn{Actions: []lockstep.Action{{Kind: lockstep.Start, Process: "election"}}}
+		return protocol.Turn{Actions: []protocol.Action{{Kind: protocol.Start, Process: "election"}}}
 	}
 	for _, a := range arrivals {
 		fmt.Fprintln(&o.log, now, a.Kind, a.ID, a.Method, a.Path, string(a.Body), a.Text)
-		if a.Kind == lockstep.Request {
+		if a.Kind == protocol.Request {
 			o.open = append(o.open, a)
 		}
 		if a.Method == http.MethodPut {
@@ -38,12 +40,12 @@ func (o *electionEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival
 		}
 	}
 	if len(arrivals) > 0 || len(o.open) == 0 {
-		return lockstep.Turn{Until: now + time.Millisecond, Done: o.winner != "" || now > time.Minute}
+		return protocol.Turn{Until: now + time.Millisecond, Done: o.winner != "" || now > time.Minute}
 	}
 	next := o.open[0]
 	o.open = o.open[1:]
-	return lockstep.Turn{Actions: []lockstep.Action{{
-		Kind: lockstep.Respond, ID: next.ID, Status: 200, Body: []byte(`{"ada":true,"bob":true,"cleo":true,"dan":true,"eve":true}`),
+	return protocol.Turn{Actions: []protocol.Action{{
+		Kind: protocol.Respond, ID: next.ID, Status: 200, Body: []byte(`{"ada":true,"bob":true,"cleo":true,"dan":true,"eve":true}`),
 	}}}
 }
 
@@ -67,17 +69,17 @@ func TestPatchedRuntimeIsDeterministic(t *testing.T) {
 // For a controller that uses every source of nondeterminism, runs with the same seed are identical
 // in any process, and other seeds give other outcomes.
 func testSeedsDecideRuns(t *testing.T, s *Subject) {
-	runOnce := func(run func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report, o lockstep.Options) *electionEngine {
+	runOnce := func(run func(func(time.Time) protocol.Engine, bubble.Options) protocol.Report, o bubble.Options) *electionEngine {
 		t.Helper()
 		engine := &electionEngine{}
-		if rep := run(func(time.Time) lockstep.Engine { return engine }, o); !rep.Clean() || engine.winner == "" {
+		if rep := run(func(time.Time) protocol.Engine { return engine }, o); !rep.Clean() || engine.winner == "" {
 			t.Fatalf("the run did not end cleanly: %+v\n%s", rep, engine.log.String())
 		}
 		return engine
 	}
 	winners := map[string]bool{}
 	for seed := range uint64(50) {
-		o := lockstep.Options{Seed: seed}
+		o := bubble.Options{Seed: seed}
 		first := runOnce(s.Runner(None), o)
 		winners[first.winner] = true
 		again := runOnce(s.Runner(None), o)
@@ -91,9 +93,9 @@ func testSeedsDecideRuns(t *testing.T, s *Subject) {
 	if len(winners) < 3 {
 		t.Errorf("50 seeds have %d different outcomes, want 3 or more", len(winners))
 	}
-	usual := runOnce(s.Runner(None), lockstep.Options{Seed: 1}).log.String()
+	usual := runOnce(s.Runner(None), bubble.Options{Seed: 1}).log.String()
 	for purpose := range 3 {
-		o := lockstep.Options{Seed: 1}
+		o := bubble.Options{Seed: 1}
 		for changed := false; !changed; {
 			if o.Chances[purpose]++; o.Chances[purpose] > 50 {
 				t.Fatalf("no seed for randomness of kind %d changes the run", purpose)
@@ -138,7 +140,7 @@ func TestUnsupportedGo(t *testing.T) {
 
 func emptyMain(t *testing.T) Config {
 	dir := testfiles.New(t, map[string]string{"go.mod": tinyMod, "main.go": "package main\n\nimport _ \"database/sql\"\n\nfunc main() {}\n"})
-	return Config{Tree: Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Kinds: []string{None}, Cache: t.TempDir()}
+	return Config{Tree: Tree{Dir: dir, Package: "."}, Main: &agent.Pod{}, Kinds: []string{None}, Cache: t.TempDir()}
 }
 
 func TestMainNeedsPatchedRuntime(t *testing.T) {

@@ -8,7 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -74,7 +75,7 @@ func TestFoldersOfAPod(t *testing.T) {
 	}
 	for range 2 {
 		var engine podEngine
-		report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+		report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 		if diff := cmp.Diff(want, engine.log); diff != "" || !report.Clean() {
 			t.Errorf("want a clean report, got %+v, and (-want +got)\n%s", report, diff)
 		}

@@ -11,7 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -133,26 +134,26 @@ type podEngine struct {
 	restarts int // how many times to restart the program
 }
 
-func (s *podEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (s *podEngine) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	if !s.started {
 		s.started = true
-		return lockstep.Turn{Actions: []lockstep.Action{{Kind: lockstep.Start, Process: "p"}}, Until: 4 * time.Hour}
+		return protocol.Turn{Actions: []protocol.Action{{Kind: protocol.Start, Process: "p"}}, Until: 4 * time.Hour}
 	}
-	turn := lockstep.Turn{Until: 4 * time.Hour, Done: now >= 4*time.Hour}
+	turn := protocol.Turn{Until: 4 * time.Hour, Done: now >= 4*time.Hour}
 	for _, a := range arrivals {
 		switch a.Kind {
-		case lockstep.Request:
+		case protocol.Request:
 			s.log = append(s.log, a.Method+" "+a.System+a.Path)
-			answer := lockstep.Action{Kind: lockstep.Respond, ID: a.ID, Status: 200, Body: []byte("no pods")}
+			answer := protocol.Action{Kind: protocol.Respond, ID: a.ID, Status: 200, Body: []byte("no pods")}
 			if a.System != "" {
-				answer = lockstep.Action{Kind: lockstep.Fail, ID: a.ID, Error: lockstep.Refused}
+				answer = protocol.Action{Kind: protocol.Fail, ID: a.ID, Error: protocol.Refused}
 			}
 			turn.Actions = append(turn.Actions, answer)
-		case lockstep.Exit:
+		case protocol.Exit:
 			s.log = append(s.log, "ended: "+a.Text)
 			if turn.Done = s.restarts == 0; !turn.Done {
 				s.restarts--
-				turn.Actions = append(turn.Actions, lockstep.Action{Kind: lockstep.Stop, Process: "p"}, lockstep.Action{Kind: lockstep.Start, Process: "p"})
+				turn.Actions = append(turn.Actions, protocol.Action{Kind: protocol.Stop, Process: "p"}, protocol.Action{Kind: protocol.Start, Process: "p"})
 			}
 		default:
 			s.log = append(s.log, fmt.Sprintf("%s %s: %s", a.Op, a.Key, a.Text))
@@ -178,7 +179,7 @@ func TestFlagsBeforeMain(t *testing.T) {
 		"var mode = flag.String(\"mode\", \"\", \"\")\n\nfunc init() { flag.Parse() }\n\nfunc main() {\n").Replace(ownMain)
 	_, s := operatorWith(t, early)
 	var engine podEngine
-	report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+	report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 	if !report.Clean() || len(engine.log) == 0 || engine.log[0] != "info : fast pod system color: red <nil> <nil> <nil>" {
 		t.Errorf("want the pod's mode, got %+v and %v", report, engine.log)
 	}
@@ -202,14 +203,14 @@ func TestOwnMain(t *testing.T) {
 	}
 	for range 3 {
 		var engine podEngine
-		report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+		report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 		if diff := cmp.Diff(want, engine.log); diff != "" || !report.Clean() {
 			t.Errorf("want a clean report, got %+v, and (-want +got)\n%s", report, diff)
 		}
 	}
 	// Flags can be registered only once per process, so each restart gets a new process.
 	engine := podEngine{restarts: 2}
-	report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+	report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 	if diff := cmp.Diff(slices.Concat(want, want, want), engine.log); diff != "" || !report.Clean() {
 		t.Errorf("started three times: want a clean report, got %+v, and (-want +got)\n%s", report, diff)
 	}
@@ -239,7 +240,7 @@ func TestMainThatPanics(t *testing.T) {
 	} {
 		_, s := operatorWith(t, strings.Replace(panickingMain, `errors.New("no disk")`, cause, 1))
 		var engine podEngine
-		report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+		report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 		got := regexp.MustCompile(`(goroutine|bubble) \d+`).ReplaceAllString(strings.Join(engine.log, "\n"), "$1 N")
 		if !report.Clean() || !strings.HasPrefix(got, want) {
 			t.Errorf("panic(%s): want a clean report, got %+v; want\n%s\ngot\n%s", cause, report, want, got)
@@ -289,7 +290,7 @@ func main() {
 func TestFileEvents(t *testing.T) {
 	dir, s := operatorWith(t, watchingMain)
 	var engine podEngine
-	report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+	report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 	if !report.Clean() || !slices.Equal(engine.log, []string{"info : <nil> <nil> <nil>", "info : late: 0", "ended: exit status 0"}) {
 		t.Errorf("want each file event at once, got %+v and %v", report, engine.log)
 	}

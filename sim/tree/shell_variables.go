@@ -7,15 +7,15 @@ import (
 	"path"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
 // takeShellVariables returns the pod without the variables whose values come from the shell. The children inherit those,
 // so that no file of the cache holds them. It also has the pod's credentials masked.
-func (s *Subject) takeShellVariables(pod lockstep.Pod) (lockstep.Pod, error) {
+func (s *Subject) takeShellVariables(pod agent.Pod) (agent.Pod, error) {
 	if err := mask.CheckShellMentions(pod.Args, pod.Env); err != nil {
 		return pod, err
 	}
@@ -35,17 +35,17 @@ func (s *Subject) takeShellVariables(pod lockstep.Pod) (lockstep.Pod, error) {
 // checkShellVariables fails if the shell lacks a variable that a scenario takes from it for a controller. It also has the
 // credentials of the controller's modes masked.
 func checkShellVariables(c story.Controller, timeline []story.Event) error {
-	var modes []lockstep.Mode
+	var modes []agent.Mode
 	if c.Mode != nil {
-		modes = append(modes, lockstep.Mode(*c.Mode))
+		modes = append(modes, agent.Mode(*c.Mode))
 	}
 	for _, e := range timeline {
 		restart, isRestart := e.Do.(*event.Restart)
 		if isRestart && restart.Args != nil {
-			modes = append(modes, lockstep.Mode{Args: *restart.Args})
+			modes = append(modes, agent.Mode{Args: *restart.Args})
 		}
 		if isRestart && restart.Env != nil {
-			modes = append(modes, lockstep.Mode{Env: *restart.Env})
+			modes = append(modes, agent.Mode{Env: *restart.Env})
 		}
 	}
 	for _, mode := range modes {

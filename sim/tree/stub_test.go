@@ -10,8 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -100,10 +101,10 @@ func main() {
 // A stubEngine answers for the external systems that a program dials itself.
 type stubEngine struct{ log []string }
 
-func (s *stubEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
-	turn := lockstep.Turn{Until: time.Hour, Done: now >= time.Hour}
+func (s *stubEngine) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
+	turn := protocol.Turn{Until: time.Hour, Done: now >= time.Hour}
 	if now == 0 && len(arrivals) == 0 {
-		turn.Actions = []lockstep.Action{{Kind: lockstep.Start, Process: "p"}}
+		turn.Actions = []protocol.Action{{Kind: protocol.Start, Process: "p"}}
 	}
 	answers := map[string]string{
 		"CONNECT users.db:5432/sql": "", "CONNECT plain.svc:50051/grpc": "", "CONNECT secure.svc:443/grpc": "",
@@ -115,19 +116,19 @@ func (s *stubEngine) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lo
 		"GRPC secure.svc:443/shop.Disks/Watch":                                        `[{"name": "b"}, {"name": "c"}]`,
 	}
 	for _, a := range arrivals {
-		if a.Kind != lockstep.Request {
+		if a.Kind != protocol.Request {
 			s.log = append(s.log, strings.TrimSpace(a.Op+" "+a.Text))
-			turn.Done = turn.Done || a.Kind == lockstep.Exit
+			turn.Done = turn.Done || a.Kind == protocol.Exit
 			continue
 		}
 		request := a.Method + " " + a.System + a.Path
 		s.log = append(s.log, strings.TrimSpace(request+" "+string(a.Body)))
 		body, known := answers[request]
-		answer := lockstep.Action{Kind: lockstep.Respond, ID: a.ID, Status: 200, Body: []byte(body)}
+		answer := protocol.Action{Kind: protocol.Respond, ID: a.ID, Status: 200, Body: []byte(body)}
 		switch {
 		case known:
-		case a.Method == lockstep.ToConnect:
-			answer = lockstep.Action{Kind: lockstep.Fail, ID: a.ID, Error: lockstep.Refused}
+		case a.Method == protocol.ToConnect:
+			answer = protocol.Action{Kind: protocol.Fail, ID: a.ID, Error: protocol.Refused}
 		default:
 			answer.Status, answer.Body = 403, []byte("not you")
 		}
@@ -185,7 +186,7 @@ func checkStubs(t *testing.T, dir string, calls []string) {
 	}, calls, []string{"exit status 0"})
 	for range 3 {
 		var engine stubEngine
-		report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+		report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 		if diff := cmp.Diff(want, engine.log); diff != "" || !report.Clean() {
 			t.Errorf("want a clean report, got %+v, and (-want +got)\n%s", report, diff)
 		}

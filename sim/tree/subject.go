@@ -8,12 +8,14 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/build"
 	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
 	"github.com/vmreplay/vmreplay/sim/internal/build/cache"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // Config configures a Subject.
@@ -22,7 +24,7 @@ type Config struct {
 	Binding string // path of the test file that builds the controller
 	// Main, if not nil, is the pod in which the package's own main function runs. No binding is
 	// needed then.
-	Main    *lockstep.Pod
+	Main    *agent.Pod
 	Patches string   // glob pattern of the patch files; empty means none
 	Kinds   []string // kinds of patch sets; empty means all
 	// Isolate gives each run its own process.
@@ -49,18 +51,18 @@ type Subject struct {
 	Warning string
 
 	isolate     bool
-	pod         string        // path of the file with Config.Main
-	main        *lockstep.Pod // Config.Main, unless a pack's binding runs it
-	fromShell   []string      // the NAME=value pairs that Config.Main takes from the shell
+	pod         string     // path of the file with Config.Main
+	main        *agent.Pod // Config.Main, unless a pack's binding runs it
+	fromShell   []string   // the NAME=value pairs that Config.Main takes from the shell
 	tree        *Tree
 	binding     *binding.BindingFile
 	debug       *Debug
 	binaries    *build.OperatorBuild // nil if a bundle has the binary
 	cache       *cache.BuildCache
 	environment environment
-	remotes     map[string]*lockstep.Remote   // the child processes of each patch set
-	wired       map[string]*wiredSet          // by the name of each patch set that was built
-	changes     map[string]build.ChangedFiles // the results of changesOf, by Set.id
+	remotes     map[string]*coordinator.Remote // the child processes of each patch set
+	wired       map[string]*wiredSet           // by the name of each patch set that was built
+	changes     map[string]build.ChangedFiles  // the results of changesOf, by Set.id
 	others      []*companion
 	cast        Cast // see RunBeside
 	sourcesOnce sync.Once
@@ -82,7 +84,7 @@ func Open(c Config) (*Subject, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Subject{tree: &tree, binding: bound, debug: c.Debug, isolate: c.Isolate, remotes: map[string]*lockstep.Remote{}}
+	s := &Subject{tree: &tree, binding: bound, debug: c.Debug, isolate: c.Isolate, remotes: map[string]*coordinator.Remote{}}
 	s.wired = map[string]*wiredSet{}
 	s.changes = map[string]build.ChangedFiles{}
 	if s.Patches, err = LoadPatches(c.Patches); err != nil {
@@ -109,7 +111,7 @@ func Open(c Config) (*Subject, error) {
 		if err != nil {
 			return nil, err
 		}
-		text, err := lockstep.MarshalPod(pod)
+		text, err := agent.MarshalPod(pod)
 		if err != nil {
 			return nil, err
 		}
@@ -166,7 +168,7 @@ func (s *Subject) Build(sets []Set) error {
 		if made {
 			s.Built++
 		}
-		remote := &lockstep.Remote{
+		remote := &coordinator.Remote{
 			Isolate: s.isolate, Once: s.binding.RunsMain, Seeded: s.isPatched(),
 			Command: func() *exec.Cmd { return s.command(binary) },
 		}
@@ -188,10 +190,10 @@ func (s *Subject) command(binary string) *exec.Cmd {
 	s.environment.apply(cmd)
 	cmd.Env = append(cmd.Env, s.fromShell...)
 	if s.pod != "" {
-		cmd.Env = append(cmd.Environ(), lockstep.EnvPod+"="+s.pod)
+		cmd.Env = append(cmd.Environ(), agent.EnvPod+"="+s.pod)
 	}
 	if s.debug != nil {
-		cmd.Env = append(cmd.Environ(), lockstep.EnvVisits+"=1")
+		cmd.Env = append(cmd.Environ(), protocol.EnvVisits+"=1")
 	}
 	return cmd
 }

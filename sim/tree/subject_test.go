@@ -9,9 +9,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -19,7 +20,7 @@ import (
 func reportedBy(t *testing.T, s *Subject, set string) string {
 	t.Helper()
 	engine := &noteEngine{}
-	rep := s.Runner(set)(func(time.Time) lockstep.Engine { return engine }, lockstep.Options{})
+	rep := s.Runner(set)(func(time.Time) protocol.Engine { return engine }, bubble.Options{})
 	if !rep.Clean() {
 		t.Fatalf("set %s: the run did not end cleanly: %+v", set, rep)
 	}
@@ -29,12 +30,12 @@ func reportedBy(t *testing.T, s *Subject, set string) string {
 // A noteEngine starts the process, records one message that it reports and ends the run.
 type noteEngine struct{ note string }
 
-func (l *noteEngine) Quiesced(_ time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (l *noteEngine) Quiesced(_ time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	if len(arrivals) == 0 {
-		return lockstep.Turn{Actions: []lockstep.Action{{Kind: lockstep.Start, Process: "p"}}}
+		return protocol.Turn{Actions: []protocol.Action{{Kind: protocol.Start, Process: "p"}}}
 	}
 	l.note = strings.Join([]string{arrivals[0].Op, arrivals[0].Key, arrivals[0].Text}, " ")
-	return lockstep.Turn{Done: true}
+	return protocol.Turn{Done: true}
 }
 
 // Every patch set runs its own code, opening the same source tree again builds nothing, and the

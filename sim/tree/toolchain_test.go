@@ -12,9 +12,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -74,7 +76,7 @@ func TestGoAndToolchainLines(t *testing.T) {
 			}
 			for range 2 {
 				var engine podEngine
-				report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+				report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 				if want := []string{"info : 01:00", "ended: exit status 0"}; !report.Clean() || !slices.Equal(engine.log, want) {
 					t.Errorf("got %+v and %q, want a clean report and %q", report, engine.log, want)
 				}
@@ -92,7 +94,7 @@ func TestNewerGoLine(t *testing.T) {
 	t.Setenv("GOTOOLCHAIN", "auto")
 	var progress strings.Builder
 	dir := testfiles.New(t, map[string]string{"go.mod": "module tiny.example\n\ngo 1.999.0\n", "main.go": sleepingMain})
-	_, err := Open(Config{Tree: Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Cache: t.TempDir(), Progress: &progress})
+	_, err := Open(Config{Tree: Tree{Dir: dir, Package: "."}, Main: &agent.Pod{}, Cache: t.TempDir(), Progress: &progress})
 	if err == nil || !strings.Contains(err.Error(), "go1.999.0") || !strings.HasPrefix(progress.String(), "downloading go1.999.0") {
 		t.Errorf("want the toolchain named in both, got error %v and progress output %q", err, &progress)
 	}

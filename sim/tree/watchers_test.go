@@ -7,8 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -88,11 +89,11 @@ func TestInitGoroutinesAndWatchers(t *testing.T) {
 	}
 	for range 2 {
 		var engine podEngine
-		report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+		report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 		if !report.Clean() || !slices.Equal(engine.log, want) {
 			t.Fatalf("want a clean report and %q, got %+v and\n%s", want, report, strings.Join(engine.log, "\n"))
 		}
-		if slices.ContainsFunc(report.Reads, func(r lockstep.Read) bool { return strings.HasPrefix(r.Name, "/etc/operator") }) {
+		if slices.ContainsFunc(report.Reads, func(r protocol.Read) bool { return strings.HasPrefix(r.Name, "/etc/operator") }) {
 			t.Errorf("a scan counts as a read: %+v", report.Reads)
 		}
 	}

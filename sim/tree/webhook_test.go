@@ -7,7 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 const signingMain = `package main
@@ -44,13 +45,13 @@ func main() {
 // its CA certificate.
 type webhookCaller struct {
 	podEngine
-	post  lockstep.Post
+	post  protocol.Post
 	found []string
 }
 
-func (c *webhookCaller) Connect(post lockstep.Post) { c.post = post }
+func (c *webhookCaller) Connect(post protocol.Post) { c.post = post }
 
-func (c *webhookCaller) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+func (c *webhookCaller) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	turn := c.podEngine.Quiesced(now, arrivals)
 	if len(c.log) < 2 || len(c.found) > 0 {
 		return turn
@@ -66,7 +67,7 @@ func (c *webhookCaller) Quiesced(now time.Duration, arrivals []lockstep.Arrival)
 		{"https://given.system.svc/", "none"},
 	} {
 		text := "answers"
-		if _, err := c.post(lockstep.Letter{Method: http.MethodGet, URL: request.url, Authorities: request.authorities}); err != nil {
+		if _, err := c.post(protocol.Letter{Method: http.MethodGet, URL: request.url, Authorities: request.authorities}); err != nil {
 			text = err.Error()
 		}
 		c.found = append(c.found, text)
@@ -80,7 +81,7 @@ func (c *webhookCaller) Quiesced(now time.Duration, arrivals []lockstep.Arrival)
 func TestAuthorities(t *testing.T) {
 	_, s := operatorWith(t, signingMain)
 	var engine webhookCaller
-	report := s.Runner(None)(func(time.Time) lockstep.Engine { return &engine }, lockstep.Options{})
+	report := s.Runner(None)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{})
 	want := []string{
 		"tls: failed to verify certificate: x509: certificate signed by unknown authority",
 		"answers",

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // CNI ADD polls every 500 ms, for at most 30 s, until the ports are installed. A failed sandbox is
@@ -42,7 +42,7 @@ func (w *worker) networkFailed() {
 
 func (w *worker) logErrors(lines []string) {
 	for _, text := range lines {
-		w.k.Gate.Note(engine.Note{Process: ProcessName, Source: lockstep.SourceLog, Op: "error", Text: text})
+		w.k.Gate.Note(engine.Note{Process: ProcessName, Source: protocol.SourceLog, Op: "error", Text: text})
 	}
 }
 

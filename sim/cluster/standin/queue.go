@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A Queue passes keys to a reconcile function, like a client-go work queue with its workers. A
@@ -135,7 +135,7 @@ func (q *Queue) retry(key string, err error) {
 	q.fails[key]++
 	delay := q.o.Backoff.Delay(q.fails[key])
 	q.s.Gate.Note(engine.Note{
-		Process: q.s.Process, Source: q.o.Kind, Op: lockstep.QueueRateLimited, Key: key, Text: err.Error(),
+		Process: q.s.Process, Source: q.o.Kind, Op: protocol.QueueRateLimited, Key: key, Text: err.Error(),
 	})
 	q.AddAfter(key, delay, "back-off "+delay.String())
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// envProfile passes the folder of --profile to worker processes, and to sim/lockstep in the operator's processes.
+// envProfile passes the folder of --profile to worker processes, and to the agent in the operator's processes.
 const envProfile = "VMREPLAY_PROFILE"
 
 // A profiler implements the hidden flag --profile, which docs/contributing/testing.md describes.

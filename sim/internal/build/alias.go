@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
-// aliasRoot ends the path of a directory whose files exist only in the overlay. Package lockstep knows it too.
+// aliasRoot ends the path of a directory whose files exist only in the overlay. Package tracing knows it too.
 const aliasRoot = "/vmreplay-modules"
 
 // editableDir returns the directory in which an overlay can change the module in dir. The go command refuses to overlay

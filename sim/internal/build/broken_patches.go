@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/copies"
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
 )
@@ -26,7 +27,7 @@ func (b *Builder) findBrokenPatches(t *target) (misfits, error) {
 	}
 	failures := b.failingPackages(t, nil, append([]string{"-deps", "-test"}, t.packages...))
 	for _, failure := range failures {
-		if t.isSuite && strings.HasPrefix(failure.importPath, libraryFolder+"/") && failure.messages != "" {
+		if t.isSuite && strings.HasPrefix(failure.importPath, copies.Standard+"/") && failure.messages != "" {
 			// These packages use Go's internals, as the code of a patch does.
 			own := &patch.Patch{Name: failure.importPath}
 			return nil, patchError(b, []*patch.Patch{own}, Misfit{Matches: true, Detail: failure.messages})

@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
+	"github.com/vmreplay/vmreplay/sim/internal/build/copies"
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
@@ -20,11 +21,19 @@ import (
 
 // reportingModule has a test that prints which patches of lib.example have run, and which capabilities its binary lacks.
 var reportingModule = map[string]string{
-	"go.mod":          tinyMod + "require lib.example v1.0.0\nreplace lib.example => ./lib\n",
-	"lib/go.mod":      "module lib.example\n",
-	"lib/lib.go":      "package lib\n\nfunc Run() (ran []string) { return }\n",
-	"lib/other/o.go":  "package other\n",
-	"lockstep/own.go": "package lockstep\n\nvar missingCapabilities []string\n\nfunc Missing() []string { return missingCapabilities }\n",
+	"go.mod":         tinyMod + "require lib.example v1.0.0\nreplace lib.example => ./lib\n",
+	"lib/go.mod":     "module lib.example\n",
+	"lib/lib.go":     "package lib\n\nfunc Run() (ran []string) { return }\n",
+	"lib/other/o.go": "package other\n",
+	"self/own.go": `package self
+
+import _ "unsafe"
+
+//go:linkname MissingCapabilities ` + copies.Lockstep + `.missingCapabilities
+var MissingCapabilities []string
+
+func Missing() []string { return MissingCapabilities }
+`,
 	"p_test.go": `package p
 
 import (
@@ -32,10 +41,10 @@ import (
 	"testing"
 
 	"lib.example"
-	"tiny.example/lockstep"
+	"tiny.example/self"
 )
 
-func TestMain(*testing.M) { fmt.Print(lib.Run(), lockstep.Missing()) }
+func TestMain(*testing.M) { fmt.Print(lib.Run(), self.Missing()) }
 `,
 }
 
@@ -65,7 +74,7 @@ var (
 // buildAndRun returns the output of reportingModule's test.
 func buildAndRun(t *testing.T, b *Builder) (string, error) {
 	binary := filepath.Join(t.TempDir(), "test")
-	err := b.compile(&target{packages: []string{"."}, files: b.newOverlay(), missing: missingInCopy(filepath.Join(b.Go.Dir, "lockstep"))}, binary)
+	err := b.compile(&target{packages: []string{"."}, files: b.newOverlay(), missing: missingInCopy(filepath.Join(b.Go.Dir, "self"))}, binary)
 	if err != nil {
 		return "", err
 	}
@@ -129,7 +138,7 @@ func TestAStandInAppliesOnlyWithoutItsPatch(t *testing.T) {
 }
 
 func TestARebuiltTestKnowsItsMissingCapabilities(t *testing.T) {
-	own := strings.TrimSuffix(binding.SimPrefix, "/")
+	own := path.Dir(copies.Lockstep)
 	files := map[string]string{}
 	for name, text := range reportingModule {
 		files[name] = strings.ReplaceAll(text, "tiny.example", own)

@@ -10,7 +10,8 @@
 //   - goruntime holds the patches of Go, and libraries those of client-go, controller-runtime, Ginkgo and others.
 //   - gocmd runs the go command in a checkout.
 //   - cache stores binaries and the files of overlays.
-//   - binding reads a binding, and provides the packages that are compiled with it.
+//   - binding reads a binding, and says where the packages that are compiled with it go.
+//   - copies provides the source of those packages, and of the ones that a suite gets.
 //   - instrument makes the user's files record which of their code runs.
 //   - tripwire finds out whether a run has reached the code in which two sets of the user's patches differ.
 //   - buildtest has the fixtures that the tests of builds share.
@@ -32,6 +33,6 @@
 //     those packages once. Ordinary tests get them too, so a patch must have no effect while its hooks are nil. They lack
 //     only guest, replaced packages and the patches of their own module.
 //   - fsnotify waits in the kernel, so libraries/fsnotify replaces the whole package. It has the same API, and compares
-//     snapshots of the watched files. lockstep makes it scan when all goroutines are blocked and package os has counted a
+//     snapshots of the watched files. Package filewatch makes it scan when all goroutines are blocked and package os has counted a
 //     change. In a binding that does not call lockstep.Main, and outside a run, it polls every 100 ms.
 package build

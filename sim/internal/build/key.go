@@ -60,7 +60,7 @@ func filesDigest(files map[string][]byte) string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-//go:embed *.go binding/*.go gocmd/*.go instrument/*.go patch/*.go tripwire/*.go
+//go:embed *.go binding/*.go copies/*.go gocmd/*.go instrument/*.go patch/*.go tripwire/*.go
 var ownCode embed.FS
 
 // builderDigest hashes the code that instruments a checkout and calls the compiler, so that no version of vmreplay uses a

@@ -54,7 +54,7 @@ func (t *operatorTarget) addFakesOf(dir string, paths []string) error {
 		}
 		texts[path] = text
 	}
-	applied, err := file.Apply(texts, binding.LockstepIn(t.own.Module.Path))
+	applied, err := file.Apply(texts, binding.ImportIn(t.own.Module.Path, "agent/bubble"))
 	if err != nil {
 		return err
 	}

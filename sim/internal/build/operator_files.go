@@ -106,25 +106,27 @@ func (o *OperatorBuild) addBinding(t *operatorTarget) error {
 
 // addInjected adds the packages of vmreplay, with import paths below that of the checkout's module.
 //
-// lockstep takes seconds to compile, and Go's build cache knows a package by its folder. So lockstep becomes a module with
-// a fixed folder if that is possible, and all checkouts of the operator share it. A debugger needs it among the own packages.
+// The agent takes seconds to compile, and Go's build cache knows a package by its folder. So it becomes a module with a fixed
+// folder if that is possible, and all checkouts of the operator share it. A debugger needs it among the own packages.
 func (o *OperatorBuild) addInjected(t *operatorTarget) error {
 	module := t.own.Module
-	lockstepDir := filepath.Join(module.Dir, binding.InjectedPrefix+"lockstep")
-	if o.Builder.canAddModule(binding.LockstepIn(module.Path)) && !o.forDebugger {
-		dir, err := o.Builder.addModule(t.files, binding.LockstepIn(module.Path))
+	lockstepDir := filepath.Join(module.Dir, binding.LockstepFolder)
+	if shared := binding.ImportIn(module.Path, "lockstep"); o.Builder.canAddModule(shared) && !o.forDebugger {
+		dir, err := o.Builder.addModule(t.files, shared)
 		if err != nil {
 			return err
 		}
 		lockstepDir = dir
 	}
-	t.missing = missingInCopy(lockstepDir)
-	for name, text := range o.injected {
-		path := filepath.Join(module.Dir, binding.InjectedPrefix+name)
-		if file, isOfLockstep := strings.CutPrefix(name, "lockstep/"); isOfLockstep {
-			path = filepath.Join(lockstepDir, file)
+	pathOf := func(name string) string {
+		if within, isShared := strings.CutPrefix(binding.InjectedPath(name), binding.LockstepFolder+"/"); isShared {
+			return filepath.Join(lockstepDir, within)
 		}
-		t.files.put(path, binding.RewriteImports(text, module.Path), binding.SimPrefix+name)
+		return filepath.Join(module.Dir, binding.InjectedPath(name))
+	}
+	t.missing = missingInCopy(pathOf("agent/self"))
+	for name, text := range o.injected {
+		t.files.put(pathOf(name), binding.RewriteImports(text, module.Path), binding.InjectedPath(name))
 	}
 	return nil
 }
@@ -144,8 +146,9 @@ func (t *operatorTarget) instrument(sources []gocmd.ModuleSource, wires tripwire
 			return err
 		}
 		name := t.nameInModule(file.Path)
-		trips := instrument.Insertions{Statements: wires.Statements(file.Path), Import: t.own.Module.Path + "/" + tripwire.PackageName}
-		traced, err := instrument.TracedWith(text, name, binding.LockstepIn(t.own.Module.Path), trips)
+		module := t.own.Module.Path
+		more := instrument.Insertions{Statements: wires.Statements(file.Path), Import: module + "/" + tripwire.PackageName, After: binding.ImportIn(module, "lockstep")}
+		traced, err := instrument.TracedWith(text, name, binding.ImportIn(module, "agent/tracing"), more)
 		if err != nil { // only the compiler knows whether this is a mistake
 			t.unparsed = append(t.unparsed, err)
 		}

@@ -10,22 +10,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
+	"github.com/vmreplay/vmreplay/sim/internal/build/copies"
 )
 
-// suiteEntry is the extra lockstep file of a test suite. It exports the functions of lockstep's suite.go, and makes the
-// runtime initialize only the standard library before them. FOLDERS stands for the top folders of that library.
-const suiteEntry = `package lockstep
+// suiteEntry is the extra file of package bubble in a test suite. It makes the runtime initialize only the standard library
+// before the run begins. FOLDERS stands for the top folders of that library.
+const suiteEntry = `package bubble
 
 import (
-	"internal/synctest"
 	"strings"
 	_ "unsafe"
 )
-
-func ServeSuite(programs map[string]Program) error { return serveSuite(synctest.Run, programs) }
-
-var EnterSuite, ReportProgress, ReportRecoveredPanics, TakeBlocks = enterSuite, reportProgress, reportRecoveredPanics, takeBlocks
 
 //go:linkname initsLateHook runtime.vmreplayInitsLate
 var initsLateHook = initsLate
@@ -35,9 +30,6 @@ func initsLate(pkg string) bool {
 	return !strings.Contains(" FOLDERS ", " "+top+" ")
 }
 `
-
-// libraryFolder is the folder of the standard library in which a test suite gets vmreplay's packages.
-const libraryFolder = "vmreplay"
 
 // guestImport links the simulation into every test binary. It joins the package testdeps, which only the generated main
 // package of a test imports, so no other package is compiled again because of it.
@@ -54,7 +46,7 @@ type SuiteTests struct {
 	Packages []string
 	// Flags are build flags beside those of the checkout, such as -cover.
 	Flags []string
-	// Library holds the files of the packages that the standard library gains beside vmreplay/lockstep, by their paths
+	// Library holds the files of the packages that the standard library gains beside the agent, by their paths
 	// below vmreplay. In the standard library, no go.mod or vendor folder has to name them.
 	Library map[string][]byte
 	// Files replaces files by their absolute paths. A nil content removes a file.
@@ -181,7 +173,7 @@ func (b *Builder) learnBrokenPatches(t *target, title, out string) error {
 
 func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 	src := filepath.Join(b.Go.Goroot(), "src")
-	library, err := suiteLockstep(src)
+	library, err := suiteAgent(src)
 	if err != nil {
 		return nil, err
 	}
@@ -190,14 +182,14 @@ func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 		packages:    s.Packages,
 		flags:       s.Flags,
 		files:       b.newOverlay(),
-		missing:     missingInCopy(filepath.Join(src, libraryFolder, "lockstep")),
+		missing:     missingInCopy(filepath.Join(src, copies.Standard, "agent/self")),
 		isSuite:     true,
 		imports:     s.Imports,
 		runsOutside: s.RunsOutside,
 		vetFlag:     s.VetFlag,
 	}
 	for name, text := range library {
-		t.files.put(filepath.Join(src, libraryFolder, name), text, libraryFolder+"/"+name)
+		t.files.put(filepath.Join(src, copies.Standard, name), text, copies.InStandardLibrary(name))
 	}
 	if hasGuest(library) {
 		t.files.put(filepath.Join(src, guestImportFile), []byte(guestImport), guestImportFile)
@@ -220,19 +212,19 @@ func hasGuest(library map[string][]byte) bool {
 	return false
 }
 
-// suiteLockstep returns lockstep's files for the standard library in src.
-func suiteLockstep(src string) (map[string][]byte, error) {
-	files, err := binding.LockstepFiles()
+// suiteAgent returns the agent's files for the standard library in src.
+func suiteAgent(src string) (map[string][]byte, error) {
+	files, err := copies.ForStandardLibrary(copies.Agent + "/bubble")
 	if err != nil {
 		return nil, err
 	}
 	entries, err := os.ReadDir(src)
-	folders := []string{libraryFolder}
+	folders := []string{copies.Standard}
 	for _, e := range entries {
 		if e.IsDir() {
 			folders = append(folders, e.Name())
 		}
 	}
-	files["lockstep/suite_entry.go"] = []byte(strings.Replace(suiteEntry, "FOLDERS", strings.Join(folders, " "), 1))
+	files["agent/bubble/suite_entry.go"] = []byte(strings.Replace(suiteEntry, "FOLDERS", strings.Join(folders, " "), 1))
 	return files, err
 }

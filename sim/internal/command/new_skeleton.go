@@ -11,8 +11,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/event"
@@ -73,7 +73,7 @@ func BindingSkeleton(source tree.Tree, style string) ([]byte, error) {
 	if text, ok := packBindings()[style]; ok {
 		return tree.Fit(source, text)
 	}
-	return tree.Bind(source, style, lockstep.Pod{})
+	return tree.Bind(source, style, agent.Pod{})
 }
 
 // packBindings returns the complete bindings that packs provide, by style.

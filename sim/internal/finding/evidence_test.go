@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -21,7 +21,7 @@ func TestASearchedFailureNamesTheKeyThatTheMarkedLineDrops(t *testing.T) {
 	late := engine.Point{Process: "operator", Verb: engine.VerbDeliver, Kind: "Pod", Object: "default/target", Detail: engine.Added, N: 1}
 	run := func(ok bool, ran ...engine.Ran) *run.Result {
 		trace := &engine.Trace{Steps: []engine.Step{{Point: late, At: time.Second}}, Ran: ran, End: time.Minute}
-		for _, n := range []engine.Note{{Op: lockstep.QueueAdd}, {Op: lockstep.QueueGet, Text: "main"}, {Op: lockstep.QueueDone}} {
+		for _, n := range []engine.Note{{Op: protocol.QueueAdd}, {Op: protocol.QueueGet, Text: "main"}, {Op: protocol.QueueDone}} {
 			n.Process, n.Source, n.Key = "operator", "migrations", "default/move"
 			trace.Notes = append(trace.Notes, n)
 		}

@@ -16,10 +16,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -72,7 +72,7 @@ spec: {selector: {matchLabels: {app: shop}}, template: {metadata: {labels: {app:
 }
 
 // runShops reads the Nodes, and then keeps creating the children of the Shop default/shop while that exists.
-func runShops(ctx context.Context, env *lockstep.Env, _ string) error {
+func runShops(ctx context.Context, env *agent.Env, _ string) error {
 	client := dynamic.NewForConfigOrDie(sim.RESTConfig(env))
 	client.Resource(kinds.GroupVersionResource{Version: "v1", Resource: "nodes"}).List(ctx, metav1.ListOptions{})
 	for pause := time.Second + 100*time.Millisecond; ; pause = min(8*pause, time.Hour) {
@@ -96,7 +96,7 @@ func runShops(ctx context.Context, env *lockstep.Env, _ string) error {
 	}
 }
 
-func runIdle(ctx context.Context, _ *lockstep.Env, _ string) error {
+func runIdle(ctx context.Context, _ *agent.Env, _ string) error {
 	<-ctx.Done()
 	return nil
 }

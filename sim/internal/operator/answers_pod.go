@@ -9,13 +9,13 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // Apply returns a copy of a pod with the arguments, variables and files of the answers. packageDir is the folder of the
 // program's main package.
-func (l List) Apply(pod lockstep.Pod, packageDir string) lockstep.Pod {
+func (l List) Apply(pod agent.Pod, packageDir string) agent.Pod {
 	for _, a := range l {
 		switch {
 		case len(a.Args) > 0:
@@ -32,11 +32,11 @@ func (l List) Apply(pod lockstep.Pod, packageDir string) lockstep.Pod {
 	return pod
 }
 
-// usualVolumes are the folders that package lockstep mounts into every pod.
+// usualVolumes are the folders that the agent mounts into every pod.
 var usualVolumes = []string{"/var/run/secrets/kubernetes.io/serviceaccount", "/etc/ssl/certs", "/tmp/k8s-webhook-server/serving-certs"}
 
 // WithCopy returns a copy of a pod that has the repository's file or folder from at a path.
-func WithCopy(pod lockstep.Pod, path, from, packageDir string) lockstep.Pod {
+func WithCopy(pod agent.Pod, path, from, packageDir string) agent.Pod {
 	relative, _ := filepath.Rel(userfile.RealPath(userfile.Absolute(packageDir)), from) // cannot fail: both paths are absolute
 	pod.Image, pod.Files = WithEntry(pod.Image, path, filepath.ToSlash(relative)), restore(pod.Files, nil, path)
 	volumes := slices.Concat(usualVolumes, pod.Certificates, pod.CertificateFiles, slices.Collect(maps.Keys(pod.Files)))
@@ -58,7 +58,7 @@ func WithCopy(pod lockstep.Pod, path, from, packageDir string) lockstep.Pod {
 }
 
 // Revert returns a copy of a pod without what Apply has added to the pod original. Later additions stay.
-func (l List) Revert(pod, original lockstep.Pod) lockstep.Pod {
+func (l List) Revert(pod, original agent.Pod) agent.Pod {
 	for _, a := range slices.Backward(l) {
 		switch words := subcommand(a.Args); {
 		case len(a.Args) > 0:

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -61,9 +61,9 @@ func TestApplyAndRevert(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	original := lockstep.Pod{Args: []string{"api", "-v"}, Env: map[string]string{"A": "old"}, Files: map[string]string{"/rules": "none", "/volume/": ""}}
+	original := agent.Pod{Args: []string{"api", "-v"}, Env: map[string]string{"A": "old"}, Files: map[string]string{"/rules": "none", "/volume/": ""}}
 	got := all.Apply(original, filepath.Join(dir, "cmd"))
-	want := lockstep.Pod{
+	want := agent.Pod{
 		Args: []string{"serve", "-v", "-v", "-v"}, Env: map[string]string{"A": "new", "B": ""},
 		Files: map[string]string{"/key": "k", "/volume/": "", "/volume/a/rules": "some"}, Image: map[string]string{"/rules": "../deploy/rules", "/volume/a": "../deploy"},
 	}

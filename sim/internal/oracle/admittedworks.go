@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 var admittedWorksOracle = Oracle{
@@ -90,8 +90,8 @@ func errorsAbout(name string, t *engine.Trace, processes []string, from time.Dur
 	for i := range t.Notes {
 		switch n := &t.Notes[i]; {
 		case !slices.Contains(processes, n.Process):
-		case n.Op == lockstep.QueueGet || n.Op == lockstep.QueueDone:
-			reconciling[n.Process] = n.Op == lockstep.QueueGet && state.HasWord(n.Key, name, nil)
+		case n.Op == protocol.QueueGet || n.Op == protocol.QueueDone:
+			reconciling[n.Process] = n.Op == protocol.QueueGet && state.HasWord(n.Key, name, nil)
 		case n.Op == "error" && n.At >= from && (reconciling[n.Process] || state.HasWord(n.Text, name, nil)):
 			all = append(all, n.Text)
 		}

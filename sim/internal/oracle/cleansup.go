@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 var cleansUpOracle = Oracle{
@@ -222,9 +222,9 @@ func inReconcile(t *engine.Trace, process string, from, request int) bool {
 		if n.After > request {
 			break
 		}
-		if key := [2]string{n.Source, n.Key}; n.Process == process && n.Op == lockstep.QueueGet {
+		if key := [2]string{n.Source, n.Key}; n.Process == process && n.Op == protocol.QueueGet {
 			open[key], reports = n.After <= from, true
-		} else if n.Process == process && n.Op == lockstep.QueueDone {
+		} else if n.Process == process && n.Op == protocol.QueueDone {
 			open[key] = false
 		}
 	}

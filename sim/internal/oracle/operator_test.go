@@ -21,8 +21,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 type object = map[string]any
@@ -46,7 +46,7 @@ const finalizer = "example.com/site"
 // except for its quirks, which the variant lists.
 type siteOperator struct {
 	client  dynamic.Interface
-	env     *lockstep.Env
+	env     *agent.Env
 	quirks  []string
 	started time.Time
 	ignored int    // the reconciles of a Site that is being deleted
@@ -58,7 +58,7 @@ type siteOperator struct {
 
 func (op *siteOperator) has(quirk string) bool { return slices.Contains(op.quirks, quirk) }
 
-func runSiteOperator(ctx context.Context, env *lockstep.Env, variant string) error {
+func runSiteOperator(ctx context.Context, env *agent.Env, variant string) error {
 	op := &siteOperator{client: dynamic.NewForConfigOrDie(sim.RESTConfig(env)), env: env, quirks: strings.Fields(variant), started: time.Now()}
 	queue := sim.Queue(env, "sites")
 	context.AfterFunc(ctx, queue.ShutDown)

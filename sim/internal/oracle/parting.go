@@ -5,11 +5,11 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // LifeOf returns the history that creates the object with some changes, and then deletes it. PartingOf compares two such
@@ -51,7 +51,7 @@ func PartingOf(a, b *engine.Trace, subject engine.Ref, varied ...string) *Partin
 func timersOf(t *engine.Trace) map[string]bool {
 	all := map[string]bool{}
 	for i := range t.Notes {
-		if t.Notes[i].Op == lockstep.QueueAddAfter {
+		if t.Notes[i].Op == protocol.QueueAddAfter {
 			all[t.Notes[i].Text] = true
 		}
 	}

@@ -11,12 +11,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 const (
@@ -26,9 +27,9 @@ const (
 
 // counting returns a Runner that counts its runs.
 func counting(runs *int) run.Runner {
-	return func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
+	return func(newEngine func(time.Time) protocol.Engine, o bubble.Options) protocol.Report {
 		*runs++
-		return lockstep.Run(newEngine, o)
+		return bubble.Run(newEngine, o)
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -198,7 +198,7 @@ var plainPath = regexp.MustCompile(`^/[\w./-]*$`)
 
 // String returns the route as a YAML key and value.
 func (r Route) String() string {
-	if plainPath.MatchString(r.Target) && !lockstep.IsText(strings.ToUpper(r.Keyword)) {
+	if plainPath.MatchString(r.Target) && !protocol.IsText(strings.ToUpper(r.Keyword)) {
 		return r.Keyword + ": " + r.Target
 	}
 	return r.Keyword + ": " + strconv.Quote(r.Target)

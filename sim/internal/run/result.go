@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/setting"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -51,15 +51,15 @@ type Result struct {
 	// Grants are the permissions of the processes' ServiceAccounts, if Options.Grants is set.
 	Grants []setting.Grant
 	// Branches are the code branches that controllers built from source trees took. For Shared, see
-	// lockstep.Report.
-	Branches []lockstep.Branch
+	// protocol.Report.
+	Branches []protocol.Branch
 	Shared   bool
 	// Blocks are the IDs of the blocks of statements that those controllers executed.
 	Blocks []uint64
 	// CacheReads are the reads that controllers built from source trees served from controller-runtime's cache.
-	CacheReads []lockstep.CacheRead
+	CacheReads []protocol.CacheRead
 	// Reads are the variables, files, programs and cached objects that those controllers looked up.
-	Reads []lockstep.Read
+	Reads []protocol.Read
 	// Violations describes the failed checks of oracles, and NotCompared why oracles did not apply.
 	Violations  []OracleFailure
 	NotCompared []Exemption

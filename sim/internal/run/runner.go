@@ -3,12 +3,13 @@ package run
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A Runner executes one run in virtual time (a testing/synctest bubble), in this process or in
 // another.
-type Runner func(newEngine func(start time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report
+type Runner func(newEngine func(start time.Time) protocol.Engine, o bubble.Options) protocol.Report
 
 // An Aftermath continues a run beyond its end, without further faults, to learn whether a failure
 // heals. The checks are evaluated after it, and their deadlines last until then.

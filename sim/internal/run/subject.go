@@ -3,7 +3,7 @@ package run
 import (
 	"context"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -18,7 +18,7 @@ type RunnableController struct {
 	// Skeleton is the template for a new scenario. If it is nil, the template uses built-in kinds.
 	Skeleton *Skeleton
 	// Run runs one process of the controller until ctx is cancelled.
-	Run func(ctx context.Context, env *lockstep.Env, variant string) error
+	Run func(ctx context.Context, env *agent.Env, variant string) error
 }
 
 // A Skeleton is a minimal scenario for a controller: one event, and one check of its effect.

@@ -11,8 +11,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -56,7 +56,7 @@ func TestSnippetParsesToStub(t *testing.T) {
 }
 
 func TestExitsDescribePanicsAndErrors(t *testing.T) {
-	r := runProgram(t, sim.Options{Seed: 1}, func(context.Context, *lockstep.Env) error { return errors.New("no oil") })
+	r := runProgram(t, sim.Options{Seed: 1}, func(context.Context, *agent.Env) error { return errors.New("no oil") })
 	want := []run.Exit{{Process: "toy-controller", Reason: "no oil", Count: 3, Last: 11 * time.Second}}
 	if diff := cmp.Diff(want, r.Exits); diff != "" || r.Status != run.Judged {
 		t.Fatalf("status %q, exits (-want +got):\n%s", r.Status, diff)
@@ -67,7 +67,7 @@ func TestExitsDescribePanicsAndErrors(t *testing.T) {
 		t.Errorf("got the summary %q and the message %q, want both to start with %q", r.Exits[0].Summary(), message, line)
 	}
 
-	r = runProgram(t, sim.Options{Seed: 1}, func(context.Context, *lockstep.Env) error { panic("no oil") })
+	r = runProgram(t, sim.Options{Seed: 1}, func(context.Context, *agent.Env) error { panic("no oil") })
 	if len(r.Exits) != 1 {
 		t.Fatalf("got the exits %+v, want one", r.Exits)
 	}

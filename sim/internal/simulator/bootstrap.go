@@ -16,7 +16,7 @@ func BootstrapObjects(resources []apiserver.Resource, kind string) (all []engine
 	return all
 }
 
-// startOfRun is a clock that stands where lockstep starts every run. Servers with the same start share their bootstrap objects.
+// startOfRun is a clock that stands where the agent starts every run. Servers with the same start share their bootstrap objects.
 type startOfRun struct{}
 
 func (startOfRun) Elapsed() time.Duration { return 0 }

@@ -18,8 +18,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/self"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/queuemetrics"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -53,15 +55,15 @@ var overrideGlobals = sync.OnceFunc(func() {
 	ctrllog.SetLogger(logr.Discard())
 	utilruntime.ReallyCrash = false
 	utilruntime.PanicHandlers = []func(context.Context, any){func(_ context.Context, v any) {
-		lockstep.Panicked(v, debug.Stack())
+		bubble.Panicked(v, debug.Stack())
 	}}
 	features.ReplaceFeatureGates(noWatchList{features.FeatureGates()})
 	utilruntime.ErrorHandlers = []utilruntime.ErrorHandler{func(context.Context, error, string, ...any) {}}
-	if lockstep.Repeats() { // the patched runtime seeds each goroutine, by the order in which they start
+	if self.Repeats() { // the patched runtime seeds each goroutine, by the order in which they start
 		return
 	}
 	if jitterRand != nil {
-		jitterRand = lockstep.Jitter
+		jitterRand = bubble.Jitter
 	}
 	queuemetrics.Disable()
 })
@@ -80,7 +82,7 @@ func (g noWatchList) Enabled(f features.Feature) bool {
 
 // RESTConfig returns the config from which a simulated process builds its clients. It calls
 // overrideGlobals too, because a child process never calls Run.
-func RESTConfig(env *lockstep.Env) *rest.Config {
+func RESTConfig(env *agent.Env) *rest.Config {
 	overrideGlobals()
 	return configOf(env.Process(), env.Transport())
 }

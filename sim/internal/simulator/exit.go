@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // lastWords returns the last line that a process has logged so far, or "".
 func (w *SimulatedCluster) lastWords(process string) string {
 	for _, n := range slices.Backward(w.Engine.Trace().Notes) {
-		if n.Process == process && n.Source == lockstep.SourceLog {
+		if n.Process == process && n.Source == protocol.SourceLog {
 			return n.Text
 		}
 	}

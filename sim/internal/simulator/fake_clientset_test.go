@@ -19,8 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/apiserver/fake"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -71,18 +71,18 @@ func labelledScenario(t *testing.T) *run.Story {
 }
 
 // routedClient returns a fake clientset whose requests are scheduled by the simulation engine.
-func routedClient(env *lockstep.Env) (kubernetes.Interface, error) {
+func routedClient(env *agent.Env) (kubernetes.Interface, error) {
 	c := kubefake.NewClientset()
 	return c, fake.Route(&c.Fake, sim.RESTConfig(env), scheme.Scheme)
 }
 
-func configClient(env *lockstep.Env) (kubernetes.Interface, error) {
+func configClient(env *agent.Env) (kubernetes.Interface, error) {
 	return kubernetes.NewForConfig(sim.RESTConfig(env))
 }
 
 // labeller returns a controller that labels pods and retries on failure.
-func labeller(clientOf func(*lockstep.Env) (kubernetes.Interface, error)) run.RunnableController {
-	return run.RunnableController{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+func labeller(clientOf func(*agent.Env) (kubernetes.Interface, error)) run.RunnableController {
+	return run.RunnableController{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		client, err := clientOf(env)
 		if err != nil {
 			return err
@@ -124,7 +124,7 @@ func labelPod(ctx context.Context, client kubernetes.Interface, name string) err
 	return err
 }
 
-func runLabeller(t *testing.T, clientOf func(*lockstep.Env) (kubernetes.Interface, error), schedule ...engine.Fault) *run.Result {
+func runLabeller(t *testing.T, clientOf func(*agent.Env) (kubernetes.Interface, error), schedule ...engine.Fault) *run.Result {
 	t.Helper()
 	return sim.Run(t, labelledScenario(t), "none", sim.Options{Seed: 1, Schedule: schedule, Subjects: []run.RunnableController{labeller(clientOf)}})
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -28,7 +28,7 @@ expect: [{name: rests, settles: 1s}]
 		t.Fatal(err)
 	}
 	var took time.Duration
-	asks := func(ctx context.Context, env *lockstep.Env, _ string) error {
+	asks := func(ctx context.Context, env *agent.Env, _ string) error {
 		begun := time.Now()
 		r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://api.invalid/api/v1/pods", nil)
 		if err != nil {

@@ -6,13 +6,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // leaks describes the goroutines that outlived their process, except those that the scenario
 // allows.
 func (w *SimulatedCluster) leaks(all []string) string {
-	left := slices.DeleteFunc(slices.Clone(all), func(leak string) bool { return lockstep.Stays(leak, w.Story.Given.Leaks) })
+	left := slices.DeleteFunc(slices.Clone(all), func(leak string) bool { return protocol.Stays(leak, w.Story.Given.Leaks) })
 	if len(left) == 0 {
 		return ""
 	}

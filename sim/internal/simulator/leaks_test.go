@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -17,7 +17,7 @@ import (
 // A goroutine that outlives its process fails the run, unless the scenario has the line that the
 // message suggests.
 func TestAllowedLeaks(t *testing.T) {
-	leaky := run.RunnableController{Type: "leaky", Variants: []string{"none"}, Run: func(ctx context.Context, _ *lockstep.Env, _ string) error {
+	leaky := run.RunnableController{Type: "leaky", Variants: []string{"none"}, Run: func(ctx context.Context, _ *agent.Env, _ string) error {
 		go func() { select {} }()
 		<-ctx.Done()
 		return nil

@@ -8,8 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -60,10 +60,10 @@ func (w *SimulatedCluster) lostLease(process string, now time.Duration) bool {
 
 // excusePanics turns the panic of a process that has lost its Lease into an exit. Some programs panic
 // on purpose there, to stop at once.
-func (w *SimulatedCluster) excusePanics(now time.Duration, arrivals []lockstep.Arrival) []lockstep.Arrival {
+func (w *SimulatedCluster) excusePanics(now time.Duration, arrivals []protocol.Arrival) []protocol.Arrival {
 	for i := range arrivals {
-		if a := &arrivals[i]; a.Kind == lockstep.Panic && w.lostLease(a.Process, now) {
-			a.Kind = lockstep.Exit
+		if a := &arrivals[i]; a.Kind == protocol.Panic && w.lostLease(a.Process, now) {
+			a.Kind = protocol.Exit
 		}
 	}
 	return arrivals

@@ -15,8 +15,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/httpapi"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/network"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A Live is a simulated cluster that serves external clients over HTTP. Its clock follows real time
@@ -29,7 +30,7 @@ type Live struct {
 	started time.Time     // when Run was called
 	before  time.Duration // the virtual time that had passed before Run
 	waiting []string      // names of the cluster components that are due to start
-	mail    lockstep.Mail // calls webhooks
+	mail    network.Mail  // calls webhooks
 }
 
 // NewLive builds the cluster of a scenario as it is at the given time.
@@ -82,13 +83,13 @@ func (l *Live) Run(ctx context.Context) {
 
 // post calls a webhook on a loopback address. It skips other webhooks, because their services are
 // not running, and skips all webhooks while the clock is stopped, because a call takes time.
-func (l *Live) post(ask lockstep.Letter) (*lockstep.Letter, error) {
+func (l *Live) post(ask protocol.Letter) (*protocol.Letter, error) {
 	at, err := url.Parse(ask.URL)
 	if err != nil {
 		return nil, err
 	}
 	if host := at.Hostname(); l.started.IsZero() || host != "localhost" && !net.ParseIP(host).IsLoopback() {
-		return nil, lockstep.ErrNobody
+		return nil, protocol.ErrNobody
 	}
 	return l.mail.Post(ask)
 }

@@ -15,14 +15,14 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // keeper is a controller-runtime manager that creates a Secret for each ConfigMap and recreates it
 // if it is deleted. It watches both kinds through unmodified caches.
-var keeper = run.RunnableController{Type: "keeper", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+var keeper = run.RunnableController{Type: "keeper", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 	mgr, err := ctrl.NewManager(sim.RESTConfig(env), ctrl.Options{
 		Metrics:    metricsserver.Options{BindAddress: "0"},
 		Controller: config.Controller{SkipNameValidation: ptr.To(true)},

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // missingKindReports is how many "no matches for kind" log lines, at least a second apart, show
@@ -31,7 +31,7 @@ func awaitedKinds(notes []engine.Note) (all []schema.GroupVersionResource) {
 	times, last := map[look]int{}, map[look]time.Duration{}
 	for i := range notes {
 		n := &notes[i]
-		if n.Source != lockstep.SourceLog || !run.AwaitsCRD(n.Text) {
+		if n.Source != protocol.SourceLog || !run.AwaitsCRD(n.Text) {
 			continue
 		}
 		kind, found := run.MissingKind(n.Text)

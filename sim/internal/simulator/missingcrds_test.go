@@ -15,8 +15,9 @@ import (
 	"k8s.io/client-go/dynamic/dynamicinformer"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -31,13 +32,13 @@ until: 30s
 var gadget = schema.GroupVersionResource{Group: "toys.example", Version: "v1", Resource: "gadgets"}
 
 // runProgram runs a scenario with one controller, in a cluster without the Gadget CRD.
-func runProgram(t *testing.T, o sim.Options, program func(ctx context.Context, env *lockstep.Env) error) *run.Result {
+func runProgram(t *testing.T, o sim.Options, program func(ctx context.Context, env *agent.Env) error) *run.Result {
 	t.Helper()
 	scenarios, err := toySimulator(t).Load(filepath.Join(testfiles.New(t, map[string]string{"waiting.yaml": waitingScenario}), "waiting.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.Subjects = []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	o.Subjects = []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		if err := program(ctx, env); err != nil {
 			return err
 		}
@@ -52,7 +53,7 @@ func runProgram(t *testing.T, o sim.Options, program func(ctx context.Context, e
 func TestInformerForMissingKind(t *testing.T) {
 	var found string
 	o := sim.Options{Seed: 1, Definition: func(schema.GroupResource) string { return found }}
-	informer := func(ctx context.Context, env *lockstep.Env) error {
+	informer := func(ctx context.Context, env *agent.Env) error {
 		client, err := dynamic.NewForConfig(sim.RESTConfig(env))
 		if err != nil {
 			return err
@@ -78,7 +79,7 @@ func TestInformerForMissingKind(t *testing.T) {
 
 // Using discovery to test whether an API exists is not an error.
 func TestDiscoveryOfMissingGroup(t *testing.T) {
-	r := runProgram(t, sim.Options{Seed: 1}, func(_ context.Context, env *lockstep.Env) error {
+	r := runProgram(t, sim.Options{Seed: 1}, func(_ context.Context, env *agent.Env) error {
 		client, err := discovery.NewDiscoveryClientForConfig(sim.RESTConfig(env))
 		if err != nil {
 			return err
@@ -97,9 +98,9 @@ func TestDiscoveryOfMissingGroup(t *testing.T) {
 // CRD.
 func TestWaitForAKind(t *testing.T) {
 	for _, looks := range []int{1, 3} {
-		r := runProgram(t, sim.Options{Seed: 1}, func(_ context.Context, env *lockstep.Env) error {
+		r := runProgram(t, sim.Options{Seed: 1}, func(_ context.Context, env *agent.Env) error {
 			for range looks {
-				env.Note(lockstep.SourceLog, "error", "", `if kind is a CRD, it should be installed before calling Start: no matches for kind "Gadget" in version "toys.example/v1"`)
+				env.Note(protocol.SourceLog, "error", "", `if kind is a CRD, it should be installed before calling Start: no matches for kind "Gadget" in version "toys.example/v1"`)
 				time.Sleep(10 * time.Second)
 			}
 			return nil
@@ -112,7 +113,7 @@ func TestWaitForAKind(t *testing.T) {
 
 // An informer whose lists are all rejected never syncs, which fails the run.
 func TestInformerThatIsRefused(t *testing.T) {
-	r := runProgram(t, sim.Options{Seed: 1}, func(ctx context.Context, env *lockstep.Env) error {
+	r := runProgram(t, sim.Options{Seed: 1}, func(ctx context.Context, env *agent.Env) error {
 		client, err := dynamic.NewForConfig(sim.RESTConfig(env))
 		if err != nil {
 			return err

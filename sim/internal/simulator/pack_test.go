@@ -18,8 +18,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func toyKind(kind string) apiserver.Resource {
@@ -60,7 +60,7 @@ func toy() sim.Pack {
 		Name:     "toy",
 		Kinds:    []apiserver.Resource{toyKind("Widget"), toyKind("Box")},
 		StandIns: []standin.Definition{painter},
-		Controllers: []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+		Controllers: []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 			client, err := dynamic.NewForConfig(sim.RESTConfig(env))
 			if err != nil {
 				return err

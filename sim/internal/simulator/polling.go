@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/polling"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -27,8 +27,8 @@ func (s *compiled) skipsPolls() bool {
 	})
 }
 
-// driver returns the engine that lockstep runs.
-func (w *SimulatedCluster) driver() lockstep.Engine {
+// driver returns the engine that the agent calls.
+func (w *SimulatedCluster) driver() protocol.Engine {
 	if !w.compiled.skipsPolls() || w.ending.options.inRealTime() {
 		return w
 	}
@@ -38,7 +38,7 @@ func (w *SimulatedCluster) driver() lockstep.Engine {
 
 // ClusterOf returns the cluster behind the engine that a Runner has created, or nil if the scenario's initial state is
 // invalid. The function paused returns the processes that are paused, which an engine that wraps e must pass on.
-func ClusterOf(e lockstep.Engine) (w *SimulatedCluster, paused func() []string) {
+func ClusterOf(e protocol.Engine) (w *SimulatedCluster, paused func() []string) {
 	if skipping, ok := e.(skippingWorld); ok {
 		return skipping.SimulatedCluster, skipping.Paused
 	}
@@ -49,21 +49,21 @@ func ClusterOf(e lockstep.Engine) (w *SimulatedCluster, paused func() []string) 
 // A skippingWorld is a SimulatedCluster whose controllers are paused while they only poll.
 type skippingWorld struct{ *SimulatedCluster }
 
-// Quiesced implements lockstep.Engine.
-func (w skippingWorld) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+// Quiesced implements protocol.Engine.
+func (w skippingWorld) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	w.skipper.Arrived(arrivals)
 	turn := w.SimulatedCluster.Quiesced(now, arrivals)
 	turn.Until = w.skipper.Plan(now, &turn)
 	return turn
 }
 
-// Paused tells lockstep which processes to pause.
+// Paused tells the coordinator which processes to pause.
 func (w skippingWorld) Paused() []string { return w.skipper.Paused() }
 
-// Connect implements lockstep.Caller.
-func (w skippingWorld) Connect(post lockstep.Post) {
-	w.SimulatedCluster.Connect(func(request lockstep.Letter) (*lockstep.Letter, error) {
-		if request.Method != lockstep.MethodFunc { // a fake written in Go answers the poll itself
+// Connect implements protocol.Caller.
+func (w skippingWorld) Connect(post protocol.Post) {
+	w.SimulatedCluster.Connect(func(request protocol.Letter) (*protocol.Letter, error) {
+		if request.Method != protocol.MethodFunc { // a fake written in Go answers the poll itself
 			w.skipper.ResumeAll()
 		}
 		return post(request)

@@ -15,8 +15,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -54,7 +55,7 @@ const noWriteLoop = "expect: [{name: loops-end, noWriteLoop: 90s}]\n"
 // runPoller runs a controller twice, in a scenario that ends with the given text.
 func runPoller(t *testing.T, skip bool, scenario string, program func(poller)) *run.Result {
 	t.Helper()
-	operate := func(ctx context.Context, env *lockstep.Env, _ string) error {
+	operate := func(ctx context.Context, env *agent.Env, _ string) error {
 		program(poller{ctx, kubernetes.NewForConfigOrDie(sim.RESTConfig(env))})
 		<-ctx.Done()
 		return nil
@@ -75,7 +76,7 @@ controllers: [{name: poller, type: poller}]
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := sim.Options{Runner: (&lockstep.Ensemble{}).Run, Limits: engine.Limits{Steps: 2000}}
+	o := sim.Options{Runner: (&coordinator.Ensemble{}).Run, Limits: engine.Limits{Steps: 2000}}
 	first, second := sim.Run(t, scenarios[0], "none", o), sim.Run(t, scenarios[0], "none", o)
 	if first.Status != run.Judged || first.Trace.Hash != second.Trace.Hash {
 		t.Fatalf("want the same run twice, got the hashes %x and %x, and %q", first.Trace.Hash, second.Trace.Hash, first.Detail)

@@ -7,13 +7,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // PriorityQueue returns a controller-runtime priority queue that records its operations in the
 // trace, like Queue. It has no Prometheus metrics, because updating them would wake it every 500
 // ms.
-func PriorityQueue(env *lockstep.Env, name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) priorityqueue.PriorityQueue[reconcile.Request] {
+func PriorityQueue(env *agent.Env, name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) priorityqueue.PriorityQueue[reconcile.Request] {
 	const noMetrics = ""
 	return tracedPriorityQueue{
 		PriorityQueue: priorityqueue.New(noMetrics, func(o *priorityqueue.Opts[reconcile.Request]) { o.RateLimiter = limiter }),
@@ -27,12 +28,12 @@ type tracedPriorityQueue struct {
 }
 
 func (q tracedPriorityQueue) AddWithOpts(o priorityqueue.AddOpts, items ...reconcile.Request) {
-	op, text := lockstep.QueueAdd, ""
+	op, text := protocol.QueueAdd, ""
 	switch {
 	case o.RateLimited:
-		op = lockstep.QueueRateLimited
+		op = protocol.QueueRateLimited
 	case o.After > 0:
-		op, text = lockstep.QueueAddAfter, o.After.String()
+		op, text = protocol.QueueAddAfter, o.After.String()
 	}
 	for _, item := range items {
 		q.note(op, item.String(), text)
@@ -53,19 +54,19 @@ func (q tracedPriorityQueue) AddRateLimited(item reconcile.Request) {
 }
 
 func (q tracedPriorityQueue) Forget(item reconcile.Request) {
-	q.note(lockstep.QueueForget, item.String(), "")
+	q.note(protocol.QueueForget, item.String(), "")
 	q.PriorityQueue.Forget(item)
 }
 
 func (q tracedPriorityQueue) Done(item reconcile.Request) {
-	q.note(lockstep.QueueDone, item.String(), "")
+	q.note(protocol.QueueDone, item.String(), "")
 	q.PriorityQueue.Done(item)
 }
 
 func (q tracedPriorityQueue) GetWithPriority() (reconcile.Request, int, bool) {
 	item, priority, shutdown := q.PriorityQueue.GetWithPriority()
 	if !shutdown {
-		q.note(lockstep.QueueGet, item.String(), "")
+		q.note(protocol.QueueGet, item.String(), "")
 	}
 	return item, priority, shutdown
 }

@@ -35,7 +35,7 @@ func causesRelist(f engine.Fault) bool {
 // SharesJitter implements run.Compiled.
 func (*compiled) SharesJitter() bool { return jitterRand == nil }
 
-// kubeControllers returns the value of lockstep.Options.KubeControllers. It is nil if a fault may break
+// kubeControllers returns the value of bubble.Options.KubeControllers. It is nil if a fault may break
 // their connections, because client-go then draws further numbers from the global source.
 func kubeControllers(schedule []engine.Fault) []string {
 	all := kubeControllerNames()

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -73,7 +73,7 @@ func isReported(d *run.Denial, notes []engine.Note) bool {
 		if n.Source == engine.SourceProcess {
 			return quotesResponse || n.At == d.At
 		}
-		return n.Source == lockstep.SourceLog && n.Op == "error" && quotesResponse
+		return n.Source == protocol.SourceLog && n.Op == "error" && quotesResponse
 	})
 }
 

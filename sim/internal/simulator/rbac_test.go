@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -56,7 +56,7 @@ func (c webClient) delete(namespace string) error {
 
 func loadRBAC(t *testing.T, rbac string, program func(webClient) error) ([]*run.Story, error) {
 	t.Helper()
-	web := run.RunnableController{Type: "web", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	web := run.RunnableController{Type: "web", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		if err := program(webClient{kubernetes.NewForConfigOrDie(sim.RESTConfig(env)), ctx, logr.FromSlogHandler(env.LogHandler())}); err != nil {
 			return err
 		}

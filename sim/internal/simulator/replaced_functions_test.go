@@ -12,9 +12,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -122,7 +123,7 @@ func joining(t *testing.T) tree.Config {
 		"go.mod": "module joining.example\n\ngo 1.21\n", "main.go": joiningMain, "joining.yaml": joiningScenario,
 		"db/db.go": joiningDB, "db/vmreplay_fakes.go": joiningFakes, "limits/limits.go": "package limits\n\nconst Members = 3\n",
 	})
-	return tree.Config{Tree: tree.Tree{Dir: dir, Package: "."}, Main: &lockstep.Pod{}, Cache: t.TempDir()}
+	return tree.Config{Tree: tree.Tree{Dir: dir, Package: "."}, Main: &agent.Pod{}, Cache: t.TempDir()}
 }
 
 func openTree(t *testing.T, c tree.Config) *tree.Subject {
@@ -158,7 +159,7 @@ func modificationTimes(t *testing.T, dir string) map[string]time.Time {
 // buildJoining builds the program, which gets the member as its argument.
 func buildJoining(t *testing.T, c tree.Config, member string) *tree.Subject {
 	t.Helper()
-	c.Main = &lockstep.Pod{Args: []string{member}}
+	c.Main = &agent.Pod{Args: []string{member}}
 	s := openTree(t, c)
 	if err := s.Build(s.Sets); err != nil {
 		t.Fatal(err)
@@ -206,7 +207,7 @@ func TestReplacedFunctions(t *testing.T) {
 			r := runJoining(t, c, addsA, test.schedule...)
 			var printed []string
 			for _, note := range r.Trace.Notes {
-				if note.Source == lockstep.SourceLog {
+				if note.Source == protocol.SourceLog {
 					printed = append(printed, note.Text)
 				}
 			}

@@ -9,8 +9,8 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -18,7 +18,7 @@ import (
 // lead to two copies of it.
 func TestRestartOvertakesThatOfACrash(t *testing.T) {
 	starts := 0
-	operate := func(ctx context.Context, env *lockstep.Env, _ string) error {
+	operate := func(ctx context.Context, env *agent.Env, _ string) error {
 		starts++
 		_, _ = kubernetes.NewForConfigOrDie(sim.RESTConfig(env)).CoreV1().ConfigMaps("default").Get(ctx, "a", metav1.GetOptions{})
 		<-ctx.Done()

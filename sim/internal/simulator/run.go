@@ -14,9 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/election"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -35,7 +37,7 @@ type Options struct {
 	// Value is an expression to evaluate at the end of the run, for Result.Value.
 	Value *expr.Program
 	// Stuck is the real time without progress after which the run is abandoned as hung. Zero means
-	// lockstep's default.
+	// the watchdog's default.
 	Stuck time.Duration
 	// Exchanges records the bodies and call stacks of requests, and their responses, in the trace.
 	// Set it for runs that will be inspected.
@@ -44,7 +46,7 @@ type Options struct {
 	Grants bool
 	// Subjects replaces the controllers of the packs.
 	Subjects []run.RunnableController
-	// Runner replaces lockstep.Run. A lockstep.Remote or Ensemble runs controllers in child
+	// Runner replaces bubble.Run. A coordinator.Remote or Ensemble runs controllers in child
 	// processes. Programs that those children lack run in this process.
 	Runner run.Runner
 	// Second, if set, replaces Runner for the run with which Judge confirms a failure. It should
@@ -139,13 +141,13 @@ func runOnce(t *testing.T, story *compiled, variant string, o Options) *outcome 
 	defer story.lockGlobalRand(o.schedule(story, variant))()
 	var w *SimulatedCluster
 	var broken error
-	report := o.runner()(func(start time.Time) lockstep.Engine {
+	report := o.runner()(func(start time.Time) protocol.Engine {
 		w, broken = NewWorld(story.Story, variant, start, o)
 		if broken != nil {
 			return finishedEngine{}
 		}
 		return w.driver()
-	}, lockstep.Options{
+	}, bubble.Options{
 		T: t, Programs: programs(story, variant, o), Stuck: o.Stuck, Seed: o.Seed, Chances: fault.Chances(o.schedule(story, variant)),
 		Callers: o.Exchanges, MayStay: story.Given.Leaks, StreamedLists: story.streamsLists(), KubeControllers: kubeControllers(o.schedule(story, variant)),
 	})
@@ -186,11 +188,11 @@ func (w *SimulatedCluster) result(r *run.Result, o *Options) {
 }
 
 // addReport adds to a result what is known only when the processes have ended.
-func (w *SimulatedCluster) addReport(r *run.Result, report lockstep.Report) {
+func (w *SimulatedCluster) addReport(r *run.Result, report protocol.Report) {
 	r.Branches, r.Shared, r.Blocks = report.Branches, report.Shared, report.Blocks
 	r.CacheReads, r.Reads = report.CacheReads, report.Reads
 	if w.ending.result != nil {
-		r.Branches = slices.DeleteFunc(r.Branches, func(b lockstep.Branch) bool { return b.At >= r.Trace.End })
+		r.Branches = slices.DeleteFunc(r.Branches, func(b protocol.Branch) bool { return b.At >= r.Trace.End })
 	}
 	if message := w.leaks(report.Leaks); message != "" {
 		at := slices.IndexFunc(r.Checks, func(c check.Result) bool { return c.Name == check.NoExit || c.Name == check.Unserved })
@@ -205,7 +207,7 @@ func (o *Options) runner() run.Runner {
 	if o.Runner != nil {
 		return o.Runner
 	}
-	return lockstep.Run
+	return bubble.Run
 }
 
 // schedule returns all faults of a run. A fault.Chance, which reseeds one kind of randomness, works
@@ -245,28 +247,28 @@ func extraTime(story *compiled, variant string, o Options) time.Duration {
 // finishedEngine is the engine of a run whose world could not be built. It ends at once.
 type finishedEngine struct{}
 
-func (finishedEngine) Quiesced(time.Duration, []lockstep.Arrival) lockstep.Turn {
-	return lockstep.Turn{Done: true}
+func (finishedEngine) Quiesced(time.Duration, []protocol.Arrival) protocol.Turn {
+	return protocol.Turn{Done: true}
 }
 
 // Programs returns the program of each process of a scenario, by process name.
-func Programs(story *run.Story, variant string) map[string]lockstep.Program {
+func Programs(story *run.Story, variant string) map[string]agent.Program {
 	overrideGlobals()
 	return programs(compiledOf(story), variant, Options{})
 }
 
 // programs returns the programs of the scenario's controllers and of the cluster components that
 // run real code.
-func programs(story *compiled, variant string, o Options) map[string]lockstep.Program {
+func programs(story *compiled, variant string, o Options) map[string]agent.Program {
 	subjects := o.Subjects
 	if subjects == nil {
 		subjects = story.sim.Subjects()
 	}
-	out := map[string]lockstep.Program{}
+	out := map[string]agent.Program{}
 	for _, c := range story.Controllers {
 		for _, s := range subjects {
 			if s.Type == c.Type {
-				out[c.Name] = func(ctx context.Context, env *lockstep.Env) error { return s.Run(ctx, env, cmp.Or(c.Variant, variant)) }
+				out[c.Name] = func(ctx context.Context, env *agent.Env) error { return s.Run(ctx, env, cmp.Or(c.Variant, variant)) }
 				if lease := engine.ParseKey("Lease", c.Lease); lease.Name != "" {
 					out[c.Name] = election.By(lease.Namespace, lease.Name, out[c.Name])
 				}
@@ -275,7 +277,7 @@ func programs(story *compiled, variant string, o Options) map[string]lockstep.Pr
 	}
 	for _, d := range story.sim.fakes {
 		if d.Run != nil && slices.Contains(story.activeFakes, d.Name) {
-			out[d.Process] = func(ctx context.Context, env *lockstep.Env) error { return d.Run(ctx, RESTConfig(env), o.Seed) }
+			out[d.Process] = func(ctx context.Context, env *agent.Env) error { return d.Run(ctx, RESTConfig(env), o.Seed) }
 		}
 	}
 	return out

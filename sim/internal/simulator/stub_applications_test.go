@@ -18,8 +18,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/network"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -60,7 +61,7 @@ func runCalls(t *testing.T, given, events string, edit func(*run.Story), schedul
 		edit(scenarios[0])
 	}
 	var got []call
-	o := sim.Options{Seed: 1, Schedule: schedule, Subjects: []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	o := sim.Options{Seed: 1, Schedule: schedule, Subjects: []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		start := time.Now()
 		got = slices.Clone(calls)
 		for i := range got {
@@ -80,7 +81,7 @@ func runCalls(t *testing.T, given, events string, edit func(*run.Story), schedul
 	return first
 }
 
-func send(ctx context.Context, env *lockstep.Env, request string) string {
+func send(ctx context.Context, env *agent.Env, request string) string {
 	words := strings.SplitN(request+" ", " ", 3)
 	transport := env.Systems()
 	if strings.HasPrefix(words[1], "/") {
@@ -224,7 +225,7 @@ func newShouter(struct{}) func(net.Conn) {
 }
 
 func TestOutageBreaksTheConnectionsOfAGoHandler(t *testing.T) {
-	lockstep.Handle("lines", newShouter)
+	network.Handle("lines", newShouter)
 	runCalls(t, "applications: [{name: lines, host: queue}]", "- {at: 20s, systemOutage: {system: lines, for: 10s}}", withHandlers, nil, []call{
 		{10, "CONNECT tcp://queue:4222/", "200 hello"},
 		{10, "CONNECT tcp://queue:4222/", "200 hello"},
@@ -239,14 +240,14 @@ func TestOutageBreaksTheConnectionsOfAGoHandler(t *testing.T) {
 }
 
 func TestGoHandlers(t *testing.T) {
-	lockstep.Handle("web", func(pod *corev1.Pod) http.HandlerFunc {
+	network.Handle("web", func(pod *corev1.Pod) http.HandlerFunc {
 		n := 0
 		return func(w http.ResponseWriter, r *http.Request) { n++; fmt.Fprint(w, pod.Name, r.URL.Path, n) }
 	})
-	lockstep.Handle("commands", func(map[string]any) func(string, []string) (any, error) {
+	network.Handle("commands", func(map[string]any) func(string, []string) (any, error) {
 		return func(protocol string, args []string) (any, error) { return append(args, protocol), nil }
 	})
-	lockstep.Handle("lines", newShouter)
+	network.Handle("lines", newShouter)
 	const given = "applications: [{name: web, match: app=db, port: 8080, routes: [{get: /own, answer: route}]}, {name: commands, match: app=db}, {name: lines, host: queue}]"
 	runCalls(t, given, "- {at: 20s, failPod: default/a}", withHandlers, nil, []call{
 		{10, "GET " + podA + "/x", "200 a/x1"},
@@ -277,7 +278,7 @@ func TestBrokenApplications(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if c.handler != nil {
-				lockstep.Handle(name, func(any) http.Handler { return c.handler })
+				network.Handle(name, func(any) http.Handler { return c.handler })
 			}
 			given := fmt.Sprintf("applications: [{name: %-9s, host: bad, routes: [%s]}, {name: good, host: good, routes: [{get: /x}]}]", name, c.route)
 			r := runCalls(t, given, "", withHandlers, nil, []call{{1, "GET http://bad/x", "refused"}, {1, "GET http://bad/x", "refused"}, {1, "GET http://good/x", "200"}})

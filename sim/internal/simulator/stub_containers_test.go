@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -43,7 +43,7 @@ func TestContainersOfAScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	var answers []string
-	result := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	result := sim.Run(t, scenarios[0], "none", sim.Options{Subjects: []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		client := http.Client{Transport: env.Transport()}
 		for _, command := range []string{"command=dbctl&command=status&command=/a/b", "command=ls"} {
 			answer, err := client.Post("http://api/api/v1/namespaces/default/pods/a/exec?stdout=true&"+command, "", nil)

@@ -15,8 +15,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -50,7 +50,7 @@ func runRequests(t *testing.T, text string, o sim.Options, requests func(do func
 		t.Fatal(err)
 	}
 	var answers []string
-	o.Subjects = []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+	o.Subjects = []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 		client := http.Client{Transport: env.Systems()}
 		requests(func(wait time.Duration, method, url, body string) {
 			time.Sleep(wait)

@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/dynamic"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -33,7 +33,7 @@ until: 10s
 `
 
 func TestApplyKeepsWhatOthersHaveAdded(t *testing.T) {
-	controller := func(ctx context.Context, env *lockstep.Env, _ string) error {
+	controller := func(ctx context.Context, env *agent.Env, _ string) error {
 		time.Sleep(time.Second)
 		const patch = `{"metadata": {"labels": {"theirs": "x"}, "finalizers": ["a.example/user", "a.example/operator"]}}`
 		maps := dynamic.NewForConfigOrDie(sim.RESTConfig(env)).Resource(schema.GroupVersionResource{Version: "v1", Resource: "configmaps"})

@@ -1,7 +1,7 @@
 package simulator
 
 import (
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
@@ -15,22 +15,22 @@ func (u user) Reconfigure(restart *event.Restart) {
 		mode.Env = *restart.Env
 	}
 	if u.modes == nil {
-		u.modes = map[string]lockstep.Mode{}
+		u.modes = map[string]agent.Mode{}
 	}
 	u.modes[restart.Process] = mode
 }
 
 // modeOf returns what the scenario currently adds to the pod of a controller.
-func (w *SimulatedCluster) modeOf(process string) lockstep.Mode {
+func (w *SimulatedCluster) modeOf(process string) agent.Mode {
 	if mode, changed := w.modes[process]; changed {
 		return mode
 	}
 	for _, c := range w.Story.Controllers {
 		if c.Name == process && c.Mode != nil {
-			return lockstep.Mode(*c.Mode)
+			return agent.Mode(*c.Mode)
 		}
 	}
-	return lockstep.Mode{}
+	return agent.Mode{}
 }
 
 // startArgs implements engine.Config.StartArgs. The runner already knows the mode with which a controller begins.

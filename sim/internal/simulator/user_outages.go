@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/stubs"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -62,15 +62,15 @@ func newCalledSystems(timeline []story.Event) calledSystems {
 }
 
 // noteCalls adds the systems that the arrivals are for to w.called.
-func (w *SimulatedCluster) noteCalls(arrivals []lockstep.Arrival) {
+func (w *SimulatedCluster) noteCalls(arrivals []protocol.Arrival) {
 	if w.called == nil {
 		return
 	}
 	for i := range arrivals {
 		switch a := &arrivals[i]; {
-		case a.Kind == lockstep.Call:
+		case a.Kind == protocol.Call:
 			w.called[a.System] = true
-		case a.Kind == lockstep.Request && a.System != "":
+		case a.Kind == protocol.Request && a.System != "":
 			for _, name := range w.stubs.SystemsAt(&engine.Request{Host: a.System, Method: a.Method, Header: a.Header}) {
 				w.called[name] = true
 			}

@@ -10,10 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/polling"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/stubs"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -39,7 +40,7 @@ type SimulatedCluster struct {
 	// running holds the controllers that have been started and not stopped since.
 	running map[string]bool
 	called  calledSystems
-	modes   map[string]lockstep.Mode // the modes that restarts have set, by process
+	modes   map[string]agent.Mode // the modes that restarts have set, by process
 	ending  ending
 	skipper *polling.Skipper // nil unless polls are skipped
 }
@@ -104,13 +105,13 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 	return w, nil
 }
 
-// Quiesced implements lockstep.Engine.
-func (w *SimulatedCluster) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+// Quiesced implements protocol.Engine.
+func (w *SimulatedCluster) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	w.noteCalls(arrivals)
 	w.stubs.CloseDisconnected()
 	turn := w.Engine.Quiesced(now, w.excusePanics(now, arrivals))
 	if w.stubs.BrokenFake() != "" {
-		return lockstep.Turn{Done: true}
+		return protocol.Turn{Done: true}
 	}
 	if turn.Done && w.proceed() {
 		return w.Engine.Quiesced(now, nil)
@@ -118,11 +119,11 @@ func (w *SimulatedCluster) Quiesced(now time.Duration, arrivals []lockstep.Arriv
 	return turn
 }
 
-// Connect implements lockstep.Caller.
-func (w *SimulatedCluster) Connect(post lockstep.Post) { w.stubs.Connect(post) }
+// Connect implements protocol.Caller.
+func (w *SimulatedCluster) Connect(post protocol.Post) { w.stubs.Connect(post) }
 
-// Foresee implements lockstep.Foreseer.
-func (w *SimulatedCluster) Foresee(idle func(process string) bool) (lockstep.Action, bool) {
+// Foresee implements protocol.Foreseer.
+func (w *SimulatedCluster) Foresee(idle func(process string) bool) (protocol.Action, bool) {
 	return w.Engine.Foresee(func(process string) bool { return w.isController(process) && idle(process) }) // only controllers: a source tree's program may share its name with a fake component
 }
 
@@ -133,10 +134,10 @@ func (w *SimulatedCluster) pureReads() bool {
 	return simulated && !server.Converts()
 }
 
-// Discover implements lockstep.Discoverer.
-func (w *SimulatedCluster) Discover(a *lockstep.Arrival) lockstep.Action {
+// Discover implements protocol.Discoverer.
+func (w *SimulatedCluster) Discover(a *protocol.Arrival) protocol.Action {
 	r := w.API.Serve(&engine.Request{Process: a.Process, Method: a.Method, Path: a.Path, Header: a.Header})
-	return lockstep.Action{Kind: lockstep.Respond, Status: r.Status, Header: r.Header, Body: r.Body}
+	return protocol.Action{Kind: protocol.Respond, Status: r.Status, Header: r.Header, Body: r.Body}
 }
 
 // startAfter starts the process of a controller or a fake after the given delay.

@@ -63,7 +63,7 @@ type RecordedWrite struct {
 // A QueueOperation is an operation of a work queue.
 type QueueOperation struct {
 	At time.Duration
-	// Op is an operation of package lockstep, such as QueueGet.
+	// Op is an operation of package protocol, such as QueueGet.
 	Queue, Op, Key string
 	// Delay is set for a delayed add.
 	Delay time.Duration

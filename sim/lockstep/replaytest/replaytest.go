@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/self"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -33,7 +34,7 @@ func Run(t *testing.T, dir string, schedules int, start func(ctx context.Context
 	for _, file := range scenarios(t, dir) {
 		t.Run(nameOf(file), func(t *testing.T) {
 			t.Helper()
-			if lockstep.IsChild() {
+			if self.IsChild() {
 				lockstep.Serve(t, map[string]lockstep.Program{program: start})
 				return
 			}

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/self"
 	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
@@ -35,7 +36,7 @@ func Spec(t testing.TB, dir string, schedules int, start func(ctx context.Contex
 	}
 	specs++
 	number := strconv.Itoa(specs)
-	if lockstep.IsChild() && selected(number) {
+	if self.IsChild() && selected(number) {
 		// Ginkgo is still building the spec tree, so no part of the suite has run yet.
 		serve := testing.InternalTest{Name: suite, F: func(t *testing.T) { lockstep.Serve(t, map[string]lockstep.Program{program: start}) }}
 		if !testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{serve}) {

@@ -16,9 +16,9 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/machine"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )
@@ -51,7 +51,7 @@ func subject() run.RunnableController {
 }
 
 // runController runs the model of the VM controller as one simulated process.
-func runController(ctx context.Context, env *lockstep.Env, variant string) error {
+func runController(ctx context.Context, env *agent.Env, variant string) error {
 	c, err := machine.New(simulator.RESTConfig(env), machine.Options{
 		Variant: machine.Variant(variant),
 		Logger:  simulator.Logger(env),

@@ -83,7 +83,7 @@ func Overlay(root, dir string, subjects []Subject) (file string, err error) {
 		}
 		texts["mutant.go"] = fmt.Sprintf(selectorFile, s.Package)
 		for name, text := range texts {
-			text := instrument.Traced([]byte(text), s.Folder+"/"+name, "github.com/vmreplay/vmreplay/sim/lockstep")
+			text := instrument.Traced([]byte(text), s.Folder+"/"+name, "github.com/vmreplay/vmreplay/sim/internal/agent/tracing")
 			path := filepath.Join(dir, s.Package+"-"+name)
 			replace[filepath.Join(root, s.Folder, name)] = path
 			if err := os.WriteFile(path, text, 0o644); err != nil {

@@ -16,9 +16,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/codec"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncni"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/migration"
@@ -78,7 +78,7 @@ func subject() run.RunnableController {
 }
 
 // runController runs the model of the migration handler as one simulated process.
-func runController(ctx context.Context, env *lockstep.Env, variant string) error {
+func runController(ctx context.Context, env *agent.Env, variant string) error {
 	c, err := migration.New(simulator.RESTConfig(env), client{env}, migration.Options{
 		Variant:   migration.Variant(variant),
 		Logger:    simulator.Logger(env),
@@ -95,7 +95,7 @@ func runController(ctx context.Context, env *lockstep.Env, variant string) error
 }
 
 // client implements the controller's OVN northbound client with calls to the simulation.
-type client struct{ env *lockstep.Env }
+type client struct{ env *agent.Env }
 
 func (c client) ListLogicalSwitchPorts(ctx context.Context, externalIDs map[string]string) ([]migration.LogicalSwitchPort, error) {
 	var args []string

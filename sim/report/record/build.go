@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -103,7 +103,7 @@ func (b *builder) notes() {
 		n := &b.source.Trace.Notes[i]
 		note := Note{At: micros(n.At), After: n.After, Process: n.Process, Source: n.Source, Op: n.Op, Key: n.Key, Text: n.Text}
 		switch n.Source {
-		case lockstep.SourceLog, engine.SourceProcess:
+		case protocol.SourceLog, engine.SourceProcess:
 			note.Lane, note.Worker = b.lane(n.Process, LaneLog, ""), n.Worker
 		default:
 			note.Lane = b.lane(n.Process, LaneQueue, n.Source)
@@ -174,11 +174,11 @@ func (b *builder) result(k *check.Key, a *check.Attempt) string {
 			continue
 		}
 		switch n.Op {
-		case lockstep.QueueRateLimited:
+		case protocol.QueueRateLimited:
 			result = Retry
-		case lockstep.QueueAddAfter:
+		case protocol.QueueAddAfter:
 			result = Later
-		case lockstep.QueueAdd:
+		case protocol.QueueAdd:
 			result = Again
 		}
 	}
@@ -197,7 +197,7 @@ func (b *builder) wakes() {
 	}
 	for i := range b.source.Trace.Notes {
 		n := &b.source.Trace.Notes[i]
-		if n.Op != lockstep.QueueAdd && n.Op != lockstep.QueueAddAfter || n.After == 0 {
+		if n.Op != protocol.QueueAdd && n.Op != protocol.QueueAddAfter || n.After == 0 {
 			continue
 		}
 		cause := n.After - 1

@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
@@ -60,7 +60,7 @@ func sample() record.Source {
 			{Point: pod(process, engine.VerbDeliver, engine.Deleted), Raised: 400 * ms, At: 402 * ms, Outcome: "delivered", Version: 9, Revision: after},
 		},
 	}
-	t.Notes = append(queue(2, 300*ms, lockstep.QueueAdd, lockstep.QueueGet), queue(3, 301*ms, lockstep.QueueForget, lockstep.QueueDone)...)
+	t.Notes = append(queue(2, 300*ms, protocol.QueueAdd, protocol.QueueGet), queue(3, 301*ms, protocol.QueueForget, protocol.QueueDone)...)
 	return record.Source{
 		Trace:  t,
 		Checks: []check.Result{{Name: "ready", Message: "never", At: 900 * ms, DroppedKeys: otherKey.With(process, "pods", t.Notes[0].Key)}},

@@ -13,9 +13,9 @@ import (
 	"unicode/utf8"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -213,7 +213,7 @@ func (p *printer) notes(notes []engine.Note, from, i int) int {
 func noteText(n *engine.Note) string {
 	text := strings.Join(strings.Fields(n.Text), " ")
 	switch n.Source {
-	case lockstep.SourceLog:
+	case protocol.SourceLog:
 		return fmt.Sprintf("%s logs %s: %s", n.Process, n.Op, text)
 	case engine.SourceProcess:
 		return fmt.Sprintf("%s: %s %s", n.Process, n.Op, text)

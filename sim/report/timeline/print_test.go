@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
@@ -46,8 +46,8 @@ func sample() *engine.Trace {
 			{Point: engine.Point{Process: "widget-controller", Verb: engine.VerbDeliver, Kind: "Pod", Object: "default/target", Detail: engine.Modified, N: 1}, Raised: time.Second, At: 1002 * time.Millisecond, Outcome: "delivered", Version: 9},
 		},
 		Notes: []engine.Note{
-			{Process: "widget-controller", Source: "widgets", Op: lockstep.QueueAdd, Key: "default/blue", After: 0},
-			{Process: "widget-controller", Source: lockstep.SourceLog, Op: "info", Text: "two\nlines", After: 1},
+			{Process: "widget-controller", Source: "widgets", Op: protocol.QueueAdd, Key: "default/blue", After: 0},
+			{Process: "widget-controller", Source: protocol.SourceLog, Op: "info", Text: "two\nlines", After: 1},
 			{Process: "widget-controller", Source: engine.SourceProcess, Op: "exit", Text: "", After: 3},
 		},
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A queue records the queue operations of one work queue key in a trace, as a controller would.
@@ -22,16 +22,16 @@ func (q *queue) note(op string) {
 // attempt waits, then reconciles for one millisecond.
 func (q *queue) attempt(wait time.Duration, end ...string) {
 	q.now += wait
-	q.note(lockstep.QueueGet)
+	q.note(protocol.QueueGet)
 	q.now += ms
 	for _, op := range end {
 		q.note(op)
 	}
-	q.note(lockstep.QueueDone)
+	q.note(protocol.QueueDone)
 }
 
-func (q *queue) fail(wait time.Duration)    { q.attempt(wait, lockstep.QueueRateLimited) }
-func (q *queue) succeed(wait time.Duration) { q.attempt(wait, lockstep.QueueForget) }
+func (q *queue) fail(wait time.Duration)    { q.attempt(wait, protocol.QueueRateLimited) }
+func (q *queue) succeed(wait time.Duration) { q.attempt(wait, protocol.QueueForget) }
 
 const widgetDelays = "expected delays of 5ms, 10ms, 20ms, ... up to 40ms between attempts of d/m in queue widgets of c\n"
 
@@ -61,7 +61,7 @@ func TestBackoff(t *testing.T) {
 			verdict{false, s + 18*ms, widgetDelays + "found 4 attempts; the delay before attempt 4 is wrong:\n  5ms, (backoff reset, 1s), >>10ms<< (expected 5ms)"}},
 		{"forgotten before each retry", 0, func(q *queue) {
 			for range 3 {
-				q.attempt(5*ms, lockstep.QueueForget, lockstep.QueueRateLimited)
+				q.attempt(5*ms, protocol.QueueForget, protocol.QueueRateLimited)
 			}
 		}, verdict{false, 17 * ms, widgetDelays + "attempt 2 failed, but called Forget before its retry, so the delay began again at 5ms"}},
 		{"reset after a restart", 0, func(q *queue) {
@@ -77,11 +77,11 @@ func TestBackoff(t *testing.T) {
 		{"more than demanded", 1, func(q *queue) { q.fail(0); q.fail(5 * ms) }, verdict{false, 10 * s, widgetDelays + "expected 1 attempt, found 2\n  5ms"}},
 		{"never retried", 0, func(q *queue) { q.succeed(0); q.succeed(s) }, verdict{false, 10 * s, widgetDelays + noRetry + "\n  (backoff reset, 1s)"}},
 		{"requeued after a fixed delay, as often as demanded", 2, func(q *queue) {
-			q.attempt(0, lockstep.QueueForget, lockstep.QueueAddAfter)
-			q.attempt(5*ms, lockstep.QueueForget, lockstep.QueueAddAfter)
+			q.attempt(0, protocol.QueueForget, protocol.QueueAddAfter)
+			q.attempt(5*ms, protocol.QueueForget, protocol.QueueAddAfter)
 		}, verdict{false, 10 * s, widgetDelays + noRetry + "\n  (backoff reset, 5ms)"}},
 		{"one attempt, as demanded", 1, func(q *queue) { q.succeed(0) }, verdict{true, 0, "1 attempt, each after the expected delay"}},
-		{"another key", 0, func(q *queue) { q.note(lockstep.QueueAdd); q.trace.Notes[0].Key = "d/other" },
+		{"another key", 0, func(q *queue) { q.note(protocol.QueueAdd); q.trace.Notes[0].Key = "d/other" },
 			verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 0\nthe queue had other keys, such as d/other"}},
 		{"a single attempt", 0, func(q *queue) { q.fail(0) }, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 1"}},
 		{"none", 0, func(q *queue) {}, verdict{false, 10 * s, widgetDelays + "expected at least 2 attempts, found 0\nno queue of c is traced, or none was used"}},

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
@@ -78,7 +78,7 @@ func newConcern(t *engine.Trace, trigger, until time.Duration, programs ...*expr
 }
 
 func enqueues(n *engine.Note) bool {
-	return n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited
+	return n.Op == protocol.QueueAdd || n.Op == protocol.QueueAddAfter || n.Op == protocol.QueueRateLimited
 }
 
 func (c *concern) index(s *engine.Step) {
@@ -222,7 +222,7 @@ func (c *concern) hasWorkLeft(k *Key) bool {
 // controllers of one kind, only one has to look after each child.
 func (c *concern) isTakenAfter(k *Key, at time.Duration) bool {
 	return slices.ContainsFunc(c.trace.Notes, func(n engine.Note) bool {
-		return n.Op == lockstep.QueueGet && n.Key == k.Name && n.Source != k.Queue && n.Process == k.Process && n.At >= at && n.At <= c.until
+		return n.Op == protocol.QueueGet && n.Key == k.Name && n.Source != k.Queue && n.Process == k.Process && n.At >= at && n.At <= c.until
 	})
 }
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // explainFor explains the failure of a check that reads one pod.
@@ -22,9 +22,9 @@ func explainFor(t *testing.T, pod string, trace *engine.Trace, until time.Durati
 
 // work adds a reconcile of a main function at 1s, which makes requests of the form "VERB POD OUTCOME".
 func (y *traceBuilder) work(key string, meanwhile func(), requests ...string) {
-	y.queue(s, key, lockstep.QueueAdd, lockstep.QueueGet)
+	y.queue(s, key, protocol.QueueAdd, protocol.QueueGet)
 	get := &y.Notes[len(y.Notes)-1]
-	get.Text, get.Worker = lockstep.GetByPriority, key
+	get.Text, get.Worker = protocol.GetByPriority, key
 	for _, r := range requests {
 		words := strings.Fields(r)
 		y.request(s, words[0], "Pod", words[1], words[2])
@@ -33,7 +33,7 @@ func (y *traceBuilder) work(key string, meanwhile func(), requests ...string) {
 	if meanwhile != nil {
 		meanwhile()
 	}
-	y.queue(s, key, lockstep.QueueDone)
+	y.queue(s, key, protocol.QueueDone)
 }
 
 func TestAKeyIsBlamedOnlyIfItConcernsTheCheckAndHasWorkLeft(t *testing.T) {
@@ -58,14 +58,14 @@ func TestAKeyIsBlamedOnlyIfItConcernsTheCheckAndHasWorkLeft(t *testing.T) {
 		"a deletion that another queue has taken": {func(y *traceBuilder) {
 			y.work("d/p", nil, "get d/q 200")
 			y.deliver(2*s, "Pod", "d/p", engine.Deleted)
-			y.queue(2*s, "d/p", lockstep.QueueAdd)
+			y.queue(2*s, "d/p", protocol.QueueAdd)
 			y.Notes[len(y.Notes)-1].Source = "deletions"
 			y.deliver(3*s, "Pod", "d/q", engine.Deleted)
 		}, "d/p is idle", "dropped"},
 		"an object that another controller of the key looks after": {func(y *traceBuilder) {
 			y.work("d/p", nil, "get d/q 200")
 			y.deliver(2*s, "Pod", "d/q", engine.Deleted)
-			y.queue(3*s, "d/p", lockstep.QueueGet)
+			y.queue(3*s, "d/p", protocol.QueueGet)
 			y.Notes[len(y.Notes)-1].Source = "other"
 		}, "d/p is idle", "dropped"},
 		"the event of its own write": {func(y *traceBuilder) {
@@ -79,12 +79,12 @@ func TestAKeyIsBlamedOnlyIfItConcernsTheCheckAndHasWorkLeft(t *testing.T) {
 		}, "request: get Pod d/p", "d/q"},
 		"finished before a restart": {func(y *traceBuilder) { y.work("d/p", nil); stop(y) }, "since the process stopped at 2s", "lost"},
 		"queued at a restart": {func(y *traceBuilder) {
-			y.queue(s, "d/p", lockstep.QueueAdd)
+			y.queue(s, "d/p", protocol.QueueAdd)
 			stop(y)
 			y.request(3*s, engine.VerbStart, "", "", "ok")
 		}, "d/p was lost when the process stopped at 2s", "idle"},
 		"a delay that a priority queue has merged": {func(y *traceBuilder) {
-			y.queue(s, "d/p", lockstep.QueueAddAfter)
+			y.queue(s, "d/p", protocol.QueueAddAfter)
 			y.Notes[0].Text = "1h"
 			y.work("d/p", nil)
 		}, "d/p is idle", "due"},

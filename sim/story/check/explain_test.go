@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -55,7 +55,7 @@ func (y *traceBuilder) queue(at time.Duration, key string, ops ...string) {
 }
 
 func (y *traceBuilder) log(at time.Duration, level, text string) {
-	y.Notes = append(y.Notes, engine.Note{At: at, Process: process, Source: lockstep.SourceLog, Op: level, Text: text, After: len(y.Steps)})
+	y.Notes = append(y.Notes, engine.Note{At: at, Process: process, Source: protocol.SourceLog, Op: level, Text: text, After: len(y.Steps)})
 }
 
 // droppedKeyTrace builds a race: the handler sees the widget before the target pod and gives up,
@@ -63,28 +63,28 @@ func (y *traceBuilder) log(at time.Duration, level, text string) {
 func droppedKeyTrace() *engine.Trace {
 	var y traceBuilder
 	y.deliver(3*ms, "Widget", "default/widget", engine.Added)
-	y.queue(3*ms, "default/widget", lockstep.QueueAdd, lockstep.QueueGet)
+	y.queue(3*ms, "default/widget", protocol.QueueAdd, protocol.QueueGet)
 	y.request(4*ms, "get", "Widget", "default/widget", "200")
-	y.queue(4*ms, "default/widget", lockstep.QueueForget, lockstep.QueueDone)
+	y.queue(4*ms, "default/widget", protocol.QueueForget, protocol.QueueDone)
 	y.deliver(61*s, "Widget", "default/widget", engine.Modified)
-	y.queue(61*s, "default/widget", lockstep.QueueAdd, lockstep.QueueGet)
+	y.queue(61*s, "default/widget", protocol.QueueAdd, protocol.QueueGet)
 	y.request(61*s+ms, "get", "Widget", "default/widget", "200")
 	y.log(61*s+ms, "info", "widget is scheduling")
 	y.request(61*s+2*ms, "get", "Pod", "default/target", "404 NotFound")
 	y.log(61*s+2*ms, "warning", "no pod with label example.com/widget=u-1 in the cache\n"+strings.Repeat("more ", 40))
-	y.queue(61*s+2*ms, "default/widget", lockstep.QueueForget, lockstep.QueueDone)
+	y.queue(61*s+2*ms, "default/widget", protocol.QueueForget, protocol.QueueDone)
 	y.deliver(61*s+4*ms, "Pod", "default/target", engine.Added)
 	y.deliver(61*s+5*ms, "Pod", "default/target", engine.Modified)
 	y.deliver(61*s+6*ms, "Pod", "default/target", engine.Modified)
 	y.deliver(61*s+6*ms, "Pod", "default/target", engine.Bookmark)
 	y.deliver(62*s, "Node", "node-b", engine.Modified)
 	y.deliver(63*s, "Widget", "default/other", engine.Added)
-	y.queue(63*s, "default/other", lockstep.QueueAdd, lockstep.QueueGet)
+	y.queue(63*s, "default/other", protocol.QueueAdd, protocol.QueueGet)
 	y.log(63*s, "error", "source node is not known")
-	y.queue(63*s, "default/other", lockstep.QueueRateLimited, lockstep.QueueDone)
-	y.queue(63*s+5*ms, "default/other", lockstep.QueueGet)
+	y.queue(63*s, "default/other", protocol.QueueRateLimited, protocol.QueueDone)
+	y.queue(63*s+5*ms, "default/other", protocol.QueueGet)
 	y.log(63*s+5*ms, "error", "source node is still not known")
-	y.queue(63*s+5*ms, "default/other", lockstep.QueueRateLimited, lockstep.QueueDone)
+	y.queue(63*s+5*ms, "default/other", protocol.QueueRateLimited, protocol.QueueDone)
 	y.End = 63*s + 6*ms
 	return &y.Trace
 }
@@ -116,69 +116,69 @@ func TestExplainKeyStates(t *testing.T) {
 		want     []string
 	}{
 		{"no queue operations", nil, func(y *traceBuilder) {}, nil},
-		{"a fake that records only failures", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueRateLimited) }, nil},
-		{"done without forget or requeue", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueDone) },
+		{"a fake that records only failures", nil, func(y *traceBuilder) { y.queue(ms, key, protocol.QueueRateLimited) }, nil},
+		{"done without forget or requeue", nil, func(y *traceBuilder) { y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueDone) },
 			[]string{"d/m is idle: attempt 1, from 1ms to 1ms, did not requeue it (web-controller, queue widgets)"}},
 		{"logs of an attempt without steps", nil, func(y *traceBuilder) {
-			y.Notes = append(y.Notes, engine.Note{At: ms, Process: process, Source: lockstep.SourceLog, Op: "info", Text: "not ready"})
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
+			y.Notes = append(y.Notes, engine.Note{At: ms, Process: process, Source: protocol.SourceLog, Op: "info", Text: "not ready"})
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueForget, protocol.QueueDone)
 		}, []string{
 			"d/m is idle: attempt 1, from 1ms to 1ms, did not requeue it (web-controller, queue widgets)",
 			"  info: not ready",
 		}},
 		{"an attempt that wrote", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet)
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet)
 			y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: process, Verb: "update", Kind: "Pod", Object: "d/p", N: 1}, At: 2 * ms, Outcome: "200", Changes: []engine.Change{{}}})
-			y.queue(2*ms, key, lockstep.QueueForget, lockstep.QueueDone)
+			y.queue(2*ms, key, protocol.QueueForget, protocol.QueueDone)
 		}, []string{
 			"d/m is idle: attempt 1, from 1ms to 2ms, did not requeue it (web-controller, queue widgets)",
 			"  request: update Pod d/p at 2ms: 200",
 		}},
-		{"queued", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueAdd); y.queue(2*ms, key, lockstep.QueueAdd) },
+		{"queued", nil, func(y *traceBuilder) { y.queue(ms, key, protocol.QueueAdd); y.queue(2*ms, key, protocol.QueueAdd) },
 			[]string{"d/m has been queued since 1ms (web-controller, queue widgets)"}},
-		{"in work", nil, func(y *traceBuilder) { y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet) },
+		{"in work", nil, func(y *traceBuilder) { y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet) },
 			[]string{"d/m has been reconciling since 1ms (attempt 1) (web-controller, queue widgets)"}},
 		{"added while in work", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueAdd, lockstep.QueueForget, lockstep.QueueDone)
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueAdd, protocol.QueueForget, protocol.QueueDone)
 		}, []string{"d/m has been queued since 1ms (web-controller, queue widgets)"}},
 		{"the first retry", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueRateLimited, protocol.QueueDone)
 		},
 			[]string{"d/m is due at 6ms: attempt 1 requeued it at 1ms with a back-off of 5ms (web-controller, queue widgets)"}},
 		{"a retry after a success", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
-			y.queue(6*ms, key, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
-			y.queue(s, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueRateLimited, protocol.QueueDone)
+			y.queue(6*ms, key, protocol.QueueGet, protocol.QueueForget, protocol.QueueDone)
+			y.queue(s, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueRateLimited, protocol.QueueDone)
 		}, []string{"d/m is due at 1.005s: attempt 3 requeued it at 1s with a back-off of 5ms (web-controller, queue widgets)"}},
 		{"a retry with the queue's limiter", []Limiter{{Process: "x", First: 7 * s}, {Queue: "widgets", First: 2 * s}},
 			func(y *traceBuilder) {
-				y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
+				y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueRateLimited, protocol.QueueDone)
 			},
 			[]string{"d/m is due at 2.001s: attempt 1 requeued it at 1ms with a back-off of 2s (web-controller, queue widgets)"}},
 		{"a retry that came earlier than thought", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
-			y.queue(2*ms, key, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueRateLimited, protocol.QueueDone)
+			y.queue(2*ms, key, protocol.QueueGet, protocol.QueueForget, protocol.QueueDone)
 		}, []string{"d/m is idle: attempt 2, from 2ms to 2ms, did not requeue it (web-controller, queue widgets)"}},
 		{"a retry that an event overtook", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
-			y.queue(2*ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueRateLimited, protocol.QueueDone)
+			y.queue(2*ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueForget, protocol.QueueDone)
 		}, []string{"d/m is due at 6ms: attempt 1 requeued it at 1ms with a back-off of 5ms (web-controller, queue widgets)"}},
 		{"requeue after a delay", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget)
-			y.Notes = append(y.Notes, engine.Note{At: ms, Process: process, Source: "widgets", Op: lockstep.QueueAddAfter, Key: key, Text: "1m30s"})
-			y.queue(ms, key, lockstep.QueueDone)
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueForget)
+			y.Notes = append(y.Notes, engine.Note{At: ms, Process: process, Source: "widgets", Op: protocol.QueueAddAfter, Key: key, Text: "1m30s"})
+			y.queue(ms, key, protocol.QueueDone)
 		}, []string{"d/m is due at 90.001s: attempt 1 requeued it at 1ms with a delay of 90s (web-controller, queue widgets)"}},
 		{"lost in a crash", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueRateLimited, protocol.QueueDone)
 			y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: "user", Verb: "crash", Object: process}, At: 2 * ms})
 		}, []string{"d/m was lost when the process stopped at 2ms (web-controller, queue widgets)"}},
 		{"reconciled again after a crash", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd, lockstep.QueueGet)
+			y.queue(ms, key, protocol.QueueAdd, protocol.QueueGet)
 			y.Steps = append(y.Steps, engine.Step{Point: engine.Point{Process: process, Verb: engine.VerbStop}, At: 2 * ms})
-			y.queue(3*ms, key, lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
+			y.queue(3*ms, key, protocol.QueueAdd, protocol.QueueGet, protocol.QueueForget, protocol.QueueDone)
 		}, []string{"d/m is idle: attempt 2, from 3ms to 3ms, did not requeue it (web-controller, queue widgets)"}},
 		{"every process stops at the end", nil, func(y *traceBuilder) {
-			y.queue(ms, key, lockstep.QueueAdd)
+			y.queue(ms, key, protocol.QueueAdd)
 			y.Notes = append(y.Notes, engine.Note{At: 100 * s, Process: process, Source: engine.SourceProcess, Op: engine.OpExit})
 		}, []string{"d/m has been queued since 1ms (web-controller, queue widgets)"}},
 	}
@@ -196,11 +196,11 @@ func TestExplainKeyStates(t *testing.T) {
 
 func TestDroppedNamesOnlyDeliveriesThatEnqueuedNothing(t *testing.T) {
 	var y traceBuilder
-	y.queue(0, "d/m", lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
+	y.queue(0, "d/m", protocol.QueueAdd, protocol.QueueGet, protocol.QueueForget, protocol.QueueDone)
 	for i, object := range []string{"d/a", "d/b", "d/c", "d/d", "d/e", "d/f", "d/g", "d/h", "d/i", "d/j", "d/k"} {
 		y.deliver(time.Duration(i)*ms, "Pod", object, engine.Added)
 		if i == 1 {
-			y.queue(time.Duration(i)*ms, "d/x", lockstep.QueueAdd)
+			y.queue(time.Duration(i)*ms, "d/x", protocol.QueueAdd)
 		}
 	}
 	y.End = s
@@ -223,7 +223,7 @@ func TestDroppedNamesOnlyDeliveriesThatEnqueuedNothing(t *testing.T) {
 func TestExplainNamesTheKeysOfAMainFunctionThatConcernTheCheck(t *testing.T) {
 	var y traceBuilder
 	reconcile := func(at time.Duration, queue, key string) {
-		for _, n := range []engine.Note{{Op: lockstep.QueueAdd}, {Op: lockstep.QueueGet, Text: "main"}, {Op: lockstep.QueueDone}} {
+		for _, n := range []engine.Note{{Op: protocol.QueueAdd}, {Op: protocol.QueueGet, Text: "main"}, {Op: protocol.QueueDone}} {
 			n.At, n.Process, n.Source, n.Key, n.After = at, process, queue, key, len(y.Steps)
 			y.Notes = append(y.Notes, n)
 		}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A Key is the history of one work queue key up to some time, reconstructed from the trace.
@@ -120,7 +120,7 @@ func (h *historyBuilder) stopped(process string, at time.Duration) {
 func (h *historyBuilder) note(i int) {
 	n := &h.trace.Notes[i]
 	switch n.Source {
-	case lockstep.SourceLog:
+	case protocol.SourceLog:
 		return
 	case engine.SourceProcess:
 		// Every process is stopped at the end of the run; that does not count as losing keys.
@@ -132,25 +132,25 @@ func (h *historyBuilder) note(i int) {
 	k := h.key(n)
 	k.lost = instant{}
 	switch n.Op {
-	case lockstep.QueueAdd:
+	case protocol.QueueAdd:
 		if !k.queued.known {
 			k.queued = instant{true, n.At}
 		}
-	case lockstep.QueueAddAfter:
+	case protocol.QueueAddAfter:
 		delay, _ := time.ParseDuration(n.Text)
 		k.wait(n, delay, false)
-	case lockstep.QueueRateLimited:
+	case protocol.QueueRateLimited:
 		delay, err := time.ParseDuration(n.Text)
 		if err != nil { // only the queue of a main function reports its delay
 			delay = k.limiter.Delay(k.failures)
 		}
 		k.wait(n, delay, true)
 		k.failures++
-	case lockstep.QueueForget:
+	case protocol.QueueForget:
 		k.failures = 0
-	case lockstep.QueueGet:
+	case protocol.QueueGet:
 		k.get(i, n)
-	case lockstep.QueueDone:
+	case protocol.QueueDone:
 		if a := k.last(); a != nil && a.Running {
 			a.Running, a.End, a.LastNote, a.LastStep = false, n.At, i, n.After
 		}
@@ -191,7 +191,7 @@ func (k *Key) get(i int, n *engine.Note) {
 	}
 	k.Attempts = append(k.Attempts, a)
 	// If the key was not added directly, it came from the delaying queue.
-	if k.retry.due <= n.At || !k.queued.known || n.Text == lockstep.GetByPriority {
+	if k.retry.due <= n.At || !k.queued.known || n.Text == protocol.GetByPriority {
 		k.retry = delayedAdd{}
 	}
 	k.queued = instant{}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 func TestKeysReportDroppedKey(t *testing.T) {
@@ -33,10 +33,10 @@ func TestKeysReportDroppedKey(t *testing.T) {
 
 func TestKeysReportBackoff(t *testing.T) {
 	var y traceBuilder
-	y.queue(0, "a", lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
-	y.queue(5*ms, "a", lockstep.QueueGet, lockstep.QueueRateLimited, lockstep.QueueDone)
-	y.queue(15*ms, "a", lockstep.QueueGet, lockstep.QueueForget, lockstep.QueueDone)
-	y.queue(s, "a", lockstep.QueueAdd, lockstep.QueueGet)
+	y.queue(0, "a", protocol.QueueAdd, protocol.QueueGet, protocol.QueueRateLimited, protocol.QueueDone)
+	y.queue(5*ms, "a", protocol.QueueGet, protocol.QueueRateLimited, protocol.QueueDone)
+	y.queue(15*ms, "a", protocol.QueueGet, protocol.QueueForget, protocol.QueueDone)
+	y.queue(s, "a", protocol.QueueAdd, protocol.QueueGet)
 	y.End = 2 * s
 	keys := Keys(&y.Trace, y.End)
 	if len(keys) != 1 {

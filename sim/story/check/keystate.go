@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A State says what has happened to a work queue key, such as whether it is queued or waits for a
@@ -123,7 +123,7 @@ func (k *Key) Logs() []engine.Note {
 	}
 	var logs []engine.Note
 	for _, n := range k.trace.Notes[k.firstLog(a) : a.LastNote+1] {
-		if n.Process == k.Process && n.Source == lockstep.SourceLog {
+		if n.Process == k.Process && n.Source == protocol.SourceLog {
 			n.Text = oneLine(n.Text)
 			logs = append(logs, n)
 		}
@@ -147,7 +147,7 @@ func (k *Key) Said() []string {
 	var lines []string
 	for i := range k.trace.Notes {
 		n := &k.trace.Notes[i]
-		if n.At <= k.until && n.Process == k.Process && n.Source == lockstep.SourceLog && n.Key == k.Name {
+		if n.At <= k.until && n.Process == k.Process && n.Source == protocol.SourceLog && n.Key == k.Name {
 			lines = append(lines, oneLine(n.Text))
 		}
 	}

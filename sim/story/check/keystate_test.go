@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 func TestKeyStates(t *testing.T) {
@@ -21,17 +21,17 @@ func TestKeyStates(t *testing.T) {
 		return engine.Note{At: at, Process: "c", Source: source, Op: op, Key: key, Text: text}
 	}
 	trace := &engine.Trace{End: s, Notes: []engine.Note{
-		note(0, "q", lockstep.QueueAdd, "a", ""),
-		note(0, "q", lockstep.QueueGet, "a", ""),
-		note(ms, lockstep.SourceLog, "info", "", "nothing to do"),
-		note(ms, "q", lockstep.QueueForget, "a", ""),
-		note(ms, "q", lockstep.QueueDone, "a", ""),
-		note(2*ms, "q", lockstep.QueueAdd, "b", ""),
-		note(2*ms, "q", lockstep.QueueGet, "b", ""),
-		note(3*ms, lockstep.SourceLog, "error", "b", "refused"),
-		note(3*ms, "q", lockstep.QueueRateLimited, "b", ""),
-		note(3*ms, "q", lockstep.QueueDone, "b", ""),
-		note(4*ms, "q", lockstep.QueueAdd, "d", ""),
+		note(0, "q", protocol.QueueAdd, "a", ""),
+		note(0, "q", protocol.QueueGet, "a", ""),
+		note(ms, protocol.SourceLog, "info", "", "nothing to do"),
+		note(ms, "q", protocol.QueueForget, "a", ""),
+		note(ms, "q", protocol.QueueDone, "a", ""),
+		note(2*ms, "q", protocol.QueueAdd, "b", ""),
+		note(2*ms, "q", protocol.QueueGet, "b", ""),
+		note(3*ms, protocol.SourceLog, "error", "b", "refused"),
+		note(3*ms, "q", protocol.QueueRateLimited, "b", ""),
+		note(3*ms, "q", protocol.QueueDone, "b", ""),
+		note(4*ms, "q", protocol.QueueAdd, "d", ""),
 	}}
 	for i := range trace.Notes {
 		trace.Notes[i].After = i // put one step between consecutive log lines and queue operations

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A Moment is a decision point of a process under test or of the user, with the context that a
@@ -31,7 +31,7 @@ func (m Moment) isRequest() bool {
 func (m Moment) isCall() bool { return m.Verb == engine.VerbCall && !m.Instant }
 
 // canFail is false for the call of a replaced function that returns no error.
-func (m Moment) canFail() bool { return m.Detail != lockstep.MethodFuncNoError }
+func (m Moment) canFail() bool { return m.Detail != protocol.MethodFuncNoError }
 
 // byHTTP reports whether the decision point is an HTTP call. Detail is then the method.
 func (m Moment) byHTTP() bool {

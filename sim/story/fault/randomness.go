@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -41,9 +41,9 @@ var chances = map[string]struct {
 	purpose int
 	text    string
 }{
-	"maps":       {lockstep.Maps, "runs with a different map iteration order"},
-	"selects":    {lockstep.Selects, "runs with different choices among ready select cases"},
-	"goroutines": {lockstep.Goroutines, "runs with a different goroutine order"},
+	"maps":       {protocol.Maps, "runs with a different map iteration order"},
+	"selects":    {protocol.Selects, "runs with different choices among ready select cases"},
+	"goroutines": {protocol.Goroutines, "runs with a different goroutine order"},
 }
 
 // Fields implements syntax.Part.
@@ -65,7 +65,7 @@ func (c Chance) Apply(d *engine.Decision) engine.Outcome {
 func (c Chance) Text() string { return chances[c.Of].text }
 
 // Chances returns the runtime seeds that a schedule selects.
-func Chances(all []engine.Fault) (c lockstep.Chances) {
+func Chances(all []engine.Fault) (c protocol.Chances) {
 	for _, f := range all {
 		if e, ok := f.Effect.(Chance); ok {
 			c[chances[e.Of].purpose] = uint64(max(e.Draw, 1))

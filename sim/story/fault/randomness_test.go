@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 func TestChance(t *testing.T) {
@@ -16,7 +16,7 @@ func TestChance(t *testing.T) {
 		tried: []string{"ctl: start #1"},
 	})
 	got := Chances([]engine.Fault{{Effect: Clock(1)}, {}, {Effect: Chance{"goroutines", 3}}, {Effect: Chance{Of: "maps"}}})
-	if want := (lockstep.Chances{lockstep.Maps: 1, lockstep.Goroutines: 3}); got != want {
+	if want := (protocol.Chances{protocol.Maps: 1, protocol.Goroutines: 3}); got != want {
 		t.Errorf("got the runtime seeds %v, want %v", got, want)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -124,10 +124,10 @@ func stepsWith(t *testing.T, f engine.Fault) []string {
 		s.watch.sink(engine.Event{Type: engine.Added, Frame: func() []byte { return nil }})
 		return engine.Outcome{Text: "ok"}
 	})
-	arrivals := map[time.Duration][]lockstep.Arrival{
-		0:                     {{Kind: lockstep.Request, ID: 1, Process: "ctl", Method: "list"}},
-		time.Millisecond:      {{Kind: lockstep.Request, ID: 2, Process: "ctl", Method: "watch"}},
-		20 * time.Millisecond: {{Kind: lockstep.Request, ID: 3, Process: "ctl", Method: "update", Path: "a"}},
+	arrivals := map[time.Duration][]protocol.Arrival{
+		0:                     {{Kind: protocol.Request, ID: 1, Process: "ctl", Method: "list"}},
+		time.Millisecond:      {{Kind: protocol.Request, ID: 2, Process: "ctl", Method: "watch"}},
+		20 * time.Millisecond: {{Kind: protocol.Request, ID: 3, Process: "ctl", Method: "update", Path: "a"}},
 	}
 	for now, done := time.Duration(0), false; !done; {
 		turn := e.Quiesced(now, arrivals[now])

@@ -19,8 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // SenderOf returns the user as whom a request acts, or nil for the administrator of a scenario.
@@ -47,7 +47,7 @@ func (g *Authority) SenderOf(r *engine.Request) (user.Info, error) {
 // authenticate returns the user of a request to a bare server, or nil if the server refuses its credentials.
 // The transport puts the subject of a client certificate into the headers of an authenticating proxy.
 func (g *Authority) authenticate(header map[string]string) user.Info {
-	if name := header[lockstep.RemoteUser]; name != "" {
+	if name := header[protocol.RemoteUser]; name != "" {
 		return &user.DefaultInfo{Name: name, Groups: withImpliedGroup(name, headerValues(header["X-Remote-Group"]))}
 	}
 	if scheme, token, _ := strings.Cut(strings.TrimSpace(header["Authorization"]), " "); strings.EqualFold(scheme, "Bearer") && token != "" {

@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/setting"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // RBACSettings configure authorization.
@@ -98,10 +98,10 @@ func (g *Authority) InvalidateRoles(written *catalog.KindVersion) {
 
 // userOf returns the user name of a request, or "" for the administrator.
 func (g *Authority) userOf(r *engine.Request) string {
-	if g.rbac != nil && g.rbac.Users[r.Process] != "" && r.Header[lockstep.Delegated] == "" {
+	if g.rbac != nil && g.rbac.Users[r.Process] != "" && r.Header[protocol.Delegated] == "" {
 		return g.rbac.Users[r.Process]
 	}
-	return r.Header[lockstep.RemoteUser]
+	return r.Header[protocol.RemoteUser]
 }
 
 // NewAccess starts the authorization of a request. It returns nil if the request needs none.
@@ -109,7 +109,7 @@ func (g *Authority) NewAccess(to RequestTarget, r *engine.Request) *Access {
 	if g.rbac == nil || g.Sender == nil || isPrivileged(g.Sender) || to.Options == nil {
 		return nil
 	}
-	if g.Flags() == nil && (r.Header[lockstep.Delegated] != "" || slices.Contains(g.rbac.Exempt, r.Process)) {
+	if g.Flags() == nil && (r.Header[protocol.Delegated] != "" || slices.Contains(g.rbac.Exempt, r.Process)) {
 		return nil
 	}
 	return &Access{gate: g, user: g.User(), to: to, info: to.InfoWithQuery(r.Method)}

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 const adminToken = "vmreplay" // the token in package loopback's kubeconfig
@@ -28,7 +28,7 @@ func (g *Authority) reviewToken(spec map[string]any) (map[string]any, error) {
 		return nil, apireply.BadRequest("token is required for TokenReview in authentication")
 	case token == adminToken && g.Flags() == nil:
 		subject = kind.Everybody
-	case token == lockstep.Token && g.Flags() == nil: // all programs share this token, so attribute it to the requesting user
+	case token == protocol.Token && g.Flags() == nil: // all programs share this token, so attribute it to the requesting user
 		subject = g.User()
 	default:
 		subject, audiences = g.verifyToken(token, audiences)

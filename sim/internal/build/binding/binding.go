@@ -1,5 +1,5 @@
-// Package binding reads a binding, the test file that builds a controller from a lockstep.Env, and provides the packages
-// of vmreplay that are compiled with it.
+// Package binding reads a binding, the test file that builds a controller from a lockstep.Env, and says where the packages
+// of vmreplay go that are compiled with it.
 package binding
 
 import (
@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/copies"
 	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 
@@ -56,7 +57,7 @@ func TestVMReplay(t *testing.T) {
 
 // ForMain returns the binding that serves a main function under the name program.
 func ForMain(program string) (*BindingFile, error) {
-	return Parse(MainName, fmt.Appendf(nil, defaultMainBinding, lockstepPath, program))
+	return Parse(MainName, fmt.Appendf(nil, defaultMainBinding, copies.Lockstep, program))
 }
 
 // Parse parses a binding and checks that it has the required parts.
@@ -71,10 +72,10 @@ func Parse(path string, text []byte) (*BindingFile, error) {
 		Package: file.Name.Name,
 		imports: importsOf(file),
 	}
-	b.Elects = references(file, b.imports[electionPath], "Of") || callsMethod(file, "Lease")
-	name := b.imports[lockstepPath]
+	b.Elects = references(file, b.imports[copies.Election], "Of") || callsMethod(file, "Lease")
+	name := b.imports[copies.Lockstep]
 	if name == "" {
-		return nil, fmt.Errorf("%s: expected an import of %q, found none: a binding calls lockstep.Serve", path, lockstepPath)
+		return nil, fmt.Errorf("%s: expected an import of %q, found none: a binding calls lockstep.Serve", path, copies.Lockstep)
 	}
 	if err := b.findTest(file, name); err != nil {
 		return nil, err

@@ -5,11 +5,13 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/vmreplay/vmreplay/sim/internal/build/copies"
 )
 
 // A binding is compiled whatever its build constraints say, and its line numbers do not change.
 func TestBindingConstraints(t *testing.T) {
-	rest := "\n" + fmt.Sprintf(defaultMainBinding, lockstepPath, "p") + "\nconst text = `\n//go:build ignore\n`\n"
+	rest := "\n" + fmt.Sprintf(defaultMainBinding, copies.Lockstep, "p") + "\nconst text = `\n//go:build ignore\n`\n"
 	for header, want := range map[string]string{
 		"//go:build ignore\n":                                "//\n",
 		"// Doc.\r\n//go:build ignore\r\n// +build ignore\n": "// Doc.\r\n//\n//\n",

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/copies"
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
 	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
@@ -21,7 +22,7 @@ type HandlerFile struct {
 	File        string
 }
 
-// handlerPackage returns the name, relative to SimPrefix, of the package of the handler with index i.
+// handlerPackage returns the name of the package of the handler with index i.
 func handlerPackage(i int) string { return "handler" + strconv.Itoa(i) }
 
 // handlerRegistration is the second file of a handler's package.
@@ -29,9 +30,9 @@ const handlerRegistration = `//go:build %s
 
 package %s
 
-import vmreplay_lockstep %q
+import vmreplay_network %q
 
-func init() { vmreplay_lockstep.Handle(%q, New) }
+func init() { vmreplay_network.Handle(%q, New) }
 `
 
 // addHandlers adds one package for each handler to the injected files.
@@ -55,7 +56,7 @@ func addHandlers(files map[string][]byte, handlers []HandlerFile) error {
 		start := int(file.Package - file.FileStart)
 		header := fmt.Sprintf("//go:build %s\n\n//line %s:%d\n", goruntime.OldestGo, filepath.Base(h.File), 1+bytes.Count(text[:start], []byte("\n")))
 		files[handlerPackage(i)+"/handler.go"] = slices.Concat([]byte(header), text[start:])
-		files[handlerPackage(i)+"/register.go"] = fmt.Appendf(nil, handlerRegistration, goruntime.OldestGo, file.Name.Name, lockstepPath, h.Application)
+		files[handlerPackage(i)+"/register.go"] = fmt.Appendf(nil, handlerRegistration, goruntime.OldestGo, file.Name.Name, copies.Agent+"/network", h.Application)
 	}
 	return nil
 }
@@ -65,12 +66,12 @@ func isHandlerConstructor(d ast.Decl) bool {
 	return ok && f.Recv == nil && f.Name.Name == "New" && f.Type.Params.NumFields() == 1 && f.Type.Results.NumFields() == 1
 }
 
-// HandlerImports returns a file for the controller's package that links the handlers. Package lockstep cannot import
-// them: they may use the controller's packages, which import lockstep.
+// HandlerImports returns a file for the controller's package that links the handlers. The agent cannot import
+// them: they may use the controller's packages, which import the agent.
 func (b *BindingFile) HandlerImports(handlers []HandlerFile, module string) []byte {
 	text := fmt.Appendf(nil, "package %s\n\n", b.Package)
 	for i := range handlers {
-		text = fmt.Appendf(text, "import _ %q\n", injectedPath(SimPrefix+handlerPackage(i), module))
+		text = fmt.Appendf(text, "import _ %q\n", ImportIn(module, handlerPackage(i)))
 	}
 	return text
 }

@@ -10,14 +10,14 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/tracing"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // Traced instruments a Go file so that it records the branches that it takes, the statements that it
 // executes and, in runs that ask for it, the functions that it enters. path is the file's name in
-// recorded locations, and from is lockstep's import path. Line numbers do not change. Generated files
+// recorded locations, and from is the import path of package tracing. Line numbers do not change. Generated files
 // and files that do not parse are returned unchanged.
 func Traced(text []byte, path, from string) []byte {
 	traced, _ := TracedWith(text, path, from, Insertions{}) // coverage.Load lists a file that does not parse
@@ -30,6 +30,9 @@ type Insertions struct {
 	Statements map[int]string
 	// Import is the path of the package that the statements use.
 	Import string
+	// After, if set, is the path of a package that is initialized before the file's. The order of the program's own
+	// packages, which a run can observe, then does not depend on what package tracing happens to import.
+	After string
 }
 
 // TracedWith is Traced, and also inserts some statements. If the file does not parse, it returns the error beside the text.
@@ -49,6 +52,9 @@ func TracedWith(text []byte, path, from string, more Insertions) ([]byte, error)
 		return text, nil
 	}
 	t.added[file.Name.End()] = "; import vmreplay_traced " + strconv.Quote(from)
+	if more.After != "" {
+		t.added[file.Name.End()] += "; import _ " + strconv.Quote(more.After)
+	}
 	if len(more.Statements) > 0 {
 		t.added[file.Name.End()] += "; import " + strconv.Quote(more.Import)
 	}
@@ -105,7 +111,7 @@ func (t *instrumenter) markFunction(body *ast.BlockStmt) {
 // markBranch instruments the block after a brace or colon. Its ID is a hash of its position, so it
 // is the same in every build.
 func (t *instrumenter) markBranch(at token.Pos) {
-	number := crc32.ChecksumIEEE([]byte(t.files.Position(at).String())) % lockstep.Branches
+	number := crc32.ChecksumIEEE([]byte(t.files.Position(at).String())) % tracing.Branches
 	t.added[at+1] = fmt.Sprintf(" vmreplay_traced.Take(%d);", number)
 }
 

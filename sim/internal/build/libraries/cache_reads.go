@@ -5,7 +5,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 )
 
-// cacheReads supplies lockstep.CacheRead. Its anchors are the same from release 0.2 to 0.25.
+// cacheReads supplies protocol.CacheRead. Its anchors are the same from release 0.2 to 0.25.
 var cacheReads = &patch.Patch{
 	Name:       "cache-reads",
 	Purpose:    "reports each get and list that controller-runtime's cache serves",

@@ -8,7 +8,7 @@ import (
 )
 
 // workQueue renames the constructors of the queues, and adds others under the old names that wrap the queue. A wrapper asks
-// the rate limiter itself, so that it can report the delay. See traceQueues in package lockstep.
+// the rate limiter itself, so that it can report the delay. See tracing.TraceQueues.
 var workQueue = &patch.Patch{
 	Name:       "work-queue",
 	Purpose:    "reports the operations of client-go's rate-limiting queues, and lets a probe enqueue their keys again",
@@ -69,7 +69,7 @@ var untypedQueue = strings.NewReplacer("[T comparable]", "", "[T]", "", "item T"
 	Replace(tracedQueue("RateLimitingInterface", "RateLimiter"))
 
 // tracedQueue returns the source of the wrapper, given the types of a queue and of its rate limiter. The operations are
-// named as in package lockstep.
+// named as in package protocol.
 func tracedQueue(queue, limiter string) string {
 	field, _, _ := strings.Cut(queue, "[")
 	return strings.NewReplacer("QUEUE", queue, "LIMITER", limiter, "INNER", "q."+field).Replace(`package workqueue

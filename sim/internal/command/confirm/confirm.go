@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -136,9 +136,9 @@ func build(p *scenario.Plan) (map[string]*realtime.RealProgram, error) {
 		} else if err != nil {
 			return nil, err
 		}
-		var mode lockstep.Mode
+		var mode agent.Mode
 		if controller.Mode != nil {
-			mode = lockstep.Mode(*controller.Mode)
+			mode = agent.Mode(*controller.Mode)
 		}
 		if controller.ElectsItself() {
 			replicas[controller.Lease]++

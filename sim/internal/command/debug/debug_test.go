@@ -10,9 +10,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -109,7 +109,7 @@ func TestWrongReconcile(t *testing.T) {
 	}
 	steps[2].Changes, steps[2].Denial, steps[3].Point.Process = []engine.Change{{Ref: pod}}, &engine.Denial{}, engine.User
 	at := func(after, goroutine int, returns bool) visit {
-		return visit{lockstep.Visit{Place: reconcile, Goroutine: goroutine, Returns: returns}, after, time.Duration(after) * time.Second}
+		return visit{protocol.Visit{Place: reconcile, Goroutine: goroutine, Returns: returns}, after, time.Duration(after) * time.Second}
 	}
 	// Two workers reconcile at once, and the first makes the request.
 	visits := []visit{at(1, 7, false), at(2, 8, false), at(3, 7, true), at(4, 8, false), at(5, 7, false), at(6, 8, false)}

@@ -8,16 +8,17 @@ import (
 	"sync"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
-// A visit is a lockstep.Visit with its position in the run.
+// A visit is a protocol.Visit with its position in the run.
 type visit struct {
-	lockstep.Visit
+	protocol.Visit
 	after int // the number of steps before it
 	at    time.Duration
 }
@@ -33,10 +34,10 @@ type observer struct {
 	// any length of time.
 	pause func(index int, v visit)
 	// log, if set, receives the controllers' log lines.
-	log func(at time.Duration, line *lockstep.Arrival)
+	log func(at time.Duration, line *protocol.Arrival)
 
 	world  *simulator.SimulatedCluster
-	engine lockstep.Engine // the world, as lockstep runs it
+	engine protocol.Engine // the world, as the agent runs it
 	paused func() []string
 	visits []visit
 	dated  int // the number of visits whose time is set
@@ -44,38 +45,38 @@ type observer struct {
 	dying  bool // the last turn has killed a process, whose goroutines may still run
 }
 
-// Quiesced implements lockstep.Engine.
-func (o *observer) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+// Quiesced implements protocol.Engine.
+func (o *observer) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	for ; o.dated < len(o.visits); o.dated++ {
 		o.visits[o.dated].at = now
 	}
 	for i := range arrivals {
-		if a := &arrivals[i]; o.log != nil && a.Kind == lockstep.Note && a.Source == lockstep.SourceLog {
+		if a := &arrivals[i]; o.log != nil && a.Kind == protocol.Note && a.Source == protocol.SourceLog {
 			o.log(now, a)
 		}
 	}
 	turn := o.engine.Quiesced(now, arrivals)
 	turn.Lookahead, o.done = 0, turn.Done
-	has := func(kind lockstep.ActionKind) bool {
-		return slices.ContainsFunc(turn.Actions, func(a lockstep.Action) bool { return a.Kind == kind })
+	has := func(kind protocol.ActionKind) bool {
+		return slices.ContainsFunc(turn.Actions, func(a protocol.Action) bool { return a.Kind == kind })
 	}
-	o.dying = has(lockstep.Stop) && !has(lockstep.Start)
+	o.dying = has(protocol.Stop) && !has(protocol.Start)
 	return turn
 }
 
-// Connect implements lockstep.Caller.
-func (o *observer) Connect(post lockstep.Post) {
-	if caller, ok := o.engine.(lockstep.Caller); ok {
+// Connect implements protocol.Caller.
+func (o *observer) Connect(post protocol.Post) {
+	if caller, ok := o.engine.(protocol.Caller); ok {
 		caller.Connect(post)
 	}
 }
 
-// Paused tells lockstep which processes the world has paused.
+// Paused tells the coordinator which processes the world has paused.
 func (o *observer) Paused() []string { return o.paused() }
 
-// Discover implements lockstep.Discoverer.
-func (o *observer) Discover(a *lockstep.Arrival) lockstep.Action {
-	v, ok := lockstep.VisitOf(a)
+// Discover implements protocol.Discoverer.
+func (o *observer) Discover(a *protocol.Arrival) protocol.Action {
+	v, ok := protocol.VisitOf(a)
 	if !ok {
 		return o.world.Discover(a)
 	}
@@ -83,16 +84,16 @@ func (o *observer) Discover(a *lockstep.Arrival) lockstep.Action {
 		o.watched[v.Place], o.adopts = true, false
 	}
 	if o.done || !v.Returns && !o.watched[v.Place] {
-		return lockstep.VisitAnswer(false)
+		return protocol.VisitAnswer(false)
 	}
 	if o.dying {
-		return lockstep.VisitAnswer(true)
+		return protocol.VisitAnswer(true)
 	}
 	seen := visit{Visit: v, after: len(o.world.Engine.Trace().Steps), at: o.world.Engine.Elapsed()}
 	if o.visits = append(o.visits, seen); o.pause != nil {
 		o.pause(len(o.visits)-1, seen)
 	}
-	return lockstep.VisitAnswer(true)
+	return protocol.VisitAnswer(true)
 }
 
 // A scenarioTarget pauses at the very visit of the stop.
@@ -111,7 +112,7 @@ func (t *scenarioTarget) run(pause func(pid int), output io.Writer) (SessionEnd,
 			pause(v.PID)
 		}
 	}
-	seen.log = func(at time.Duration, line *lockstep.Arrival) {
+	seen.log = func(at time.Duration, line *protocol.Arrival) {
 		fmt.Fprintf(output, "%s %s logs %s: %s\n", timeline.Time(at), line.Process, line.Op, report.Printable(line.Text))
 	}
 	result := r.observe(seen)
@@ -132,7 +133,7 @@ func (r *Replay) observe(seen *observer) *run.Result {
 	o := c.Options(r.options.Seed)
 	var first sync.Once
 	o.Exchanges = true
-	o.Runner = func(newEngine func(time.Time) lockstep.Engine, options lockstep.Options) lockstep.Report {
+	o.Runner = func(newEngine func(time.Time) protocol.Engine, options bubble.Options) protocol.Report {
 		observed := false
 		first.Do(func() { observed = true })
 		if !observed {
@@ -141,7 +142,7 @@ func (r *Replay) observe(seen *observer) *run.Result {
 		if seen.pause != nil {
 			options.Stuck = forever
 		}
-		return r.traced.Cases[0].Isolated(func(start time.Time) lockstep.Engine {
+		return r.traced.Cases[0].Isolated(func(start time.Time) protocol.Engine {
 			seen.engine = newEngine(start)
 			if seen.world, seen.paused = simulator.ClusterOf(seen.engine); seen.world == nil {
 				return seen.engine

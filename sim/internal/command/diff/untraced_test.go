@@ -4,16 +4,16 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 func TestAnUntracedCheckProvesNothing(t *testing.T) {
 	e := engine.New(engine.Config{})
-	e.Quiesced(0, []lockstep.Arrival{{Kind: lockstep.Note, Process: "operator", Source: capability.NoteSource, Text: string(capability.QueueTracing)}})
+	e.Quiesced(0, []protocol.Arrival{{Kind: protocol.Note, Process: "operator", Source: capability.NoteSource, Text: string(capability.QueueTracing)}})
 	lacking := runWith(check.Result{Name: "retries", OK: true, Vacuous: true})
 	lacking.Story.Expect = []check.Check{{Name: "retries", Demand: &check.RetriesBackOff{}}}
 	lacking.Trace.MissingCapabilities = e.Trace().MissingCapabilities

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A requestType is what the reconciles of one queue ask for. Only a trial that sends a request can make that request fail, and a
@@ -17,7 +17,7 @@ type requestType struct{ queue, verb, kind string }
 func requestsByType(trace *engine.Trace, processes []string) map[requestType][]*engine.Step {
 	queues := map[string]string{}
 	for i := range trace.Notes {
-		if n := &trace.Notes[i]; n.Op == lockstep.QueueGet {
+		if n := &trace.Notes[i]; n.Op == protocol.QueueGet {
 			queues[n.Worker] = n.Source
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build"
+	"github.com/vmreplay/vmreplay/sim/internal/build/copies"
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/build/instrument"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -50,7 +51,7 @@ func (b *builder) build(ctx context.Context, side coverage.Side, fromHead []stri
 	for _, dir := range b.changedFolders() {
 		for _, file := range source.Package(filepath.Join(b.code.Modules[side], dir)) {
 			name := relative(b.code.Modules[side], file)
-			files[filepath.Join(root, name)] = instrument.Traced(b.read(sideOf(name), name), name, "vmreplay/lockstep")
+			files[filepath.Join(root, name)] = instrument.Traced(b.read(sideOf(name), name), name, copies.InStandardLibrary("agent/tracing"))
 		}
 	}
 	checkout := gocmd.Options{Dir: root, Package: b.String(), Progress: b.Progress, Context: ctx, Flags: b.buildFlags()}

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -63,7 +63,7 @@ func (a *Analyzer) Locate(failing *run.Result, detailed *engine.Trace, reference
 		return c
 	}
 	for _, n := range slices.Backward(detailed.Notes) {
-		if n.Source == lockstep.SourceLog && n.Process == cause.Process && len(n.Callers) > 0 && Normalize(n.Text) == cause.Why {
+		if n.Source == protocol.SourceLog && n.Process == cause.Process && len(n.Callers) > 0 && Normalize(n.Text) == cause.Why {
 			var there Suspects
 			there.add("The controller logs that line and gives up at", onePerFunction(n.Callers), maxLogFrames)
 			return append(there, slices.DeleteFunc(c, func(p CodeAction) bool { return p.What == lastLogLine })...)
@@ -192,9 +192,9 @@ func lastLine(t *engine.Trace, until time.Duration, processes map[string]bool) *
 	for i := range slices.Backward(t.Notes) {
 		switch n := &t.Notes[i]; {
 		case n.At > until || !processes[n.Process]:
-		case n.Source == lockstep.SourceLog:
+		case n.Source == protocol.SourceLog:
 			return n
-		case n.Op == lockstep.QueueGet:
+		case n.Op == protocol.QueueGet:
 			return nil
 		}
 	}
@@ -209,12 +209,12 @@ func lastQueueOp(t *engine.Trace, until time.Duration, processes map[string]bool
 		n := &t.Notes[i]
 		key := [2]string{n.Source, n.Key}
 		switch {
-		case n.At > until || !processes[n.Process] || n.Source == lockstep.SourceLog:
-		case n.Op == lockstep.QueueDone:
+		case n.At > until || !processes[n.Process] || n.Source == protocol.SourceLog:
+		case n.Op == protocol.QueueDone:
 			done[key] = true
-		case n.Op == lockstep.QueueGet && !done[key]:
+		case n.Op == protocol.QueueGet && !done[key]:
 			return n
-		case n.Op != lockstep.QueueGet && last == nil:
+		case n.Op != protocol.QueueGet && last == nil:
 			last = n
 		}
 	}
@@ -255,9 +255,9 @@ func enqueuedAt(t *engine.Trace, step int) []string {
 		n := &t.Notes[i]
 		switch {
 		case n.After > step || n.Process != t.Steps[step].Point.Process:
-		case taken == nil && n.Op == lockstep.QueueGet:
+		case taken == nil && n.Op == protocol.QueueGet:
 			taken = n
-		case taken != nil && n.Source == taken.Source && n.Key == taken.Key && strings.HasPrefix(n.Op, lockstep.QueueAdd):
+		case taken != nil && n.Source == taken.Source && n.Key == taken.Key && strings.HasPrefix(n.Op, protocol.QueueAdd):
 			return n.Callers
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // reconcileTrace returns a trace in which a controller reconciles the key of its first event,
@@ -33,11 +33,11 @@ func reconcileTrace() *engine.Trace {
 			step(31*ms, "update", "Lease", "default/leader", "lead.go:7 renew"),
 		},
 		Notes: []engine.Note{
-			{At: 10 * ms, Process: "ctl", Source: "widgets", Op: lockstep.QueueAdd, Key: "default/a", After: 1, Callers: []string{"w.go:2 changed"}},
-			{At: 10 * ms, Process: "ctl", Source: "widgets", Op: lockstep.QueueGet, Key: "default/a", After: 1, Callers: []string{"w.go:3 work"}},
-			{At: 11 * ms, Process: "ctl", Source: lockstep.SourceLog, Op: "info", Text: "waits", After: 2, Callers: []string{"w.go:14 drop", "w.go:6 reconcile"}},
-			{At: 11 * ms, Process: "ctl", Source: "widgets", Op: lockstep.QueueForget, Key: "default/a", After: 2, Callers: []string{"w.go:8 work"}},
-			{At: 11 * ms, Process: "ctl", Source: "widgets", Op: lockstep.QueueDone, Key: "default/a", After: 2, Callers: []string{"w.go:8 work"}},
+			{At: 10 * ms, Process: "ctl", Source: "widgets", Op: protocol.QueueAdd, Key: "default/a", After: 1, Callers: []string{"w.go:2 changed"}},
+			{At: 10 * ms, Process: "ctl", Source: "widgets", Op: protocol.QueueGet, Key: "default/a", After: 1, Callers: []string{"w.go:3 work"}},
+			{At: 11 * ms, Process: "ctl", Source: protocol.SourceLog, Op: "info", Text: "waits", After: 2, Callers: []string{"w.go:14 drop", "w.go:6 reconcile"}},
+			{At: 11 * ms, Process: "ctl", Source: "widgets", Op: protocol.QueueForget, Key: "default/a", After: 2, Callers: []string{"w.go:8 work"}},
+			{At: 11 * ms, Process: "ctl", Source: "widgets", Op: protocol.QueueDone, Key: "default/a", After: 2, Callers: []string{"w.go:8 work"}},
 		},
 		Ran: []engine.Ran{
 			ran(1, 10*ms, "w.go:1 changed, w.go:4 reconcile, w.go:9 read"),

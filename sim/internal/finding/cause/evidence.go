@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // evidence is the part of an inquiry that looks for facts which support a mark.
@@ -33,7 +33,7 @@ func (q evidence) unusualLine(m Mark) string {
 	usual := map[string]bool{}
 	for _, t := range q.passingRuns() {
 		for i := range t.Notes {
-			if n := &t.Notes[i]; n.Source == lockstep.SourceLog {
+			if n := &t.Notes[i]; n.Source == protocol.SourceLog {
 				usual[Normalize(n.Text)] = true
 			}
 		}
@@ -50,7 +50,7 @@ func (q evidence) unusualLine(m Mark) string {
 	own := frameAt(q.path[begins].Waypoint).name()
 	for i := range slices.Backward(q.Run.Trace.Notes) {
 		n := &q.Run.Trace.Notes[i]
-		if n.Source != lockstep.SourceLog || n.Op != "error" || n.At > q.Check.At || n.After < q.path[begins].after || !q.program.processes[n.Process] || usual[Normalize(n.Text)] {
+		if n.Source != protocol.SourceLog || n.Op != "error" || n.At > q.Check.At || n.After < q.path[begins].after || !q.program.processes[n.Process] || usual[Normalize(n.Text)] {
 			continue
 		}
 		if slices.ContainsFunc(q.program.resolve(n.Callers), func(f frame) bool { return f.name() == own }) || len(n.Callers) == 0 && q.onlyReturns(own, reconcilers, n) {

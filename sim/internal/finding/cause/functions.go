@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // reached shows how far a run gets, after a step, along chain, which is the call stack of a write in
@@ -58,7 +58,7 @@ func triggersNothing(t *engine.Trace, step int) bool {
 	}
 	i, _ := slices.BinarySearchFunc(t.Notes, step+1, func(n engine.Note, after int) int { return cmp.Compare(n.After, after) })
 	for ; i < len(t.Notes) && t.Notes[i].After == step+1; i++ {
-		if n := &t.Notes[i]; n.Process == s.Point.Process && n.At == s.At && strings.HasPrefix(n.Op, lockstep.QueueAdd) {
+		if n := &t.Notes[i]; n.Process == s.Point.Process && n.At == s.At && strings.HasPrefix(n.Op, protocol.QueueAdd) {
 			return false
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -68,7 +68,7 @@ func badness(s check.State) int {
 func (a *Analyzer) keys(t *engine.Trace, until time.Duration) []*check.Key {
 	ofMain := map[string]bool{}
 	for i := range t.Notes {
-		if n := &t.Notes[i]; n.Op == lockstep.QueueGet && n.Text != "" && a.underTest[n.Process] {
+		if n := &t.Notes[i]; n.Op == protocol.QueueGet && n.Text != "" && a.underTest[n.Process] {
 			ofMain[n.Process] = true
 		}
 	}

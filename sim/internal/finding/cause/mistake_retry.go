@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -63,7 +63,7 @@ func isRequeued(t *engine.Trace, failed *engine.Step, until time.Duration) bool 
 				continue
 			}
 			if slices.ContainsFunc(t.Notes[a.FirstNote:a.LastNote+1], func(n engine.Note) bool {
-				return n.Op == lockstep.QueueRateLimited && n.Source == k.Queue && n.Key == k.Name
+				return n.Op == protocol.QueueRateLimited && n.Source == k.Queue && n.Key == k.Name
 			}) {
 				return true
 			}

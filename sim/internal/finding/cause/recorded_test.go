@@ -28,12 +28,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -126,7 +126,7 @@ func TestARequeuedErrorIsNotDropped(t *testing.T) {
 	dropped, trace := runs.diagnose(), runs.failing.Trace
 	for i, s := range trace.Steps {
 		if s.Failed() {
-			for _, n := range []engine.Note{{Op: lockstep.QueueGet, After: i}, {Op: lockstep.QueueRateLimited, After: i + 1}, {Op: lockstep.QueueDone, After: i + 1}} {
+			for _, n := range []engine.Note{{Op: protocol.QueueGet, After: i}, {Op: protocol.QueueRateLimited, After: i + 1}, {Op: protocol.QueueDone, After: i + 1}} {
 				n.At, n.Process, n.Source = s.At, s.Point.Process, "widgets"
 				trace.Notes = append(trace.Notes, n)
 			}

@@ -13,15 +13,15 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/export/exporttest"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 var update = flag.Bool("update", false, "rewrite the golden files")
 
 var simulator = sync.OnceValues(func() (*run.Simulator, error) {
-	result := func(ctx context.Context, env *lockstep.Env, quirks string) error {
+	result := func(ctx context.Context, env *agent.Env, quirks string) error {
 		return exporttest.Run(ctx, sim.RESTConfig(env), sim.Logger(env), strings.Fields(quirks)...)
 	}
 	s, err := sim.New(sim.Pack{Name: "sites", Controllers: []run.RunnableController{{Type: "sites", Variants: []string{"none"}, Run: result}}})

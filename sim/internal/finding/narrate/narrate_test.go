@@ -8,11 +8,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -84,7 +84,7 @@ func TestAChangeOfANode(t *testing.T) {
 	if got := failure(trace, violation).Account(); got.Conduct != nil || got.Remedy != "" {
 		t.Errorf("a reconcile may send no request, so nothing is known without a traced queue; got %q and %q", got.Conduct, got.Remedy)
 	}
-	trace.Notes = []engine.Note{{Process: "operator", Source: "queue", Op: lockstep.QueueGet}}
+	trace.Notes = []engine.Note{{Process: "operator", Source: "queue", Op: protocol.QueueGet}}
 	got := failure(trace, violation).Account()
 	want := render.Account{
 		Title:   "Deployment shop is not updated after Node node-a changes",
@@ -111,7 +111,7 @@ func TestARequestThatIsNeverRepeated(t *testing.T) {
 	failed := create
 	failed.Outcome, create.Point.N = "500 InternalError", 2
 	reconcile := func(after int) engine.Note {
-		return engine.Note{Process: "operator", Source: "queue", Op: lockstep.QueueGet, After: after}
+		return engine.Note{Process: "operator", Source: "queue", Op: protocol.QueueGet, After: after}
 	}
 	for want, trace := range map[string]*engine.Trace{
 		"the reconcile ends without an error or a requeue, and no event starts another|": {Steps: []engine.Step{failed}, Notes: []engine.Note{reconcile(0)}},

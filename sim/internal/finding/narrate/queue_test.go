@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func TestALostWakeUpNamesTheKeyAndTheLateEvent(t *testing.T) {
@@ -17,7 +17,7 @@ func TestALostWakeUpNamesTheKeyAndTheLateEvent(t *testing.T) {
 		Steps: []engine.Step{step("operator", "get", "Migration", "default/move", ""), late},
 		Ran:   []engine.Ran{{After: 1, Path: []*engine.Waypoint{{File: "move.go", Function: "handle"}}}},
 	}
-	for _, n := range []engine.Note{{Op: lockstep.QueueAdd}, {Op: lockstep.QueueGet, Text: "main"}, {Op: lockstep.QueueDone, After: 1}} {
+	for _, n := range []engine.Note{{Op: protocol.QueueAdd}, {Op: protocol.QueueGet, Text: "main"}, {Op: protocol.QueueDone, After: 1}} {
 		n.Process, n.Source, n.Key = "operator", "migrations", "default/move"
 		trace.Notes = append(trace.Notes, n)
 	}

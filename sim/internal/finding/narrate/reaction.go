@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // reaction says what the operator does about a wrong object after the scenario's last change, and suggests
@@ -78,7 +78,7 @@ func (f *FailingRun) rejectedWrite(object engine.Ref, after int) string {
 // may send no request, so only a traced queue shows that there is none: isSeen reports that the queue is traced.
 func (f *FailingRun) reconcilesAfter(step int) (reconciles, isSeen bool) {
 	for _, n := range f.Run.Trace.Notes {
-		if n.Op == lockstep.QueueGet && f.isTested(n.Process) {
+		if n.Op == protocol.QueueGet && f.isTested(n.Process) {
 			reconciles, isSeen = reconciles || n.After > step, true
 		}
 	}

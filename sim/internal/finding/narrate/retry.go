@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -26,8 +26,8 @@ func (f *FailingRun) retry(a *render.Account) {
 		return
 	}
 	who, process := actor(steps[failed].Point.Process), steps[failed].Point.Process
-	traced := slices.ContainsFunc(f.Run.Trace.Notes, func(n engine.Note) bool { return n.Op == lockstep.QueueGet && n.Process == process })
-	again := slices.ContainsFunc(f.Run.Trace.Notes, func(n engine.Note) bool { return n.Op == lockstep.QueueGet && n.Process == process && n.After > failed })
+	traced := slices.ContainsFunc(f.Run.Trace.Notes, func(n engine.Note) bool { return n.Op == protocol.QueueGet && n.Process == process })
+	again := slices.ContainsFunc(f.Run.Trace.Notes, func(n engine.Note) bool { return n.Op == protocol.QueueGet && n.Process == process && n.After > failed })
 	switch {
 	case traced && !again:
 		a.Conduct, a.Remedy = []string{"the reconcile ends without an error or a requeue, and no event starts another"}, remedyOfAct[cause.DropsError]
@@ -48,7 +48,7 @@ const completeOnRetry = "skip work only if the cluster shows that all of it is d
 func (f *FailingRun) earlierWrite(step int) string {
 	steps, first := f.Run.Trace.Steps, 0
 	for _, n := range f.Run.Trace.Notes {
-		if n.Op == lockstep.QueueGet && n.Process == steps[step].Point.Process && n.After <= step {
+		if n.Op == protocol.QueueGet && n.Process == steps[step].Point.Process && n.After <= step {
 			first = n.After
 		}
 	}

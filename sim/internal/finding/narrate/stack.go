@@ -26,7 +26,8 @@ func panicStack(dump string, mark cause.Mark) []string {
 		if root == "" { // the folders above differ between machines
 			file = path.Join(path.Base(path.Dir(file)), path.Base(file))
 		}
-		if isOwn && !strings.Contains(file, "vmreplay_") && !strings.HasPrefix(file, "vendor/") && len(frames) < maxPanicFrames {
+		isInjected := strings.Contains(file, "vmreplay_") || strings.Contains(f.File, "/vmreplay_lockstep")
+		if isOwn && !isInjected && !strings.HasPrefix(file, "vendor/") && len(frames) < maxPanicFrames {
 			f.File = file
 			frames = append(frames, f.String())
 		}

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
@@ -43,14 +43,14 @@ func (r *recording) reconciles() (all map[string][]reconcile, pending map[string
 		key := [3]string{n.Process, n.Source, n.Key}
 		switch t := open[key]; {
 		case n.After < r.From || n.After > r.to() || !r.isOperator(n.Process):
-		case n.Op == lockstep.QueueGet:
+		case n.Op == protocol.QueueGet:
 			open[key] = &turn{get: n}
-		case t == nil || n.Worker != t.get.Worker && n.Op != lockstep.QueueDone: // an event handler may add the key meanwhile
-		case n.Op == lockstep.QueueRateLimited:
+		case t == nil || n.Worker != t.get.Worker && n.Op != protocol.QueueDone: // an event handler may add the key meanwhile
+		case n.Op == protocol.QueueRateLimited:
 			t.isRetried = true
-		case n.Op == lockstep.QueueAddAfter:
+		case n.Op == protocol.QueueAddAfter:
 			t.delay, _ = time.ParseDuration(n.Text) // the queue has formatted it
-		case n.Op == lockstep.QueueDone:
+		case n.Op == protocol.QueueDone:
 			t.step, t.subject = n.After-1, "the key "+state.Role(r.aliases.apply(strings.TrimPrefix(n.Key, "/")))
 			subject := t.subject + r.failureIn(t.get, n.After)
 			all[subject], last[key] = append(all[subject], t.reconcile), t

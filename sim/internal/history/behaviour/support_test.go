@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A script writes down one run.
@@ -68,11 +68,11 @@ func (s *script) reconcile(outcome, result string) {
 	note := func(op, text string) {
 		s.Trace.Notes = append(s.Trace.Notes, engine.Note{Process: "operator", Source: s.either("old", "new"), Key: "a", Op: op, Text: text, After: len(s.Trace.Steps)})
 	}
-	note(lockstep.QueueGet, "")
+	note(protocol.QueueGet, "")
 	s.step(engine.Point{Process: "operator", Verb: "patch", Kind: "Site"}, outcome)
 	op, delay, _ := strings.Cut(result, " ")
 	note(op, delay)
-	note(lockstep.QueueDone, "")
+	note(protocol.QueueDone, "")
 }
 
 // play returns the attempts of a case that begins with the creation of the Site a.

@@ -22,6 +22,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/generate"
@@ -32,7 +33,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
@@ -68,7 +68,7 @@ type operator struct {
 	prepare func(spec map[string]any) error
 }
 
-func (op operator) run(ctx context.Context, env *lockstep.Env, _ string) error {
+func (op operator) run(ctx context.Context, env *agent.Env, _ string) error {
 	client, queue := dynamic.NewForConfigOrDie(sim.RESTConfig(env)), sim.Queue(env, "shops")
 	context.AfterFunc(ctx, queue.ShutDown)
 	enqueue := func(o any) {
@@ -106,7 +106,7 @@ func (op operator) run(ctx context.Context, env *lockstep.Env, _ string) error {
 	}
 }
 
-func (op operator) reconcile(ctx context.Context, env *lockstep.Env, client dynamic.Interface, name string) error {
+func (op operator) reconcile(ctx context.Context, env *agent.Env, client dynamic.Interface, name string) error {
 	shop, err := client.Resource(shops).Namespace("default").Get(ctx, name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) || err == nil && shop.GetDeletionTimestamp() != nil {
 		return nil
@@ -160,7 +160,7 @@ func (op operator) reconcile(ctx context.Context, env *lockstep.Env, client dyna
 	return err
 }
 
-func (op operator) fetch(env *lockstep.Env, url string) error {
+func (op operator) fetch(env *agent.Env, url string) error {
 	if op.fetched == nil || url == "" {
 		return nil
 	}

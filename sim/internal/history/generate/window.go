@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -101,7 +101,7 @@ func (ob observer) intervalFor(creation *engine.Trace) time.Duration {
 
 // loggedError returns the cause of an error that the operator logged, or "".
 func (ob observer) loggedError(n *engine.Note) string {
-	if n.Source != lockstep.SourceLog || n.Op != "error" || !slices.Contains(ob.target.Processes, n.Process) {
+	if n.Source != protocol.SourceLog || n.Op != "error" || !slices.Contains(ob.target.Processes, n.Process) {
 		return ""
 	}
 	return oracle.CauseOf(n.Text)

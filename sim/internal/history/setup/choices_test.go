@@ -5,8 +5,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func TestIsOtherCode(t *testing.T) {
@@ -25,7 +26,7 @@ func TestIsOtherCode(t *testing.T) {
 		r := &run.Result{Trace: &engine.Trace{Steps: []engine.Step{{}, {At: userActs, Point: engine.Point{Process: engine.User}}}}}
 		known := map[int]bool{}
 		for i := range test.startup + test.old + test.fresh {
-			b := lockstep.Branch{Number: i}
+			b := protocol.Branch{Number: i}
 			if i >= test.startup {
 				b.At, known[i] = userActs, i < test.startup+test.old
 			}
@@ -38,10 +39,10 @@ func TestIsOtherCode(t *testing.T) {
 }
 
 func TestMergePod(t *testing.T) {
-	base := lockstep.Pod{Args: []string{"-a"}, Namespace: "old", Env: map[string]string{"SAME": "1", "EDITED": "1", "REMOVED": "1"}}
-	edited := lockstep.Pod{Args: []string{"-a", "-mine"}, Namespace: "old", Env: map[string]string{"SAME": "1", "EDITED": "mine", "ADDED": "mine"}}
-	current := lockstep.Pod{Args: []string{"-b"}, Namespace: "new", Env: map[string]string{"SAME": "2", "EDITED": "2", "REMOVED": "2"}}
-	want := lockstep.Pod{Args: []string{"-b", "-mine"}, Namespace: "new", Env: map[string]string{"SAME": "2", "EDITED": "mine", "ADDED": "mine"}}
+	base := agent.Pod{Args: []string{"-a"}, Namespace: "old", Env: map[string]string{"SAME": "1", "EDITED": "1", "REMOVED": "1"}}
+	edited := agent.Pod{Args: []string{"-a", "-mine"}, Namespace: "old", Env: map[string]string{"SAME": "1", "EDITED": "mine", "ADDED": "mine"}}
+	current := agent.Pod{Args: []string{"-b"}, Namespace: "new", Env: map[string]string{"SAME": "2", "EDITED": "2", "REMOVED": "2"}}
+	want := agent.Pod{Args: []string{"-b", "-mine"}, Namespace: "new", Env: map[string]string{"SAME": "2", "EDITED": "mine", "ADDED": "mine"}}
 	if got := mergePod(&base, edited, current); !SamePod(&want, got) {
 		t.Errorf("got %+v", got)
 	}

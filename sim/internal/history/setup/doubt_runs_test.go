@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
@@ -14,7 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -84,7 +84,7 @@ func (rec *recorder) add(words []string) {
 	case "GET", "POST":
 		outcome := "200"
 		if words[1] != guessedHost {
-			outcome = lockstep.Refused
+			outcome = protocol.Refused
 			rec.lacks(run.UnansweredHost, words[1])
 		}
 		rec.step(engine.Point{Process: operator, Verb: engine.VerbCall, Kind: words[1], Object: "/", Detail: words[0]}, outcome)

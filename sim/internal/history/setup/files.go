@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // file returns the need for a file or folder that the operator has not found. named reports that its error names the file.
@@ -32,7 +32,7 @@ func (p *proposer) file(t *trial, read *diagnose.Read, named bool) need {
 }
 
 // withFile returns a copy of the operator's pod with one more file.
-func withFile(o *discover.Operator, pod lockstep.Pod, path string, v discover.FileValue) lockstep.Pod {
+func withFile(o *discover.Operator, pod agent.Pod, path string, v discover.FileValue) agent.Pod {
 	if v.From == "" {
 		pod.Files = operator.WithEntry(pod.Files, path, v.Text)
 		return pod

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // maxLogLines is how many log lines a notice quotes.
@@ -13,7 +13,7 @@ const maxLogLines = 5
 // LastLogLines returns the last distinct lines that a process logged.
 func LastLogLines(run *engine.Trace, process string) (lines []string) {
 	for _, n := range slices.Backward(run.Notes) {
-		if n.Process == process && n.Source == lockstep.SourceLog && len(lines) < maxLogLines && !slices.Contains(lines, n.Text) {
+		if n.Process == process && n.Source == protocol.SourceLog && len(lines) < maxLogLines && !slices.Contains(lines, n.Text) {
 			lines = append(lines, n.Text)
 		}
 	}

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func TestMirrorPassesOnGuessesButNotTheChange(t *testing.T) {
@@ -14,8 +14,8 @@ func TestMirrorPassesOnGuessesButNotTheChange(t *testing.T) {
 		o.SetName(name)
 		return o
 	}
-	head := &discover.Operator{Pod: lockstep.Pod{Args: []string{"--new"}}, CRDs: []objects.RepositoryObject{crd("added-by-the-change")}}
-	base := &discover.Operator{Pod: lockstep.Pod{Args: []string{"--old"}}}
+	head := &discover.Operator{Pod: agent.Pod{Args: []string{"--new"}}, CRDs: []objects.RepositoryObject{crd("added-by-the-change")}}
+	base := &discover.Operator{Pod: agent.Pod{Args: []string{"--old"}}}
 	m := NewMirror(head, base)
 	head.Pod.Args, head.Pod.Env = append(head.Pod.Args, "--guessed"), map[string]string{"ZONE": "a"}
 	head.CRDs, head.Stubs = append(head.CRDs, crd("foreign")), discover.StubEntries{"systems": {"shop"}}

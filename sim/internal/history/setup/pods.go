@@ -13,12 +13,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
@@ -95,7 +95,7 @@ func (s *OperatorUnderTest) installedAtInit() (*project.File, error) {
 }
 
 // PodOf returns the pod of the project's tree with the given name, or nil.
-func PodOf(p *project.File, name string) *lockstep.Pod {
+func PodOf(p *project.File, name string) *agent.Pod {
 	if i := slices.IndexFunc(p.Trees, func(t project.Tree) bool { return t.Name == name }); i >= 0 {
 		return p.Trees[i].Main
 	}
@@ -114,7 +114,7 @@ func containsRun(all, part []string) bool {
 
 // mergePod is a three-way merge: it applies the changes from original to edited to current. If
 // original is nil, edited wins.
-func mergePod(original *lockstep.Pod, edited, current lockstep.Pod) lockstep.Pod {
+func mergePod(original *agent.Pod, edited, current agent.Pod) agent.Pod {
 	if original == nil {
 		return edited
 	}
@@ -166,6 +166,6 @@ func mergeMap(original, edited, current map[string]string) map[string]string {
 }
 
 // SamePod reports whether a is not nil and equals b.
-func SamePod(a *lockstep.Pod, b lockstep.Pod) bool {
+func SamePod(a *agent.Pod, b agent.Pod) bool {
 	return a != nil && cmp.Equal(*a, b, cmpopts.EquateEmpty())
 }

@@ -1,17 +1,17 @@
 package setup
 
 import (
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A setup holds the inputs that a guess can change. It is a value: a guess changes a copy.
 type setup struct {
 	sample     discover.Sample
-	pod        lockstep.Pod
+	pod        agent.Pod
 	neighbours []any
 	// guesses are the changes of the pod and the neighbours that have not been announced yet. The sample holds the guessed objects.
 	guesses []Guess

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
@@ -19,7 +20,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -67,7 +67,7 @@ type OperatorUnderTest struct {
 	// nothing is left of that pod, because no init has recorded what it was.
 	overridden, replaced bool
 	// unanswered is the operator's pod without the project's answers.
-	unanswered lockstep.Pod
+	unanswered agent.Pod
 	// code caches the source code of packages, the main packages of the operator and its companions.
 	code     *coverage.Codebase
 	packages []string

@@ -7,10 +7,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A Companion is another process that the installation starts: another program of the repository,
@@ -19,7 +19,7 @@ import (
 type Companion struct {
 	Name    string // the name of its Deployment, which is also its process name in scenarios
 	Program string // the folder of its main package
-	Pod     lockstep.Pod
+	Pod     agent.Pod
 }
 
 // findCompanions returns the installation's processes other than the operator. It skips programs of

@@ -14,10 +14,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -29,7 +29,7 @@ func TestFindInChart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pod := lockstep.Pod{
+	pod := agent.Pod{
 		Args: []string{"--teeth=12", "--namespace=gears", "--kubernetes=37"}, Namespace: "gears", Image: map[string]string{}, Files: map[string]string{}, Services: map[string]string{},
 		Command: "/controller", Env: workloads.WithPodEnv(map[string]string{"TEETH": "12", "NAMESPACE": "gears", "KEY": "vmreplay"}, "gears"),
 	}

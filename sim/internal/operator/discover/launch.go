@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // maxScripts bounds a chain of start scripts, each of which starts the next.
@@ -25,7 +25,7 @@ const maxScripts = 4
 type launch struct {
 	repo    *repository.Contents
 	program string // the folder of the main package
-	pod     *lockstep.Pod
+	pod     *agent.Pod
 
 	// elects reports that a script turns leader election on, which the pod then has off.
 	elects bool
@@ -49,7 +49,7 @@ func (l *launch) missing() []string {
 }
 
 // completePod gives a pod the files of its image, and the command line that its program finally gets.
-func completePod(repo *repository.Contents, p *lockstep.Pod, program string) *launch {
+func completePod(repo *repository.Contents, p *agent.Pod, program string) *launch {
 	repo.Build.AddImageFiles(p, program)
 	l := &launch{repo: repo, program: program, pod: p}
 	line, scripted := l.commandLine(), false

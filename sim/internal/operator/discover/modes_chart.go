@@ -5,10 +5,10 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // maxChartSwitches is how many boolean values of a chart are rendered, at most, to find modes.
@@ -26,7 +26,7 @@ type installedChart struct {
 
 // modes returns a mode for each boolean value of the chart that changes nothing in the operator's pod but its
 // arguments or environment. running is the pod that the scenarios use, with the user's arguments.
-func (ic *installedChart) modes(names *workloads.ProgramNames, running *lockstep.Pod) (all []Mode) {
+func (ic *installedChart) modes(names *workloads.ProgramNames, running *agent.Pod) (all []Mode) {
 	values := slices.DeleteFunc(helm.ContainerSwitches(filepath.Join(ic.dir, ic.folder)), func(value string) bool { return !isProposable(value) })
 	if len(values) == 0 {
 		return nil
@@ -41,7 +41,7 @@ func (ic *installedChart) modes(names *workloads.ProgramNames, running *lockstep
 }
 
 // pod returns the operator's pod as the chart renders it with the named value set to true, or nil.
-func (ic *installedChart) pod(names workloads.ProgramNames, value string) *lockstep.Pod {
+func (ic *installedChart) pod(names workloads.ProgramNames, value string) *agent.Pod {
 	r, err := helm.RenderWith(ic.dir, ic.folder, ic.values, value)
 	if err != nil {
 		return nil
@@ -58,7 +58,7 @@ func (ic *installedChart) pod(names workloads.ProgramNames, value string) *locks
 // modeBetween returns the mode that turns one pod of the chart into another. It fails if adding arguments and
 // variables is not enough, or if they would override what the user has set in the running pod. from and to may be
 // nil.
-func modeBetween(running, from, to *lockstep.Pod, name string) (_ Mode, ok bool) {
+func modeBetween(running, from, to *agent.Pod, name string) (_ Mode, ok bool) {
 	if from == nil || to == nil || !maps.Equal(from.Files, to.Files) || !slices.Equal(from.Certificates, to.Certificates) ||
 		!slices.Equal(from.CertificateFiles, to.CertificateFiles) {
 		return Mode{}, false

@@ -7,13 +7,13 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // ProgramName is the name of the operator's process in scenarios and traces.
@@ -31,7 +31,7 @@ type Operator struct {
 	// Documented reports that the README tells users to apply this installation.
 	Documented bool
 	// Pod holds the arguments, environment and files that the installation gives the program.
-	Pod lockstep.Pod
+	Pod agent.Pod
 	// ElectionTurnedOff reports that the installation turns leader election on, and Pod has it off.
 	ElectionTurnedOff bool
 	// InitFiles are the files from init containers for which Pod lacks the installation's flags.

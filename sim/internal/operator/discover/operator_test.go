@@ -9,8 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -19,7 +19,7 @@ func TestFind(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pod := lockstep.Pod{Args: []string{"-mistake=stale"}, Env: workloads.WithPodEnv(map[string]string{"MISTAKE": "stale"}, "widgets"), Namespace: "widgets", Image: map[string]string{}, Files: map[string]string{},
+	pod := agent.Pod{Args: []string{"-mistake=stale"}, Env: workloads.WithPodEnv(map[string]string{"MISTAKE": "stale"}, "widgets"), Namespace: "widgets", Image: map[string]string{}, Files: map[string]string{},
 		Certificates: []string{"/certs"}, Services: map[string]string{"hooks.widgets.svc:443": "9443"}}
 	if diff := cmp.Diff(pod, o.Pod); diff != "" || o.Source != "config/manager" {
 		t.Errorf("want a pod from config/manager, found one from %q (-want +got):\n%s", o.Source, diff)
@@ -63,7 +63,7 @@ spec:
 	if err != nil {
 		t.Fatal(err)
 	}
-	pod := lockstep.Pod{Command: "/manager", Args: []string{"run", "--config=/etc/widgets/a.yaml", "--port=:8443", "-leader-elect=false"}, Env: workloads.WithPodEnv(map[string]string{"ENABLE_LEADER_ELECTION": "false"}, "widgets"), Namespace: "widgets",
+	pod := agent.Pod{Command: "/manager", Args: []string{"run", "--config=/etc/widgets/a.yaml", "--port=:8443", "-leader-elect=false"}, Env: workloads.WithPodEnv(map[string]string{"ENABLE_LEADER_ELECTION": "false"}, "widgets"), Namespace: "widgets",
 		Image: map[string]string{}, Files: map[string]string{"/etc/widgets/a.yaml": "leaderElect: false", "/data/": ""}, Certificates: []string{"/certs"}, Services: map[string]string{}}
 	if diff := cmp.Diff(pod, o.Pod); diff != "" {
 		t.Errorf("the pod (-want +got):\n%s", diff)

@@ -11,10 +11,10 @@ import (
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // RBAC describes how generated scenarios enforce the roles of the installation.
@@ -29,14 +29,14 @@ type RBAC struct {
 }
 
 // ServiceAccountOf returns the namespace and the name of a pod's ServiceAccount.
-func ServiceAccountOf(pod lockstep.Pod) (namespace, name string) {
+func ServiceAccountOf(pod agent.Pod) (namespace, name string) {
 	return cmp.Or(pod.Namespace, "default"), cmp.Or(pod.ServiceAccount, "default")
 }
 
 // RBACProblems returns the reasons why a pod may have fewer permissions here than in a real
 // installation. If there are none, a denied request shows a gap in the roles, unless one of the
 // BrokenBindings was meant to allow it. Those are a problem only if the pod has no other binding.
-func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
+func (o *Operator) RBACProblems(pod agent.Pod) []string {
 	if o.Source == "" {
 		return []string{"no installation was found"}
 	}
@@ -67,7 +67,7 @@ func (o *Operator) RBACProblems(pod lockstep.Pod) []string {
 
 // BrokenBindings returns the bindings that look intended for a pod but grant it nothing, such as one whose role does
 // not exist. A ClusterRoleBinding has no namespace.
-func (o *Operator) BrokenBindings(pod lockstep.Pod) []objects.RepositoryObject {
+func (o *Operator) BrokenBindings(pod agent.Pod) []objects.RepositoryObject {
 	initial, user := o.InitialObjects(), serviceaccount.MakeUsername(ServiceAccountOf(pod))
 	problems := bindingProblems(initial, user)
 	return objects.Filter(initial, func(binding objects.RepositoryObject) bool {

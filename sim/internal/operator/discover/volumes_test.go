@@ -9,9 +9,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func TestMountedVolumes(t *testing.T) {
@@ -37,35 +37,35 @@ func TestMountedVolumes(t *testing.T) {
 	type files = map[string]string
 	for name, test := range map[string]struct {
 		mounts string
-		want   lockstep.Pod
+		want   agent.Pod
 	}{
-		"a ConfigMap":         {`[{name: settings, mountPath: /etc/shop}]`, lockstep.Pod{Files: files{"/etc/shop/a": "one", "/etc/shop/b": "two"}}},
-		"one key":             {`[{name: settings, mountPath: /shop.yaml, subPath: b}]`, lockstep.Pod{Files: files{"/shop.yaml": "two"}}},
-		"items":               {`[{name: renamed, mountPath: /shop}]`, lockstep.Pod{Files: files{"/shop/conf/main.yaml": "one"}}},
-		"a folder of items":   {`[{name: renamed, mountPath: /shop, subPath: conf}]`, lockstep.Pod{Files: files{"/shop/main.yaml": "one"}}},
-		"a Secret":            {`[{name: login, mountPath: /login}]`, lockstep.Pod{Files: files{"/login/user": "me"}, Certificates: []string{"/login"}}},
-		"one key of a Secret": {`[{name: login, mountPath: /user, subPath: user}]`, lockstep.Pod{Files: files{"/user": "me"}}},
+		"a ConfigMap":         {`[{name: settings, mountPath: /etc/shop}]`, agent.Pod{Files: files{"/etc/shop/a": "one", "/etc/shop/b": "two"}}},
+		"one key":             {`[{name: settings, mountPath: /shop.yaml, subPath: b}]`, agent.Pod{Files: files{"/shop.yaml": "two"}}},
+		"items":               {`[{name: renamed, mountPath: /shop}]`, agent.Pod{Files: files{"/shop/conf/main.yaml": "one"}}},
+		"a folder of items":   {`[{name: renamed, mountPath: /shop, subPath: conf}]`, agent.Pod{Files: files{"/shop/main.yaml": "one"}}},
+		"a Secret":            {`[{name: login, mountPath: /login}]`, agent.Pod{Files: files{"/login/user": "me"}, Certificates: []string{"/login"}}},
+		"one key of a Secret": {`[{name: login, mountPath: /user, subPath: user}]`, agent.Pod{Files: files{"/user": "me"}}},
 		"a certificate in single files": {
 			`[{name: login, mountPath: /certs/tls.crt, subPath: tls.crt}, {name: login, mountPath: /certs/tls.key, subPath: tls.key}]`,
-			lockstep.Pod{CertificateFiles: []string{"/certs/tls.crt", "/certs/tls.key"}},
+			agent.Pod{CertificateFiles: []string{"/certs/tls.crt", "/certs/tls.key"}},
 		},
-		"a certificate in a folder of items": {`[{name: nested, mountPath: /certs, subPath: server}]`, lockstep.Pod{Certificates: []string{"/certs"}}},
+		"a certificate in a folder of items": {`[{name: nested, mountPath: /certs, subPath: server}]`, agent.Pod{Certificates: []string{"/certs"}}},
 		"a Secret that the program creates": {
-			`[{name: issued, mountPath: /certs}]`, lockstep.Pod{Certificates: []string{"/certs"}, Secrets: files{"issued": "/certs"}},
+			`[{name: issued, mountPath: /certs}]`, agent.Pod{Certificates: []string{"/certs"}, Secrets: files{"issued": "/certs"}},
 		},
 		"one file of a Secret that the program creates": {
-			`[{name: issued, mountPath: /certs/tls.crt, subPath: tls.crt}]`, lockstep.Pod{Certificates: []string{"/certs"}, Secrets: files{"issued": "/certs"}},
+			`[{name: issued, mountPath: /certs/tls.crt, subPath: tls.crt}]`, agent.Pod{Certificates: []string{"/certs"}, Secrets: files{"issued": "/certs"}},
 		},
 		"a folder with the name of a certificate": {
-			`[{name: login, mountPath: /ca.crt}]`, lockstep.Pod{Files: files{"/ca.crt/user": "me"}, Certificates: []string{"/ca.crt"}},
+			`[{name: login, mountPath: /ca.crt}]`, agent.Pod{Files: files{"/ca.crt/user": "me"}, Certificates: []string{"/ca.crt"}},
 		},
-		"a projection": {`[{name: both, mountPath: /p}]`, lockstep.Pod{Files: files{"/p/c": "two", "/p/user": "me"}, Certificates: []string{"/p"}}},
+		"a projection": {`[{name: both, mountPath: /p}]`, agent.Pod{Files: files{"/p/c": "two", "/p/user": "me"}, Certificates: []string{"/p"}}},
 		"the inner mount wins, although it comes first": {
 			`[{name: settings, mountPath: /o/a, subPath: b}, {name: scratch, mountPath: /o/b}, {name: settings, mountPath: /o}]`,
-			lockstep.Pod{Files: files{"/o/a": "two", "/o/b/": ""}},
+			agent.Pod{Files: files{"/o/a": "two", "/o/b/": ""}},
 		},
 		"a claim, /tmp and no path": {
-			`[{name: claim, mountPath: /data}, {name: scratch, mountPath: /tmp}, {name: login, mountPath: ""}]`, lockstep.Pod{Files: files{"/data/": ""}},
+			`[{name: claim, mountPath: /data}, {name: scratch, mountPath: /tmp}, {name: login, mountPath: ""}]`, agent.Pod{Files: files{"/data/": ""}},
 		},
 	} {
 		w := &workloads.Workload{Deployment: &appsv1.Deployment{}, Container: &corev1.Container{}}

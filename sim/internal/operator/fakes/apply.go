@@ -21,8 +21,8 @@ import (
 // overlay's files before a relative path.
 const PositionRoot = "/vmreplay-fakes/"
 
-// lockstepName is the name under which the generated code imports lockstep.
-const lockstepName = "vmreplay_fakes"
+// bubbleName is the name under which the generated code imports bubble.
+const bubbleName = "vmreplay_fakes"
 
 // An Overlay holds the files of a package after its functions have been replaced.
 type Overlay struct {
@@ -44,9 +44,9 @@ type original struct {
 }
 
 // Apply replaces the functions of a package. files holds the text of the package's other Go files, by any key, and
-// lockstep is the import path of that package in the operator's module.
-func (f *FakesFile) Apply(files map[string][]byte, lockstep string) (*Overlay, error) {
-	overlay := &Overlay{Fakes: f.withoutConstraint(lockstep), Changed: map[string][]byte{}}
+// bubble is the import path of that package in the operator's module.
+func (f *FakesFile) Apply(files map[string][]byte, bubble string) (*Overlay, error) {
+	overlay := &Overlay{Fakes: f.withoutConstraint(bubble), Changed: map[string][]byte{}}
 	missing := slices.Clone(f.Replacements)
 	var mistakes, unparsed []error
 	var declared []string
@@ -75,7 +75,7 @@ func (f *FakesFile) Apply(files map[string][]byte, lockstep string) (*Overlay, e
 			o.replace(function, f.Package()+"."+r.Function, r)
 		}
 		if o.appended != nil {
-			overlay.Changed[key] = slices.Concat(withImport(o.text, o.offset(o.syntax.Name.End()), lockstep), o.appended)
+			overlay.Changed[key] = slices.Concat(withImport(o.text, o.offset(o.syntax.Name.End()), bubble), o.appended)
 		}
 	}
 	if len(missing) > 0 && len(unparsed) > 0 {
@@ -94,24 +94,24 @@ func (f *FakesFile) Apply(files map[string][]byte, lockstep string) (*Overlay, e
 
 // withoutConstraint returns the file of fakes as it is compiled: without its constraint, and with a function that
 // registers its variables.
-func (f *FakesFile) withoutConstraint(lockstep string) []byte {
+func (f *FakesFile) withoutConstraint(bubble string) []byte {
 	text := slices.Clone(f.text)
 	offset := func(at token.Pos) int { return f.positions.PositionFor(at, false).Offset }
 	copy(text[offset(f.constraint.Pos()):], strings.Repeat(" ", len(f.constraint.Text)))
 	if len(f.variables) == 0 {
 		return text
 	}
-	text = append(withImport(text, offset(f.syntax.Name.End()), lockstep), "\nfunc init() {\n"...)
+	text = append(withImport(text, offset(f.syntax.Name.End()), bubble), "\nfunc init() {\n"...)
 	for _, v := range f.variables {
 		name := path.Join(path.Dir(f.Name), v.name)
-		text = fmt.Appendf(text, "\t%s.AddFakeVariable(%q, %q, &%s, %t)\n", lockstepName, name, v.at, v.name, v.holdsPods)
+		text = fmt.Appendf(text, "\t%s.AddFakeVariable(%q, %q, &%s, %t)\n", bubbleName, name, v.at, v.name, v.holdsPods)
 	}
 	return append(text, "}\n"...)
 }
 
-// withImport imports lockstep on the line of the package clause, which ends at the offset.
-func withImport(text []byte, offset int, lockstep string) []byte {
-	return slices.Concat(text[:offset], []byte("; import "+lockstepName+" "+strconv.Quote(lockstep)), text[offset:])
+// withImport imports bubble on the line of the package clause, which ends at the offset.
+func withImport(text []byte, offset int, bubble string) []byte {
+	return slices.Concat(text[:offset], []byte("; import "+bubbleName+" "+strconv.Quote(bubble)), text[offset:])
 }
 
 func (o *original) offset(at token.Pos) int { return o.positions.PositionFor(at, false).Offset }
@@ -155,7 +155,7 @@ func (o *original) replace(function *ast.FuncDecl, name string, r Replacement) {
 		call, pointers = strings.Join(values, ", ")+" = "+call, "&"+strings.Join(values, ", &")
 	}
 	o.appended = fmt.Appendf(o.appended, replacementFormat, PositionRoot+r.At, receiver, function.Name.Name, params, results, fake,
-		lockstepName, name, r.At, strings.Join(append(described, args...), ", "), pointers, call)
+		bubbleName, name, r.At, strings.Join(append(described, args...), ", "), pointers, call)
 }
 
 // rename numbers the parameters or results of a function, which may have no names. It returns the new names, and

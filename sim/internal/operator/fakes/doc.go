@@ -17,7 +17,7 @@
 //
 // Parse reads the directives. Apply removes the constraint, renames the real AddMember to "_", and appends a new
 // AddMember to the same file. No line moves, and the real body still uses the file's imports. The new function has
-// lockstep turn each call into a decision point, at which the engine runs fakeAddMember with the saved members.
+// package bubble turn each call into a decision point, at which the engine runs fakeAddMember with the saved members.
 //
 // Package command/fake writes such files.
 package fakes

@@ -36,7 +36,7 @@ func (f *FakesFile) CopyTo(root string) error {
 	if _, err := os.Lstat(path); err == nil || len(files) == 0 {
 		return nil
 	}
-	overlay, err := f.Apply(files, "lockstep")
+	overlay, err := f.Apply(files, "bubble")
 	if err = errors.Join(append(overlay.Suspects, err)...); err != nil {
 		return err
 	}

@@ -7,7 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // ConsentFlag is the flag with which the user lets programs run on the host where the system cannot isolate them.
@@ -28,7 +29,7 @@ func DescribeRefusal(program, cause string) string {
 		"use Linux with user namespaces, or pass --" + ConsentFlag + " to let the code and its programs change your files, and the programs use your network"
 }
 
-// refusalFile is the file in the folder of a UsageLog in which sim/lockstep names a refused program, and then the cause.
+// refusalFile is the file in the folder of a UsageLog in which the agent names a refused program, and then the cause.
 const refusalFile = "refusal"
 
 // Refusal returns "" unless a controller has tried to start a program that the system cannot isolate. Nothing that the
@@ -52,7 +53,7 @@ func (l *UsageLog) Refusal() string {
 }
 
 // A runner makes one run.
-type runner = func(func(time.Time) lockstep.Engine, lockstep.Options) lockstep.Report
+type runner = func(func(time.Time) protocol.Engine, bubble.Options) protocol.Report
 
 // EndAtRefusal returns a runner whose runs have no verdict once the log has a Refusal. With aborts, which suits a command
 // that can be stopped, they count as aborted, and are not reported at all. A nil runner stays nil.
@@ -60,10 +61,10 @@ func (l *UsageLog) EndAtRefusal(run runner, aborts bool) runner {
 	if run == nil {
 		return nil
 	}
-	return func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
+	return func(newEngine func(time.Time) protocol.Engine, o bubble.Options) protocol.Report {
 		report := run(newEngine, o)
 		if refusal := l.Refusal(); refusal != "" {
-			return lockstep.Report{Hung: refusal, Aborted: aborts}
+			return protocol.Report{Hung: refusal, Aborted: aborts}
 		}
 		return report
 	}

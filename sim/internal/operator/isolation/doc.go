@@ -1,5 +1,5 @@
 // Package isolation decides what a controller's process gets of the user's machine, and reports what
-// the process used. sim/lockstep enforces the decisions inside the process.
+// the process used. The agent enforces the decisions inside the process.
 //
 // docs/reference/limits.md#isolation describes what is isolated and what is not.
 //

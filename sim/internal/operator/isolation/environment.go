@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// podHome is the pod's home directory, which sim/lockstep creates among the private files of each process.
+// podHome is the pod's home directory, which the agent creates among the private files of each process.
 const podHome = "/home/vmreplay"
 
 // inherited lists the only variables of the shell that a pod gets. A name proves nothing about any other: ALERT_URL may be

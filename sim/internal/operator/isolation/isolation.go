@@ -6,11 +6,11 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/view"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
-// The variables that sim/lockstep reads in a child process.
+// The variables that the agent reads in a child process.
 const (
 	envHidden   = "VMREPLAY_HIDDEN"
 	envUses     = "VMREPLAY_USES"
@@ -45,7 +45,7 @@ func (p Programs) Stricter(other Programs) Programs {
 
 // Variable returns the NAME=value pair that gives a child process the value.
 func (p Programs) Variable() string {
-	if p != Refused && HasConsent() && lockstep.CheckIsolation() != nil {
+	if p != Refused && HasConsent() && view.CheckIsolation() != nil {
 		p = OnHost
 	}
 	return envPrograms + "=" + string(p)

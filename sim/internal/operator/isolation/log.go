@@ -9,7 +9,7 @@ import (
 )
 
 // A UsageLog collects what the controllers of a command use of the machine. Their processes record each use
-// as a file in one folder: see useLog in sim/lockstep. The zero value is an empty log.
+// as a file in one folder: see useLog in agent/pod. The zero value is an empty log.
 type UsageLog struct {
 	mu  sync.Mutex
 	dir string

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// NoteSource is the source of the lockstep note with which a starting process reports a missing capability. The text of
+// NoteSource is the source of the note with which a starting process reports a missing capability. The text of
 // the note is the capability.
 const NoteSource = "(missing capability)"
 

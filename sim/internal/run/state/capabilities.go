@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // MissingCapabilities returns what any process of a run lacks. t may be nil.
@@ -23,7 +23,7 @@ func MissingCapabilities(t *engine.Trace) (missing capability.MissingSet) {
 // that wraps its own queues needs no capability.
 func UntracedProcesses(t *engine.Trace) (processes []string) {
 	for _, missing := range t.MissingCapabilities {
-		takesKey := func(n engine.Note) bool { return n.Process == missing.Process && n.Op == lockstep.QueueGet }
+		takesKey := func(n engine.Note) bool { return n.Process == missing.Process && n.Op == protocol.QueueGet }
 		if capability.Capability(missing.Text) == capability.QueueTracing && !slices.ContainsFunc(t.Notes, takesKey) {
 			processes = append(processes, missing.Process)
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // minFailures is how many reconciles in a row must fail. A conflict or a stale cache explains fewer.
@@ -35,15 +35,15 @@ func StillFailing(t *engine.Trace) (all []FailingKey) {
 		n := &t.Notes[i]
 		key := [3]string{n.Process, n.Source, n.Key}
 		switch s := byKey[key]; {
-		case n.Op == lockstep.QueueGet && s == nil:
+		case n.Op == protocol.QueueGet && s == nil:
 			byKey[key] = &streak{FailingKey: FailingKey{Process: n.Process, Key: n.Key}, firstNote: i}
 			ordered = append(ordered, byKey[key])
 		case s == nil:
-		case n.Op == lockstep.QueueGet:
+		case n.Op == protocol.QueueGet:
 			s.firstNote, s.limited = i, false
-		case n.Op == lockstep.QueueRateLimited:
+		case n.Op == protocol.QueueRateLimited:
 			s.limited = true
-		case n.Op == lockstep.QueueDone:
+		case n.Op == protocol.QueueDone:
 			if s.Error = ""; s.limited {
 				s.Error = errorOf(t, s.firstNote, i)
 			}
@@ -69,9 +69,9 @@ func errorOf(t *engine.Trace, get, done int) string {
 	for i := get + 1; i < len(t.Notes) && t.Notes[i].At <= last.At && t.Notes[i].After <= last.After; i++ {
 		switch n := &t.Notes[i]; {
 		case n.Process != first.Process:
-		case n.Op == lockstep.QueueDone:
+		case n.Op == protocol.QueueDone:
 			justDone = i == done
-		case n.Source != lockstep.SourceLog || n.Op != "error" || n.Key != "" && n.Key != first.Key:
+		case n.Source != protocol.SourceLog || n.Op != "error" || n.Key != "" && n.Key != first.Key:
 		case n.Worker == first.Worker, n.Worker == "" && (justDone || n.Key == first.Key):
 			text = n.Text
 		}

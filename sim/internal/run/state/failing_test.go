@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 func TestStillFailing(t *testing.T) {
@@ -17,13 +17,13 @@ func TestStillFailing(t *testing.T) {
 			note := func(source, op, key, text string) {
 				trace.Notes = append(trace.Notes, engine.Note{At: time.Duration(i), Process: "p", Source: source, Op: op, Key: key, Text: text})
 			}
-			note("q", lockstep.QueueGet, "a", "")
+			note("q", protocol.QueueGet, "a", "")
 			if letter != 's' {
-				note("q", lockstep.QueueRateLimited, "a", "")
+				note("q", protocol.QueueRateLimited, "a", "")
 			}
-			note("q", lockstep.QueueDone, "a", "")
+			note("q", protocol.QueueDone, "a", "")
 			if key := map[rune]string{'f': "a", 'o': "b"}[letter]; key != "" {
-				note(lockstep.SourceLog, "error", key, "no oil")
+				note(protocol.SourceLog, "error", key, "no oil")
 			}
 		}
 		if got := StillFailing(trace); !slices.Equal(got, want) {
@@ -39,18 +39,18 @@ func TestAPollingKeyInheritsNoFailureOfAnotherWorker(t *testing.T) {
 			trace.Notes = append(trace.Notes, engine.Note{After: len(trace.Steps), Process: "p", Source: source, Op: op, Key: key, Text: "no oil", Worker: worker})
 		}
 		for range BurstRetries + 1 {
-			note("q", lockstep.QueueGet, "a", "q a")
+			note("q", protocol.QueueGet, "a", "q a")
 			trace.Steps = append(trace.Steps, engine.Step{Point: engine.Point{Process: "p", Verb: "update"}, Outcome: "500", Worker: failing})
-			note(lockstep.SourceLog, "error", "", failing)
+			note(protocol.SourceLog, "error", "", failing)
 			note("q", requeue, "a", "q a")
-			note("q", lockstep.QueueDone, "a", "")
-			note("q", lockstep.QueueDone, "b", "")
-			note(lockstep.SourceLog, "error", "", "")
+			note("q", protocol.QueueDone, "a", "")
+			note("q", protocol.QueueDone, "b", "")
+			note(protocol.SourceLog, "error", "", "")
 		}
 		return trace
 	}
 	for failing, want := range map[string]bool{"q a": true, "q b": false} {
-		still, burst := StillFailing(run(lockstep.QueueRateLimited, failing)), FirstRetryBurst(run(lockstep.QueueAddAfter, failing))
+		still, burst := StillFailing(run(protocol.QueueRateLimited, failing)), FirstRetryBurst(run(protocol.QueueAddAfter, failing))
 		if (still != nil) != want || (burst != nil) != want {
 			t.Errorf("%s fails: got %v and the burst %v", failing, still, burst)
 		}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A key lacks back-off if it is retried BurstRetries times within BurstWindow. client-go's default limiter takes more than
@@ -49,7 +49,7 @@ func FirstRetryBurst(t *engine.Trace) *RetryBurst {
 		key := [3]string{n.Process, n.Source, n.Key}
 		a := latest[key]
 		switch {
-		case n.Op == lockstep.QueueGet:
+		case n.Op == protocol.QueueGet:
 			next := &attempt{get: n, failed: -1}
 			if a != nil && (a.limited || a.failed >= 0 && a.requeued) && !a.woken {
 				next.starts = a.starts[max(0, len(a.starts)-BurstRetries):]
@@ -59,11 +59,11 @@ func FirstRetryBurst(t *engine.Trace) *RetryBurst {
 				return &RetryBurst{Process: n.Process, Queue: n.Source, Key: n.Key, From: next.starts[0], To: n.At, Failed: a.failed}
 			}
 		case a == nil:
-		case n.Op == lockstep.QueueAdd:
+		case n.Op == protocol.QueueAdd:
 			a.woken = true
-		case n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited:
-			a.requeued, a.limited = true, n.Op == lockstep.QueueRateLimited
-		case n.Op == lockstep.QueueDone:
+		case n.Op == protocol.QueueAddAfter || n.Op == protocol.QueueRateLimited:
+			a.requeued, a.limited = true, n.Op == protocol.QueueRateLimited
+		case n.Op == protocol.QueueDone:
 			a.failed = lastFailure(t, a.get, n.After)
 		}
 	}

@@ -5,8 +5,9 @@ import (
 	"errors"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // signalGrace is how long the runs in progress may take after a signal.
@@ -83,7 +84,7 @@ func Runner(ctx context.Context, run run.Runner) run.Runner {
 		return nil
 	}
 	abort := stagesOf(ctx).abort.Done()
-	return func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
+	return func(newEngine func(time.Time) protocol.Engine, o bubble.Options) protocol.Report {
 		if o.Abort == nil { // otherwise an outer runner has set it, whose context is derived from ctx
 			o.Abort = abort
 		}

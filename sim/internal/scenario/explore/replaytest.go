@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/fixtures"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
@@ -26,7 +27,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -54,8 +54,8 @@ type ScenarioTest struct {
 	// Log receives the text for the user.
 	Inputs, Log io.Writer
 
-	remote *lockstep.Remote
-	roles  map[string]lockstep.Role
+	remote *coordinator.Remote
+	roles  map[string]coordinator.Role
 }
 
 // Run rebuilds the test binary with the patched runtime, runs the scenario at path as written,
@@ -130,15 +130,15 @@ func (t *ScenarioTest) open(path string) (*run.Story, error) {
 		return nil, err
 	}
 	s := scenarios[0]
-	t.remote = &lockstep.Remote{Command: func() *exec.Cmd { return exec.Command(t.Argv[0], t.Argv[1:]...) }}
+	t.remote = &coordinator.Remote{Command: func() *exec.Cmd { return exec.Command(t.Argv[0], t.Argv[1:]...) }}
 	programs, err := t.remote.Programs()
 	if err != nil {
 		return nil, fmt.Errorf("the test binary does not start as a controller process: %w", err)
 	}
-	t.roles = map[string]lockstep.Role{}
+	t.roles = map[string]coordinator.Role{}
 	for _, c := range s.Controllers {
 		if c.Type == run.TypeTree {
-			t.roles[c.Name] = lockstep.Role{Remote: t.remote, Program: programs[0]}
+			t.roles[c.Name] = coordinator.Role{Remote: t.remote, Program: programs[0]}
 		}
 	}
 	if len(t.roles) == 0 {
@@ -165,8 +165,8 @@ func (t *ScenarioTest) tree() *faults.Tree {
 	return &faults.Tree{Runner: func(string) (run.Runner, error) { return t.ensemble().Run, nil }, Test: t.replayCommand}
 }
 
-func (t *ScenarioTest) ensemble() *lockstep.Ensemble {
-	return &lockstep.Ensemble{Remotes: []*lockstep.Remote{t.remote}, Roles: t.roles}
+func (t *ScenarioTest) ensemble() *coordinator.Ensemble {
+	return &coordinator.Ensemble{Remotes: []*coordinator.Remote{t.remote}, Roles: t.roles}
 }
 
 // explain prints why a scenario fails as it is written.

@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
@@ -48,13 +50,13 @@ func (o *output) printTo(w io.Writer) {
 // recording returns a runner whose first run has a process of its own, which writes to out. The later
 // runs, such as those of oracles, would only repeat that output.
 func (t *ScenarioTest) recording(out *output) run.Runner {
-	remote := &lockstep.Remote{Command: t.remote.Command, Output: out}
-	next := &lockstep.Ensemble{Roles: map[string]lockstep.Role{}, Alone: true}
+	remote := &coordinator.Remote{Command: t.remote.Command, Output: out}
+	next := &coordinator.Ensemble{Roles: map[string]coordinator.Role{}, Alone: true}
 	for process, role := range t.roles {
 		role.Remote = remote
 		next.Roles[process] = role
 	}
-	return func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
+	return func(newEngine func(time.Time) protocol.Engine, o bubble.Options) protocol.Report {
 		current := next
 		next = t.ensemble()
 		return current.Run(newEngine, o)
@@ -65,7 +67,7 @@ func (t *ScenarioTest) recording(out *output) run.Runner {
 func (t *ScenarioTest) printLogs(trace *engine.Trace) {
 	for i := range trace.Notes {
 		n := &trace.Notes[i]
-		if _, own := t.roles[n.Process]; own && n.Source == lockstep.SourceLog {
+		if _, own := t.roles[n.Process]; own && n.Source == protocol.SourceLog {
 			fmt.Fprintf(t.Log, "%s %s logs %s: %s\n", timeline.Time(n.At), n.Process, n.Op, report.Printable(n.Text))
 		}
 	}

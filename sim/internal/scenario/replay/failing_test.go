@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -15,8 +15,8 @@ func TestOnlyAGreenRunMentionsFailingReconciles(t *testing.T) {
 	queue := func(op string) engine.Note {
 		return engine.Note{Process: "operator", Source: "q", Op: op, Key: "default/a"}
 	}
-	logged := engine.Note{Process: "operator", Source: lockstep.SourceLog, Op: "error", Text: "no\noil"}
-	reconcile := []engine.Note{queue(lockstep.QueueGet), queue(lockstep.QueueRateLimited), logged, queue(lockstep.QueueDone)}
+	logged := engine.Note{Process: "operator", Source: protocol.SourceLog, Op: "error", Text: "no\noil"}
+	reconcile := []engine.Note{queue(protocol.QueueGet), queue(protocol.QueueRateLimited), logged, queue(protocol.QueueDone)}
 	r := &run.Result{Story: &run.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{Notes: slices.Repeat(reconcile, 3)}}
 	r.Story.Metadata.Name = "shop"
 	want := []string{"shop passes, but the last 3 reconciles of default/a in operator failed: no oil"}

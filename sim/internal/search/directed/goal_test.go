@@ -10,11 +10,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -67,7 +67,7 @@ func mustGoal(t *testing.T, lines ...string) *Goal {
 func logging(lines ...string) *run.Result {
 	r := &run.Result{Trace: &engine.Trace{}}
 	for _, text := range lines {
-		r.Trace.Notes = append(r.Trace.Notes, engine.Note{Source: lockstep.SourceLog, Text: text})
+		r.Trace.Notes = append(r.Trace.Notes, engine.Note{Source: protocol.SourceLog, Text: text})
 	}
 	return r
 }

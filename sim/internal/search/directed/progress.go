@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // Nearness says how near a run came to the goal.
@@ -120,7 +120,7 @@ func (g *Goal) matching(logged sighting) (indexes []int) {
 // logOf returns the log lines of a run, the errors of its reconciles, and its panics.
 func logOf(r *run.Result) (all []sighting) {
 	for _, n := range r.Trace.Notes {
-		if n.Text != "" && (n.Source == lockstep.SourceLog || n.Op != lockstep.QueueAddAfter) {
+		if n.Text != "" && (n.Source == protocol.SourceLog || n.Op != protocol.QueueAddAfter) {
 			all = append(all, sighting{text: n.Text, at: n.At})
 		}
 	}

@@ -15,8 +15,8 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // children is a controller that creates one Pod for each ConfigMap, here called a set. It annotates
@@ -24,7 +24,7 @@ import (
 // trusts its cache: it creates a second Pod if the first is not cached yet, and never revisits a
 // set whose Secret arrives late. It reports neither queue operations nor logs. Variant "wrapped"
 // adds an instrumented queue, and "logs" adds log lines too.
-var children = run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "wrapped", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+var children = run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "wrapped", "logs", "all"}, Run: func(ctx context.Context, env *agent.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err

@@ -17,8 +17,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -29,7 +29,7 @@ type script func(ctx context.Context, maps corev1client.ConfigMapInterface, vari
 
 // subject returns a controller that runs the script whenever it starts.
 func (s script) subject() run.RunnableController {
-	return run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+	return run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *agent.Env, variant string) error {
 		client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 		if err == nil {
 			s(ctx, client.CoreV1().ConfigMaps("default"), variant)

@@ -12,15 +12,15 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // host is a controller that keeps a record (a ConfigMap) for each pod, and labels the pods on a
 // drained node so that they leave. It has two races. It creates the record before it adds its
 // finalizer, so the record of a pod that is deleted early leaks. Node events trigger no reconcile,
 // so it misses a node that is drained late. Only variant "logs" logs anything.
-var host = run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "logs", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+var host = run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "logs", "all"}, Run: func(ctx context.Context, env *agent.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -59,7 +59,7 @@ func (p *Player) ground(r *run.Result) iter.Seq2[Ground, *engine.Step] {
 // executed before.
 func (p *Player) runWarm(s fault.Schedule) *run.Result {
 	r := p.run(s)
-	if !r.Shared || len(s) > 0 && r.Red() || !slices.ContainsFunc(r.Branches, func(b lockstep.Branch) bool { return !p.recurring[b.Number] }) {
+	if !r.Shared || len(s) > 0 && r.Red() || !slices.ContainsFunc(r.Branches, func(b protocol.Branch) bool { return !p.recurring[b.Number] }) {
 		return r
 	}
 	r = p.run(s)

@@ -16,13 +16,15 @@ import (
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // rollback creates a Secret and then a ConfigMap. If the second create fails, it deletes the Secret
 // and ignores any error that the API server returns.
-var rollback = run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, _ string) error {
+var rollback = run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err
@@ -85,11 +87,11 @@ func TestOneTimeBranchesAreNotLeads(t *testing.T) {
 	const always, once = 7, 8
 	p := playerFor(t, scenarioFile(t, rollbackScenario), "none", rollback)
 	runs := 0
-	p.runner = func(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
-		r := lockstep.Run(newEngine, o)
-		r.Shared, r.Branches = true, []lockstep.Branch{{Number: always}}
+	p.runner = func(newEngine func(time.Time) protocol.Engine, o bubble.Options) protocol.Report {
+		r := bubble.Run(newEngine, o)
+		r.Shared, r.Branches = true, []protocol.Branch{{Number: always}}
 		if runs++; runs == 1 {
-			r.Branches = append(r.Branches, lockstep.Branch{Number: once})
+			r.Branches = append(r.Branches, protocol.Branch{Number: once})
 		}
 		return r
 	}

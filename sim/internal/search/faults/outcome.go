@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -83,7 +83,7 @@ func (p *Player) reach(r *run.Result) Reach {
 		}
 	}
 	for _, n := range r.Trace.Notes {
-		if n.Op == lockstep.QueueAdd && n.After > 0 && n.After <= len(steps) && p.underTest[n.Process] {
+		if n.Op == protocol.QueueAdd && n.After > 0 && n.After <= len(steps) && p.underTest[n.Process] {
 			fresh(&reach.Rules, "r", ruleOf(&steps[n.After-1], n))
 		}
 	}

@@ -9,9 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -50,7 +50,7 @@ func (b *sketch) write(ms int, process, kind string) string {
 
 // event adds a watch event and the reconcile that it causes.
 func (b *sketch) event(ms int, kind string) string {
-	defer b.queue(ms, lockstep.QueueGet)
+	defer b.queue(ms, protocol.QueueGet)
 	return b.add(ms, "ctl", engine.VerbDeliver, kind, engine.Modified)
 }
 
@@ -111,7 +111,7 @@ var redundancyCases = []struct {
 		first := b.event(1000, "Pod")
 		b.request(1001, "get", "Pod")
 		second := b.event(60_000, "Pod")
-		b.queue(60_500, lockstep.QueueGet)
+		b.queue(60_500, protocol.QueueGet)
 		return fault.Schedule{delayed(first, time.Second), delayed(second, time.Second)}
 	}, []redundancy{needed, needed}},
 	{"a process without a known queue may read at any time", 0, func(b *sketch) fault.Schedule {
@@ -141,7 +141,7 @@ var redundancyCases = []struct {
 	}, []redundancy{needed, needed, sameState, sameState, needed, needed}},
 	{"short delays of the user in an idle cluster, unless a requeue is pending", 0, func(b *sketch) fault.Schedule {
 		first := b.write(30_000, engine.User, "App")
-		b.queue(30_001, lockstep.QueueAddAfter)
+		b.queue(30_001, protocol.QueueAddAfter)
 		second := b.write(120_000, engine.User, "App")
 		return fault.Schedule{
 			delayed(first, time.Second), delayed(first, time.Millisecond), delayed(first, time.Minute), delayed(second, time.Second), delayed(second, time.Millisecond),

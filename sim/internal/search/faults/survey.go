@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -128,7 +128,7 @@ func (b *survey) findCrashStates() {
 // that report their queue operations have unread events.
 func (b *survey) findUnreadEvents() {
 	for process := range b.underTest {
-		isDequeue := func(n engine.Note) bool { return n.Process == process && n.Op == lockstep.QueueGet }
+		isDequeue := func(n engine.Note) bool { return n.Process == process && n.Op == protocol.QueueGet }
 		if !slices.ContainsFunc(b.notes, isDequeue) {
 			continue
 		}
@@ -166,7 +166,7 @@ func (b *survey) isUnread(i int, delay time.Duration) bool {
 
 // findIdleEvents sets idle. Once a process has asked for a delayed requeue, it may reconcile at any time.
 func (b *survey) findIdleEvents() {
-	timer := slices.IndexFunc(b.notes, func(n engine.Note) bool { return n.Op == lockstep.QueueAddAfter && b.underTest[n.Process] })
+	timer := slices.IndexFunc(b.notes, func(n engine.Note) bool { return n.Op == protocol.QueueAddAfter && b.underTest[n.Process] })
 	last, previous := time.Duration(0), -1
 	for i := range b.steps {
 		s := &b.steps[i]

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -40,6 +40,6 @@ func (g generator) systemOutages(in windows) (first, later []fault.Schedule) {
 // system, and the outage of a pod is fault.RestartPod.
 func (g generator) reachesSystem(s *engine.Step) bool {
 	isAnswered := s.Point.Verb == engine.VerbCall && s.Class() != engine.ClassRefused
-	isFunction := s.Point.Detail == lockstep.MethodFunc || s.Point.Detail == lockstep.MethodFuncNoError
+	isFunction := s.Point.Detail == protocol.MethodFunc || s.Point.Detail == protocol.MethodFuncNoError
 	return isAnswered && !isFunction && !s.Point.CallsPod() && !g.moment(s).Instant
 }

@@ -10,8 +10,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -25,21 +27,21 @@ func TestServeController(t *testing.T) {
 	if variant == "" {
 		return
 	}
-	lockstep.Serve(t, map[string]lockstep.Program{
-		"web-controller": func(ctx context.Context, env *lockstep.Env) error { return web.Run(ctx, env, variant) },
+	bubble.Serve(t, map[string]agent.Program{
+		"web-controller": func(ctx context.Context, env *agent.Env) error { return web.Run(ctx, env, variant) },
 	})
 }
 
 // childTree returns a Tree whose patch sets are the variants of the test controller web.
 func childTree(t *testing.T) *Tree {
 	t.Helper()
-	remotes := map[string]*lockstep.Remote{}
+	remotes := map[string]*coordinator.Remote{}
 	return &Tree{Flags: " --tree here", Runner: func(set string) (run.Runner, error) {
 		if set == "broken" {
 			return nil, fmt.Errorf("patch set %s does not compile", set)
 		}
 		if remotes[set] == nil {
-			r := &lockstep.Remote{Command: func() *exec.Cmd {
+			r := &coordinator.Remote{Command: func() *exec.Cmd {
 				c := exec.Command(os.Args[0], "-test.run=^TestServeController$")
 				c.Env = append(os.Environ(), childVariable+"="+set)
 				return c

@@ -14,14 +14,14 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // web is the controller that these tests search. For each new page (a ConfigMap) it labels the pod
 // of the same name. Variant "none" drops a page whose pod is not in its cache yet, and variant
 // "all" requeues it.
-var web = run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *lockstep.Env, variant string) error {
+var web = run.RunnableController{Type: run.TypeTree, Variants: []string{"none", "all"}, Run: func(ctx context.Context, env *agent.Env, variant string) error {
 	client, err := kubernetes.NewForConfig(sim.RESTConfig(env))
 	if err != nil {
 		return err

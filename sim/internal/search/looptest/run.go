@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
@@ -128,7 +128,7 @@ func (r *ScriptedRun) Deliver(process, eventType string, ref engine.Ref) (late t
 // LogError adds an error to the log of a process.
 func (r *ScriptedRun) LogError(process, text string) {
 	trace := r.Result.Trace
-	trace.Notes = append(trace.Notes, engine.Note{At: r.now, Process: process, Source: lockstep.SourceLog, Op: "error", Text: text, After: len(trace.Steps)})
+	trace.Notes = append(trace.Notes, engine.Note{At: r.now, Process: process, Source: protocol.SourceLog, Op: "error", Text: text, After: len(trace.Steps)})
 }
 
 // Check adds the result of a check.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // An aggregator is the aggregation layer of kube-apiserver: it forwards the requests for an APIService to that
@@ -22,7 +22,7 @@ import (
 type aggregator struct {
 	api       *apiserver.Server
 	gate      engine.Gate
-	post      lockstep.Post
+	post      protocol.Post
 	onConnect func(apiService string)
 	// registered holds the APIServices that kube-apiserver has not made itself, by name. Most suites have none.
 	registered map[string]*registration
@@ -43,7 +43,7 @@ type registration struct {
 
 // Aggregate makes the APIServices of a server from NewServer take effect. post reaches the suite's listeners. onConnect is
 // called with the name of an APIService whenever its Service leads to an address.
-func Aggregate(api *apiserver.Server, gate engine.Gate, post lockstep.Post, onConnect func(apiService string)) {
+func Aggregate(api *apiserver.Server, gate engine.Gate, post protocol.Post, onConnect func(apiService string)) {
 	a := &aggregator{api: api, gate: gate, post: post, onConnect: onConnect, registered: map[string]*registration{}}
 	api.Observe(a.observe)
 	api.SetAggregator(a.serve)
@@ -90,18 +90,18 @@ func textResponse(status int, text string) *engine.Response {
 
 // forward sends a request to the server of an APIService. While that server has not answered, forward panics with
 // engine.ErrUnanswered, so that the engine repeats the step.
-func (a *aggregator) forward(to *registrationv1.APIService, address string, r *engine.Request, sender user.Info) (*lockstep.Letter, error) {
-	letter := lockstep.Letter{Method: r.Method, URL: "https://" + address + r.Path, Header: proxyHeader(r.Header, sender), Body: r.Body}
+func (a *aggregator) forward(to *registrationv1.APIService, address string, r *engine.Request, sender user.Info) (*protocol.Letter, error) {
+	letter := protocol.Letter{Method: r.Method, URL: "https://" + address + r.Path, Header: proxyHeader(r.Header, sender), Body: r.Body}
 	letter.Header["Host"] = to.Spec.Service.Name + "." + to.Spec.Service.Namespace + ".svc" // the name that the certificate must have
 	if !to.Spec.InsecureSkipTLSVerify {
 		letter.Authorities = cmp.Or(string(to.Spec.CABundle), "none")
 	}
 	answer, err := a.post(letter)
-	if errors.Is(err, lockstep.ErrUnanswered) {
+	if errors.Is(err, protocol.ErrUnanswered) {
 		panic(engine.ErrUnanswered)
 	}
-	if errors.Is(err, lockstep.ErrNobody) {
-		return nil, lockstep.ErrDown
+	if errors.Is(err, protocol.ErrNobody) {
+		return nil, protocol.ErrDown
 	}
 	return answer, err
 }
@@ -111,7 +111,7 @@ var consumedHeaders = []string{"Accept-Encoding", "Authorization", "Impersonate-
 
 // proxyHeader returns the header of a request with the user in place of the credentials.
 func proxyHeader(original map[string]string, sender user.Info) map[string]string {
-	header := map[string]string{lockstep.RemoteUser: sender.GetName(), "X-Remote-Group": strings.Join(sender.GetGroups(), "\n")}
+	header := map[string]string{protocol.RemoteUser: sender.GetName(), "X-Remote-Group": strings.Join(sender.GetGroups(), "\n")}
 	for key, values := range sender.GetExtra() {
 		header["X-Remote-Extra-"+url.QueryEscape(key)] = strings.Join(values, "\n")
 	}

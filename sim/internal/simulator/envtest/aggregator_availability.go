@@ -23,7 +23,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // This file keeps the condition Available of each APIService, with the reasons and messages of kube-aggregator.
@@ -178,7 +178,7 @@ func (a *aggregator) writeCondition(s *registrationv1.APIService, condition *reg
 		return
 	}
 	header := map[string]string{
-		"Content-Type": runtime.ContentTypeJSON, "User-Agent": "kube-apiserver", lockstep.RemoteUser: user.APIServerUser, "X-Remote-Group": user.SystemPrivilegedGroup,
+		"Content-Type": runtime.ContentTypeJSON, "User-Agent": "kube-apiserver", protocol.RemoteUser: user.APIServerUser, "X-Remote-Group": user.SystemPrivilegedGroup,
 	}
 	path := "/apis/apiregistration.k8s.io/v1/apiservices/" + s.Name + "/status"
 	a.api.Serve(&engine.Request{Method: http.MethodPut, Path: path, Header: header, Body: kind.Marshal(updated)})

@@ -11,7 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 const (
@@ -27,7 +27,7 @@ type aggregatorTest struct {
 	connected string
 }
 
-func newAggregatorTest(post lockstep.Post) *aggregatorTest {
+func newAggregatorTest(post protocol.Post) *aggregatorTest {
 	a := &aggregatorTest{engine: engine.New(engine.Config{End: 24 * time.Hour})}
 	a.Server, _ = NewServer([]string{"--authorization-mode=RBAC"}, apiserver.Options{Clock: a.engine})
 	Aggregate(a.Server, a.engine, post, func(name string) { a.connected = name })
@@ -48,7 +48,7 @@ func (a *aggregatorTest) settled() string {
 }
 
 func TestAPIServiceWithoutServer(t *testing.T) {
-	a := newAggregatorTest(func(lockstep.Letter) (*lockstep.Letter, error) { return nil, lockstep.ErrNobody })
+	a := newAggregatorTest(func(protocol.Letter) (*protocol.Letter, error) { return nil, protocol.ErrNobody })
 	expect(t, send(a.Server, http.MethodPost, crds, blobCRD("", "null")), "code 201")
 	legacy := a.get("/apis")
 	aggregated := a.get("/apis", "Accept", discovery.AcceptV2)
@@ -79,19 +79,19 @@ func TestAPIServiceWithoutServer(t *testing.T) {
 }
 
 func TestAPIServiceForwards(t *testing.T) {
-	failure := lockstep.ErrDown
-	a := newAggregatorTest(func(l lockstep.Letter) (*lockstep.Letter, error) {
+	failure := protocol.ErrDown
+	a := newAggregatorTest(func(l protocol.Letter) (*protocol.Letter, error) {
 		body := `{"resources":[{"name":"things","kind":"Thing"}]}`
 		if !strings.HasSuffix(l.URL, "/v1") {
-			body = fmt.Sprintf("%s %q", l.URL, []string{l.Authorities, l.Header["Host"], l.Header[lockstep.RemoteUser], l.Header["Authorization"]})
+			body = fmt.Sprintf("%s %q", l.URL, []string{l.Authorities, l.Header["Host"], l.Header[protocol.RemoteUser], l.Header["Authorization"]})
 		}
-		return &lockstep.Letter{Status: http.StatusOK, Body: []byte(body)}, failure
+		return &protocol.Letter{Status: http.StatusOK, Body: []byte(body)}, failure
 	})
 	expect(t, send(a.Server, http.MethodPost, inDefault+"services", `{metadata: {name: b}, spec: {type: ExternalName, externalName: localhost}}`), "code 201")
 	expect(t, send(a.Server, http.MethodPost, apiServices, apiService), "code 201")
 	expect(t, a.settled(), "FailedDiscoveryCheck")
 	expect(t, a.connected, "v1.b.example")
-	failure = lockstep.ErrUnanswered
+	failure = protocol.ErrUnanswered
 	expect(t, a.settled(), "FailedDiscoveryCheck")
 	failure = nil
 	expect(t, a.settled(), `"reason":"Passed","status":"True"`)
@@ -99,7 +99,7 @@ func TestAPIServiceForwards(t *testing.T) {
 	expect(t, a.get("/apis/b.example/v1/things?limit=1", "Authorization", "secret"),
 		`code 200 https://localhost:443/apis/b.example/v1/things?limit=1 ["none" "b.default.svc" "admin" ""]`)
 	expect(t, a.get("/apis/b.example/v1/things?watch=true"), "code 501")
-	failure = lockstep.ErrDown
+	failure = protocol.ErrDown
 	expect(t, a.get("/apis/b.example/v1/things"), "code 503 error trying to reach service")
 	expect(t, a.settled(), "FailedDiscoveryCheck")
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // runTimes tells a Skipper which times of a run matter.
@@ -57,14 +57,14 @@ func (s *Skipper) loopOf(process string) *pollingLoop {
 }
 
 // Arrived notes the messages of the processes, before the engine gets them.
-func (s *Skipper) Arrived(arrivals []lockstep.Arrival) {
+func (s *Skipper) Arrived(arrivals []protocol.Arrival) {
 	for i := range arrivals {
 		switch a := &arrivals[i]; a.Kind {
-		case lockstep.Request, lockstep.Call:
+		case protocol.Request, protocol.Call:
 			if l := s.loopOf(a.Process); l != nil && a.Op != engine.OpAwaitOutage { // that call has no timeout
 				s.pending[a.ID] = l
 			}
-		case lockstep.Cancel:
+		case protocol.Cancel:
 			delete(s.pending, a.ID)
 		default:
 		}
@@ -108,7 +108,7 @@ func (s *Skipper) ResumeAll() {
 
 // Plan begins and ends the pauses that are due after the engine has returned a turn. It returns the
 // time by which it must be called again, which is at most turn.Until.
-func (s *Skipper) Plan(now time.Duration, turn *lockstep.Turn) time.Duration {
+func (s *Skipper) Plan(now time.Duration, turn *protocol.Turn) time.Duration {
 	s.noteReplies(turn.Actions)
 	until := turn.Until
 	for _, l := range s.loops {
@@ -139,9 +139,9 @@ func (s *Skipper) Paused() (processes []string) {
 	return processes
 }
 
-func (s *Skipper) noteReplies(actions []lockstep.Action) {
+func (s *Skipper) noteReplies(actions []protocol.Action) {
 	for i := range actions {
-		if a := &actions[i]; a.Kind != lockstep.Stop {
+		if a := &actions[i]; a.Kind != protocol.Stop {
 			delete(s.pending, a.ID)
 		} else {
 			maps.DeleteFunc(s.pending, func(_ uint64, l *pollingLoop) bool { return l.process == a.Process })

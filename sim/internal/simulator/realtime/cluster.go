@@ -12,15 +12,17 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A RealProgram is an operator's binary and the pod in which it runs.
 type RealProgram struct {
 	Binary string
-	Pod    lockstep.Pod
+	Pod    agent.Pod
 	// Dir is the directory from which the paths of Pod.Image lead.
 	Dir string
 }
@@ -119,17 +121,17 @@ func (c *Cluster) Prefetch() {
 }
 
 // run implements run.Runner.
-func (c *Cluster) run(newEngine func(time.Time) lockstep.Engine, o lockstep.Options) lockstep.Report {
+func (c *Cluster) run(newEngine func(time.Time) protocol.Engine, o bubble.Options) protocol.Report {
 	if c.err == nil {
 		c.err = c.runOnce(newEngine, &o)
 	}
 	if c.err != nil {
-		return lockstep.Report{Hung: c.err.Error(), Aborted: true}
+		return protocol.Report{Hung: c.err.Error(), Aborted: true}
 	}
-	return lockstep.Report{}
+	return protocol.Report{}
 }
 
-func (c *Cluster) runOnce(newEngine func(time.Time) lockstep.Engine, o *lockstep.Options) error {
+func (c *Cluster) runOnce(newEngine func(time.Time) protocol.Engine, o *bubble.Options) error {
 	c.Prefetch()
 	s := <-c.next
 	if c.next = nil; s.err != nil {

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // An exchange is a request that awaits the engine's answer, and then the body of a watch.
@@ -19,7 +19,7 @@ type exchange struct {
 	// claimed is set by whichever comes first: the engine takes the request, or the request bypasses the engine.
 	claimed atomic.Bool
 	id      uint64
-	answer  chan lockstep.Action
+	answer  chan protocol.Action
 
 	mu     sync.Mutex
 	more   *sync.Cond
@@ -38,7 +38,7 @@ func (p *process) RoundTrip(req *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	r, x := p.run, &exchange{answer: make(chan lockstep.Action, 1)}
+	r, x := p.run, &exchange{answer: make(chan protocol.Action, 1)}
 	x.more = sync.NewCond(&x.mu)
 	ctx, cancel := context.WithCancel(req.Context())
 	x.cancel = cancel
@@ -56,7 +56,7 @@ func (p *process) RoundTrip(req *http.Request) (*http.Response, error) {
 		r.Post(func() {
 			if r.exchanges[x.id] == x {
 				delete(r.exchanges, x.id)
-				r.arrivals = append(r.arrivals, lockstep.Arrival{Kind: lockstep.Cancel, Process: p.name, ID: x.id})
+				r.arrivals = append(r.arrivals, protocol.Arrival{Kind: protocol.Cancel, Process: p.name, ID: x.id})
 			}
 		})
 	})
@@ -75,12 +75,12 @@ func (p *process) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 }
 
-func (p *process) arrivalOf(req *http.Request) (a lockstep.Arrival, err error) {
-	a = lockstep.Arrival{Kind: lockstep.Request, Process: p.name, Method: req.Method, Path: req.URL.RequestURI(), Header: impersonationFields(req.Header)}
+func (p *process) arrivalOf(req *http.Request) (a protocol.Arrival, err error) {
+	a = protocol.Arrival{Kind: protocol.Request, Process: p.name, Method: req.Method, Path: req.URL.RequestURI(), Header: impersonationFields(req.Header)}
 	for _, name := range []string{"Accept", "Content-Type", "User-Agent"} { // the user agent names the field manager
 		a.Header[name] = req.Header.Get(name)
 	}
-	if token := req.Header.Get("Authorization"); token != "" && token != "Bearer "+lockstep.Token {
+	if token := req.Header.Get("Authorization"); token != "" && token != "Bearer "+protocol.Token {
 		a.Header["Authorization"] = token
 	} else if a.Header[impersonateUser] == "" {
 		a.Header[impersonateUser] = p.user()
@@ -105,26 +105,26 @@ func (p *process) user() string {
 }
 
 // answer carries out an action of the engine on a request or a watch.
-func (r *realRun) answer(a lockstep.Action) {
+func (r *realRun) answer(a protocol.Action) {
 	x := r.exchanges[a.ID]
 	if x == nil {
 		return
 	}
 	switch a.Kind {
-	case lockstep.Send:
+	case protocol.Send:
 		x.write(a.Body, nil)
-	case lockstep.End:
+	case protocol.End:
 		x.write(nil, io.EOF)
 	default:
 		x.answer <- a
 	}
-	if a.Kind != lockstep.Send && a.Kind != lockstep.Open {
+	if a.Kind != protocol.Send && a.Kind != protocol.Open {
 		delete(r.exchanges, a.ID)
 	}
 }
 
-func (x *exchange) respond(req *http.Request, a lockstep.Action) (*http.Response, error) {
-	if a.Kind == lockstep.Fail {
+func (x *exchange) respond(req *http.Request, a protocol.Action) (*http.Response, error) {
+	if a.Kind == protocol.Fail {
 		x.cancel()
 		return nil, errors.New(a.Error)
 	}
@@ -132,7 +132,7 @@ func (x *exchange) respond(req *http.Request, a lockstep.Action) (*http.Response
 	for name, value := range a.Header {
 		resp.Header.Set(name, value)
 	}
-	if a.Kind != lockstep.Open {
+	if a.Kind != protocol.Open {
 		x.write(a.Body, io.EOF)
 	}
 	return resp, nil

@@ -5,13 +5,14 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // An output turns what an ordinary program prints into log lines of the trace. Without the hooks of the patched
 // runtime, the output is also the only sign of a panic.
 type output struct {
-	env     *lockstep.Env
+	env     *agent.Env
 	partial []byte
 	// last holds the output from the runtime's report of a crash on.
 	last []byte
@@ -32,7 +33,7 @@ func (o *output) Write(data []byte) (int, error) {
 			o.last = append(o.last, line...)
 		}
 		if _, rest, found := strings.Cut(string(line), recoveredPanic); found {
-			o.env.Note(lockstep.SourceRecovered, "", "", panicValue(rest))
+			o.env.Note(protocol.SourceRecovered, "", "", panicValue(rest))
 		}
 		o.env.Print(line)
 	}

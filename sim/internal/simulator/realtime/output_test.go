@@ -5,11 +5,11 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 )
 
 type notes struct {
-	lockstep.Host
+	agent.Host
 	all []string
 }
 
@@ -29,7 +29,7 @@ func TestOutputShowsPanics(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			host := &notes{}
-			out := &output{env: lockstep.NewEnv("op", nil, false, host)}
+			out := &output{env: agent.NewEnv("op", nil, false, host)}
 			for _, text := range c.writes {
 				fmt.Fprint(out, text)
 			}

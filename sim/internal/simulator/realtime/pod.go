@@ -16,8 +16,9 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // apiHost is the API server's name in a pod. It resolves to apiAddress, which leaves the ports of 127.0.0.1 to the
@@ -28,7 +29,7 @@ var apiAddress = [4]byte{127, 0, 0, 2}
 
 // apiPort returns the API server's port in a pod. That is 443, as in a cluster, unless the program serves a webhook
 // there: it listens on all addresses, including apiAddress.
-func apiPort(pod *lockstep.Pod) int {
+func apiPort(pod *agent.Pod) int {
 	port, own := 443, slices.Collect(maps.Values(pod.Services))
 	for slices.Contains(own, strconv.Itoa(port)) {
 		port += 10000
@@ -39,14 +40,14 @@ func apiPort(pod *lockstep.Pod) int {
 func orDefault(name string) string { return cmp.Or(name, "default") }
 
 // runPod runs an operator until it exits or is killed, and returns how it ended.
-func (p *process) runPod(program *RealProgram, env *lockstep.Env) lockstep.Arrival {
+func (p *process) runPod(program *RealProgram, env *agent.Env) protocol.Arrival {
 	out := &output{env: env}
 	status, err := p.runSandbox(program, out)
 	if err != nil {
 		p.run.Fail(err)
 	}
 	if crash := out.crash(); crash != "" {
-		return lockstep.Arrival{Kind: lockstep.Panic, Text: crash}
+		return protocol.Arrival{Kind: protocol.Panic, Text: crash}
 	}
 	return exitOf(cmp.Or(status, errors.New("exit status 0")))
 }

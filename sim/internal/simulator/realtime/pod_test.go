@@ -6,13 +6,14 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 )
 
 func TestTheAPIServerLeavesPort443ToAWebhook(t *testing.T) {
-	p := &process{run: &realRun{options: &lockstep.Options{}}}
+	p := &process{run: &realRun{options: &bubble.Options{}}}
 	for own, want := range map[string]string{"9443": "443", "443": "10443"} {
-		program := &RealProgram{Pod: lockstep.Pod{Services: map[string]string{"hooks.system.svc:443": own}}}
+		program := &RealProgram{Pod: agent.Pod{Services: map[string]string{"hooks.system.svc:443": own}}}
 		if env := p.specOf(program, "", nil).Env; !slices.Contains(env, "KUBERNETES_SERVICE_PORT="+want) {
 			t.Errorf("with a webhook on %s: want the port %s, found %q", own, want, env)
 		}

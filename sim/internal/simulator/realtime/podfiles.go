@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // writeFiles fills the root directory of a pod: first its image, then its mounts.
@@ -25,7 +25,7 @@ func (c *Cluster) writeFiles(root *os.Root, program *RealProgram) error {
 	}
 	const account = "/var/run/secrets/kubernetes.io/serviceaccount/"
 	files := map[string]string{
-		account + "token": lockstep.Token, account + "namespace": orDefault(pod.Namespace), account + "ca.crt": certificate,
+		account + "token": protocol.Token, account + "namespace": orDefault(pod.Namespace), account + "ca.crt": certificate,
 		"/etc/ssl/certs/ca-certificates.crt": certificate, "/tmp/": "", "/home/nonroot/": "", pod.WorkingDir + "/": "",
 		"/etc/hosts":  "127.0.0.1 localhost\n127.0.0.2 " + apiHost + " " + apiHost + ".cluster.local\n",
 		"/etc/passwd": "nonroot:x:65532:65532::/home/nonroot:/sbin/nologin\n",

@@ -9,11 +9,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // A process is one life of an operator in its pod, or of a controller of the cluster in this process. It implements
-// lockstep.Host.
+// agent.Host.
 type process struct {
 	run  *realRun
 	name string
@@ -33,18 +34,18 @@ func (r *realRun) start(name string, args []string) *process {
 	p := &process{run: r, name: name, up: make(chan struct{})}
 	p.markUp = sync.OnceFunc(func() { close(p.up) })
 	p.ctx, p.kill = context.WithCancel(r.ctx)
-	env := lockstep.NewEnv(name, args, r.process(name) != nil, p)
+	env := agent.NewEnv(name, args, r.process(name) != nil, p)
 	r.mu.Lock()
 	r.processes[name] = p
 	r.mu.Unlock()
-	var live func() lockstep.Arrival
+	var live func() protocol.Arrival
 	switch program, inProcess := r.cluster.Programs[name], r.options.Programs[name]; {
 	case program != nil:
-		live = func() lockstep.Arrival { return p.runPod(program, env) }
+		live = func() protocol.Arrival { return p.runPod(program, env) }
 	case inProcess != nil:
-		live = func() lockstep.Arrival { return exitOf(inProcess(p.ctx, env)) }
+		live = func() protocol.Arrival { return exitOf(inProcess(p.ctx, env)) }
 	default:
-		live = func() lockstep.Arrival { return exitOf(fmt.Errorf("there is no program for %s", name)) }
+		live = func() protocol.Arrival { return exitOf(fmt.Errorf("there is no program for %s", name)) }
 	}
 	r.ended.Go(func() {
 		defer p.markUp()
@@ -53,8 +54,8 @@ func (r *realRun) start(name string, args []string) *process {
 	return p
 }
 
-func exitOf(err error) lockstep.Arrival {
-	exit := lockstep.Arrival{Kind: lockstep.Exit}
+func exitOf(err error) protocol.Arrival {
+	exit := protocol.Arrival{Kind: protocol.Exit}
 	if err != nil {
 		exit.Text = err.Error()
 	}
@@ -73,7 +74,7 @@ func awaitStart(all []*process) {
 }
 
 // report passes a message to the engine, unless the process has been killed by then.
-func (p *process) report(a lockstep.Arrival) {
+func (p *process) report(a protocol.Arrival) {
 	a.Process = p.name
 	p.run.Post(func() {
 		if p.ctx.Err() == nil {
@@ -82,15 +83,15 @@ func (p *process) report(a lockstep.Arrival) {
 	})
 }
 
-// Note implements lockstep.Host.
+// Note implements agent.Host.
 func (p *process) Note(source, op, key, text string) {
-	p.report(lockstep.Arrival{Kind: lockstep.Note, Source: source, Op: op, Key: key, Text: text})
+	p.report(protocol.Arrival{Kind: protocol.Note, Source: source, Op: op, Key: key, Text: text})
 }
 
-// Call implements lockstep.Host. Only a binding makes such calls.
+// Call implements agent.Host. Only a binding makes such calls.
 func (*process) Call(context.Context, string, string, []string) ([]byte, error) {
 	return nil, errors.ErrUnsupported
 }
 
-// Transport implements lockstep.Host.
+// Transport implements agent.Host.
 func (p *process) Transport() http.RoundTripper { return p }

@@ -8,8 +8,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A realRun drives one world. As the engine requires, one goroutine handles everything that arrives. A realRun
@@ -17,12 +18,12 @@ import (
 type realRun struct {
 	cluster *Cluster
 	plane   *Plane
-	options *lockstep.Options
+	options *bubble.Options
 	ctx     context.Context //nolint:containedctx // it lives as long as the run
 	cancel  context.CancelCauseFunc
 
 	api    *ServerAPI
-	engine lockstep.Engine
+	engine protocol.Engine
 	world  *simulator.SimulatedCluster
 	clock  *clock
 	// exchanges holds the requests that await their answer, and the open watches.
@@ -35,11 +36,11 @@ type realRun struct {
 	mu        sync.Mutex
 	processes map[string]*process
 	posted    []func()
-	arrivals  []lockstep.Arrival
+	arrivals  []protocol.Arrival
 	wake      chan struct{}
 }
 
-func newRun(c *Cluster, plane *Plane, o *lockstep.Options) *realRun {
+func newRun(c *Cluster, plane *Plane, o *bubble.Options) *realRun {
 	r := &realRun{cluster: c, plane: plane, options: o, exchanges: map[uint64]*exchange{}, processes: map[string]*process{}, wake: make(chan struct{}, 1)}
 	r.ctx, r.cancel = context.WithCancelCause(c.ctx)
 	return r
@@ -113,7 +114,7 @@ func (r *realRun) loop() error {
 }
 
 // turn passes the arrivals to the engine, and carries out its actions.
-func (r *realRun) turn() lockstep.Turn {
+func (r *realRun) turn() protocol.Turn {
 	r.busySince.Store(time.Now().UnixNano())
 	turn := r.engine.Quiesced(r.clock.now(), r.arrivals)
 	r.busySince.Store(0)
@@ -122,9 +123,9 @@ func (r *realRun) turn() lockstep.Turn {
 	var starting []*process
 	for _, a := range turn.Actions {
 		switch a.Kind {
-		case lockstep.Start:
+		case protocol.Start:
 			starting = append(starting, r.start(a.Process, a.Args))
-		case lockstep.Stop:
+		case protocol.Stop:
 			if p := r.process(a.Process); p != nil {
 				p.kill()
 			}

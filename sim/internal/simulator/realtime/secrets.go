@@ -12,11 +12,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 )
 
 // syncSecrets keeps the files of mounted Secrets up to date, as a kubelet does.
-func (p *process) syncSecrets(root *os.Root, pod *lockstep.Pod) (stop func()) {
+func (p *process) syncSecrets(root *os.Root, pod *agent.Pod) (stop func()) {
 	if len(pod.Secrets)+len(pod.Certificates)+len(pod.CertificateFiles) == 0 {
 		return func() {}
 	}
@@ -63,7 +63,7 @@ func (p *process) secretsIn(ctx context.Context, namespace string) []corev1.Secr
 // mountsOf returns the paths at which a pod has a Secret. A Pod does not name the Secrets behind its
 // certificates, so those are recognized by a certificate for one of its Services. An operator that issues that
 // certificate itself also replaces the authorities of its webhooks, and must then serve it.
-func mountsOf(secret *corev1.Secret, pod *lockstep.Pod) (folders, singleFiles []string) {
+func mountsOf(secret *corev1.Secret, pod *agent.Pod) (folders, singleFiles []string) {
 	if dir := pod.Secrets[secret.Name]; dir != "" {
 		return []string{dir}, nil
 	}

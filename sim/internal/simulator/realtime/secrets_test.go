@@ -9,11 +9,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 )
 
 func TestMountsOf(t *testing.T) {
-	pod := &lockstep.Pod{
+	pod := &agent.Pod{
 		Certificates: []string{"/certs"}, CertificateFiles: []string{"/app/ca.crt"},
 		Secrets: map[string]string{"named": "/named"}, Services: map[string]string{"hooks.shop.svc:443": "9443"},
 	}

@@ -12,23 +12,23 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
 // callOf converts a request to the form that routes and Go handlers take.
-func callOf(r *engine.Request) *lockstep.HandlerCall {
+func callOf(r *engine.Request) *protocol.HandlerCall {
 	query := queryOf(r)
-	call := &lockstep.HandlerCall{
-		Method: r.Method, URL: cmp.Or(r.Header[lockstep.ForwardedProto], "http") + "://" + r.Host + r.Path, Header: r.Header, Body: r.Body,
-		Connection: query.Get(lockstep.StreamID), Close: query.Has(lockstep.StreamClosed),
+	call := &protocol.HandlerCall{
+		Method: r.Method, URL: cmp.Or(r.Header[protocol.ForwardedProto], "http") + "://" + r.Host + r.Path, Header: r.Header, Body: r.Body,
+		Connection: query.Get(protocol.StreamID), Close: query.Has(protocol.StreamClosed),
 	}
-	if !lockstep.IsText(r.Method) {
+	if !protocol.IsText(r.Method) {
 		return call
 	}
-	if r.Method == lockstep.MethodSQL {
+	if r.Method == protocol.MethodSQL {
 		call.Args = []string{r.Asked()}
 	}
 	args, _ := decodedBody(r.Body).([]any)
@@ -50,7 +50,7 @@ func decodedBody(body []byte) (value any) {
 }
 
 // route answers a call with the first route that matches it, and returns nil if there is none.
-func (a *applications) route(in *instance, call *lockstep.HandlerCall, at string) (*engine.Response, error) {
+func (a *applications) route(in *instance, call *protocol.HandlerCall, at string) (*engine.Response, error) {
 	var variables map[string]any
 	for i := range in.app.Routes {
 		route := &in.app.Routes[i]
@@ -76,7 +76,7 @@ func (a *applications) route(in *instance, call *lockstep.HandlerCall, at string
 }
 
 // variables returns what the expressions of a route can read.
-func (a *applications) variables(in *instance, call *lockstep.HandlerCall, at string) (map[string]any, error) {
+func (a *applications) variables(in *instance, call *protocol.HandlerCall, at string) (map[string]any, error) {
 	now := a.stubs.engine.Wall()
 	query := map[string]any{}
 	args := []any{}
@@ -88,7 +88,7 @@ func (a *applications) variables(in *instance, call *lockstep.HandlerCall, at st
 	for _, arg := range call.Args {
 		args = append(args, arg)
 	}
-	if call.Method == lockstep.MethodSQL {
+	if call.Method == protocol.MethodSQL {
 		args = args[1:]
 	}
 	if err := in.initialize(); err != nil {
@@ -183,7 +183,7 @@ func (in *instance) follow(route *story.ApplicationRoute, variables map[string]a
 	if err != nil {
 		return nil, err
 	}
-	if text, ok := content.(string); ok && (lockstep.IsText(route.Method) || route.Method == lockstep.MethodExec) {
+	if text, ok := content.(string); ok && (protocol.IsText(route.Method) || route.Method == protocol.MethodExec) {
 		quoted, _ := json.Marshal(text) // a string always encodes; bare, it could be mistaken for a number
 		content = string(quoted)
 	}
@@ -198,8 +198,8 @@ func (in *instance) follow(route *story.ApplicationRoute, variables map[string]a
 const exitCodeHeader = "X-Exit-Code"
 
 func checkSize(what string, size int) error {
-	if size > lockstep.MaxReply {
-		return fmt.Errorf("expected a %s of at most %d MiB, found one of %d", what, lockstep.MaxReply>>20, size>>20)
+	if size > protocol.MaxReply {
+		return fmt.Errorf("expected a %s of at most %d MiB, found one of %d", what, protocol.MaxReply>>20, size>>20)
 	}
 	return nil
 }
@@ -230,7 +230,7 @@ func (a *applications) exec(content map[string]any, command []string) map[string
 		}
 		answer := &engine.Response{Refused: true}
 		if in := a.instanceIn(app, pod); in != nil {
-			answer = a.serve(in, &lockstep.HandlerCall{Method: lockstep.MethodExec, Args: command}, strings.Join(command, " "))
+			answer = a.serve(in, &protocol.HandlerCall{Method: protocol.MethodExec, Args: command}, strings.Join(command, " "))
 		}
 		if answer != nil {
 			return execResult(answer)

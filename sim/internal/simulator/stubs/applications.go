@@ -14,8 +14,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -23,7 +23,7 @@ import (
 type applications struct {
 	stubs       *ScenarioStubs
 	all         []*application
-	journal     lockstep.HandlerJournal
+	journal     protocol.HandlerJournal
 	connections map[string]*instance     // the connections that Go handlers serve
 	lastUsed    map[string]time.Duration // when each of those connections was last served, while it is open
 }
@@ -82,7 +82,7 @@ func (a *applications) instanceIn(app *application, o *apiserver.Object) *instan
 // application is nil if none matches, and the instance is nil if none runs. A Service sends a request to
 // its first ready pod, but an open connection stays with its pod.
 func (a *applications) find(r *engine.Request, d *destination) (*application, *instance) {
-	if in := a.connections[queryOf(r).Get(lockstep.StreamID)]; in != nil && r.Method == lockstep.MethodTCP {
+	if in := a.connections[queryOf(r).Get(protocol.StreamID)]; in != nil && r.Method == protocol.MethodTCP {
 		if in.pod == nil {
 			return in.app, in
 		}
@@ -161,7 +161,7 @@ func (s *ScenarioStubs) FailContainers(ref engine.Ref) bool {
 
 // serve answers a request with the routes of an instance, or else with its handler. It returns nil if
 // neither serves the request.
-func (a *applications) serve(in *instance, call *lockstep.HandlerCall, at string) *engine.Response {
+func (a *applications) serve(in *instance, call *protocol.HandlerCall, at string) *engine.Response {
 	if in.app.failure != "" {
 		return &engine.Response{Refused: true}
 	}
@@ -177,29 +177,29 @@ func (a *applications) serve(in *instance, call *lockstep.HandlerCall, at string
 		in.app.failure = fmt.Sprintf("%.200s: %v", where, err)
 		return &engine.Response{Refused: true}
 	}
-	if answer == nil && call.Method == lockstep.ToConnect {
+	if answer == nil && call.Method == protocol.ToConnect {
 		return reply(http.StatusOK, nil)
 	}
 	return answer
 }
 
 // handle passes a call to the Go handler of an instance.
-func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine.Response, error) {
+func (a *applications) handle(in *instance, call *protocol.HandlerCall) (*engine.Response, error) {
 	call.Application, call.Instance = in.app.Name, in.id
 	in.contacts++
 	if in.contacts == 1 && in.pod != nil {
 		call.Pod = in.pod.JSON()
 	}
-	if call.Method == lockstep.ToConnect {
+	if call.Method == protocol.ToConnect {
 		call.Connection = strconv.Itoa(len(a.connections) + 1)
 	}
-	var answer *lockstep.HandlerReply
-	err := lockstep.ErrNobody
+	var answer *protocol.HandlerReply
+	err := protocol.ErrNobody
 	if a.stubs.post != nil {
 		answer, err = a.journal.Send(a.stubs.post, *call)
 	}
 	switch {
-	case errors.Is(err, lockstep.ErrNobody):
+	case errors.Is(err, protocol.ErrNobody):
 		return nil, errors.New("expected a controller that is built with the handler, found none: it needs a controller of type tree, and under go test a call of replaytest.Handle")
 	case err != nil: // its text is a dump of all goroutines
 		return nil, errors.New("the handler loops without blocking, or ended the controller's process")
@@ -210,9 +210,9 @@ func (a *applications) handle(in *instance, call *lockstep.HandlerCall) (*engine
 	case answer.Stream:
 		a.connections[call.Connection] = in
 		a.lastUsed[call.Connection] = a.stubs.engine.Elapsed()
-		answer.Header = map[string]string{lockstep.StreamID: call.Connection}
+		answer.Header = map[string]string{protocol.StreamID: call.Connection}
 		if answer.Closed {
-			answer.Header[lockstep.StreamClosed] = "true"
+			answer.Header[protocol.StreamClosed] = "true"
 			delete(a.lastUsed, call.Connection)
 		}
 	}
@@ -237,7 +237,7 @@ func selectsPods(g *story.Given) bool {
 
 // isDisconnected reports whether a request is on a connection that an outage of the application has closed.
 func (a *applications) isDisconnected(application string, r *engine.Request) bool {
-	return r.Method == lockstep.MethodTCP && a.stubs.engine.WasDownSince(application, a.lastUsed[queryOf(r).Get(lockstep.StreamID)])
+	return r.Method == protocol.MethodTCP && a.stubs.engine.WasDownSince(application, a.lastUsed[queryOf(r).Get(protocol.StreamID)])
 }
 
 // closeDisconnected closes the handlers' ends of the connections that an outage has broken. A handler would otherwise keep
@@ -252,9 +252,9 @@ func (a *applications) closeDisconnected() {
 	slices.Sort(broken)
 	for _, id := range broken {
 		in := a.connections[id]
-		call := lockstep.HandlerCall{Application: in.app.Name, Instance: in.id, Method: lockstep.MethodTCP, Connection: id, Close: true}
+		call := protocol.HandlerCall{Application: in.app.Name, Instance: in.id, Method: protocol.MethodTCP, Connection: id, Close: true}
 		// The call fails while no process hosts the handler, and is then repeated at the next step.
-		if _, err := a.journal.Send(a.stubs.post, call); !errors.Is(err, lockstep.ErrNobody) {
+		if _, err := a.journal.Send(a.stubs.post, call); !errors.Is(err, protocol.ErrNobody) {
 			delete(a.lastUsed, id)
 		}
 	}

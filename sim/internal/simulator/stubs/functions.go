@@ -9,14 +9,14 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 )
 
 // replacedFunctions serves the calls of the operator's functions that the user has replaced with fakes. A fake runs
 // in the operator's process, but its state is kept here.
 type replacedFunctions struct {
 	stubs *ScenarioStubs
-	state lockstep.FakeState
+	state protocol.FakeState
 	// pods caches the JSON list of all pods. It is nil after a pod has changed.
 	pods []byte
 	// failure says why a fake is broken, or is "". A broken fake ends the run without a verdict.
@@ -35,7 +35,7 @@ func newReplacedFunctions(all *ScenarioStubs) *replacedFunctions {
 
 // ServeExternal answers a request that is not for the API server.
 func (s *ScenarioStubs) ServeExternal(r *engine.Request) *engine.Response {
-	if r.Method == lockstep.MethodFunc || r.Method == lockstep.MethodFuncNoError {
+	if r.Method == protocol.MethodFunc || r.Method == protocol.MethodFuncNoError {
 		return s.functions.serve(r)
 	}
 	return s.systems.serve(r)
@@ -49,7 +49,7 @@ func (f *replacedFunctions) serve(r *engine.Request) *engine.Response {
 	switch {
 	case err == nil:
 		return &engine.Response{Status: answer.Status, Body: answer.Body}
-	case !errors.Is(err, lockstep.ErrNobody) && !errors.Is(err, lockstep.ErrDown): // otherwise the caller has given up
+	case !errors.Is(err, protocol.ErrNobody) && !errors.Is(err, protocol.ErrDown): // otherwise the caller has given up
 		problem, _, _ := strings.Cut(err.Error(), "\n\n") // the stacks of all goroutines follow if the fake loops
 		f.failure = fmt.Sprintf("the fake of %s is broken, which says nothing about the operator: %s", r.Host, problem)
 	}

@@ -15,10 +15,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -75,7 +75,7 @@ func (s *systemStubs) serve(r *engine.Request) *engine.Response {
 		return &engine.Response{Refused: true}
 	}
 	status := http.StatusNotFound
-	if r.Method == lockstep.MethodRPC {
+	if r.Method == protocol.MethodRPC {
 		status = http.StatusNotImplemented
 	}
 	return reply(status, "no route of the scenario answers "+inResponse(ask, r.Method))
@@ -98,7 +98,7 @@ func (s *systemStubs) stubbed(r *engine.Request, to *destination) (answer *engin
 		case !matches:
 		case system.Match != "" && len(pods) == 0:
 			answer = &engine.Response{Refused: true}
-		case r.Method == lockstep.ToConnect:
+		case r.Method == protocol.ToConnect:
 			answer = reply(http.StatusOK, nil)
 		default:
 			answer = s.answer(system, r, at)
@@ -111,11 +111,11 @@ func (s *systemStubs) stubbed(r *engine.Request, to *destination) (answer *engin
 // that only connects has not sent a request yet, so its route is a wildcard.
 func routeFor(method, at string) run.Route {
 	switch {
-	case method == lockstep.ToConnect && at == "/":
+	case method == protocol.ToConnect && at == "/":
 		return run.Route{}
-	case method == lockstep.ToConnect && at == "/grpc":
+	case method == protocol.ToConnect && at == "/grpc":
 		return run.Route{Keyword: "grpc", Target: "/*/*"}
-	case method == lockstep.ToConnect:
+	case method == protocol.ToConnect:
 		return run.Route{Keyword: strings.TrimPrefix(at, "/"), Target: "*"}
 	}
 	return run.Route{Keyword: strings.ToLower(method), Target: at}
@@ -124,7 +124,7 @@ func routeFor(method, at string) run.Route {
 // inResponse formats a route for the body of an error response. Controllers log that body and logs
 // are hashed into the IDs of findings, so the format must not change.
 func inResponse(r run.Route, method string) string {
-	if lockstep.IsText(method) {
+	if protocol.IsText(method) {
 		return r.Keyword + ": " + strconv.Quote(r.Target)
 	}
 	return r.Keyword + ": " + r.Target
@@ -177,7 +177,7 @@ func routeReply(route *story.Route, content any) *engine.Response {
 
 // matchesRoute reports whether a route matches the path, SQL statement or command of a request.
 func matchesRoute(route story.Route, at string) bool {
-	if lockstep.IsText(route.Method) || route.Method == lockstep.MethodExec {
+	if protocol.IsText(route.Method) || route.Method == protocol.MethodExec {
 		return wildcard.Match(strings.ToLower(strings.Join(strings.Fields(route.Path), " ")), strings.ToLower(at))
 	}
 	same, err := path.Match(route.Path, at)
@@ -221,12 +221,12 @@ func (s *ScenarioStubs) forwardToPeer(r *engine.Request) *engine.Response {
 	if s.post == nil {
 		return nil
 	}
-	scheme := cmp.Or(r.Header[lockstep.ForwardedProto], "http")
-	answer, err := s.post(lockstep.Letter{Method: r.Method, URL: scheme + "://" + r.Host + r.Path, Header: r.Header, Body: r.Body})
+	scheme := cmp.Or(r.Header[protocol.ForwardedProto], "http")
+	answer, err := s.post(protocol.Letter{Method: r.Method, URL: scheme + "://" + r.Host + r.Path, Header: r.Header, Body: r.Body})
 	switch {
-	case errors.Is(err, lockstep.ErrNobody), errors.Is(err, lockstep.ErrDown): // the process that is down may not be the one for this host
+	case errors.Is(err, protocol.ErrNobody), errors.Is(err, protocol.ErrDown): // the process that is down may not be the one for this host
 		return nil
-	case errors.Is(err, lockstep.ErrUnanswered):
+	case errors.Is(err, protocol.ErrUnanswered):
 		panic(engine.ErrUnanswered)
 	case err != nil:
 		return reply(http.StatusGatewayTimeout, err.Error())

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -22,7 +22,7 @@ type ScenarioStubs struct {
 	api    WritableAPI
 	state  PodsAndOwners
 	nodes  FaultyNodes
-	post   lockstep.Post // calls a process's HTTP server; nil outside a lockstep run
+	post   protocol.Post // calls a process's HTTP server; nil outside a lockstep run
 
 	systems      *systemStubs
 	applications *applications
@@ -65,7 +65,7 @@ func (s *ScenarioStubs) Start(e *engine.Engine, api WritableAPI, objects PodsAnd
 func (s *ScenarioStubs) SetNodes(nodes FaultyNodes) { s.nodes = nodes }
 
 // Connect lets the stubs call the processes of the run.
-func (s *ScenarioStubs) Connect(post lockstep.Post) { s.post = post }
+func (s *ScenarioStubs) Connect(post protocol.Post) { s.post = post }
 
 // CloseDisconnected closes the connections to applications that an outage has broken.
 func (s *ScenarioStubs) CloseDisconnected() { s.applications.closeDisconnected() }

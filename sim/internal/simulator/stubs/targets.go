@@ -15,9 +15,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -39,7 +39,7 @@ func podOf(o *apiserver.Object) *corev1.Pod { return apiserver.As[corev1.Pod](o)
 func (s *systemStubs) resolve(r *engine.Request) *destination {
 	name, port, err := net.SplitHostPort(r.Host)
 	if err != nil {
-		name, port = r.Host, map[string]string{"https": "443"}[r.Header[lockstep.ForwardedProto]]
+		name, port = r.Host, map[string]string{"https": "443"}[r.Header[protocol.ForwardedProto]]
 	}
 	d := &destination{host: r.Host, byIP: net.ParseIP(name) != nil}
 	d.port, _ = strconv.Atoi(cmp.Or(port, "80")) // 0 matches no port
@@ -204,7 +204,7 @@ func Name(s *story.System) string { return cmp.Or(s.Host, s.Service, s.Match) }
 
 // SystemsAt implements engine.Config.SystemsAt.
 func (s *ScenarioStubs) SystemsAt(r *engine.Request) (names []string) {
-	if r.Method == lockstep.MethodFunc || r.Method == lockstep.MethodFuncNoError {
+	if r.Method == protocol.MethodFunc || r.Method == protocol.MethodFuncNoError {
 		return nil
 	}
 	to := s.systems.resolve(r)

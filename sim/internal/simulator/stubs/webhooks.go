@@ -20,7 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -40,15 +40,15 @@ func (s *ScenarioStubs) Webhook(to kind.Webhook, review []byte) ([]byte, error) 
 }
 
 // CallWebhook sends a review to the process that serves a webhook. Its errors are those of apiserver.Webhooks.
-func CallWebhook(post lockstep.Post, to kind.Webhook, review []byte) ([]byte, error) {
-	answer, err := post(lockstep.Letter{
+func CallWebhook(post protocol.Post, to kind.Webhook, review []byte) ([]byte, error) {
+	answer, err := post(protocol.Letter{
 		Method: http.MethodPost, URL: to.URL, Header: map[string]string{"Content-Type": "application/json"}, Body: review,
 		Authorities: cmp.Or(to.Authorities, "none"), // without a caBundle, trust nothing: system roots never sign a webhook's certificate
 	})
 	switch {
-	case errors.Is(err, lockstep.ErrNobody):
+	case errors.Is(err, protocol.ErrNobody):
 		return nil, apiserver.ErrUnserved
-	case errors.Is(err, lockstep.ErrUnanswered):
+	case errors.Is(err, protocol.ErrUnanswered):
 		return nil, engine.ErrUnanswered
 	case err != nil:
 		return nil, err

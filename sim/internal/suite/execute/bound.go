@@ -5,9 +5,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // maxWorkOfTest bounds the work between the start or the end of one test and that of the next, in every run of a FaultPlan.
@@ -44,7 +44,7 @@ func (m *workMeter) left() int {
 }
 
 // countTurn counts a turn of the engine, and the messages that have arrived for it.
-func (m *workMeter) countTurn(arrivals []lockstep.Arrival) {
+func (m *workMeter) countTurn(arrivals []protocol.Arrival) {
 	m.total += 1 + len(arrivals)
 	if m.left() > sampledWork {
 		return
@@ -54,11 +54,11 @@ func (m *workMeter) countTurn(arrivals []lockstep.Arrival) {
 	}
 	for _, a := range arrivals {
 		switch {
-		case a.Kind == lockstep.Request:
+		case a.Kind == protocol.Request:
 			m.senders[sender{origin: a.Header[wire.HeaderOrigin]}]++
-		case a.Kind == lockstep.Note && a.Source == wire.SourceCache:
+		case a.Kind == protocol.Note && a.Source == wire.SourceCache:
 			m.senders[sender{origin: a.Text}]++
-		case a.Kind == lockstep.Note && a.Op == lockstep.QueueGet:
+		case a.Kind == protocol.Note && a.Op == protocol.QueueGet:
 			m.senders[sender{queue: a.Source}]++
 		}
 	}
@@ -105,7 +105,7 @@ func (s sender) describe(decode func(string) *wire.Origin) string {
 }
 
 // checkBounds abandons the run of a FaultPlan that has exceeded one of its bounds. A plain run has only the user's -timeout.
-func (d *driver) checkBounds(arrivals []lockstep.Arrival) {
+func (d *driver) checkBounds(arrivals []protocol.Arrival) {
 	if d.Plan == nil {
 		return
 	}

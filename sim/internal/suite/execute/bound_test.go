@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func decodeTestOrigin(text string) *wire.Origin {
@@ -16,7 +16,7 @@ func decodeTestOrigin(text string) *wire.Origin {
 }
 
 // runUntilExcess repeats a turn, and returns the explanation with which the meter ends that.
-func runUntilExcess(m *workMeter, arrivals ...lockstep.Arrival) string {
+func runUntilExcess(m *workMeter, arrivals ...protocol.Arrival) string {
 	for m.excess(decodeTestOrigin) == "" {
 		m.countTurn(arrivals)
 	}
@@ -24,10 +24,10 @@ func runUntilExcess(m *workMeter, arrivals ...lockstep.Arrival) string {
 }
 
 func TestALoopWithoutStepsIsBoundedAndNamed(t *testing.T) {
-	read := lockstep.Arrival{Kind: lockstep.Note, Source: wire.SourceCache, Text: "reconcile"}
-	poll := lockstep.Arrival{Kind: lockstep.Request, Header: map[string]string{wire.HeaderOrigin: "poll"}}
-	get := lockstep.Arrival{Kind: lockstep.Note, Source: "plain", Op: lockstep.QueueGet}
-	for want, arrivals := range map[string][]lockstep.Arrival{
+	read := protocol.Arrival{Kind: protocol.Note, Source: wire.SourceCache, Text: "reconcile"}
+	poll := protocol.Arrival{Kind: protocol.Request, Header: map[string]string{wire.HeaderOrigin: "poll"}}
+	get := protocol.Arrival{Kind: protocol.Note, Source: "plain", Op: protocol.QueueGet}
+	for want, arrivals := range map[string][]protocol.Arrival{
 		`the busiest code was the controller "web" at web.go:7`: {read, read, poll},
 		`the busiest code was the controller "plain"`:           {get},
 		`the busiest code was the test`:                         {poll},

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func (d *debugDriver) pauseIfDue() {
@@ -19,25 +19,25 @@ func (d *debugDriver) pauseIfDue() {
 	}
 }
 
-// A debugDriver is the lockstep.Engine of a case with a Debugger.
+// A debugDriver is the protocol.Engine of a case with a Debugger.
 type debugDriver struct {
 	*driver
 	// pid is 0 until the binary has allowed a debugger to attach.
 	pid int
 }
 
-// Discover implements lockstep.Discoverer. With its first visit, the binary has allowed a debugger to attach.
-func (d *debugDriver) Discover(a *lockstep.Arrival) lockstep.Action {
-	if v, ok := lockstep.VisitOf(a); ok {
+// Discover implements protocol.Discoverer. With its first visit, the binary has allowed a debugger to attach.
+func (d *debugDriver) Discover(a *protocol.Arrival) protocol.Action {
+	if v, ok := protocol.VisitOf(a); ok {
 		d.pid = d.cmd.Process.Pid // v.PID is that within the PID namespace
 		d.Debugger.GoVersion = v.GoVersion
 		d.pauseIfDue()
 	}
-	return lockstep.Action{}
+	return protocol.Action{}
 }
 
-// Quiesced implements lockstep.Engine. It gives each call an Origin of its own, by which CallOf knows its operation.
-func (d *debugDriver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+// Quiesced implements protocol.Engine. It gives each call an Origin of its own, by which CallOf knows its operation.
+func (d *debugDriver) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	g := d.Debugger
 	before, seen := len(g.Calls), map[string]int{}
 	distinct := func(text string) string {
@@ -56,7 +56,7 @@ func (d *debugDriver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) l
 		return text
 	}
 	for i := range arrivals {
-		if a := &arrivals[i]; a.Kind == lockstep.Note && a.Source == wire.SourceCache {
+		if a := &arrivals[i]; a.Kind == protocol.Note && a.Source == wire.SourceCache {
 			a.Text = distinct(a.Text)
 		} else if text := a.Header[wire.HeaderOrigin]; text != "" {
 			a.Header[wire.HeaderOrigin] = distinct(text)
@@ -67,7 +67,7 @@ func (d *debugDriver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) l
 }
 
 // lockstepEngine returns the driver as the run uses it.
-func (d *driver) lockstepEngine() lockstep.Engine {
+func (d *driver) lockstepEngine() protocol.Engine {
 	if d.Debugger == nil {
 		return d
 	}

@@ -12,13 +12,14 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/recorder"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 const (
@@ -29,7 +30,7 @@ const (
 	maxSilence = 3 * time.Hour
 )
 
-// A driver is the lockstep.Engine of a suite. It passes each message to the engine of its environment.
+// A driver is the protocol.Engine of a suite. It passes each message to the engine of its environment.
 type driver struct {
 	*suite.Invocation
 	cmd      *exec.Cmd
@@ -44,10 +45,10 @@ type driver struct {
 	created      int
 	runner       *runner // nil unless the binary is one of several processes
 	// roles gains an entry for each program of an environment's fakes.
-	roles map[string]lockstep.Role
+	roles map[string]coordinator.Role
 	// releases maps the name of each such program to its emulation.Release.
 	releases sync.Map
-	post     lockstep.Post
+	post     protocol.Post
 	hash     hash.Hash64
 	// clockAhead is the sum of wire.TestProgress.ClockAhead.
 	clockAhead time.Duration
@@ -57,14 +58,14 @@ type driver struct {
 	// silenceLimit is maxSilence, or more if the tests of a FaultPlan may take longer.
 	silenceLimit time.Duration
 	done         bool
-	actions      []lockstep.Action
+	actions      []protocol.Action
 	journal      journal
 	// earlyResult is nil unless the run goes on for the suite's clean-up. journalEnd is the size of the journal at that result.
 	earlyResult *suite.SuiteResult
 	journalEnd  int64
 }
 
-func newDriver(c *suite.Invocation, roles map[string]lockstep.Role, entries journal) *driver {
+func newDriver(c *suite.Invocation, roles map[string]coordinator.Role, entries journal) *driver {
 	d := &driver{Invocation: c, roles: roles, hash: fnv.New64a(), progress: progress{awaited: slices.Clone(c.Control)}}
 	d.journal = entries
 	d.journalEnd = math.MaxInt64
@@ -90,13 +91,13 @@ func newDriver(c *suite.Invocation, roles map[string]lockstep.Role, entries jour
 	return d
 }
 
-// Connect implements lockstep.Caller.
-func (d *driver) Connect(post lockstep.Post) { d.post = post }
+// Connect implements protocol.Caller.
+func (d *driver) Connect(post protocol.Post) { d.post = post }
 
-// Quiesced implements lockstep.Engine.
-func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockstep.Turn {
+// Quiesced implements protocol.Engine.
+func (d *driver) Quiesced(now time.Duration, arrivals []protocol.Arrival) protocol.Turn {
 	d.progress.Elapsed, d.actions = now, d.actions[:0]
-	var rest []lockstep.Arrival
+	var rest []protocol.Arrival
 	for _, a := range arrivals {
 		isRouted := d.route(&a, now)
 		if !isRouted {
@@ -111,7 +112,7 @@ func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 		d.endEarly()
 	}
 	if d.done {
-		return lockstep.Turn{Done: true}
+		return protocol.Turn{Done: true}
 	}
 	turn := d.outer.Quiesced(now, rest)
 	environment.DiscardTrace(d.outer)
@@ -124,9 +125,9 @@ func (d *driver) Quiesced(now time.Duration, arrivals []lockstep.Arrival) lockst
 	return turn
 }
 
-// UpcomingEvents lets lockstep send several watch events at once. It is called after a turn whose only action is such
+// UpcomingEvents lets the agent send several watch events at once. It is called after a turn whose only action is such
 // an event, so the outer engine has nothing due.
-func (d *driver) UpcomingEvents() []lockstep.Action {
+func (d *driver) UpcomingEvents() []protocol.Action {
 	if len(d.environments) != 1 {
 		return nil
 	}
@@ -134,9 +135,9 @@ func (d *driver) UpcomingEvents() []lockstep.Action {
 }
 
 // route passes a message to its environment. It returns false if the message is for the outer engine.
-func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
+func (d *driver) route(a *protocol.Arrival, now time.Duration) bool {
 	switch a.Kind {
-	case lockstep.Request:
+	case protocol.Request:
 		if a.System != "" {
 			return false
 		}
@@ -148,7 +149,7 @@ func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
 		}
 		a.System = "a stopped API server"
 		return false
-	case lockstep.Cancel:
+	case protocol.Cancel:
 		for _, e := range d.environments {
 			isCanceled := e.Cancel(a.ID)
 			if isCanceled {
@@ -156,25 +157,25 @@ func (d *driver) route(a *lockstep.Arrival, now time.Duration) bool {
 			}
 		}
 		return false
-	case lockstep.Note:
+	case protocol.Note:
 		d.note(a, now)
-	case lockstep.Exit, lockstep.Panic:
+	case protocol.Exit, protocol.Panic:
 		d.done = true
 		if a.Process != wire.Process {
 			d.fail(fmt.Sprintf("the fake %s has ended: %s", a.Process, a.Text))
 		}
 	}
-	return a.Kind != lockstep.Call
+	return a.Kind != protocol.Call
 }
 
 // note takes a missing capability, a recovered panic, the error of a reconcile, a read from a cache, or an operation of a work queue.
-func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
+func (d *driver) note(a *protocol.Arrival, now time.Duration) {
 	switch {
 	case a.Process != wire.Process, d.isCleaningUp():
 	case a.Source == capability.NoteSource:
 		d.progress.Missing = d.progress.Missing.With(capability.Capability(a.Text))
-	case a.Source == lockstep.SourceRecovered && d.NoCluster: // unit tests provoke panics on purpose
-	case a.Source == lockstep.SourceRecovered:
+	case a.Source == protocol.SourceRecovered && d.NoCluster: // unit tests provoke panics on purpose
+	case a.Source == protocol.SourceRecovered:
 		d.progress.recovered(a.Text, a.Callers, d.Module)
 		d.probe.recovered(a, now)
 		if !onTestGoroutine(a.Callers) && d.Plan != nil && d.Plan.KeepsPanics {
@@ -192,7 +193,7 @@ func (d *driver) note(a *lockstep.Arrival, now time.Duration) {
 }
 
 // trace adds a note to every kept trace, because a queue or a cache does not say which cluster it works for.
-func (d *driver) trace(a *lockstep.Arrival) {
+func (d *driver) trace(a *protocol.Arrival) {
 	if d.KeepsTrace() {
 		a.Process = wire.ActorController
 		for _, e := range d.environments {

@@ -6,10 +6,10 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/view"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A confinement says how a run is kept from the user's files. A test binary and the programs that it starts always see the
@@ -45,7 +45,7 @@ func confine(cmd *exec.Cmd, c *suite.Invocation, search *wire.SearchSettings, j 
 			shared = append(shared, search.Folder)
 		}
 	}
-	release, err := lockstep.IsolateCommand(cmd, shared...)
+	release, err := view.IsolateCommand(cmd, shared...)
 	if search != nil {
 		search.IsIsolated = err == nil || !isolation.HasConsent()
 	}

@@ -7,12 +7,12 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // kubernetesFor chooses the version of an API server that the suite starts.
@@ -40,8 +40,8 @@ func (d *driver) recordKubernetes(choice kubeversion.VersionChoice) {
 
 // programOf returns the program of a fake, which runs with the feature gates of its cluster. With newer gates, a controller
 // would keep writing a field that the API server drops, such as a Deployment's terminatingReplicas.
-func (d *driver) programOf(fake standin.Definition) lockstep.Program {
-	return func(ctx context.Context, env *lockstep.Env) error {
+func (d *driver) programOf(fake standin.Definition) agent.Program {
+	return func(ctx context.Context, env *agent.Env) error {
 		release, _ := d.releases.Load(env.Process())
 		defer release.(emulation.Release).Enter(ctx)()
 		return fake.Run(ctx, simulator.RESTConfig(env), d.Seed)

@@ -6,11 +6,11 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/probing"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A probeLink connects the script of a probe to the driver, and implements probing.Clusters.
@@ -40,7 +40,7 @@ func (l *probeLink) answer(stop wire.ProbeStop) ([]byte, error) {
 }
 
 // recovered passes on a panic. l may be nil.
-func (l *probeLink) recovered(a *lockstep.Arrival, now time.Duration) {
+func (l *probeLink) recovered(a *protocol.Arrival, now time.Duration) {
 	if l == nil || onTestGoroutine(a.Callers) {
 		return
 	}
@@ -48,17 +48,17 @@ func (l *probeLink) recovered(a *lockstep.Arrival, now time.Duration) {
 }
 
 // queued passes on the note of a work queue. l may be nil.
-func (l *probeLink) queued(a *lockstep.Arrival, now time.Duration) {
+func (l *probeLink) queued(a *protocol.Arrival, now time.Duration) {
 	if l == nil {
 		return
 	}
 	o := suite.QueueOperation{At: now, Queue: a.Source, Op: a.Op, Key: a.Key}
 	switch a.Op {
-	case lockstep.QueueAddAfter, lockstep.QueueRateLimited:
+	case protocol.QueueAddAfter, protocol.QueueRateLimited:
 		o.Delay, _ = time.ParseDuration(a.Text) // no delay has no text
-	case lockstep.QueueGet:
-		o.CancelsDelay = a.Text == lockstep.GetByPriority
-	case lockstep.QueueAdd, lockstep.QueueDone:
+	case protocol.QueueGet:
+		o.CancelsDelay = a.Text == protocol.GetByPriority
+	case protocol.QueueAdd, protocol.QueueDone:
 	default:
 		return
 	}

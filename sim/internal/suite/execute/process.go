@@ -14,9 +14,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // envProfile names a folder for the profiles of all processes: see docs/contributing/testing.md.
@@ -38,7 +38,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 		Share:              c.Share,
 		Machine:            c.Machine(),
 		Defaults:           map[string]string{"ginkgo.seed": seed, "test.parallel": strconv.Itoa(suite.DefaultParallel)},
-		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, lockstep.EnvVisits},
+		Unset:              []string{wire.EnvSettings, wire.EnvHost, "VMREPLAY_CHILD", envProfile, protocol.EnvVisits},
 	}
 	if c.Args.Value("test.shuffle") == "on" {
 		s.Args = suite.Args(s.Args).With("test.shuffle", seed)
@@ -50,7 +50,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 	if r := runnerOf(c.Args); r != nil {
 		s.Runner = r.address
 	}
-	if folder := os.Getenv(envProfile); folder != "" && c.IsFirstRun() { // lockstep's own profile would be lost at os.Exit
+	if folder := os.Getenv(envProfile); folder != "" && c.IsFirstRun() { // the agent's own profile would be lost at os.Exit
 		s.CPUProfile = filepath.Join(folder, "suite-"+strconv.Itoa(os.Getpid())+".cpu")
 	}
 	if profile := c.Args.Value("test.cpuprofile"); profile != "" && c.IsFirstRun() {
@@ -85,7 +85,7 @@ func commandOf(c *suite.Invocation, j journal) (*exec.Cmd, confinement, error) {
 		cmd.Env = append(cmd.Env, suite.NoContainerRuntime...)
 	}
 	if c.Debugger != nil {
-		cmd.Env = append(cmd.Env, lockstep.EnvVisits+"=1")
+		cmd.Env = append(cmd.Env, protocol.EnvVisits+"=1")
 	}
 	return cmd, confined, err
 }

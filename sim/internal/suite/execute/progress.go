@@ -194,7 +194,7 @@ func (p *progress) recovered(value string, callers []string, module suite.Module
 	}
 }
 
-// stackOf parses lockstep.Arrival.Callers.
+// stackOf parses protocol.Arrival.Callers.
 func stackOf(callers []string, module suite.Module) (stack []wire.StackLine) {
 	for _, f := range callstack.ParseAll(callers) {
 		stack = append(stack, wire.StackLine{File: module.Relative(f.File), Line: f.Line, Function: f.Function})

@@ -7,11 +7,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // Run runs a case. It uses t only to create synctest bubbles. An error means that the binary has not started.
@@ -29,11 +32,11 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 	if err != nil {
 		return nil, err
 	}
-	remote := &lockstep.Remote{Command: func() *exec.Cmd { return cmd }, Seeded: true, Isolate: true}
-	ensemble := &lockstep.Ensemble{Roles: map[string]lockstep.Role{wire.Process: {Remote: remote, Program: wire.Process}}}
-	o := lockstep.Options{T: t, Seed: c.ProcessSeed(), Stuck: c.Stuck, StreamedLists: true, Abort: ctx.Done(), Programs: map[string]lockstep.Program{}}
+	remote := &coordinator.Remote{Command: func() *exec.Cmd { return cmd }, Seeded: true, Isolate: true}
+	ensemble := &coordinator.Ensemble{Roles: map[string]coordinator.Role{wire.Process: {Remote: remote, Program: wire.Process}}}
+	o := bubble.Options{T: t, Seed: c.ProcessSeed(), Stuck: c.Stuck, StreamedLists: true, Abort: ctx.Done(), Programs: map[string]agent.Program{}}
 	if c.Plan != nil {
-		o.Chances[lockstep.Goroutines], o.Callers = c.Plan.Goroutines, c.Debugger != nil
+		o.Chances[protocol.Goroutines], o.Callers = c.Plan.Goroutines, c.Debugger != nil
 	}
 	d := newDriver(&c, ensemble.Roles, entries)
 	d.cmd = cmd
@@ -45,7 +48,7 @@ func Run(ctx context.Context, t *testing.T, c suite.Invocation) (*suite.SuiteRes
 		}
 	}
 	began := time.Now()
-	report := ensemble.Run(func(time.Time) lockstep.Engine { return d.lockstepEngine() }, o)
+	report := ensemble.Run(func(time.Time) protocol.Engine { return d.lockstepEngine() }, o)
 	for _, e := range d.environments {
 		d.closeLog(e)
 	}
@@ -84,8 +87,8 @@ func (d *driver) closeLog(e *environment.SimulatedEnvironment) {
 	}
 }
 
-// setEnding completes a result with what only lockstep and the process know.
-func setEnding(r *suite.SuiteResult, report lockstep.Report, cmd *exec.Cmd) {
+// setEnding completes a result with what only the agent and the process know.
+func setEnding(r *suite.SuiteResult, report protocol.Report, cmd *exec.Cmd) {
 	switch {
 	case report.Aborted:
 		r.Ending, r.Detail = suite.Interrupted, ""

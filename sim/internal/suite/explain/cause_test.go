@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A scriptedCase is a test that waits from 10s to 20s for one Web, which the controller "web" reconciles.
@@ -66,13 +66,13 @@ func (s *scriptedCase) fail(text string, requests ...func()) {
 		s.Trace.Notes = append(s.Trace.Notes, engine.Note{At: s.now, Process: wire.ActorController, Source: "web", Op: op, Key: s.object.Key(), Text: delay, Worker: s.worker()})
 	}
 	s.now += time.Second
-	note(lockstep.QueueGet, "")
+	note(protocol.QueueGet, "")
 	for _, request := range requests {
 		request()
 	}
 	s.Errors = append(s.Errors, suite.ReconcileError{Worker: s.worker(), Text: text, At: s.now})
-	note(lockstep.QueueRateLimited, "30s")
-	note(lockstep.QueueDone, "")
+	note(protocol.QueueRateLimited, "30s")
+	note(protocol.QueueDone, "")
 }
 
 func TestTheFirstLineGivesTheCause(t *testing.T) {

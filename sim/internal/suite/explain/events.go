@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -57,7 +57,7 @@ func (q *inquiry) unheededByAll(queues *engine.Trace) *UnheededWrite {
 
 // isWakeUp reports whether a handler enqueues a key, perhaps with a delay, as opposed to a reconcile that requeues it.
 func isWakeUp(n engine.Note) bool {
-	enqueues := n.Op == lockstep.QueueAdd || n.Op == lockstep.QueueAddAfter || n.Op == lockstep.QueueRateLimited
+	enqueues := n.Op == protocol.QueueAdd || n.Op == protocol.QueueAddAfter || n.Op == protocol.QueueRateLimited
 	return n.Worker == "" && enqueues
 }
 

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A scriptedTest starts at 10s and fails at 20s. All its operations are about one object.
@@ -60,40 +60,40 @@ func TestExplanationsOfKeys(t *testing.T) {
 		want   []string
 	}{
 		"finished": {func(s *scriptedTest) {
-			s.queue(lockstep.QueueGet, "")
+			s.queue(protocol.QueueGet, "")
 			s.request(wire.ActorController, "update", 200, scriptedRevision{"status": "up"})
-			s.queue(lockstep.QueueDone, "")
+			s.queue(protocol.QueueDone, "")
 		}, []string{"did not requeue it", "last written by the controller at 11s: update of Web shop/one (changes status), in save (web.go:7)"}},
 		"retried": {func(s *scriptedTest) {
-			s.queue(lockstep.QueueGet, "")
+			s.queue(protocol.QueueGet, "")
 			s.request(wire.ActorController, "update", 403, nil)
 			s.Errors = []suite.ReconcileError{{Worker: scriptedWorker, Text: "cannot save: not allowed", At: s.now}}
-			s.queue(lockstep.QueueRateLimited, "30s")
-			s.queue(lockstep.QueueDone, "")
+			s.queue(protocol.QueueRateLimited, "30s")
+			s.queue(protocol.QueueDone, "")
 		}, []string{"is due at 41s", "back-off of 30s; the test fails before that", "(403 Forbidden), in save (web.go:7): not allowed", "the error of 1 reconcile: cannot save: [the 403 above]"}},
 		"stuck": {func(s *scriptedTest) {
 			for _, content := range []scriptedRevision{{"status": "down"}, nil, nil, nil, nil, nil} {
-				s.queue(lockstep.QueueGet, "")
+				s.queue(protocol.QueueGet, "")
 				s.request(wire.ActorController, "update", 200, content)
-				s.queue(lockstep.QueueAddAfter, "30s")
-				s.queue(lockstep.QueueDone, "")
+				s.queue(protocol.QueueAddAfter, "30s")
+				s.queue(protocol.QueueDone, "")
 			}
 		}, []string{"its last 5 reconciles have changed no object"}},
 		"deleted": {func(s *scriptedTest) {
 			s.request(wire.ActorTest, "delete", 200, scriptedRevision{})
 			s.Operations[0].Changes[0] = engine.Change{Type: engine.Deleted, Ref: scriptedObject, Before: scriptedRevision{}}
-			s.queue(lockstep.QueueGet, "")
+			s.queue(protocol.QueueGet, "")
 			s.request(wire.ActorController, suite.VerbRead, 0, nil)
-			s.queue(lockstep.QueueDone, "")
+			s.queue(protocol.QueueDone, "")
 		}, []string{"cached get of Web shop/one (after its deletion)"}},
 		"no assertion": {func(s *scriptedTest) {
 			s.Failure = &wire.FailedAssertion{Message: "timeout"}
 		}, []string{"the test runs from 10s to 20s and ends without a failed assertion"}},
-		"running": {func(s *scriptedTest) { s.queue(lockstep.QueueGet, "") }, []string{"has been reconciling since 10s"}},
+		"running": {func(s *scriptedTest) { s.queue(protocol.QueueGet, "") }, []string{"has been reconciling since 10s"}},
 		"never enqueued": {func(s *scriptedTest) {
 			s.now = time.Second
-			s.queue(lockstep.QueueGet, "")
-			s.queue(lockstep.QueueDone, "")
+			s.queue(protocol.QueueGet, "")
+			s.queue(protocol.QueueDone, "")
 			s.now = s.Start
 			s.request(wire.ActorTest, "update", 200, scriptedRevision{"spec": "new"})
 			s.request(wire.ActorController, engine.VerbDeliver, 0, nil)
@@ -171,10 +171,10 @@ func TestAWriteOfTheStatusDoesNotHideThatOfTheSpec(t *testing.T) {
 func TestAListIsNotExplainedByTheKeyOfADeletedItem(t *testing.T) {
 	for change, keys := range map[string]int{engine.Modified: 1, engine.Deleted: 0} {
 		s := &scriptedTest{TestRun: suite.TestRun{End: time.Minute, Trace: &engine.Trace{}, Failure: &wire.FailedAssertion{}}}
-		s.queue(lockstep.QueueGet, "")
+		s.queue(protocol.QueueGet, "")
 		s.request(wire.ActorController, "update", 200, scriptedRevision{})
 		s.Operations[0].Changes[0].Type = change
-		s.queue(lockstep.QueueDone, "")
+		s.queue(protocol.QueueDone, "")
 		s.request(wire.ActorTest, "list", 200, nil)
 		s.Operations[1].Object.Name = ""
 		report := Failure(&suite.SuiteResult{Tests: []*suite.TestRun{&s.TestRun}}, &s.TestRun)

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -187,7 +187,7 @@ func (w write) ownerKeys() (keys []string) {
 // withIdleKeys adds the keys with some names that were reconciled only before the test.
 func (r *record) withIdleKeys(keys []*check.Key, names map[string]bool) []*check.Key {
 	for _, n := range r.trace.Notes {
-		if n.Op != lockstep.QueueGet || n.Process != wire.ActorController || n.At >= r.test.Start || !names[n.Key] {
+		if n.Op != protocol.QueueGet || n.Process != wire.ActorController || n.At >= r.test.Start || !names[n.Key] {
 			continue
 		}
 		if !slices.ContainsFunc(keys, func(k *check.Key) bool { return k.Queue == n.Source && k.Name == n.Key }) {
@@ -205,7 +205,7 @@ func (r *record) lastError(k *check.Key, queues *engine.Trace) (text string, rep
 	}
 	// The times do not suffice: a reconcile that only reads caches can succeed at the instant at which another has failed.
 	hasSucceeded := slices.ContainsFunc(queues.Notes[last.FirstNote:last.LastNote], func(n engine.Note) bool {
-		return n.Op == lockstep.QueueForget && n.Source == k.Queue && n.Key == k.Name
+		return n.Op == protocol.QueueForget && n.Source == k.Queue && n.Key == k.Name
 	})
 	if hasSucceeded {
 		return "", 0

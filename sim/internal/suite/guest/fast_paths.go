@@ -8,7 +8,7 @@ import (
 	"slices"
 	_ "unsafe" // for go:linkname
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/rsakey"
 )
 
 // rsaKeyHook returns the result of rsa.GenerateKey, or nil to let that function search for primes.
@@ -22,19 +22,19 @@ var copiesSchemas bool
 // installFastPaths implements wire.BinarySettings.NoFastPaths.
 func installFastPaths(areOff bool) {
 	if areOff {
-		rsaKeyHook = func(io.Reader, int) *rsa.PrivateKey { return nil } // with lockstep's hook, the suite would get the keys of scenarios
+		rsaKeyHook = func(io.Reader, int) *rsa.PrivateKey { return nil } // with the agent's hook, the suite would get the keys of scenarios
 		return
 	}
 	copiesSchemas = true
 	installKeyPool()
 }
 
-// pooledSizes are the sizes in bits for which lockstep knows primes.
+// pooledSizes are the sizes in bits for which the agent knows primes.
 var pooledSizes = []int{2048, 3072, 4096}
 
 func installKeyPool() {
 	systemReader := cryptorand.Reader
-	var pools map[int]*lockstep.KeyPool
+	var pools map[int]*rsakey.KeyPool
 	rsaKeyHook = func(random io.Reader, bits int) *rsa.PrivateKey {
 		// A test with a reader of its own may expect that reader's error, or the same key twice.
 		hasOwnReader := random != systemReader || cryptorand.Reader != systemReader
@@ -51,10 +51,10 @@ func installKeyPool() {
 			return nil
 		}
 		if pools == nil {
-			pools = map[int]*lockstep.KeyPool{}
+			pools = map[int]*rsakey.KeyPool{}
 		}
 		if pools[bits] == nil {
-			pools[bits] = &lockstep.KeyPool{}
+			pools[bits] = &rsakey.KeyPool{}
 		}
 		return pools[bits].Take(bits, choice)
 	}

@@ -1,9 +1,9 @@
 // Package guest is the part of vmreplay test that runs inside the user's test binary. It initializes the binary's
-// packages and calls its main function in a lockstep run, stands in for the servers that envtest would start, and reports
+// packages and calls its main function in a bubble, stands in for the servers that envtest would start, and reports
 // each test to package suite.
 //
 // The package is compiled as a part of the patched standard library, so that no go.mod or vendor folder has to name it. It
-// may import only the standard library of Go 1.25, lockstep and its own subfolders. The variables that it links to are
+// may import only the standard library of Go 1.25, the agent, apifault and its own subfolders. The variables that it links to are
 // declared by the patches of package build.
 //
 // One goroutine of a bubble runs at a time, until it blocks. The state in this package therefore needs no locks, as long
@@ -21,8 +21,12 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/pod"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/tracing"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 //go:linkname enterSuite runtime.vmreplayEnterSuite
@@ -52,22 +56,13 @@ const (
 	extraClockReads = 1_000_000
 )
 
-// Lockstep holds the functions of sim/lockstep/suite.go.
-type Lockstep struct {
-	Serve          func(map[string]lockstep.Program) error
-	Enter          func(env *lockstep.Env, isolated, privateFiles bool)
-	ReportProgress func(*lockstep.Env)
-	ReportPanics   func()
-	TakeBlocks     func() []uint64
-}
-
 // Main runs in place of a test binary's main function, when only the standard library is initialized. Outside vmreplay
-// test, the binary behaves as usual.
-func Main(l Lockstep, initialize, main func()) {
+// test, the binary behaves as usual. newBubble calls its argument in a new synctest bubble.
+func Main(newBubble func(func()), initialize, main func()) {
 	var err error
 	switch settings, host := os.Getenv(wire.EnvSettings), os.Getenv(wire.EnvHost); {
 	case settings != "":
-		err = serve(l, settings, initialize, main)
+		err = serve(newBubble, settings, initialize, main)
 	case os.Getenv(wire.EnvReal) != "":
 		err = runOnRealEnvtest(initialize, main)
 	case host != "":
@@ -97,7 +92,7 @@ func becomeHost(host string) error {
 	return fmt.Errorf("cannot start %s: %w", host, err)
 }
 
-func serve(l Lockstep, settings string, initialize, main func()) error {
+func serve(newBubble func(func()), settings string, initialize, main func()) error {
 	raceRelease(unsafe.Pointer(&libraryInitialized))
 	enterSimulator() // for good, with all goroutines but the one that calls main
 	s, err := readSettings(settings)
@@ -105,7 +100,7 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		return fmt.Errorf("$%s: %w", wire.EnvSettings, err)
 	}
 	os.Args = append(os.Args[:1:1], s.Args...)
-	hasDebugger := os.Getenv(lockstep.EnvVisits) != ""
+	hasDebugger := os.Getenv(protocol.EnvVisits) != ""
 	for _, name := range s.Unset {
 		os.Unsetenv(name)
 	}
@@ -118,25 +113,25 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 	if err != nil {
 		return err
 	}
-	err = l.Serve(map[string]lockstep.Program{wire.Process: func(ctx context.Context, env *lockstep.Env) error {
+	err = bubble.ServeSuite(newBubble, map[string]agent.Program{wire.Process: func(ctx context.Context, env *agent.Env) error {
 		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
 		installFastPaths(s.NoFastPaths)
 		orderPerLoop = !s.MapOrderPerInstant
 		if hasDebugger {
-			lockstep.Ran("main") // the visit lets the debugger attach, even to a suite that makes no request
+			tracing.Ran("main") // the visit lets the debugger attach, even to a suite that makes no request
 		}
-		l.Enter(env, s.Isolated, s.PrivateFiles)
+		pod.EnterSuite(env, s.Isolated, s.PrivateFiles)
 		entries.start = timerTime()
-		h := &host{Env: env, takeBlocks: l.TakeBlocks, journal: entries, scopes: newScopes(s.Seed), samples: out.samples}
+		h := &host{Env: env, takeBlocks: tracing.TakeBlocks, journal: entries, scopes: newScopes(s.Seed), samples: out.samples}
 		h.shortcuts = newShortcuts(s.Search, entries)
 		if s.Search == nil || s.Search.ReportsPlan {
 			h.planner = installPlanner(func(part wire.PlanPart) { entries.write(wire.JournalEntry{Plan: &part}) })
 		}
 		installDetector(h, s.Detector)
 		installFinalizers()
-		h.workload = installWorkload(h.shortcuts, entries.elapsed, func() { l.ReportProgress(env) })
+		h.workload = installWorkload(h.shortcuts, entries.elapsed, func() { bubble.ReportProgress(env) })
 		n := installNetwork(h, s.FirstPort)
-		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { l.ReportProgress(env) })
+		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { bubble.ReportProgress(env) })
 		installMachine(h, s.Machine)
 		queues := installLoops(h)
 		if s.Search != nil {
@@ -158,10 +153,10 @@ func serve(l Lockstep, settings string, initialize, main func()) error {
 		})
 		recordInputs(s.InputLog)
 		leaveSimulator()
-		go func() { // not on this goroutine, whose panics lockstep recovers
+		go func() { // not on this goroutine, whose panics the agent recovers
 			raceAcquire(unsafe.Pointer(&libraryInitialized))
 			initialize()
-			l.ReportPanics()
+			bubble.ReportRecoveredPanics()
 			testing.Init()
 			takeShare(h, s.Share)
 			for name, value := range s.Defaults {
@@ -192,7 +187,7 @@ func setDefault(name, value string) {
 
 // A host is the connection to package suite.
 type host struct {
-	*lockstep.Env
+	*agent.Env
 	// origins is nil unless the run belongs to a search.
 	origins  *origins
 	stalls   *stalls

@@ -29,5 +29,5 @@ func installLeakChecks() (wereUsed func() bool) {
 func isOfSimulation(stack string) bool {
 	return strings.Contains(stack, "created by vmreplay/") ||
 		strings.Contains(stack, "vmreplay/guest.Main(") ||
-		strings.Contains(stack, "vmreplay/lockstep.(*run).root(")
+		strings.Contains(stack, "vmreplay/agent/bubble.(*run).root(")
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
-// A sharer is a listener whose port already had one with another loopback address. lockstep has one listener for each port, so
+// A sharer is a listener whose port already had one with another loopback address. The agent has one listener for each port, so
 // it knows a sharer by an inner port, which lies above the real ones.
 type sharer struct {
 	ip              net.IP
@@ -61,7 +61,7 @@ func (n *network) listenBeside(ip net.IP, port int) (net.Listener, error) {
 	return &listener{Listener: l, network: n, port: inner}, nil
 }
 
-// setAddress changes the address that a new listener of lockstep reports, and which its connections get.
+// setAddress changes the address that a new listener of the agent reports, and which its connections get.
 func setAddress(l net.Listener, ip net.IP, port int) {
 	*l.Addr().(*net.TCPAddr) = net.TCPAddr{IP: ip, Port: port}
 }

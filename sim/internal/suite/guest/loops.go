@@ -7,8 +7,8 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 type queueHook = func(name string) func(op string, item any, delay time.Duration)
@@ -82,7 +82,7 @@ func installLoops(h *host) *loops {
 		return l
 	}
 	onWorkQueue = l.queueHook("")
-	onPriorityQueue = l.queueHook(lockstep.GetByPriority)
+	onPriorityQueue = l.queueHook(protocol.GetByPriority)
 	return l
 }
 
@@ -90,7 +90,7 @@ func installLoops(h *host) *loops {
 func (l *loops) queueHook(textOfGet string) queueHook {
 	return func(name string) func(string, any, time.Duration) {
 		q := &queue{name: name, streaks: map[any]*streak{}, waiting: map[any]bool{}}
-		record := newQueueRecord(name, textOfGet == lockstep.GetByPriority)
+		record := newQueueRecord(name, textOfGet == protocol.GetByPriority)
 		return func(op string, key any, delay time.Duration) {
 			enterSimulator()
 			defer leaveSimulator()
@@ -102,7 +102,7 @@ func (l *loops) queueHook(textOfGet string) queueHook {
 				return
 			}
 			text := delayText(delay)
-			if op == lockstep.QueueGet {
+			if op == protocol.QueueGet {
 				text = textOfGet
 			}
 			printedKey := keyText(key)
@@ -122,20 +122,20 @@ func (l *loops) observe(q *queue, op string, key any) {
 		q.streaks[key] = s
 	}
 	switch op {
-	case lockstep.QueueAdd:
+	case protocol.QueueAdd:
 		s.isWoken = s.isWoken || s.isActive || time.Since(s.ended) < loopGap
 		if !l.deservesPause(s) {
 			q.waiting[key] = true
 			q.endPauses()
 		}
-	case lockstep.QueueGet:
+	case protocol.QueueGet:
 		delete(q.waiting, key)
 		l.working[goroutine()] = s
 		s.begin(l.testWrote)
 		if s.counts && len(q.waiting) == 0 && l.deservesPause(s) {
 			l.pause(q)
 		}
-	case lockstep.QueueDone:
+	case protocol.QueueDone:
 		delete(l.working, goroutine())
 		s.isActive, s.ended = false, time.Now()
 		s.cycle.endPass()

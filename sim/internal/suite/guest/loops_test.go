@@ -8,8 +8,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 const (
@@ -44,11 +44,11 @@ func request(method, body string) *http.Request {
 // pass makes one reconcile, and returns how long the worker has paused before it.
 func (w *worker) pass(method string, value int) time.Duration {
 	w.passes++
-	paused := timeOf(func() { w.observe(w.queue, lockstep.QueueGet, "default/one") })
+	paused := timeOf(func() { w.observe(w.queue, protocol.QueueGet, "default/one") })
 	time.Sleep(writeTime)
 	w.observeWrite(request(method, fmt.Sprintf(`{"resourceVersion":"%d","value":%d}`, w.passes, value)), wire.ActorController)
-	w.observe(w.queue, lockstep.QueueAdd, "default/one")
-	w.observe(w.queue, lockstep.QueueDone, "default/one")
+	w.observe(w.queue, protocol.QueueAdd, "default/one")
+	w.observe(w.queue, protocol.QueueDone, "default/one")
 	return paused
 }
 
@@ -109,7 +109,7 @@ func TestWhatEndsThePausesOfACycle(t *testing.T) {
 	for name, change := range map[string]func(*worker){
 		"the test edits the object": func(w *worker) { w.observeWrite(request(http.MethodPut, "{}"), wire.ActorTest) },
 		"the values become new":     func(w *worker) { w.update(progressPasses, noPeriod) },
-		"another key waits":         func(w *worker) { w.observe(w.queue, lockstep.QueueAdd, "default/two") },
+		"another key waits":         func(w *worker) { w.observe(w.queue, protocol.QueueAdd, "default/two") },
 		"an Eventually runs short":  func(w *worker) { w.observePoll(time.Now().Add(-time.Second), 2*time.Second, time.Second) },
 	} {
 		withWorker(t, true, func(t *testing.T, w *worker) {
@@ -133,7 +133,7 @@ func TestAKeyThatEnqueuesItselfLetsTimePass(t *testing.T) {
 	withWorker(t, false, func(t *testing.T, w *worker) {
 		took := timeOf(func() {
 			for range 10 * instantReconciles {
-				for _, op := range []string{lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueDone} {
+				for _, op := range []string{protocol.QueueAdd, protocol.QueueGet, protocol.QueueDone} {
 					w.observe(w.queue, op, "default/one")
 				}
 			}

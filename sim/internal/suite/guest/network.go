@@ -23,10 +23,10 @@ var lookupHook func(host string) ([]net.IPAddr, error)
 
 var loopback = net.IPv4(127, 0, 0, 1)
 
-// A network makes lockstep's in-memory network look like that of a machine with only a loopback interface.
+// A network makes the agent's in-memory network look like that of a machine with only a loopback interface.
 type network struct {
 	host *host
-	// listenInMemory and dialInMemory are lockstep's hooks.
+	// listenInMemory and dialInMemory are the agent's hooks.
 	listenInMemory func(network, address string) (net.Listener, error)
 	dialInMemory   func(ctx context.Context, network, address string) (net.Conn, error)
 	// dialProgram connects to a local address of a started program, or returns nil. ip is nil for any address.

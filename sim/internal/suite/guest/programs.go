@@ -29,7 +29,7 @@ var blockedHook func() bool
 //go:linkname usedHook internal/poll.vmreplayUsed
 var usedHook func(fd int)
 
-// The file descriptors of lockstep's pipes. Their traffic depends on real time, and must wake no goroutine.
+// The file descriptors of the agent's pipes. Their traffic depends on real time, and must wake no goroutine.
 const fdFromHost, fdToHost = 3, 4
 
 // frozenTicks is how many real milliseconds a program may take before virtual time goes on without it.

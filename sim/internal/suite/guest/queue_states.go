@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // queueStates follows the keys and the workers of all work queues, in the run of a search. It must not change the run, so it
@@ -72,7 +72,7 @@ func newQueueRecord(name string, getCancelsDelay bool) *queueRecord {
 
 // observe takes an operation of a queue, on the goroutine that makes it. text is the keyText of the key.
 func (s *queueStates) observe(q *queueRecord, op string, key any, text string, delay time.Duration) {
-	if op == lockstep.QueueForget {
+	if op == protocol.QueueForget {
 		return
 	}
 	if q.keys == nil {
@@ -83,12 +83,12 @@ func (s *queueStates) observe(q *queueRecord, op string, key any, text string, d
 	k := q.recordOf(key, text)
 	k.advance(now)
 	switch op {
-	case lockstep.QueueGet:
+	case protocol.QueueGet:
 		s.begin(q, k, now)
-	case lockstep.QueueDone:
+	case protocol.QueueDone:
 		s.end(k)
 	default:
-		k.add(now, delay, op == lockstep.QueueRateLimited)
+		k.add(now, delay, op == protocol.QueueRateLimited)
 	}
 }
 

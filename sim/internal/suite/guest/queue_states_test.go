@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A playedQueue is one queue with the key "a". The test sets its clock, and says which goroutines have ended.
@@ -46,17 +46,17 @@ func (q *playedQueue) expectPending(t *testing.T, when string, want ...wire.Pend
 	expectEqual(t, when, got, want)
 }
 
-const add, get, done = lockstep.QueueAdd, lockstep.QueueGet, lockstep.QueueDone
+const add, get, done = protocol.QueueAdd, protocol.QueueGet, protocol.QueueDone
 
 func TestAKeyIsPendingUntilItsRetryIsDone(t *testing.T) {
 	q := newPlayedQueue(false)
 	q.do(add)
 	q.expectPending(t, "after the event", wire.PendingKey{Key: "a", State: wire.KeyQueued})
 	q.do(get)
-	q.after(lockstep.QueueRateLimited, 3*time.Second)
+	q.after(protocol.QueueRateLimited, 3*time.Second)
 	q.expectPending(t, "in the reconcile", wire.PendingKey{Key: "a", State: wire.KeyRunning})
 	q.do(done)
-	q.after(lockstep.QueueAddAfter, time.Minute)
+	q.after(protocol.QueueAddAfter, time.Minute)
 	q.expectPending(t, "after the error", wire.PendingKey{Key: "a", State: wire.KeyWaiting, Due: 4 * time.Second, IsRetry: true})
 	q.now = 4*time.Second - time.Nanosecond
 	q.do(get, done)
@@ -66,7 +66,7 @@ func TestAKeyIsPendingUntilItsRetryIsDone(t *testing.T) {
 func TestOnlyAPriorityQueueDropsADelayAtAGet(t *testing.T) {
 	for byPriority, want := range map[bool][]wire.PendingKey{true: nil, false: {{Key: "a", State: wire.KeyQueued}}} {
 		q := newPlayedQueue(byPriority)
-		q.after(lockstep.QueueAddAfter, time.Minute)
+		q.after(protocol.QueueAddAfter, time.Minute)
 		q.do(add, get, done)
 		q.now += time.Hour
 		q.expectPending(t, "after the delay", want...)
@@ -119,7 +119,7 @@ func TestAResyncEnqueuesEachKeyOfItsScopeOnce(t *testing.T) {
 			r.remember(name, "a", enqueue)
 		}
 		if delay > 0 {
-			q.after(lockstep.QueueAddAfter, delay)
+			q.after(protocol.QueueAddAfter, delay)
 		}
 		q.do(done)
 	}

@@ -14,9 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/inject"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A realRun connects the hooks to an Injector. Its goroutines are parallel.
@@ -118,11 +118,11 @@ func (r *realRun) route(t *http.Transport, request *http.Request) http.RoundTrip
 
 func (r *realRun) observeQueue(op string, key any, delay time.Duration) {
 	switch op {
-	case lockstep.QueueGet:
+	case protocol.QueueGet:
 		r.workers.Store(printedGoroutine(), key)
-	case lockstep.QueueDone:
+	case protocol.QueueDone:
 		r.workers.Delete(printedGoroutine())
-	case lockstep.QueueAddAfter, lockstep.QueueRateLimited:
+	case protocol.QueueAddAfter, protocol.QueueRateLimited:
 		r.probe.noteRequeue(delay)
 	}
 }

@@ -16,7 +16,7 @@ func TestBusyCall(t *testing.T) {
 		"rsa.isPrime rsa.GenerateKey a.com/m/certs.renew a.com/m.main": {"a.com/m/certs.renew", "rsa.GenerateKey"},
 		"runtime.mallocgc a.com/m_test.TestA testing.tRunner":          {"a.com/m_test.TestA", ""},
 		"a.com/more.work http.serve runtime.goexit":                    {"", "http.serve"},
-		"syscall.read vmreplay/lockstep.run runtime.goexit":            {},
+		"syscall.read vmreplay/agent/bubble.run runtime.goexit":        {},
 		"": {},
 	} {
 		caller, callee := busyCall(strings.Fields(stack), "a.com/m")

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
+	"github.com/vmreplay/vmreplay/sim/internal/build/copies"
 	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
@@ -29,7 +29,7 @@ func (p *process) sharesPackages(g goargs.GoTestArgs, s packages.PackageSelectio
 		return false
 	case g.HasAny("overlay"): // the go command takes only one
 		return false
-	case s.OtherImports[binding.SimPrefix+"lockstep"]: // the child processes of such tests would turn the patches on
+	case s.OtherImports[copies.Agent+"/bubble"]: // the child processes of such tests would turn the patches on
 		return false
 	case g.HasAny("c", "o") && p.buildsForUser(g):
 		return false

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A history answers the questions of the rules about the run of a probe.
@@ -100,7 +100,7 @@ func (h *history) end() time.Duration { return h.Steps[len(h.Steps)-1].End }
 func (h *history) hasAnsweredEnqueue() bool {
 	for _, s := range slices.Backward(h.Steps) {
 		if s.Step == wire.StepEnqueueAgain {
-			return slices.ContainsFunc(h.queuesBetween(s.Start, h.end()), func(o suite.QueueOperation) bool { return o.Op == lockstep.QueueGet })
+			return slices.ContainsFunc(h.queuesBetween(s.Start, h.end()), func(o suite.QueueOperation) bool { return o.Op == protocol.QueueGet })
 		}
 	}
 	return false
@@ -131,18 +131,18 @@ func (h *history) keyBefore(worker string, at time.Duration) (state keyState) {
 			isWaiting = true
 		}
 		switch o.Op {
-		case lockstep.QueueGet:
+		case protocol.QueueGet:
 			state.lastReconcile = o.At
 			state.isRunning = true
 			isWaiting = false
 			if o.CancelsDelay {
 				due = 0
 			}
-		case lockstep.QueueDone:
+		case protocol.QueueDone:
 			state.isRunning = false
-		case lockstep.QueueAdd:
+		case protocol.QueueAdd:
 			isWaiting = true
-		case lockstep.QueueAddAfter, lockstep.QueueRateLimited:
+		case protocol.QueueAddAfter, protocol.QueueRateLimited:
 			if due == 0 || o.At+o.Delay < due {
 				due = o.At + o.Delay
 			}

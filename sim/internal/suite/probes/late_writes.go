@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A lateWrite is a write that an idle controller has made only because the probe has enqueued its key.
@@ -113,7 +113,7 @@ func missingWatch(h *history, late *lateWrite, kind, what string) string {
 // hasEverWoken reports whether a key has entered the queue of a late write in the instant of a watch event of some kind.
 func hasEverWoken(h *history, late *lateWrite, kind string) bool {
 	enters := func(o suite.QueueOperation) bool { // a handler may add its keys with a delay
-		return o.Queue == late.key.queue && o.Op != lockstep.QueueGet && o.Op != lockstep.QueueDone
+		return o.Queue == late.key.queue && o.Op != protocol.QueueGet && o.Op != protocol.QueueDone
 	}
 	return slices.ContainsFunc(h.operationsBetween(0, late.enqueue.Start), func(o testOperation) bool {
 		return o.IsEvent() && o.Object.Kind == kind && slices.ContainsFunc(h.queuesBetween(o.At, o.At+1), enters)

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 var (
@@ -126,14 +126,14 @@ func (r *record) queue(op string, delay time.Duration) suite.QueueOperation {
 // reconcile reads site, and then does some more things.
 func (r *record) reconcile(more ...func()) {
 	actor := r.actor
-	r.queue(lockstep.QueueAdd, 0)
+	r.queue(protocol.QueueAdd, 0)
 	r.actor = wire.ActorController
-	r.worker = r.queue(lockstep.QueueGet, 0).Worker()
+	r.worker = r.queue(protocol.QueueGet, 0).Worker()
 	r.read(site)
 	for _, do := range more {
 		do()
 	}
-	r.queue(lockstep.QueueDone, 0)
+	r.queue(protocol.QueueDone, 0)
 	r.actor = actor
 	r.worker = ""
 }
@@ -141,7 +141,7 @@ func (r *record) reconcile(more ...func()) {
 // wake records a watch event of an object that enqueues the key, and the reconcile that follows.
 func (r *record) wake(ref engine.Ref) {
 	event := r.operation(engine.VerbDeliver, ref, 0)
-	r.Probe.Queues = append(r.Probe.Queues, suite.QueueOperation{At: event.At, Queue: "sites", Op: lockstep.QueueAdd, Key: "web/shop"})
+	r.Probe.Queues = append(r.Probe.Queues, suite.QueueOperation{At: event.At, Queue: "sites", Op: protocol.QueueAdd, Key: "web/shop"})
 	r.reconcile()
 }
 

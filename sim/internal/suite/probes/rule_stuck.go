@@ -8,10 +8,10 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // stuckDeletionsIn applies the rule StuckDeletion at the end of a probe that has deleted all objects of the test. By then no
@@ -105,7 +105,7 @@ func explainStuck(h *history, objects *world.Inventory, o *world.TrackedObject, 
 // readsOfLastReconcile returns the reads of the last reconcile of an object's own key that has begun with a read of that object.
 func readsOfLastReconcile(h *history, o *world.TrackedObject) []testOperation {
 	for _, get := range slices.Backward(h.queuesBetween(o.Deletion.At, h.end())) {
-		if get.Op != lockstep.QueueGet || get.Queue != h.keyBefore(o.Adding(finalizerOfController(o)).Worker, h.end()).queue {
+		if get.Op != protocol.QueueGet || get.Queue != h.keyBefore(o.Adding(finalizerOfController(o)).Worker, h.end()).queue {
 			continue
 		}
 		reads := h.readsOf(get.Worker(), get.At, h.end())

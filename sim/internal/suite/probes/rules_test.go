@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A judged is a run that begins with the creation of site. want is the start of its only violation, or empty.
@@ -66,13 +66,13 @@ func TestUnwatchedChild(t *testing.T) {
 			r.check(nil, nil)
 		}, ""},
 		{"a requeue is pending", func(r *record) {
-			r.reconcile(r.writes(service, fields{}), func() { r.queue(lockstep.QueueAddAfter, time.Hour) })
+			r.reconcile(r.writes(service, fields{}), func() { r.queue(protocol.QueueAddAfter, time.Hour) })
 			r.deleteTarget(service)
 			r.check(all(r.writes(service, fields{})), nil)
 		}, ""},
 		{"the queue has dropped the later of two requeues", func(r *record) {
-			r.reconcile(r.writes(service, fields{}), func() { r.queue(lockstep.QueueAddAfter, time.Minute) })
-			r.reconcile(func() { r.queue(lockstep.QueueAddAfter, time.Hour) })
+			r.reconcile(r.writes(service, fields{}), func() { r.queue(protocol.QueueAddAfter, time.Minute) })
+			r.reconcile(func() { r.queue(protocol.QueueAddAfter, time.Hour) })
 			r.now += time.Minute
 			r.reconcile()
 			r.deleteTarget(service)

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A fix is the replay of a saved probe after an edit. The rules of a search are silent about all of them.
@@ -72,11 +72,11 @@ func TestASavedChildMustComeBack(t *testing.T) {
 			r.check(nil, nil)
 		})},
 		{"polls", true, deleted(func(r *record) {
-			r.reconcile(func() { r.queue(lockstep.QueueAddAfter, time.Hour) })
+			r.reconcile(func() { r.queue(protocol.QueueAddAfter, time.Hour) })
 			r.check(all(r.writes(secret, fields{})), nil)
 		})},
 		{"polls, but creates the child only once", false, deleted(func(r *record) {
-			r.reconcile(func() { r.queue(lockstep.QueueAddAfter, time.Hour) })
+			r.reconcile(func() { r.queue(protocol.QueueAddAfter, time.Hour) })
 			r.check(nil, nil)
 		})},
 		{"watches no Secret at all", false, deleted(func(r *record) { r.check(all(r.writes(secret, fields{})), nil) })},

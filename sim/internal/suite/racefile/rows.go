@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -238,7 +238,7 @@ func (c *collector) addNotes(t *engine.Trace, all []engine.Note) {
 			queued = append(queued, n)
 		}
 	}
-	get := slices.IndexFunc(queued, func(n engine.Note) bool { return n.Op == lockstep.QueueGet })
+	get := slices.IndexFunc(queued, func(n engine.Note) bool { return n.Op == protocol.QueueGet })
 	for _, n := range slices.Insert(queued, get+1, reads...) {
 		c.order++
 		if n.Source == wire.SourceCache {

@@ -27,7 +27,7 @@ var layers = []struct {
 	name       string
 	components []string
 }{
-	{"scheduling", []string{"lockstep", "election", "engine"}},
+	{"scheduling", []string{"internal/agent", "lockstep", "election", "engine"}},
 	{"simulation", []string{
 		".", "apiserver", "cluster", "story", "internal/run", "internal/run/state", "internal/run/action", "internal/run/delta",
 		"internal/oracle", "internal/simulator",
@@ -50,13 +50,13 @@ var layers = []struct {
 }
 
 // componentOf returns the component of a directory below sim. A component is a top-level directory of sim, "." for sim
-// itself, the folder diff or command, or a single package in another folder of sim/internal.
+// itself, the folder agent, diff or command, or a single package in another folder of sim/internal.
 func componentOf(dir string) string {
 	parts := strings.Split(dir, "/")
 	switch {
 	case parts[0] != "internal" || len(parts) == 1:
 		return parts[0]
-	case parts[1] == "diff" || parts[1] == "command":
+	case parts[1] == "agent" || parts[1] == "diff" || parts[1] == "command":
 		return path.Join(parts[:2]...)
 	}
 	return dir
@@ -128,8 +128,8 @@ func TestImportsPointOneWay(t *testing.T) {
 			}
 		}
 	}
-	if !slices.Contains(graph["engine"], "lockstep") {
-		t.Fatalf("want engine to import lockstep, found %v: has the module path changed?", graph["engine"])
+	if !slices.Contains(graph["engine"], "internal/agent") {
+		t.Fatalf("want engine to import the agent, found %v: has the module path changed?", graph["engine"])
 	}
 	for _, layer := range layers {
 		for _, component := range layer.components {
@@ -168,6 +168,12 @@ func findChain(graph map[string][]string, from string, matches func(component st
 	return ""
 }
 
+// isCopied reports whether a package belongs to the module that hack/release/export-replaytest.sh writes.
+func isCopied(importPath string) bool {
+	dir, inSim := dirOf(importPath)
+	return inSim && (componentOf(dir) == "lockstep" || componentOf(dir) == "internal/agent")
+}
+
 // TestRestrictedImports checks the rules for direct imports that the layers do not express.
 func TestRestrictedImports(t *testing.T) {
 	for dir, imports := range listImports(t) {
@@ -175,8 +181,8 @@ func TestRestrictedImports(t *testing.T) {
 		for _, imported := range imports {
 			to, inSim := dirOf(imported)
 			switch {
-			case from == "lockstep" && strings.Contains(imported, ".") && (!inSim || componentOf(to) != from):
-				t.Errorf("sim/%s imports %s: want only the standard library, because lockstep is compiled into users' modules", dir, imported)
+			case (from == "lockstep" || from == "internal/agent") && strings.Contains(imported, ".") && !isCopied(imported):
+				t.Errorf("sim/%s imports %s: want only the standard library, because that package is compiled into users' modules", dir, imported)
 			case !inSim:
 			case dir == "cmd/vmreplay" && (to == "engine" || to == "story/check"):
 				t.Errorf("sim/%s imports sim/%s: want only flags and printing there; move the logic to sim/internal", dir, to)

@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// FromShell is the value of an operator's variable that takes its value from the user's shell. Package lockstep knows it too.
+// FromShell is the value of an operator's variable that takes its value from the user's shell. Package agent knows it too.
 const FromShell = "$(shell)"
 
 // ShellVariables returns the variables of env that take their values from the shell, with those values. It learns each as a

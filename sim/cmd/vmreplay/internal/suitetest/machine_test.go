@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/lockstep"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/rsakey"
 )
 
 // copyOfPackage returns a module with one package of the fixture goroutines, and with some files.
@@ -64,7 +64,7 @@ func TestNoSecretFromTheSeedStays(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var pool lockstep.KeyPool
+	var pool rsakey.KeyPool
 	for known := pool.Take(2048, 0); known != nil; known = pool.Take(2048, 0) {
 		if new(big.Int).GCD(nil, nil, known.N, key.(*rsa.PrivateKey).N).BitLen() > 1 {
 			t.Fatal("expected a key from new primes, found one with a prime of the pool")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
@@ -13,7 +14,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
@@ -84,7 +84,7 @@ func (u *AnswerUsage) hostStubs() (all []vacuity.AnswerInput) {
 // readsPath returns the test for a read of a variable, or of a file or something below it.
 func readsPath(source diagnose.ReadType, name string) func(*run.Result) bool {
 	return func(r *run.Result) bool {
-		return slices.ContainsFunc(r.Reads, func(read lockstep.Read) bool {
+		return slices.ContainsFunc(r.Reads, func(read protocol.Read) bool {
 			return diagnose.ReadType(read.Source) == source && (read.Name == name || strings.HasPrefix(read.Name, name+"/"))
 		})
 	}

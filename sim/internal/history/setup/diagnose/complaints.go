@@ -4,9 +4,9 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -29,7 +29,7 @@ func Complaints(s *discover.Sample, r *run.Result) map[string]bool {
 		texts[exit.Value] = true
 	}
 	for i := range r.Trace.Notes {
-		if n := &r.Trace.Notes[i]; n.Source != lockstep.SourceLog || n.Op != "info" || len(r.Exits) > 0 || mentionsError.MatchString(n.Text) {
+		if n := &r.Trace.Notes[i]; n.Source != protocol.SourceLog || n.Op != "info" || len(r.Exits) > 0 || mentionsError.MatchString(n.Text) {
 			texts[n.Text] = true
 		}
 	}

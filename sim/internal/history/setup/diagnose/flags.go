@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // Output returns the lines that the operator logged, each once, in the order of their last appearance. An
@@ -18,7 +18,7 @@ func Output(run *engine.Trace) (lines []string) {
 	}
 	seen := map[string]bool{}
 	for _, n := range slices.Backward(run.Notes) {
-		if n.Process == discover.ProgramName && n.Source == lockstep.SourceLog && !seen[n.Text] {
+		if n.Process == discover.ProgramName && n.Source == protocol.SourceLog && !seen[n.Text] {
 			seen[n.Text], lines = true, append(lines, n.Text)
 		}
 	}

@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A Complaint is what an operator says about a sample that does not become ready.
@@ -58,7 +58,7 @@ func isError(n engine.Note) bool { return n.Op == "error" || mentionsError.Match
 // are errors, it leaves out the others, which are usually the help.
 func lastWords(process string, run *engine.Trace) (lines []engine.Note) {
 	for _, n := range slices.Backward(run.Notes) {
-		if n.Process == process && n.Source == lockstep.SourceLog && (len(lines) == 0 || n.At == lines[0].At) {
+		if n.Process == process && n.Source == protocol.SourceLog && (len(lines) == 0 || n.At == lines[0].At) {
 			lines = append(lines, n)
 		}
 	}
@@ -79,7 +79,7 @@ func lastError(s *discover.Sample, run *engine.Trace, orAny bool) (found []engin
 	}
 	for _, n := range slices.Backward(run.Notes) {
 		switch {
-		case n.After <= worked || n.Process != s.Process() || n.Source != lockstep.SourceLog || !isError(n):
+		case n.After <= worked || n.Process != s.Process() || n.Source != protocol.SourceLog || !isError(n):
 		case strings.Contains(n.Key+" "+n.Text, s.GetName()):
 			return []engine.Note{n}
 		case orAny && found == nil:

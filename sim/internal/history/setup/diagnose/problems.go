@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // StatusProblem returns the problem that the sample's status reports at the end of a run, or else the
@@ -63,7 +63,7 @@ func LoggedError(s *discover.Sample, run *engine.Trace) string {
 		return ""
 	}
 	for _, n := range slices.Backward(run.Notes) {
-		if n.Process == s.Process() && n.Source == lockstep.SourceLog && n.Op == "error" && n.After > created && strings.Contains(n.Text, s.GetName()) {
+		if n.Process == s.Process() && n.Source == protocol.SourceLog && n.Op == "error" && n.After > created && strings.Contains(n.Text, s.GetName()) {
 			return shorten(n.Text)
 		}
 	}
@@ -87,7 +87,7 @@ func repeatedError(s *discover.Sample, run *engine.Trace) string {
 	}
 	var logged []engine.Note
 	for _, n := range run.Notes {
-		if n.After > worked && n.Process == s.Process() && n.Source == lockstep.SourceLog && strings.Contains(n.Text, s.GetName()) && isError(n) {
+		if n.After > worked && n.Process == s.Process() && n.Source == protocol.SourceLog && strings.Contains(n.Text, s.GetName()) && isError(n) {
 			logged = append(logged, n)
 		}
 	}

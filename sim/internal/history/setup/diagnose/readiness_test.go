@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // afterCreation returns a trace in which the user creates a Gear, and the operator then writes some objects.
@@ -68,7 +68,7 @@ func TestReadiness(t *testing.T) {
 func TestReadinessWithRepeatedErrors(t *testing.T) {
 	for repeats, want := range map[int]coverage.ObjectStage{minRepeats - 1: coverage.Unreported, minRepeats: coverage.NeverReady} {
 		run := afterCreation("kind: ConfigMap, metadata: {name: c}")
-		note := engine.Note{Process: discover.ProgramName, Source: lockstep.SourceLog, Op: "info", Text: "error for one: no address", After: len(run.Steps)}
+		note := engine.Note{Process: discover.ProgramName, Source: protocol.SourceLog, Op: "info", Text: "error for one: no address", After: len(run.Steps)}
 		run.Notes = slices.Repeat([]engine.Note{note}, repeats)
 		if got := Readiness(gear(""), run); got.State != want {
 			t.Errorf("%d errors: want %s, got %s", repeats, want, got)

@@ -13,19 +13,19 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A ReadType says what was read.
 type ReadType string
 
-// The types of reads. Variable, File and Program are also values of lockstep.Read.Source.
+// The types of reads. Variable, File and Program are also values of protocol.Read.Source.
 const (
 	Argument ReadType = "argument"
 	Variable ReadType = "variable"
@@ -123,7 +123,7 @@ func arguments(o *discover.Operator) (all []Read) {
 // declaredVariables returns the variables that the source declares, but that the processes have not reported.
 func declaredVariables(o *discover.Operator, r *run.Result) (all []Read) {
 	for _, name := range discover.DeclaredVariables(o) {
-		if !slices.ContainsFunc(r.Reads, func(l lockstep.Read) bool { return ReadType(l.Source) == Variable && l.Name == name }) {
+		if !slices.ContainsFunc(r.Reads, func(l protocol.Read) bool { return ReadType(l.Source) == Variable && l.Name == name }) {
 			all = append(all, Read{Type: Variable, Name: name, Missing: o.Pod.Env[name] == ""})
 		}
 	}
@@ -176,7 +176,7 @@ func requests(processes []string, r *run.Result, existed map[engine.Ref]bool, si
 func lookups(r *run.Result, existed map[engine.Ref]bool) (all []Read) {
 	for _, l := range r.Reads {
 		read := Read{Type: ReadType(l.Source), Name: l.Name, Missing: !l.Found, Direct: l.Direct, Callers: callstack.ParseAll(l.Callers)}
-		if c := l.Cache; c != (lockstep.CacheRead{}) {
+		if c := l.Cache; c != (protocol.CacheRead{}) {
 			read.Type, read.Kind, read.Namespace, read.Name, read.Selector = Object, c.Kind, c.Namespace, c.Name, c.Labels
 			read.Group, read.Fields = schema.FromAPIVersionAndKind(c.APIVersion, c.Kind).Group, c.Fields
 			ref := read.Ref()

@@ -8,11 +8,11 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func readRequest(verb, kind, object, outcome string) engine.Step {
@@ -24,13 +24,13 @@ func TestMisses(t *testing.T) {
 	r := &run.Result{Trace: &engine.Trace{Steps: []engine.Step{{Changes: []engine.Change{{Ref: engine.Ref{Kind: "Secret", Name: "made"}}}}}}}
 	for _, name := range []string{"made", "absent"} {
 		r.Trace.Steps = append(r.Trace.Steps, readRequest("get", "Secret", name, "404 Not Found"))
-		r.Reads = append(r.Reads, lockstep.Read{Source: "cache", Cache: lockstep.CacheRead{Kind: "Secret", Name: name}})
+		r.Reads = append(r.Reads, protocol.Read{Source: "cache", Cache: protocol.CacheRead{Kind: "Secret", Name: name}})
 	}
-	call := readRequest(engine.VerbCall, "db:5432", "/", lockstep.Refused)
+	call := readRequest(engine.VerbCall, "db:5432", "/", protocol.Refused)
 	call.Exchange = &engine.Exchange{Callers: []string{"ctl/gear.go:7 (*R).ping"}}
 	r.Trace.Steps = append(r.Trace.Steps, call, call)
-	r.Reads = append(r.Reads, lockstep.Read{Source: "file", Name: "/version", Direct: true}, lockstep.Read{Source: "file", Name: "/tried"},
-		lockstep.Read{Source: "file", Name: "/found", Direct: true, Found: true})
+	r.Reads = append(r.Reads, protocol.Read{Source: "file", Name: "/version", Direct: true}, protocol.Read{Source: "file", Name: "/tried"},
+		protocol.Read{Source: "file", Name: "/found", Direct: true, Found: true})
 	absent := coverage.Prerequisite{Type: coverage.NeedsObject, Name: "the Secret absent"}
 	want := []coverage.Miss{
 		{Need: absent, Kind: "Secret"},
@@ -75,13 +75,13 @@ func TestObjectsHaveTheSelectorsOfLists(t *testing.T) {
 	foreign.Point.Process = "garbage-collector"
 	r := &run.Result{
 		Trace: &engine.Trace{Steps: []engine.Step{
-			batch, batch, foreign, readRequest(engine.VerbCall, "db:5432", "/", lockstep.Refused),
+			batch, batch, foreign, readRequest(engine.VerbCall, "db:5432", "/", protocol.Refused),
 			list("Pod", "", "fieldSelector=spec.nodeName%3Dnode-a"), list("Pod", "", "fieldSelector=spec.nodeName%3Dnode-b"),
 			list("Task.example.com", "", ""), list("Task.example.com", "", "limit=500&resourceVersion=0"), readRequest("watch", "Node", "", "200 OK"),
 		}},
-		Reads: []lockstep.Read{
+		Reads: []protocol.Read{
 			{Source: "file", Name: "/version"},
-			{Source: "cache", Cache: lockstep.CacheRead{APIVersion: "example.com/v1", Kind: "Task", Namespace: "shop", Labels: "a=b", Fields: "queue=main"}},
+			{Source: "cache", Cache: protocol.CacheRead{APIVersion: "example.com/v1", Kind: "Task", Namespace: "shop", Labels: "a=b", Fields: "queue=main"}},
 		},
 	}
 	want := []Read{

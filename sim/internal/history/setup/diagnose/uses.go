@@ -10,10 +10,10 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
@@ -66,7 +66,7 @@ func UsesObject(processes []string, r *run.Result, object engine.Ref) bool {
 		return false
 	}
 	own := labels.Set((&unstructured.Unstructured{Object: content}).GetLabels())
-	if slices.ContainsFunc(r.CacheReads, func(read lockstep.CacheRead) bool {
+	if slices.ContainsFunc(r.CacheReads, func(read protocol.CacheRead) bool {
 		if !read.Found || read.Kind != state.BareKind(object.Kind) || read.Namespace != "" && read.Namespace != object.Namespace {
 			return false
 		}

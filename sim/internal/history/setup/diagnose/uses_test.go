@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A namedRevision is an engine.Revision with a name and content.
@@ -36,7 +36,7 @@ func sent(verb, kind, object, outcome string) engine.Step {
 // A run depends on an object only if the operator read it, not if its cache merely held it.
 func TestUsesObject(t *testing.T) {
 	result := &engine.Trace{Steps: []engine.Step{creation(engine.User, "Secret", "name: a, namespace: x, labels: {role: key}"), sent("watch", "Secret", "", "200")}}
-	for want, all := range map[bool][][]lockstep.CacheRead{
+	for want, all := range map[bool][][]protocol.CacheRead{
 		true:  {nil, {{Kind: "Secret", Namespace: "x", Name: "a", Found: true}}, {{Kind: "Secret", Labels: "role=key", Found: true}}},
 		false: {{{Kind: "Secret", Namespace: "x", Name: "b", Found: true}}, {{Kind: "Secret", Labels: "role=lock", Found: true}}, {{Kind: "Pod", Found: true}}},
 	} {
@@ -53,7 +53,7 @@ func TestTelemetryDoesNotHinder(t *testing.T) {
 		s.Raised, s.At = seconds*time.Second, seconds*time.Second
 		return s
 	}
-	call := func(host, path string) engine.Step { return sent(engine.VerbCall, host, path, lockstep.Refused) }
+	call := func(host, path string) engine.Step { return sent(engine.VerbCall, host, path, protocol.Refused) }
 	event := creation(discover.ProgramName, "Event", "name: e")
 	event.Changes[0].After.Content()["message"] = "cannot reach queue:4222"
 	result := &engine.Trace{Steps: []engine.Step{

@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func TestPrerequisites(t *testing.T) {
@@ -18,7 +18,7 @@ func TestPrerequisites(t *testing.T) {
 	create := func(process, kind, fields string) step {
 		return func(r *recording) { r.write(process, manifestOf(t, kind, "some", fields)) }
 	}
-	cache := func(read lockstep.CacheRead) step {
+	cache := func(read protocol.CacheRead) step {
 		return func(r *recording) {
 			r.inform(read.Kind)
 			read.APIVersion = manifestOf(t, read.Kind, "", "")["apiVersion"].(string)
@@ -40,7 +40,7 @@ func TestPrerequisites(t *testing.T) {
 		})
 	}
 	child := create(operator, "Pod", "metadata: {labels: {app: shop}}")
-	token, tasks := cache(lockstep.CacheRead{Kind: "Secret", Namespace: "ops", Name: "token"}), cache(lockstep.CacheRead{Kind: "Task"})
+	token, tasks := cache(protocol.CacheRead{Kind: "Secret", Namespace: "ops", Name: "token"}), cache(protocol.CacheRead{Kind: "Task"})
 
 	s := surroundingsOf(t, programOf(""), nil)
 	for name, c := range map[string]struct {
@@ -59,24 +59,24 @@ func TestPrerequisites(t *testing.T) {
 		"another Shop":                 {"", []step{func(r *recording) { r.miss("Shop", "default/other") }}, nil},
 		"an optional object":           {"", []step{child, token}, []string{"optional Secret ops/token"}},
 		"a cache miss and its error":   {"", []step{miss, token, logs(`Secret "token" not found`)}, []string{"Secret ops/token", "Service a/db"}},
-		"misses in any order":          {"", []step{token, cache(lockstep.CacheRead{Kind: "ConfigMap", Name: "rules"})}, []string{"ConfigMap default/rules", "Secret ops/token"}},
+		"misses in any order":          {"", []step{token, cache(protocol.CacheRead{Kind: "ConfigMap", Name: "rules"})}, []string{"ConfigMap default/rules", "Secret ops/token"}},
 		"no application":               {"", []step{send("list", "Deployment", "default")}, []string{"a Deployment"}},
 		"a list for a cache":           {"", []step{send("list", "Deployment", ""), send("watch", "Deployment", "")}, nil},
-		"a hit that the trace lacks":   {"", []step{cache(lockstep.CacheRead{Kind: "Namespace", Labels: "a=b", Found: true})}, nil},
+		"a hit that the trace lacks":   {"", []step{cache(protocol.CacheRead{Kind: "Namespace", Labels: "a=b", Found: true})}, nil},
 		"a lister's error":             {"", []step{send("watch", "Service", ""), logs(`services "db" not found`)}, []string{"Service default/db"}},
 		"the error of a patch":         {"", []step{send("patch", "Service", "a/db"), logs(`services "db" not found`)}, []string{"Service a/db"}},
-		"a search for children":        {"", []step{child, cache(lockstep.CacheRead{Kind: "Pod", Labels: "role=leader"})}, nil},
+		"a search for children":        {"", []step{child, cache(protocol.CacheRead{Kind: "Pod", Labels: "role=leader"})}, nil},
 		"a partner for an idle sample": {"", []step{tasks}, []string{"a Task"}},
 		"one with a default phase":     {"", []step{tasks, hold}, []string{"a Task"}},
 		"none for another sample":      {"", []step{tasks, child}, nil},
 		"a selector that a list has": {
 			"storeSelector: {matchLabels: {store: web}}",
-			[]step{child, cache(lockstep.CacheRead{Kind: "Secret"}), cache(lockstep.CacheRead{Kind: "Pod", Labels: "part=db,store=web"})},
+			[]step{child, cache(protocol.CacheRead{Kind: "Secret"}), cache(protocol.CacheRead{Kind: "Pod", Labels: "part=db,store=web"})},
 			[]string{`a Pod that matches "part=db,store=web"`},
 		},
 		"a selector without a kind": {
 			"selector: {matchExpressions: [{key: a, operator: In, values: [b, c]}]}",
-			[]step{child, cache(lockstep.CacheRead{Kind: "Service"})}, []string{`a Service that matches "a in (b,c)"`},
+			[]step{child, cache(protocol.CacheRead{Kind: "Service"})}, []string{`a Service that matches "a in (b,c)"`},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

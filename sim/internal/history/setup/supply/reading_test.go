@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func describeInputs(inputs []action.Input) (all []string) {
@@ -33,8 +33,8 @@ func TestInputsAreTheObjectsOfOthersThatTheOperatorReadsOrWrites(t *testing.T) {
 	r := newRecording()
 	r.write(engine.User, manifestOf(t, "ConfigMap", "installed", ""))
 	r.begin(script)
-	r.readCache(lockstep.CacheRead{APIVersion: "v1", Kind: "Secret", Namespace: "default", Name: "login", Found: true})
-	r.readCache(lockstep.CacheRead{APIVersion: "v1", Kind: "Secret", Namespace: "elsewhere", Name: "unread"})
+	r.readCache(protocol.CacheRead{APIVersion: "v1", Kind: "Secret", Namespace: "default", Name: "login", Found: true})
+	r.readCache(protocol.CacheRead{APIVersion: "v1", Kind: "Secret", Namespace: "elsewhere", Name: "unread"})
 	r.list("Task", "tier=batch")
 	r.list("ConfigMap", "")
 	r.list("Service", "")

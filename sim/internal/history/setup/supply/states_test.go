@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 func TestAnObjectCrossesASelectorWithTheSmallestChange(t *testing.T) {
@@ -41,8 +41,8 @@ func TestRelabellingsFollowRequestsAndSpecsButForgeNoMarkOfTheOperator(t *testin
 	r.list("Task", "team=x")
 	r.list("Task", "claimed")
 	r.write(operator, manifestOf(t, "Task", "a", "metadata: {labels: {team: x, claimed: 'true'}}"))
-	r.readCache(lockstep.CacheRead{APIVersion: "v1", Kind: "Secret", Namespace: "default", Name: "login", Found: true})
-	r.readCache(lockstep.CacheRead{APIVersion: "v1", Kind: "Namespace", Name: "default", Found: true})
+	r.readCache(protocol.CacheRead{APIVersion: "v1", Kind: "Secret", Namespace: "default", Name: "login", Found: true})
+	r.readCache(protocol.CacheRead{APIVersion: "v1", Kind: "Namespace", Name: "default", Found: true})
 	var got []string
 	for _, d := range s.Relabellings(script, r.Result) {
 		got = append(got, fmt.Sprintf("%s %s %s", d.Input, d.State, d.Changes[0].Path))

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A sought is a need, described by its first candidate.
@@ -52,7 +52,7 @@ func TestNeedsBeginWithWhatASpecNames(t *testing.T) {
 	r.miss("ConfigMap", "system/settings")
 	r.list("Task", "")
 	r.miss("Secret", "default/login")
-	r.readCache(lockstep.CacheRead{APIVersion: "v1", Kind: "Secret", Namespace: "default", Name: "login"})
+	r.readCache(protocol.CacheRead{APIVersion: "v1", Kind: "Secret", Namespace: "default", Name: "login"})
 	r.list("Deployment", "tier=batch")
 	r.list("Deployment", "tier=web")
 	r.list("Node", "pool=gpu")
@@ -108,7 +108,7 @@ func TestAnInformerIsANeedOnlyIfTheCacheReportsNoReads(t *testing.T) {
 	r := newRecording()
 	r.inform("Task")
 	wantEqual(t, []sought{{Object: "Task default/selected-1", IsList: true}}, soughtIn(t, s, r.begin(scriptWith(s))))
-	r.readCache(lockstep.CacheRead{APIVersion: "example.com/v1", Kind: "Shop", Namespace: "default", Name: "shop", Found: true})
+	r.readCache(protocol.CacheRead{APIVersion: "example.com/v1", Kind: "Shop", Namespace: "default", Name: "shop", Found: true})
 	wantEqual(t, nil, soughtIn(t, s, r))
 }
 
@@ -129,7 +129,7 @@ func TestCandidatesMatchAnIndex(t *testing.T) {
 	} {
 		t.Run(c.fields, func(t *testing.T) {
 			r := newRecording().begin(scriptWith(s))
-			r.readCache(lockstep.CacheRead{APIVersion: c.apiVersion, Kind: c.kind, Fields: c.fields})
+			r.readCache(protocol.CacheRead{APIVersion: c.apiVersion, Kind: c.kind, Fields: c.fields})
 			candidates := candidatesIn(t, s, r)
 			if len(candidates) == 0 {
 				t.Fatal("got no candidate")

@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
@@ -18,7 +19,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
@@ -161,8 +161,8 @@ func (r *recording) inform(kind string) {
 }
 
 // readCache adds a read from controller-runtime's cache.
-func (r *recording) readCache(read lockstep.CacheRead) {
-	r.CacheReads, r.Reads = append(r.CacheReads, read), append(r.Reads, lockstep.Read{Source: "cache", Cache: read, Found: read.Found})
+func (r *recording) readCache(read protocol.CacheRead) {
+	r.CacheReads, r.Reads = append(r.CacheReads, read), append(r.Reads, protocol.Read{Source: "cache", Cache: read, Found: read.Found})
 }
 
 func wantEqual[V any](t *testing.T, want, got V) {

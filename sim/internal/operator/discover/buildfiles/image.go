@@ -6,13 +6,13 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repofile"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // AddImageFiles adds the files of a program's image to its pod.
-func (b *BuildFiles) AddImageFiles(p *lockstep.Pod, program string) {
+func (b *BuildFiles) AddImageFiles(p *agent.Pod, program string) {
 	p.Image = map[string]string{}
 	if _, err := os.Stat(filepath.Join(b.Dir, program, "kodata")); err == nil { // ko adds this folder without a Dockerfile
 		p.Image["/var/run/ko"], p.Env["KO_DATA_PATH"] = "kodata", "/var/run/ko"

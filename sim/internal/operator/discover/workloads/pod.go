@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // These are the names of the operator's pod and node.
@@ -27,9 +27,9 @@ const (
 
 // Pod returns the command, arguments, environment and mounts of the container. Leader election is
 // off in it; elects reports whether the container turns it on.
-func (w *Workload) Pod(all []objects.RepositoryObject) (_ lockstep.Pod, elects bool) {
+func (w *Workload) Pod(all []objects.RepositoryObject) (_ agent.Pod, elects bool) {
 	d, c := w.Deployment, w.Container
-	p := lockstep.Pod{
+	p := agent.Pod{
 		Namespace: w.Namespace(), ServiceAccount: d.Spec.Template.Spec.ServiceAccountName,
 		Env: w.env(all), Files: map[string]string{}, Services: services(d, c, all), WorkingDir: c.WorkingDir,
 	}
@@ -61,7 +61,7 @@ func (w *Workload) isProgramPath(arg string) bool {
 //   - KUBECONFIG, which may point to a proxy sidecar that renames kinds
 //
 // It reports whether leader election was on.
-func SimplifyPod(p *lockstep.Pod) (elects bool) {
+func SimplifyPod(p *agent.Pod) (elects bool) {
 	delete(p.Env, "KUBE_CACHE_MUTATION_DETECTOR")
 	delete(p.Env, "KUBECONFIG")
 	for name, value := range p.Env {

@@ -9,15 +9,15 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // certificateFiles are the files that a run puts into each folder of Pod.Certificates.
 var certificateFiles = []string{"tls.crt", "tls.key", "ca.crt", "ca.key"}
 
 // mountVolumes adds the container's mounts to the pod. As in a real pod, a mount hides what the mounts around it have there.
-func (w *Workload) mountVolumes(p *lockstep.Pod, all []objects.RepositoryObject) {
+func (w *Workload) mountVolumes(p *agent.Pod, all []objects.RepositoryObject) {
 	mounts := slices.DeleteFunc(slices.Clone(w.Container.VolumeMounts), func(m corev1.VolumeMount) bool { return m.MountPath == "" })
 	for _, mount := range mounts {
 		v := w.volume(mount.Name)
@@ -114,7 +114,7 @@ func isHiddenByInnerMount(file string, outer corev1.VolumeMount, mounts []corev1
 
 // mountCertificates gives the mount of a Secret the run's certificate. Most mounted Secrets hold one, which cert-manager or
 // the program issues after the installation. secret is nil for a projected volume.
-func mountCertificates(p *lockstep.Pod, mount corev1.VolumeMount, secret *corev1.SecretVolumeSource) {
+func mountCertificates(p *agent.Pod, mount corev1.VolumeMount, secret *corev1.SecretVolumeSource) {
 	inSubPath := func(item corev1.KeyToPath) bool { return strings.HasPrefix(item.Path, path.Clean(mount.SubPath)+"/") }
 	isFile := mount.SubPath != "" && (secret == nil || !slices.ContainsFunc(secret.Items, inSubPath))
 	isOptional := secret != nil && secret.Optional != nil && *secret.Optional // the program creates this Secret itself
@@ -139,7 +139,7 @@ func mountCertificates(p *lockstep.Pod, mount corev1.VolumeMount, secret *corev1
 }
 
 // mountRenamedCertificates adds the certificates and keys to which the items of a Secret's volume give other names.
-func mountRenamedCertificates(p *lockstep.Pod, mount corev1.VolumeMount, secret *corev1.SecretVolumeSource) {
+func mountRenamedCertificates(p *agent.Pod, mount corev1.VolumeMount, secret *corev1.SecretVolumeSource) {
 	if secret == nil {
 		return
 	}

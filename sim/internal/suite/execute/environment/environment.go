@@ -12,6 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
@@ -19,7 +21,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/recorder"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // A RunSetting is what an environment gets from its run.
@@ -27,9 +28,9 @@ type RunSetting struct {
 	*suite.Invocation
 	// Number counts the environments of the run, from 0.
 	Number   int
-	Roles    map[string]lockstep.Role
+	Roles    map[string]coordinator.Role
 	Releases *sync.Map
-	Post     lockstep.Post
+	Post     protocol.Post
 	Remark   func(wire.Remark)
 	// ClockAhead, which may be nil, points to how far the test binary has set its clock ahead.
 	ClockAhead *time.Duration
@@ -53,7 +54,7 @@ type SimulatedEnvironment struct {
 	release  emulation.Release
 	entrance emulation.Entrance
 	// inbox holds the messages that the engine has not seen, and held the requests that it sees only later.
-	inbox []lockstep.Arrival
+	inbox []protocol.Arrival
 	held  []heldRequest
 	// open holds the unanswered requests and the watches, by ID.
 	open map[uint64]connection
@@ -62,7 +63,7 @@ type SimulatedEnvironment struct {
 }
 
 type heldRequest struct {
-	lockstep.Arrival
+	protocol.Arrival
 	until time.Duration
 }
 
@@ -129,16 +130,16 @@ func (e *SimulatedEnvironment) Name() string { return e.name }
 func (e *SimulatedEnvironment) Hash() uint64 { return e.engine.Trace().Hash }
 
 // Note adds a note of the test binary to the trace.
-func (e *SimulatedEnvironment) Note(a lockstep.Arrival) { e.inbox = append(e.inbox, a) }
+func (e *SimulatedEnvironment) Note(a protocol.Arrival) { e.inbox = append(e.inbox, a) }
 
 // UpcomingEvents returns the watch events that are due together with the one of the last turn.
-func (e *SimulatedEnvironment) UpcomingEvents() (actions []lockstep.Action) {
+func (e *SimulatedEnvironment) UpcomingEvents() (actions []protocol.Action) {
 	e.entrance.Do(func() { actions = e.engine.UpcomingEvents() })
 	return actions
 }
 
 // Admit takes a request, and reports whether it is for this cluster. The request's process becomes its actor.
-func (e *SimulatedEnvironment) Admit(a lockstep.Arrival, now time.Duration) bool {
+func (e *SimulatedEnvironment) Admit(a protocol.Arrival, now time.Duration) bool {
 	if fake, ok := e.programs[a.Process]; ok {
 		a.Process, a.Header[wire.HeaderUser], a.Header[wire.HeaderGroup] = fake, "system:kube-controller-manager", "system:masters"
 		a.Header["User-Agent"] = "kube-controller-manager"
@@ -177,12 +178,12 @@ func (e *SimulatedEnvironment) Cancel(id uint64) bool {
 	}
 	delete(e.open, id)
 	e.held = slices.DeleteFunc(e.held, func(h heldRequest) bool { return h.ID == id })
-	e.inbox = append(e.inbox, lockstep.Arrival{Kind: lockstep.Cancel, ID: id})
+	e.inbox = append(e.inbox, protocol.Arrival{Kind: protocol.Cancel, ID: id})
 	return true
 }
 
 // Advance lets the engine work, and returns its actions and the time at which it has more to do.
-func (e *SimulatedEnvironment) Advance(now time.Duration) (_ []lockstep.Action, until time.Duration) {
+func (e *SimulatedEnvironment) Advance(now time.Duration) (_ []protocol.Action, until time.Duration) {
 	isDue := func(h heldRequest) bool { return h.until <= now }
 	for _, h := range e.held {
 		if isDue(h) {
@@ -190,7 +191,7 @@ func (e *SimulatedEnvironment) Advance(now time.Duration) (_ []lockstep.Action, 
 		}
 	}
 	e.held = slices.DeleteFunc(e.held, isDue)
-	var turn lockstep.Turn
+	var turn protocol.Turn
 	e.entrance.Do(func() { turn = e.engine.Quiesced(now, e.inbox) })
 	e.trimTrace()
 	e.inbox = e.inbox[:0]
@@ -204,27 +205,27 @@ func (e *SimulatedEnvironment) Advance(now time.Duration) (_ []lockstep.Action, 
 }
 
 // follow records what an action opens or closes. It gives a program a name that no other cluster uses.
-func (e *SimulatedEnvironment) follow(a *lockstep.Action) {
+func (e *SimulatedEnvironment) follow(a *protocol.Action) {
 	switch a.Kind {
-	case lockstep.Open:
+	case protocol.Open:
 		c := e.open[a.ID]
 		c.isWatch = true
 		e.open[a.ID] = c
-	case lockstep.Respond, lockstep.Fail, lockstep.End:
+	case protocol.Respond, protocol.Fail, protocol.End:
 		delete(e.open, a.ID)
-	case lockstep.Start:
+	case protocol.Start:
 		name := fmt.Sprintf("%s.cluster-%d", a.Process, e.Number+1)
-		e.programs[name], e.Roles[name] = a.Process, lockstep.Role{Program: a.Process}
+		e.programs[name], e.Roles[name] = a.Process, coordinator.Role{Program: a.Process}
 		e.Releases.Store(name, e.release)
 		a.Process = name
 	}
 }
 
 // Stop returns the actions that end the cluster.
-func (e *SimulatedEnvironment) Stop() []lockstep.Action {
+func (e *SimulatedEnvironment) Stop() []protocol.Action {
 	actions := e.Pause()
 	for _, name := range slices.Sorted(maps.Keys(e.programs)) {
-		actions = append(actions, lockstep.Action{Kind: lockstep.Stop, Process: name})
+		actions = append(actions, protocol.Action{Kind: protocol.Stop, Process: name})
 	}
 	return actions
 }

@@ -6,11 +6,11 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // An environment lasts as long as the data of its etcd. Meanwhile any number of kube-apiservers may start and stop.
@@ -47,7 +47,7 @@ func (e *SimulatedEnvironment) StartAPIServer(s *wire.Server, kubernetes kubever
 }
 
 // StopAPIServer returns the actions with which one kube-apiserver stops serving the suite.
-func (e *SimulatedEnvironment) StopAPIServer(address string) []lockstep.Action {
+func (e *SimulatedEnvironment) StopAPIServer(address string) []protocol.Action {
 	e.removeInstance(address)
 	return e.disconnect(func(c connection) bool { return c.address == address })
 }
@@ -59,7 +59,7 @@ func (e *SimulatedEnvironment) removeInstance(address string) {
 }
 
 // Pause returns the actions with which all kube-apiservers stop serving the suite until Resume, because etcd has stopped.
-func (e *SimulatedEnvironment) Pause() []lockstep.Action {
+func (e *SimulatedEnvironment) Pause() []protocol.Action {
 	e.isPaused = true
 	return e.disconnect(func(c connection) bool { return c.address != "" })
 }
@@ -68,15 +68,15 @@ func (e *SimulatedEnvironment) Pause() []lockstep.Action {
 func (e *SimulatedEnvironment) Resume() { e.isPaused = false }
 
 // disconnect returns the actions that end some requests and watches.
-func (e *SimulatedEnvironment) disconnect(ends func(connection) bool) (actions []lockstep.Action) {
+func (e *SimulatedEnvironment) disconnect(ends func(connection) bool) (actions []protocol.Action) {
 	for _, id := range slices.Sorted(maps.Keys(e.open)) {
 		switch c := e.open[id]; {
 		case !ends(c):
 			continue
 		case c.isWatch:
-			actions = append(actions, lockstep.Action{Kind: lockstep.End, ID: id})
+			actions = append(actions, protocol.Action{Kind: protocol.End, ID: id})
 		default:
-			actions = append(actions, lockstep.Action{Kind: lockstep.Fail, ID: id, Error: lockstep.Refused})
+			actions = append(actions, protocol.Action{Kind: protocol.Fail, ID: id, Error: protocol.Refused})
 		}
 		e.Cancel(id)
 	}

@@ -9,10 +9,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/requestlog"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // history is how many writes of each kind the server keeps beyond those of the last 75 s. A real watch cache keeps 100.
@@ -108,7 +108,7 @@ func (s *server) Serve(r *engine.Request) *engine.Response {
 }
 
 // delayOf returns how long a request waits because it creates an object of a new CRD.
-func (s *server) delayOf(a *lockstep.Arrival, now time.Duration) time.Duration {
+func (s *server) delayOf(a *protocol.Arrival, now time.Duration) time.Duration {
 	rest, hasGroup := strings.CutPrefix(a.Path, "/apis/")
 	if a.Method != http.MethodPost || !hasGroup {
 		return 0

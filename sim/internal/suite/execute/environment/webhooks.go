@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/stubs"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // webhooks calls the webhooks that a suite serves.
@@ -21,7 +21,7 @@ import (
 // While one webhook has not answered, the engine repeats the whole request. The earlier webhooks must not see it again: a test
 // may count their calls, and one that adds a random value would give the waiting webhook a new question each time.
 type webhooks struct {
-	post lockstep.Post
+	post protocol.Post
 	// usableBundle is the last caBundle that had a certificate. Nearly every call has the same one.
 	usableBundle string
 	// waiting holds the answered calls of each request that waits for a webhook.
@@ -53,7 +53,7 @@ func (w *webhooks) call(to kind.Webhook, review []byte) (answer []byte, err erro
 	}
 	switch {
 	case errors.Is(err, apiserver.ErrUnserved):
-		return nil, fmt.Errorf("only webhooks on a loopback address can be reached: %w", lockstep.ErrDown)
+		return nil, fmt.Errorf("only webhooks on a loopback address can be reached: %w", protocol.ErrDown)
 	case w.request == nil:
 	case errors.Is(err, engine.ErrUnanswered):
 		w.waiting[w.request] = w.answered

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // Clusters are the clusters of a run. Each method adds a step to a trace, and returns before that step is executed.
@@ -84,11 +84,11 @@ func (s *ProbeScript) Wrote(w suite.RecordedWrite) {
 func (s *ProbeScript) Queued(o suite.QueueOperation) {
 	s.run.Queues = append(s.run.Queues, o)
 	switch o.Op {
-	case lockstep.QueueGet:
+	case protocol.QueueGet:
 		s.activity.begins(o.Worker())
-	case lockstep.QueueDone:
+	case protocol.QueueDone:
 		s.activity.ends(o.Worker())
-	case lockstep.QueueAddAfter, lockstep.QueueRateLimited:
+	case protocol.QueueAddAfter, protocol.QueueRateLimited:
 		s.activity.requeues(o.At, o.Delay)
 	}
 }

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 type revision map[string]any
@@ -109,7 +109,7 @@ func TestOnlyAPacedTestWaitsBeforeItsStop(t *testing.T) {
 func TestAPacedTestWaitsForAShortRequeue(t *testing.T) {
 	for delay, isAwaited := range map[time.Duration]bool{5 * time.Second: true, time.Minute: false} {
 		s := newStage(wire.PlannedProbe{Action: wire.ProbeEnqueue, After: "second", IsPaced: true})
-		s.script.Queued(suite.QueueOperation{Op: lockstep.QueueAddAfter, Delay: delay})
+		s.script.Queued(suite.QueueOperation{Op: protocol.QueueAddAfter, Delay: delay})
 		waited := s.stop(wire.ProbeStop{}, "first")
 		if (waited > delay) != isAwaited {
 			t.Errorf("the test has waited %v beside a requeue after %v", waited, delay)

@@ -66,7 +66,7 @@ const WithSubtests = "/..."
 // HeaderOrigin holds the Origin of an API request, as JSON.
 const HeaderOrigin = "Vmreplay-Origin"
 
-// SourceCache is the source of the lockstep note about a read from a cache. Its operation is the kind, a space and the
+// SourceCache is the source of the note about a read from a cache. Its operation is the kind, a space and the
 // object's key, and its text is the Origin as JSON. The key of a list has no name.
 const SourceCache = "(cache)"
 
@@ -74,7 +74,7 @@ const SourceCache = "(cache)"
 // key, because the notes of one instant are sorted by their keys.
 const FoundNothing = " (nothing)"
 
-// SourceError is the source of the lockstep note whose text is the error that a reconcile has returned.
+// SourceError is the source of the note whose text is the error that a reconcile has returned.
 const SourceError = "(error)"
 
 // An Origin is the code that makes a request or reads from a cache.

@@ -16,7 +16,7 @@ const (
 	EnvSettings = "VMREPLAY_TEST_SETTINGS"
 	// StandInAssets begins the name of the folder that vmreplay provides if KUBEBUILDER_ASSETS is not set.
 	StandInAssets = "vmreplay-assets"
-	// Process is the name of the test binary in a lockstep run.
+	// Process is the name of the test binary in a bubble.
 	Process = "suite"
 )
 
@@ -80,7 +80,7 @@ const (
 	ActorController = "controller"
 )
 
-// A GuestEvent is the JSON argument of a lockstep call. Exactly one field is set, apart from Blocks and Test.
+// A GuestEvent is the JSON argument of a call to the engine. Exactly one field is set, apart from Blocks and Test.
 type GuestEvent struct {
 	// RefusedProgram names a program that has not started because of BinarySettings.PrivateFiles.
 	RefusedProgram string           `json:",omitempty"`

@@ -13,9 +13,9 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/agent/view"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/lockstep"
 )
 
 // ErrNoNamespaces means that this machine cannot isolate a suite.
@@ -59,7 +59,7 @@ func Run(ctx context.Context, c RealCase) (*RealResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	release, err := lockstep.IsolateCommand(cmd)
+	release, err := view.IsolateCommand(cmd)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNoNamespaces, err)
 	}

@@ -1,0 +1,2 @@
+// Package filewatch gives the file watchers of a program their events when all goroutines are blocked, before virtual time advances.
+package filewatch

@@ -1,0 +1,43 @@
+package agent
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+)
+
+// EnvPod is the environment variable that names the file read by GivenPod. It lets one binary serve
+// an installation that starts the same program several times with different arguments.
+const EnvPod = "VMREPLAY_POD"
+
+// podJSON is the JSON form of a Pod. Files are bytes because they may be binary.
+type podJSON struct {
+	Pod
+	Files map[string][]byte
+}
+
+// MarshalPod encodes a pod for GivenPod.
+func MarshalPod(p Pod) ([]byte, error) {
+	text := podJSON{Pod: p, Files: map[string][]byte{}}
+	for name, content := range p.Files {
+		text.Files[name] = []byte(content)
+	}
+	return json.Marshal(text)
+}
+
+// GivenPod reads the pod from the file that EnvPod names.
+func GivenPod() Pod {
+	var text podJSON
+	content, err := os.ReadFile(os.Getenv(EnvPod))
+	if err == nil {
+		err = json.Unmarshal(content, &text)
+	}
+	if err != nil {
+		panic(fmt.Sprintf("lockstep.GivenPod: expected a file with a pod in $%s: %v", EnvPod, err))
+	}
+	text.Pod.Files = map[string]string{}
+	for name, content := range text.Files {
+		text.Pod.Files[name] = string(content)
+	}
+	return text.Pod
+}
