@@ -16,7 +16,7 @@ import (
 
 // folders lists the folders of sim/internal from the bottom up. docs/contributing/architecture.md says what each holds.
 var folders = []string{
-	"migrate", "util", "verdict",
+	"agent", "migrate", "util", "verdict",
 	"run", "oracle", "simulator", // the simulator
 	"operator", "build", "finding", "search", // what all sources of cases share
 	"scenario", "suite", "history", // the sources of cases
