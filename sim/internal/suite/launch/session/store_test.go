@@ -63,7 +63,7 @@ func TestDamageIsReported(t *testing.T) {
 
 func TestOnlyTheUsersVariablesIdentifyARun(t *testing.T) {
 	usual := HashVariables([]string{"A=1", "B=2", "PWD=/a"})
-	if HashVariables([]string{"B=2", "A=0", "A=1", "PWD=/b"}) != usual {
+	if HashVariables([]string{"B=2", "A=0", "A=1", "PWD=/b", "GINKGO_LIFELINE_ID=14:7"}) != usual {
 		t.Error("expected neither the order nor the shell's own variables to matter")
 	}
 	if HashVariables([]string{"A=1", "B=3"}) == usual {

@@ -50,15 +50,16 @@ func (s *TestSession) OwnVariables(self string) []string {
 	return []string{envSession + "=" + s.dir, wire.EnvHost + "=" + self, execute.RunnerProtocol}
 }
 
-// shellVariables change between two equal commands of one script.
-var shellVariables = []string{"_", "PWD", "OLDPWD", "SHLVL"}
+// transientVariables change between two equal starts. A shell sets the first four, and the ginkgo command names a new pipe for
+// each process.
+var transientVariables = []string{"_", "PWD", "OLDPWD", "SHLVL", "GINKGO_LIFELINE_FD", "GINKGO_LIFELINE_ID"}
 
 // HashVariables identifies the user's variables without storing them, because they may hold credentials.
 func HashVariables(env []string) string {
 	values := map[string]string{}
 	for _, entry := range env {
 		name, value, _ := strings.Cut(entry, "=")
-		if !slices.Contains(shellVariables, name) {
+		if !slices.Contains(transientVariables, name) {
 			values[name] = value
 		}
 	}
