@@ -29,7 +29,7 @@ setup() {
   cp -r runner second
   cp -r runner third
   mkdir .ginkgo
-  echo '{"plans": {"all": {"run": [{"packages": ["./..."], "procs": 2}]}}}' >.ginkgo/plans.jsonc
+  echo '{"plans": {"all": {"max-procs": 2, "run": [{"packages": ["./..."], "procs": 2}]}}}' >.ginkgo/plans.jsonc
   local flag
   for flag in -r -plan=all; do
     vmreplay test --simulate -- go tool ginkgo "$flag"

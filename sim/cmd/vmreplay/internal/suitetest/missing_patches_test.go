@@ -30,9 +30,18 @@ func TestTheExampleDoesWithoutEachOptionalPatch(t *testing.T) {
 				return vmreplayTest(t, example, append([]string{"-vet=off"}, args...)...).with(build.EnvWithoutPatches + "=" + p.Name)
 			}
 			if night.Enabled() {
-				test("./...").expect(exitOK, `\d+ passed, 0 failed, 0 skipped`)
+				plain := test("./...")
+				if p.Capability == capability.Certificates { // a started program rejects those of an earlier date
+					plain.expect(exitInconclusive, "TestProgramUsesTheCluster fails .* without certificates")
+					plain = vmreplay(t, example, "test", "-vet=off", "./...").with(build.EnvWithoutPatches + "=" + p.Name)
+				}
+				plain.expect(exitOK, `\d+ passed, 0 failed, 0 skipped`)
 			}
-			want := []string{`"An account gets the pull secret of its registry" fails +bug of the controller`, `accounts_test.go:22`}
+			class := "bug of the controller"
+			if p.Capability == capability.QueueTracing || p.Capability == capability.Resync { // the blame lacks a control run
+				class = "undecided race"
+			}
+			want := []string{`"An account gets the pull secret of its registry" fails +` + class, `accounts_test.go:22`}
 			if slices.Contains(patchesWithFallbacks, p.Name) {
 				want = append(want, "lacks the capability "+string(p.Capability))
 			}
