@@ -1,6 +1,7 @@
 package debug
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -25,6 +27,21 @@ func TestLoopback(t *testing.T) {
 		if got, err := loopback(address); got != want || (err == nil) != (want != "") {
 			t.Errorf("%s: want %q, got %q, %v", address, want, got, err)
 		}
+	}
+}
+
+func TestTheControllersOutputIsMasked(t *testing.T) {
+	mask.LearnSecret(map[string]any{"stringData": map[string]any{"password": "dummy-of-a-session"}})
+	var shown strings.Builder
+	var o output
+	fmt.Fprintln(&o, "before the stop")
+	o.sendTo(&shown)
+	for _, piece := range []string{"login dummy-of", "-a-session\nlast dummy-", "of-a-session"} {
+		fmt.Fprint(&o, piece)
+	}
+	o.sendTo(nil)
+	if want := "login masked-secret\nlast masked-secret"; shown.String() != want {
+		t.Errorf("want %q, got %q", want, shown.String())
 	}
 }
 

@@ -1,6 +1,7 @@
 package debug
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -16,13 +17,14 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 )
 
 // A Console connects a session to the user.
 type Console struct {
 	// In and Out belong to Delve's terminal client. Out also receives what the controller logs and prints
-	// after the stop.
+	// after the stop. Only that is masked: the client needs the terminal, and shows the variables that the user asks for.
 	In, Out *os.File
 	// Interactive leaves Ctrl-C to the terminal client, which pauses the controller with it. Otherwise it
 	// ends the session.
@@ -38,10 +40,12 @@ type SessionEnd struct {
 	Hash     uint64
 }
 
-// An output discards what the controller writes until it gets a destination.
+// An output masks what the controller writes, and discards it until there is a destination.
 type output struct {
 	mu sync.Mutex
 	to io.Writer
+	// unfinished is the start of a line, which may end within a secret.
+	unfinished []byte
 }
 
 func (o *output) Write(p []byte) (int, error) {
@@ -50,12 +54,24 @@ func (o *output) Write(p []byte) (int, error) {
 	if o.to == nil {
 		return len(p), nil
 	}
-	return o.to.Write(p)
+	o.unfinished = append(o.unfinished, p...)
+	return len(p), o.pass(bytes.LastIndexByte(o.unfinished, '\n') + 1)
+}
+
+// pass writes the first n bytes that are held back.
+func (o *output) pass(n int) error {
+	if n == 0 {
+		return nil
+	}
+	_, err := (&mask.Stream{To: o.to}).Write(o.unfinished[:n])
+	o.unfinished = o.unfinished[n:]
+	return err
 }
 
 func (o *output) sendTo(w io.Writer) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	_ = o.pass(len(o.unfinished)) // the session is over
 	o.to = w
 }
 
