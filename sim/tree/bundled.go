@@ -108,8 +108,14 @@ func (s *Subject) Program() (p bundle.BundledProgram, err error) {
 	packages, err := s.binaries.Builder.Go.ListPackages([]string{"-e"}, nil)
 	p.Packages = map[string]string{}
 	for i := range packages {
-		if listed := &packages[i]; !listed.Standard && listed.Dir != "" {
+		listed := &packages[i]
+		if !listed.Standard && listed.Dir != "" {
 			p.Packages[listed.ImportPath] = listed.Dir
+		}
+		if listed.Module != nil && listed.Module.Main {
+			for _, file := range listed.Files() {
+				p.Inputs = append(p.Inputs, filepath.Join(listed.Dir, file))
+			}
 		}
 	}
 	return p, err

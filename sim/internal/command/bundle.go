@@ -100,12 +100,6 @@ func (b *bundler) findRepository() error {
 // adds the sources.
 func (b *bundler) addFiles() error {
 	subject := b.head.Subject
-	var sources []string
-	for _, program := range b.manifest.Programs {
-		for _, file := range program.Sources {
-			sources = append(sources, file.Path)
-		}
-	}
 	own := []string{userfile.Absolute(subject.ProjectPath()), subject.GuessesPath()}
 	if subject.Home != "" {
 		own = append(own, userfile.Absolute(subject.Home))
@@ -115,7 +109,7 @@ func (b *bundler) addFiles() error {
 			own = append(own, filepath.Join(b.root, file))
 		}
 	}
-	listed := slices.Concat(b.untracked.BuildInputs(sources), b.untracked.Within(own...))
+	listed := slices.Concat(b.untracked.BuildInputs(b.manifest.Programs), b.untracked.Within(own...))
 	if b.isTracked {
 		tracked, err := bundle.Tracked(b.head.Scope.Context(), b.root)
 		if err != nil {

@@ -6,10 +6,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-
-	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 )
 
 // Untracked chooses what a bundle needs among files that git does not track. Any other such file may hold the user's
@@ -20,48 +17,17 @@ type Untracked struct {
 	Files []string
 }
 
-var (
-	moduleFile = regexp.MustCompile(`^go\.(mod|sum|work|work\.sum)$`)
-	// compiledFile matches what the go command may compile beside the Go files of a package.
-	compiledFile = regexp.MustCompile(`\.(c|cc|cpp|h|hpp|s|S|syso)$`)
-	embedLine    = regexp.MustCompile(`(?m)^\s*//go:embed (.+)$`)
-	embedPattern = regexp.MustCompile("\"[^\"]+\"|`[^`]+`|\\S+")
-)
+var moduleFile = regexp.MustCompile(`^go\.(mod|sum|work|work\.sum)$`)
 
-// BuildInputs returns the files that the go command reads for the packages of some Go files, which are absolute paths.
-func (u Untracked) BuildInputs(sources []string) []string {
-	folders := map[string]bool{}
-	for _, file := range sources {
-		folders[filepath.Dir(file)] = true
-	}
+// BuildInputs returns the files that the go command reads for some programs.
+func (u Untracked) BuildInputs(programs []BundledProgram) []string {
 	needed := map[string]bool{}
-	for _, name := range u.Files {
-		file := filepath.Join(u.Root, name)
-		if folders[filepath.Dir(file)] && source.IsCode(file) {
+	for i := range programs {
+		for _, file := range programs[i].Inputs {
 			needed[file] = true
-			for _, embedded := range embeddedBy(file) {
-				needed[embedded] = true
-			}
 		}
 	}
-	return u.matching(func(file string) bool {
-		isCompiled := folders[filepath.Dir(file)] && compiledFile.MatchString(file)
-		return isCompiled || moduleFile.MatchString(filepath.Base(file)) || u.isWithin(file, needed)
-	})
-}
-
-func embeddedBy(file string) (paths []string) {
-	text, _ := os.ReadFile(file) // the packer reports that
-	for _, line := range embedLine.FindAllSubmatch(text, -1) {
-		for _, pattern := range embedPattern.FindAllString(string(line[1]), -1) {
-			if unquoted, err := strconv.Unquote(pattern); err == nil {
-				pattern = unquoted
-			}
-			matches, _ := filepath.Glob(filepath.Join(filepath.Dir(file), strings.TrimPrefix(pattern, "all:"))) // the build has succeeded
-			paths = append(paths, matches...)
-		}
-	}
-	return paths
+	return u.matching(func(file string) bool { return needed[file] || moduleFile.MatchString(filepath.Base(file)) })
 }
 
 // Within returns the files that are among some absolute paths, or in those folders.

@@ -11,7 +11,7 @@ import (
 
 func TestOnlyInputsAreChosenAmongUntrackedFiles(t *testing.T) {
 	u := Untracked{Root: testfiles.New(t, map[string]string{
-		"go.mod": "", "cmd/main.go": "//go:embed pages \"a b.txt\"\n", "cmd/a b.txt": "", "cmd/pages/index.html": "", "cmd/pages/.env": "", "cmd/token.txt": "",
+		"go.mod": "", "cmd/main.go": "", "cmd/pages/index.html": "", "cmd/pages/.env": "", "cmd/token.txt": "",
 		"notes/scratch.go": "", ".env": "", "kubeconfig": "kind: Config", "admin.yaml": "kind: Config", "credentials.json": `{"key": "dummy"}`,
 		"config/kustomization.yaml": "secretGenerator: [{envs: [login.env]}]", "config/login.env": "", "config/login.yaml": "kind: Secret\ndata: {}", "config/role.yaml": "kind: Role",
 		"chart/Chart.yaml": "", "chart/values.yaml": "", "chart/.env": "", "login.sh": "",
@@ -20,8 +20,9 @@ func TestOnlyInputsAreChosenAmongUntrackedFiles(t *testing.T) {
 	u.Files, err = allFiles(u.Root)
 	must(t, err)
 	sources := []string{"chart/Chart.yaml", "chart/values.yaml", "cmd/main.go", "config/kustomization.yaml", "config/role.yaml", "notes/scratch.go"}
+	program := BundledProgram{Inputs: []string{filepath.Join(u.Root, "cmd/main.go"), filepath.Join(u.Root, "cmd/pages/index.html"), "/elsewhere/main.go"}}
 	for name, c := range map[string]struct{ got, want []string }{
-		"the build": {u.BuildInputs([]string{filepath.Join(u.Root, "cmd/main.go")}), []string{"cmd/a b.txt", "cmd/main.go", "cmd/pages/index.html", "go.mod"}},
+		"the build": {u.BuildInputs([]BundledProgram{program}), []string{"cmd/main.go", "cmd/pages/index.html", "go.mod"}},
 		"sources":   {u.Sources(), sources},
 	} {
 		if diff := cmp.Diff(c.want, c.got); diff != "" {

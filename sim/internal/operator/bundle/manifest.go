@@ -67,8 +67,9 @@ type BundledProgram struct {
 	Modules []string `json:"modules"`
 	// Packages are the folders of the packages outside the standard library that it imports, by import path.
 	Packages map[string]string `json:"packages"`
-	// CRDFiles are the files in Modules that hold CRDs. They are needed only to write a bundle.
-	CRDFiles []string `json:"-"`
+	// CRDFiles are the files in Modules that hold CRDs, and Inputs those that the go command compiles or embeds for the
+	// packages of the program's own module. They are needed only to write a bundle.
+	CRDFiles, Inputs []string `json:"-"`
 }
 
 // A BundledFile is a Go file of a program's own module.
