@@ -21,6 +21,21 @@ func summaryOf(results ...suite.SuiteResult) *PlainSummary {
 	return &PlainSummary{Records: records, Verdict: judge.Plain(judge.FinishedCommand{Records: records})}
 }
 
+func TestTwoSuitesWithoutRequestsHaveDifferentTraces(t *testing.T) {
+	traceOf := func(module, dir string) string {
+		s := summaryOf(suite.SuiteResult{})
+		s.Records.Runs[0].Traced.Module.Path, s.Records.Runs[0].Traced.Dir = module, dir
+		return s.TracedCommand(false).Trace
+	}
+	first := traceOf("one", "/m/a")
+	if again := traceOf("one", "/m/a"); again != first {
+		t.Errorf("expected the trace %s again, found %s", first, again)
+	}
+	if traceOf("one", "/m/b") == first || traceOf("other", "/m/a") == first {
+		t.Errorf("expected another trace than %s for another package, and for another module", first)
+	}
+}
+
 func TestTheHeadlineAndTheReportsFollowTheVerdict(t *testing.T) {
 	first := wire.Test{Kind: wire.GoTest, Name: "TestFirst"}
 	second := wire.Test{Kind: wire.GoTest, Name: "TestSecond"}
