@@ -21,6 +21,9 @@ func TestTrySavesOnlyItsFindings(t *testing.T) {
 	}
 	expect(t, strings.Fields("run vmreplay/found --trees vmreplay/found/_operator/trees.yaml"), exitFailed, "1 run: 0 as expected")
 	expect(t, []string{"run"}, exitFailed, "1 run: 0 as expected")
+	r.try("--budget 1", exitFailed, "this is a saved finding") // a budget of 1 searches nothing
+	r.commitAll()
+	expect(t, strings.Fields("diff HEAD"), exitFailed, "passes on neither revision")
 	expect(t, strings.Fields("run --label tour --quiet"), exitOK)
 	r.guard("mine", `configmaps().exists(c, c.metadata.name.startsWith("example-"))`)
 	expect(t, []string{"run"}, exitFailed, "2 runs: 1 as expected")

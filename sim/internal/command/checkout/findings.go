@@ -30,10 +30,9 @@ func AddUnlistedFindings(p *project.File, t *scenario.Trees) (files []string) {
 	if dir == "" || p.Findings != "" {
 		return nil
 	}
-	folder := workspace.UsualFindings(dir)
-	files = scenario.SavedFindings(&project.File{Findings: folder})
+	files = workspace.SavedFindings(p, dir)
 	isDescribed := len(p.Trees) > 0 || t.Dir+t.File+t.Binding != ""
-	if trees := workspace.TreesBeside(folder); len(files) > 0 && !isDescribed && userfile.Exists(trees) {
+	if trees := workspace.TreesBeside(workspace.UsualFindings(dir)); len(files) > 0 && !isDescribed && userfile.Exists(trees) {
 		t.File = trees
 	}
 	return files

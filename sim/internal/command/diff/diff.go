@@ -20,6 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
@@ -59,7 +60,8 @@ func (c *WorkingChange) ProjectScenarios() (files []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, path := range scenario.ScenariosOf(p, cmp.Or(c.Dir, checkout.Repository(), dir)) {
+	repository := cmp.Or(c.Dir, checkout.Repository(), dir)
+	for _, path := range scenario.ScenariosOf(p, repository) {
 		if entries, err := os.ReadDir(path); err == nil && !slices.ContainsFunc(entries, isVisible) {
 			continue
 		}
@@ -71,7 +73,7 @@ func (c *WorkingChange) ProjectScenarios() (files []string, _ error) {
 			files = append(files, source.Path())
 		}
 	}
-	return append(files, scenario.SavedFindings(p)...), nil
+	return append(files, workspace.SavedFindings(p, repository)...), nil
 }
 
 func isVisible(e os.DirEntry) bool { return !strings.HasPrefix(e.Name(), ".") }

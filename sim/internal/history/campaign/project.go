@@ -8,6 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
@@ -38,8 +39,14 @@ type ProjectFiles struct {
 // that the user wrote or edited, and the saved findings. No time limit may end it, because a regression test that is
 // left out would pass.
 func (pf *ProjectFiles) Replay(t *loop.T) {
-	if !pf.Subject.HasProjectFiles() && pf.Setups == "" || t.Stopped() {
+	runsScenarios := pf.Subject.HasProjectFiles() || pf.Setups != ""
+	paths := workspace.SavedFindings(pf.Subject.Project, pf.Subject.Operator.Dir)
+	runsFindings := len(paths) > 0 && len(pf.Subject.Selected.Scenarios) == 0
+	if !runsScenarios && !runsFindings || t.Stopped() {
 		return
+	}
+	if runsScenarios {
+		paths = append(pf.projectScenarios(), paths...)
 	}
 	if pf.Subject.Tree != nil && !pf.Subject.ProjectIsCurrent() && len(pf.Subject.Choice.Args) == 0 {
 		pf.Log.Notifyf(render.Warning, "the installation has changed since init, so vmreplay run starts the operator differently; vmreplay init updates %s", pf.Subject.Project.Path)
@@ -50,7 +57,7 @@ func (pf *ProjectFiles) Replay(t *loop.T) {
 		source := pf.Subject.SourceTree()
 		selection.CRDs = source.KindFiles()
 	}
-	for _, path := range slices.Concat(pf.projectScenarios(), scenario.SavedFindings(pf.Subject.Project)) {
+	for _, path := range paths {
 		if t.Stopped() {
 			break
 		}

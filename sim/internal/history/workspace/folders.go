@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -106,6 +107,12 @@ func (w *Folders) ChooseUsual() error {
 		return fmt.Errorf("--save: %w", err)
 	}
 	return nil
+}
+
+// SavedFindings returns the saved findings of the repository in dir. If its project file names no folder for them, they are
+// where --save puts them.
+func SavedFindings(p *project.File, dir string) []string {
+	return scenario.SavedFindings(&project.File{Findings: cmp.Or(p.Findings, UsualFindings(dir))})
 }
 
 // UsualFindings returns the folder of findings that init gives the repository in dir.

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -22,7 +23,8 @@ import (
 // --out, that place is the project's own file for the finding, or else the user's cache. A doubtful finding always
 // goes to the cache, because a regression test would fail the project's gate.
 func (w *Folders) Store(about *finding.Report, f *finding.Finding, draft finding.Draft) error {
-	own := filepath.Join(w.Subject.Project.Findings, about.SavedName(f)+".yaml")
+	p, dir := w.Subject.Project, w.Subject.Operator.Dir
+	own := filepath.Join(cmp.Or(p.Findings, UsualFindings(dir)), about.SavedName(f)+".yaml")
 	switch undoubted := f.Doubt == ""; {
 	case undoubted && w.Found != "":
 		_, absent := os.Lstat(w.pathOf(about, f))
@@ -33,7 +35,7 @@ func (w *Folders) Store(about *finding.Report, f *finding.Finding, draft finding
 			w.created = append(w.created, f.File)
 		}
 		explore.Index(f, w.recordOf(f.File))
-	case undoubted && slices.Contains(scenario.SavedFindings(w.Subject.Project), own):
+	case undoubted && slices.Contains(SavedFindings(p, dir), own):
 		w.Adopt(f, own)
 	default:
 		w.Cache(f, func(cached *Folders) error { return cached.save(about, f, draft) })
