@@ -242,8 +242,18 @@ func mistakeIDs(d *cause.Diagnosis) (all []string) {
 // DoubtNovelty makes a finding doubtful because it may be a known one under another ID: the search was stopped before
 // it had shrunk and diagnosed the failure. As a new finding, it could fail a gate for a bug that is accepted.
 func (f *Finding) DoubtNovelty() {
-	f.Doubt, f.Remedy = "more time to tell whether it is new", "give --for more time, or let the command finish"
+	f.Doubt, f.Remedy = needsNovelty, RemedyOfTime
 }
+
+// The values of Finding.Doubt and Finding.Remedy for an analysis that was cut short. Stored reports hold them, so none may change.
+const (
+	needsNovelty   = "more time to tell whether it is new"
+	NeedsShrinking = "more time to tell which of its faults it needs"
+	RemedyOfTime   = "give --for more time, or let the command finish"
+)
+
+// IsUnsettled reports whether a finding is doubtful only because the search has ended before its analysis.
+func (f *Finding) IsUnsettled() bool { return f.Doubt == needsNovelty || f.Doubt == NeedsShrinking }
 
 // A Draft is the failing scenario of a finding, before it is saved.
 type Draft interface {

@@ -39,6 +39,7 @@ func (s *Session) Judge(result *SessionResult) *verdict.Record {
 	record := verdict.NewRecord()
 	record.Add(&result.Planned)
 	if s.UpdateBaseline {
+		recordUnsettled(record, result.Reports, consequence.Unknown)
 		recordInconclusiveRuns(record, result.Reports)
 	} else {
 		RecordFindings(record, result.Reports, s.FailOn)
@@ -59,7 +60,23 @@ func RecordFindings(record *verdict.Record, reports []*finding.Report, gate cons
 			}
 		}
 	}
+	recordUnsettled(record, reports, gate)
 	recordInconclusiveRuns(record, reports)
+}
+
+// recordUnsettled leaves no verdict for a failure that was seen, and that a finished analysis could have made fail the gate.
+func recordUnsettled(record *verdict.Record, reports []*finding.Report, gate consequence.Level) {
+	for _, r := range reports {
+		for i := range r.Findings {
+			settled := r.Findings[i]
+			settled.Doubt = ""
+			settled.MarkIntroduced()
+			if f := &r.Findings[i]; f.IsUnsettled() && fails(r, &settled, gate) {
+				item := verdict.Item{Kind: verdict.Requirement, Name: "the analysis of " + f.ID}
+				record.Set(item, verdict.Unfinished, "the search ended before it had finished the analysis of "+f.ID+": "+f.Remedy)
+			}
+		}
+	}
 }
 
 func recordInconclusiveRuns(record *verdict.Record, reports []*finding.Report) {

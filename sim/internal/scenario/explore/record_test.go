@@ -25,6 +25,7 @@ func TestTheRecordOfASearch(t *testing.T) {
 	unchanged := func(*finding.Report) {}
 	fresh := withFinding(finding.Finding{ID: "0badc0de", Consequence: consequence.Minor})
 	outage := withFinding(finding.Finding{ID: "0badc0de", Consequence: consequence.Outage})
+	unsettled := withFinding(finding.Finding{ID: "0badc0de", Consequence: consequence.Drift, Doubt: finding.NeedsShrinking})
 	introduced := func(add func(*finding.Report)) func(*finding.Report) {
 		return func(r *finding.Report) {
 			add(r)
@@ -48,6 +49,9 @@ func TestTheRecordOfASearch(t *testing.T) {
 		{name: "a new finding", report: fresh, code: 1, headline: "1 new finding"},
 		{name: "a known finding", report: withFinding(finding.Finding{ID: "0badc0de", Known: &finding.Known{}})},
 		{name: "a doubtful finding", report: withFinding(finding.Finding{ID: "0badc0de", Doubt: "an answer"})},
+		{name: "an analysis is cut short", report: unsettled, code: 3, headline: "no verdict"},
+		{name: "an analysis below the gate is cut short", session: regression, report: unsettled},
+		{name: "an update accepts no failure without its analysis", session: Session{UpdateBaseline: true}, report: unsettled, code: 3},
 		{name: "a finding below the gate", session: Session{FailOn: consequence.Drift}, report: fresh},
 		{name: "an outage without a base advises", session: regression, report: outage},
 		{name: "a change introduces an outage", session: regression, report: introduced(outage), code: 1},

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
@@ -57,7 +58,7 @@ func (ref *Reference) JudgeUnfinished(faults int) Doubt {
 	case ref.Obstacle != nil:
 		return ref.Obstacle.Doubt
 	case faults > 1:
-		return Doubt{Needs: "more time to tell which of its faults it needs", Remedy: "give --for more time, or let the command finish"}
+		return Doubt{Needs: finding.NeedsShrinking, Remedy: finding.RemedyOfTime}
 	}
 	return Doubt{}
 }
