@@ -83,6 +83,10 @@ func TestASearchWaitsForARetry(t *testing.T) {
 	withoutRetry := strings.Replace(readFile(t, "main.go"), "!reconcile(name);", "!reconcile(name) && wait < time.Second;", 1)
 	write(t, ".", map[string]string{"main.go": withoutRetry})
 	expect(t, strings.Fields("explore order.yaml --budget 30 --jobs 1 --first"), exitFailed, "ServiceAccount a is not created")
+
+	withResync := strings.Replace(withoutRetry, "				time.Sleep(wait)\n			}\n", "				time.Sleep(wait)\n			}\n			time.Sleep(10 * time.Minute)\n			reconcile(name)\n", 1)
+	write(t, ".", map[string]string{"main.go": withResync})
+	expect(t, strings.Fields("explore order.yaml --budget 30 --jobs 1 --first"), exitFailed, "the state recovers after 10m")
 }
 
 func TestAMissingKeyLeavesAVerdictUnlessItIsMisspelled(t *testing.T) {

@@ -45,7 +45,7 @@ func (r *Report) join(o *Report) error {
 	}
 	r.Source = cmp.Or(r.Source, o.Source) // the shard of an earlier release has none
 	if o.Source != "" && r.Source != o.Source {
-		return fmt.Errorf("shards %s and %s searched different code or scenarios: expected the source %q, found %q: run all shards on one commit",
+		return fmt.Errorf("shards %s and %s searched different code or scenarios: expected the source %q, found %q: run all shards on one commit, with the same fixtures and variables",
 			joinInts(r.Shards), joinInts(o.Shards), r.Source, o.Source)
 	}
 	if err := r.joinPlan(o); err != nil {

@@ -203,7 +203,7 @@ func (one *faultSearch) query() *faults.Query {
 	s := one.searcher
 	q := s.Session.Query(one.start, s.Session.Options)
 	q.Task, q.Course = one.task, &one.earlier.course
-	q.Setting.AwaitsRetries = one.scenario == nil // the author's scenario; the oracles of a generated one have their own patience
+	q.Setting.AwaitsRetries = one.scenario == nil || one.guided == nil // a reported symptom counts even if it recovers
 	q.Found = func(running *faults.Search, f *finding.Finding) {
 		err := one.report(running, f)
 		s.Triage.Findings.Unsaved = errors.Join(s.Triage.Findings.Unsaved, err)
@@ -306,13 +306,14 @@ func (s *Searcher) searchFile(t *loop.T, selection scenario.Selection, path stri
 
 // recall returns workers that take the outcomes of schedules from the Memory, or add them there.
 func (s *Searcher) recall(p *faults.Player, workers faults.WorkerSet) (all faults.WorkerSet) {
-	scenario, err := s.Scratch.Key(p.Story.Pos.File)
+	files, err := s.Scratch.Key(p.Story.Pos.File)
 	if err != nil {
 		return workers
 	}
+	outer := scenario.HashOfOuterInputs(p.Story)
 	for _, play := range workers {
 		all = append(all, func(schedule fault.Schedule) (*faults.ScheduleOutcome, error) {
-			key := shard.KeyOf([]byte("schedule"), scenario[:], []byte(p.Identify(schedule)))
+			key := shard.KeyOf([]byte("schedule"), files[:], outer, []byte(p.Identify(schedule)))
 			o, err := s.Runner.Memory.Outcome(key, func() (*faults.ScheduleOutcome, error) { return play(schedule) })
 			if err == nil && s.Division != nil { // the merge tells the causes apart, which takes further runs
 				o.Cause = cause.Cause{}

@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -38,7 +39,13 @@ func (s *RunFolder) version() shard.RunKey {
 	if rbac := s.Subject.Operator.RBAC; rbac != nil {
 		allowed = rbac.Allow
 	}
-	return shard.KeyOf(s.key[:], fmt.Append(nil, allowed))
+	fromShell, _ := mask.ShellVariables(s.Subject.Operator.Pod.Env) // opening the program reports a missing one
+	all := []map[string]string{fromShell}
+	for i := range s.Subject.Operator.Companions {
+		fromShell, _ = mask.ShellVariables(s.Subject.Operator.Companions[i].Pod.Env)
+		all = append(all, fromShell)
+	}
+	return shard.KeyOf(s.key[:], fmt.Appendf(nil, "%q %q", allowed, all))
 }
 
 // Identity identifies the operator and vmreplay, for the header of a journal.

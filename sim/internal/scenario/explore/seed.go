@@ -31,6 +31,7 @@ type Seed struct {
 // digest returns the value of finding.Report.Source.
 func (s *Seed) digest() (string, error) {
 	text, err := fs.ReadFile(s.Source.FS, s.Source.Name)
+	text = append(text, scenario.HashOfOuterInputs(s.Scenario)...)
 	if s.Tree != nil {
 		text = append(text, source.Digest(userfile.Absolute(s.Tree.Module))...)
 	}

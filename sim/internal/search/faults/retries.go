@@ -1,7 +1,6 @@
 package faults
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -26,7 +25,8 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 	if len(failed) == 0 || slices.ContainsFunc(failed, isLasting) {
 		return r
 	}
-	retrying := retryingProcesses(p.analyzer.Cause(r).State, keysAtEnd(p.Story, r.Trace), p.reference.keys, p.underTest)
+	deadline := p.analyzer.FirstFailed(r).At
+	retrying := retryingProcesses(p, r, deadline)
 	if len(retrying) == 0 {
 		return r
 	}
@@ -37,7 +37,7 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 		return r
 	}
 	isUndecided := func(k check.Result) bool { return k.Vacuous && slices.Contains(failed, k.Name) }
-	if slices.ContainsFunc(later.Checks, isUndecided) || !retriesAfter(later.Trace, p.analyzer.FirstFailed(r).At, retrying) {
+	if slices.ContainsFunc(later.Checks, isUndecided) || !retriesAfter(later.Trace, deadline, retrying) {
 		return r
 	}
 	repaired := *r
@@ -46,19 +46,26 @@ func (p *Player) awaitRetries(r *run.Result, c loop.Case) *run.Result {
 	return &repaired
 }
 
-// retryingProcesses returns the processes that may have a retry due at the end of a failing run. The work queues tell a retry from a
-// resync, which would hide a missing requeue or watch. A controller without a traced queue may always be in its back-off.
-func retryingProcesses(state check.State, keys, withoutFaults map[queueKey]*check.Key, underTest map[string]bool) map[string]bool {
-	if state == check.KeyDropped || state == check.KeyLost {
+// retryingProcesses returns the processes that may have a retry due after the deadline of a failing run, each with the latest time
+// of that retry. The work queues tell a retry from a resync, which would hide a missing requeue or watch. Without a traced queue
+// only the time does: a back-off that doubles never waits for longer than it has been failing.
+func retryingProcesses(p *Player, r *run.Result, deadline time.Duration) map[string]time.Duration {
+	if state := p.analyzer.Cause(r).State; state == check.KeyDropped || state == check.KeyLost {
 		return nil
 	}
-	processes := maps.Clone(underTest)
+	processes := map[string]time.Duration{}
+	if faultsEnd := deadline - p.Bound; 2*faultsEnd > deadline {
+		for process := range p.underTest {
+			processes[process] = 2 * faultsEnd
+		}
+	}
+	keys := keysAtEnd(p.Story, r.Trace)
 	for id := range keys {
 		delete(processes, id.process)
 	}
 	for id, key := range keys {
-		if key.AwaitsRetry(withoutFaults[id]) {
-			processes[id.process] = true
+		if key.AwaitsRetry(p.reference.keys[id]) {
+			processes[id.process] = r.Trace.End + consequence.PastBackoff
 		}
 	}
 	return processes
@@ -67,19 +74,19 @@ func retryingProcesses(state check.State, keys, withoutFaults map[queueKey]*chec
 // reactionTime is how long after a watch event a write counts as a reaction to that event.
 const reactionTime = 10 * time.Second
 
-// retriesAfter reports whether the first write of some processes after a deadline is a retry, and no reaction to a new event. A
-// neighbour's time-out may bring such an event, and so wake a controller that has dropped its work.
-func retriesAfter(t *engine.Trace, deadline time.Duration, processes map[string]bool) bool {
+// retriesAfter reports whether the first write of some processes after a deadline is in time for a retry, and no reaction to a new
+// event. A neighbour's time-out may bring such an event, and so wake a controller that has dropped its work.
+func retriesAfter(t *engine.Trace, deadline time.Duration, latest map[string]time.Duration) bool {
 	lastEvent := map[string]time.Duration{}
 	for i := range t.Steps {
 		s := &t.Steps[i]
 		switch {
-		case s.At < deadline || !processes[s.Point.Process]:
+		case s.At < deadline || latest[s.Point.Process] == 0:
 		case cause.IsDelivery(s) && !check.Heartbeat(engine.Ref{Kind: s.Point.Kind}, nil):
 			lastEvent[s.Point.Process] = s.At
 		case run.IsSignificant(s):
 			at, hasEvent := lastEvent[s.Point.Process]
-			return !hasEvent || s.At-at > reactionTime
+			return s.At <= latest[s.Point.Process] && (!hasEvent || s.At-at > reactionTime)
 		}
 	}
 	return false

@@ -58,6 +58,8 @@ func TestAReactionToAnEventIsNoRetry(t *testing.T) {
 		return engine.Step{At: at, Point: engine.Point{Process: "ctl", Verb: engine.VerbDeliver, Kind: "Pod", Detail: engine.Modified}}
 	}
 	write := engine.Step{At: 15 * time.Minute, Point: engine.Point{Process: "ctl", Verb: "update", Kind: "Pod"}, Changes: []engine.Change{{Ref: engine.Ref{Kind: "Pod"}}}}
+	resync := write
+	resync.At += time.Second
 	for name, c := range map[string]struct {
 		steps   []engine.Step
 		isRetry bool
@@ -65,9 +67,10 @@ func TestAReactionToAnEventIsNoRetry(t *testing.T) {
 		"a write without an event": {[]engine.Step{event(time.Second), write}, true},
 		"long after an event":      {[]engine.Step{event(2 * time.Minute), write}, true},
 		"right after an event":     {[]engine.Step{event(write.At - time.Millisecond), write}, false},
+		"too late for a back-off":  {[]engine.Step{event(time.Second), resync}, false},
 		"no write":                 {[]engine.Step{event(time.Second)}, false},
 	} {
-		if got := retriesAfter(&engine.Trace{Steps: c.steps}, time.Minute, map[string]bool{"ctl": true}); got != c.isRetry {
+		if got := retriesAfter(&engine.Trace{Steps: c.steps}, time.Minute, map[string]time.Duration{"ctl": write.At}); got != c.isRetry {
 			t.Errorf("%s: want %v, got %v", name, c.isRetry, got)
 		}
 	}

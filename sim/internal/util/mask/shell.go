@@ -59,3 +59,13 @@ func IsListed(name string) bool {
 	defer mutex.Unlock()
 	return known.listed[name]
 }
+
+// ListedValues returns NAME=value for each variable that ShellVariables has returned, for a hash of the inputs of runs.
+func ListedValues() (all []string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	for _, name := range slices.Sorted(maps.Keys(known.listed)) {
+		all = append(all, name+"="+os.Getenv(name))
+	}
+	return all
+}
