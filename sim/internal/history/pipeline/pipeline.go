@@ -14,6 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 )
 
@@ -107,6 +108,7 @@ func (p *Pipeline) openSubject() error {
 	if err := subject.Find(o.Dir, initFolder); err != nil {
 		return err
 	}
+	mask.AddRepository(subject.Operator.Dir)
 	if err := p.Folders.Choose(o.Keep, o.Search.Out, initFolder); err != nil {
 		return err
 	}

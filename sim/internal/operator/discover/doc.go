@@ -54,6 +54,7 @@
 //
 // A chart needs its Chart.yaml. It gets its default values, even if the README's command sets others. What a chart
 // generates at random is replaced by a fixed value, and a certificate or key by a valid one of the same algorithm.
+// What it computes for a Secret, such as a hash, is replaced by a dummy of the same length.
 // Remote bases and chart dependencies are not downloaded. Samples, objects that the API server rejects, and Helm's
 // hooks are not installed, except pre-install and post-install hooks other than Jobs and Pods.
 //

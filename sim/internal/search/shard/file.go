@@ -12,6 +12,7 @@ import (
 	"hash/crc32"
 	"io"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
@@ -24,7 +25,7 @@ const Extension = ".shard"
 // journal ends with a record under endKey.
 const magic = "vmreplay shard\n"
 
-// A record is a key, the length of the value and a checksum, followed by the compressed value.
+// A record is the label of a key, the length of the value and a checksum, followed by the compressed and sealed value.
 const recordHead = sha256.Size + 4 + 4
 
 // A RunKey is a hash of all inputs of a run.
@@ -48,8 +49,8 @@ type span struct{ offset, length int64 }
 // A file is an open journal. Only the places of its values are in memory.
 type file struct {
 	*os.File
-	header   *Header // nil if not even that was written
-	values   map[RunKey]span
+	header   *Header         // nil if not even that was written
+	values   map[RunKey]span // by label
 	finished bool
 	// whole is the length of the part that is neither cut off nor damaged.
 	whole int64
@@ -105,12 +106,13 @@ func skipRecord(in io.Reader) (key RunKey, length int64, _ error) {
 
 // record returns the record of a value. It compresses with w.
 func record(w *flate.Writer, key RunKey, value []byte) []byte {
-	buffer := bytes.NewBuffer(make([]byte, recordHead))
-	w.Reset(buffer)
+	var buffer bytes.Buffer
+	w.Reset(&buffer)
 	_, _ = w.Write(value) // a buffer takes everything
 	_ = w.Close()
-	all := buffer.Bytes()
-	copy(all, key[:])
+	all := slices.Concat(make([]byte, recordHead), key.seal(buffer.Bytes()))
+	label := key.label()
+	copy(all, label[:])
 	binary.BigEndian.PutUint32(all[sha256.Size:], uint32(len(all)-recordHead))
 	binary.BigEndian.PutUint32(all[recordHead-4:], crc32.Update(crc32.ChecksumIEEE(all[:recordHead-4]), crc32.IEEETable, all[recordHead:]))
 	return all
@@ -118,11 +120,15 @@ func record(w *flate.Writer, key RunKey, value []byte) []byte {
 
 // get returns the value of a key. It returns nil if there is none or it cannot be read: the run is then made again.
 func (f *file) get(key RunKey) []byte {
-	at, ok := f.values[key]
+	at, ok := f.values[key.label()]
 	if !ok {
 		return nil
 	}
-	value, err := io.ReadAll(flate.NewReader(io.NewSectionReader(f, at.offset, at.length)))
+	sealed := make([]byte, at.length)
+	if _, err := f.ReadAt(sealed, at.offset); err != nil {
+		return nil
+	}
+	value, err := io.ReadAll(flate.NewReader(bytes.NewReader(key.unseal(sealed))))
 	if err != nil {
 		return nil
 	}

@@ -97,7 +97,7 @@ func (j *ShardJournal) size() int64 {
 // Put appends a value. After an error it writes nothing more, and returns that error.
 // It leaves out a value that cannot be masked, whose run is then made again.
 func (j *ShardJournal) Put(key RunKey, value []byte) error {
-	value, isMasked := mask.Record(j.Path(), value)
+	value, isMasked := mask.RecordToSeal(j.Path(), value)
 	if !isMasked {
 		return nil
 	}
@@ -106,7 +106,7 @@ func (j *ShardJournal) Put(key RunKey, value []byte) error {
 	all := record(j.compressor, key, value)
 	at := span{j.file.whole + recordHead, int64(len(all) - recordHead)}
 	if j.write(all); j.err == nil {
-		j.file.values[key] = at
+		j.file.values[key.label()] = at
 	}
 	return j.err
 }

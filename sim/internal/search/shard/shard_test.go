@@ -2,6 +2,7 @@ package shard
 
 import (
 	"bytes"
+	"compress/flate"
 	"errors"
 	"fmt"
 	"io"
@@ -105,6 +106,23 @@ func TestJournalSurvivesACutOrADamagedByteAnywhere(t *testing.T) {
 				t.Fatalf("at byte %d: want the undisturbed journal, got another", at)
 			}
 		}
+	}
+}
+
+func TestOnlyTheInputsOfARunOpenItsResult(t *testing.T) {
+	path, _ := run(t, t.TempDir(), header(1), true)
+	whole, err := os.ReadFile(path)
+	must(t, err)
+	if own := key(10); bytes.Contains(whole, own[:]) {
+		t.Error("the journal has the key of a result")
+	}
+	var readable []byte
+	for at := range whole {
+		text, _ := io.ReadAll(flate.NewReader(bytes.NewReader(whole[at:])))
+		readable = append(readable, text...)
+	}
+	if !bytes.Contains(readable, []byte("v1.0.0")) || bytes.Contains(readable, value(10)) {
+		t.Errorf("want the header readable and no result, got %q", readable)
 	}
 }
 

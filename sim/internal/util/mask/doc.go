@@ -19,8 +19,8 @@
 //	masked-password-5d41402a    any other secret, in a scenario: the repository has it beside the word "password"
 //
 // Capitals after "masked" name the escapes of the value. Restore puts the values back when a file is read, so a saved
-// finding replays. A scenario keeps a value that no file of the repository has, such as a hash that Helm has computed,
-// because nothing could restore that value.
+// finding replays. A Secret's value that no file of the repository has gets the stand-in of a variable such as
+// VMREPLAY_VALUE_PASSWORD, unless it is MadeUp.
 //
 // # Ordinary values
 //

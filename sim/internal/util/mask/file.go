@@ -54,7 +54,10 @@ func editable(path, text string) string {
 			case isReport:
 				return known.inReport(s, letters)
 			}
-			return restorable(s, letters)
+			if standIn := restorable(s, letters); standIn != "" || known.mayKeep(path, s) {
+				return standIn
+			}
+			return known.asVariable(s).standIn(letters)
 		}))
 	}
 	return out.String()
@@ -73,9 +76,50 @@ func (r *registry) restorable(path string) replacer {
 	}
 }
 
-// Record masks a record of a journal, which may be binary. ok is false if RestoreRecord would not return the same bytes.
-// The record must then be left out.
+// mayKeep reports whether a saved scenario tells nothing new by holding a value. One that only the operator's pod has
+// is a guess, or comes from the user's files.
+func (r *registry) mayKeep(path string, s *secret) bool {
+	if s.isAmong(r.madeUp) || !s.isAmong(r.ofSecrets) {
+		return true
+	}
+	const gap = "\x00" // for a secret within the value, which gets its own stand-in
+	rest := r.replace(s.Value, func(inner *secret, _ string) string {
+		if inner == s {
+			return ""
+		}
+		return gap
+	})
+	isNew := func(piece string) bool { return len(piece) >= minOther && !r.origins.have(path, piece) }
+	if rest != s.Value && !slices.ContainsFunc(strings.Split(rest, gap), isNew) {
+		return true
+	}
+	return r.origins.have(path, s.Value)
+}
+
+// valuePrefix begins a variable that gives a value of a Secret which no file has.
+const valuePrefix = "VMREPLAY_VALUE_"
+
+// asVariable returns a variable for a value that nothing else could restore. This process can still read the file whole.
+func (r *registry) asVariable(s *secret) *secret {
+	name := valuePrefix + strings.ToUpper(s.Name)
+	variable := &secret{Value: s.Value, Origin: fromVariable, Name: name}
+	for n := 2; cmp.Or(r.named[variable.standIn("")], s.Value) != s.Value; n++ {
+		variable.Name = fmt.Sprint(name, "_", n)
+	}
+	r.named[variable.standIn("")] = s.Value
+	return variable
+}
+
+// Record masks a record of a journal, which may be binary. ok is false if a secret would remain, or if RestoreRecord would
+// not return the same bytes. The record must then be left out.
 func Record(path string, record []byte) (_ []byte, ok bool) {
+	masked, ok := RecordToSeal(path, record)
+	return masked, ok && Text(string(masked)) == string(masked)
+}
+
+// RecordToSeal is Record for a caller that encrypts the result. It leaves in what nothing could restore, such as a password
+// that the operator has generated.
+func RecordToSeal(path string, record []byte) (_ []byte, ok bool) {
 	mutex.Lock()
 	defer mutex.Unlock()
 	if !known.update() {

@@ -1,6 +1,7 @@
 package mask
 
 import (
+	"cmp"
 	"encoding/base64"
 	"io"
 	"maps"
@@ -116,6 +117,7 @@ func LearnSecret(object map[string]any) {
 			if decoded, err := base64.StdEncoding.DecodeString(value); field == "data" && err == nil {
 				value = string(decoded)
 			}
+			known.ofSecrets[strings.TrimSpace(value)] = true
 			known.learn(secret{Value: value, Origin: fromCluster, Name: key, IsCredential: IsCredentialName(key)}, true)
 		}
 	}
@@ -154,6 +156,24 @@ func Public(value string) {
 	mutex.Lock()
 	defer mutex.Unlock()
 	known.publish(value)
+}
+
+// MadeUp lets saved scenarios hold a value of a Secret that vmreplay has made up, or has put together from the repository.
+// Unlike a Public value, it stays masked in reports, and so does each secret within it.
+func MadeUp(value string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	known.madeUp[strings.TrimSpace(value)] = true
+}
+
+// AddRepository names the folder of an operator, which need not be the working directory. A saved scenario may hold what
+// the files there have.
+func AddRepository(dir string) {
+	mutex.Lock()
+	defer mutex.Unlock()
+	if root := cmp.Or(rootOf(dir), dir); !slices.Contains(known.origins.ofOperators, root) {
+		known.origins.ofOperators = append(known.origins.ofOperators, root)
+	}
 }
 
 // PublicWithin is Public for each known value in some texts, such as the names of tests.

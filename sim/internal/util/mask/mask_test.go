@@ -124,8 +124,8 @@ func TestASavedScenarioGetsItsValuesBack(t *testing.T) {
 	learn("password", inRepository)
 	learn("key", generated)
 	saved := File(path, fmt.Appendf(nil, "# %s\ndata: %s\nother: %[1]s\nenv: %[3]q\narg: dummy-flag-0815\n", generated, spell(inRepository, "B"), os.Getenv("API_TOKEN")))
-	if strings.Count(string(saved), "dummy") != 1 || strings.Contains(string(saved), spell(inRepository, "B")) {
-		t.Fatalf("want only the value that nothing could restore, got\n%s", saved)
+	if strings.Contains(string(saved), "dummy") || strings.Contains(string(saved), spell(inRepository, "B")) {
+		t.Fatalf("want no value, got\n%s", saved)
 	}
 	if own := []byte("password: " + inRepository + "\nmore: 1\n"); !bytes.Equal(File(filepath.Join(dir, "login.yaml"), own), own) {
 		t.Error("want the user's own file to keep its value")
@@ -144,6 +144,43 @@ func TestASavedScenarioGetsItsValuesBack(t *testing.T) {
 	begin(t)
 	if got := restoredYAML(t, path, saved); got["arg"] != "dummy-flag-0816" {
 		t.Errorf("want the flag from its variable, got %q", got)
+	}
+}
+
+func TestASavedScenarioHoldsNoValueThatTheRepositoryLacks(t *testing.T) {
+	const first, second, constant, invented = "dummy-of-the-run", "dummy-of-another-run", "a-constant-of-the-code", "https://made-up.example"
+	t.Chdir(t.TempDir())
+	begin(t)
+	AddRepository(testfiles.New(t, map[string]string{"main.go": `const engine = "` + constant + `"`}))
+	MadeUp(invented)
+	LearnPod([]string{"-token=guess-4711"}, nil)
+	for _, value := range []string{first, second, constant, invented} {
+		learn("db.key", value)
+	}
+	text := fmt.Appendf(nil, "a: %s\nb: %s\nc: %s\nd: %s guess-4711\n", first, spell(second, "B"), constant, invented)
+	saved := File("found.yaml", text)
+	want := fmt.Sprintf("a: masked-VMREPLAY_VALUE_DB_KEY-variable\nb: %s\nc: %s\nd: %s guess-4711\n", spell("masked-VMREPLAY_VALUE_DB_KEY_2-variable", "B"), constant, invented)
+	if string(saved) != want || string(File("found.yaml", text)) != want {
+		t.Fatalf("want\n%sgot\n%s", want, saved)
+	}
+	if got := Restore("found.yaml", saved); !bytes.Equal(got, text) || Text(invented) != hidden {
+		t.Errorf("want the same command to read all values, and to report none, got\n%s", got)
+	}
+
+	t.Setenv("VMREPLAY_VALUE_DB_KEY", first)
+	begin(t)
+	if got, lacking := restoredYAML(t, "found.yaml", saved), Lacking()["found.yaml"]; got["a"] != first || len(lacking) != 1 || !strings.Contains(lacking[0], "DB_KEY_2") {
+		t.Errorf("want one value from its variable and advice about the other, got %q and %q", got, lacking)
+	}
+}
+
+func TestOnlyASealedRecordHoldsAValueThatNothingRestores(t *testing.T) {
+	t.Chdir(t.TempDir())
+	begin(t)
+	learn("password", "dummy-of-the-run")
+	_, isPlain := Record("a.journal", []byte("dummy-of-the-run"))
+	if _, isSealed := RecordToSeal("a.shard", []byte("dummy-of-the-run")); isPlain || !isSealed {
+		t.Errorf("want only the sealed record kept, got %t and %t", isPlain, isSealed)
 	}
 }
 

@@ -21,6 +21,8 @@ type registry struct {
 	seen map[[2]string]bool
 	// public holds the values that hide nothing although a Secret may hold them.
 	public map[string]bool
+	// ofSecrets holds the whole values of Secrets, and madeUp those that only reports mask.
+	ofSecrets, madeUp map[string]bool
 	// flags holds the values of all flags of the command, by stand-in. A saved file may name one that looks like no credential.
 	flags map[string]string
 	// lacking holds, by path, what to do about each variable and flag that a file needs and the command lacks.
@@ -48,7 +50,7 @@ func newRegistry() *registry {
 	r := &registry{
 		secrets: map[string]*secret{}, named: map[string]string{}, seen: map[[2]string]bool{},
 		public: map[string]bool{}, listed: map[string]bool{}, warned: map[string]bool{},
-		flags: map[string]string{}, lacking: map[string][]string{},
+		flags: map[string]string{}, lacking: map[string][]string{}, ofSecrets: map[string]bool{}, madeUp: map[string]bool{},
 	}
 	for _, value := range ownValues {
 		r.public[value] = true

@@ -24,10 +24,19 @@ const (
 // repositories finds the values that a saved scenario has copied from the user's other files, such as a manifest, the values
 // of a chart or the scenario that was searched.
 type repositories struct {
-	// files lists the manifests, settings and small other files below each root.
-	files map[string][]string
+	// files lists the files below each root.
+	files map[string][]listedFile
+	// ofOperators holds the roots of AddRepository.
+	ofOperators []string
+	// hasValue caches whether a file below a root has a value.
+	hasValue map[[2]string]bool
 	// values maps a root and a word to the values beside that word, by digest.
 	values map[[2]string]map[string]string
+}
+
+type listedFile struct {
+	path string
+	size int64
 }
 
 // digest tells nothing to a reader of a saved scenario, who has the repository with the value too.
@@ -54,7 +63,6 @@ func (r *repositories) wordBeside(path string, s *secret) string {
 // repository of a file, and in that of the working directory.
 func (r *repositories) valuesBeside(path, word string) map[string]string {
 	if r.values == nil {
-		r.files = map[string][]string{}
 		r.values = map[[2]string]map[string]string{}
 	}
 	roots := []string{rootOf(filepath.Dir(path)), rootOf(".")}
@@ -64,15 +72,13 @@ func (r *repositories) valuesBeside(path, word string) map[string]string {
 	}
 	r.values[key] = map[string]string{}
 	for _, root := range slices.Compact(roots) {
-		if _, isListed := r.files[root]; !isListed && root != "" {
-			r.files[root] = settingsBelow(root)
-		}
-		for _, file := range r.files[root] {
-			isSettings := settingsFile.MatchString(filepath.Base(file))
-			if !isSettings && word != wholeValue {
+		for _, file := range r.filesOf(root) {
+			isSettings := settingsFile.MatchString(filepath.Base(file.path))
+			mayBeValue := word == wholeValue && file.size <= maxValueSize && filepath.Ext(file.path) != ".go"
+			if !isSettings && !mayBeValue {
 				continue
 			}
-			text, _ := os.ReadFile(file) // no value was copied from a file that cannot be read
+			text, _ := os.ReadFile(file.path) // no value was copied from a file that cannot be read
 			if isSettings {
 				maps.Copy(r.values[key], valuesIn(string(text), word))
 			}
@@ -82,6 +88,43 @@ func (r *repositories) valuesBeside(path, word string) map[string]string {
 		}
 	}
 	return r.values[key]
+}
+
+// have reports whether some file has a value anywhere, as a Go constant or the enum of a CRD may. It looks where
+// valuesBeside does, and in the repositories of the operators.
+func (r *repositories) have(path, value string) bool {
+	if r.hasValue == nil {
+		r.hasValue = map[[2]string]bool{}
+	}
+	return slices.ContainsFunc(append([]string{rootOf(filepath.Dir(path)), rootOf(".")}, r.ofOperators...), func(root string) bool {
+		key := [2]string{root, value}
+		if _, isKnown := r.hasValue[key]; !isKnown {
+			r.hasValue[key] = anyHas(r.filesOf(root), value)
+		}
+		return r.hasValue[key]
+	})
+}
+
+func anyHas(files []listedFile, value string) bool {
+	spellings := []string{value, spell(value, "J"), spell(value, "B"), spell(value+"\n", "B")}
+	return slices.ContainsFunc(files, func(file listedFile) bool {
+		content, _ := os.ReadFile(file.path) // no value was copied from a file that cannot be read
+		text := string(content)
+		if strings.Contains(value, "\n") {
+			text += strings.Join(blocksIn(text), "")
+		}
+		return slices.ContainsFunc(spellings, func(one string) bool { return strings.Contains(text, one) })
+	})
+}
+
+func (r *repositories) filesOf(root string) []listedFile {
+	if r.files == nil {
+		r.files = map[string][]listedFile{}
+	}
+	if _, isListed := r.files[root]; !isListed && root != "" {
+		r.files[root] = filesBelow(root)
+	}
+	return r.files[root]
 }
 
 // rootOf returns the root of the checkout that has a folder, else that of its module or project, else "".
@@ -104,7 +147,7 @@ func rootOf(dir string) (root string) {
 
 var settingsFile = regexp.MustCompile(`\.(ya?ml|json|env|properties|toml|ini|conf)$|^\.env\.`)
 
-func settingsBelow(root string) (files []string) {
+func filesBelow(root string) (files []listedFile) {
 	entries := 0
 	_ = filepath.WalkDir(root, func(path string, entry fs.DirEntry, _ error) error { // what cannot be read has no values
 		entries++
@@ -114,13 +157,9 @@ func settingsBelow(root string) (files []string) {
 			return fs.SkipAll
 		case entry.IsDir() && slices.Contains([]string{".git", ".cache", "vendor", "node_modules"}, entry.Name()):
 			return fs.SkipDir
-		case entry.Type().IsRegular() && filepath.Ext(path) != ".go":
-			limit := int64(maxValueSize)
-			if settingsFile.MatchString(entry.Name()) {
-				limit = maxFileSize
-			}
-			if info, err := entry.Info(); err == nil && info.Size() <= limit {
-				files = append(files, path)
+		case entry.Type().IsRegular():
+			if info, err := entry.Info(); err == nil && info.Size() <= maxFileSize {
+				files = append(files, listedFile{path, info.Size()})
 			}
 		}
 		return nil

@@ -102,3 +102,16 @@ func (s secret) withParts(isWhole bool) (all []*secret) {
 	}
 	return all
 }
+
+// isAmong reports whether the secret is one of some values, or a part of one.
+func (s *secret) isAmong(values map[string]bool) bool {
+	if values[s.Value] || s.Part == 0 {
+		return values[s.Value]
+	}
+	for value := range values {
+		if strings.Contains(value, s.Value) {
+			return true
+		}
+	}
+	return false
+}

@@ -24,6 +24,10 @@ type RenderedChart struct {
 	Objects []objects.RepositoryObject
 	Missing []string // messages about what could not be rendered
 	Partial bool     // a template was left out or stubbed, so objects may be missing
+
+	// source and values are what the objects were rendered from.
+	source *chart.Chart
+	values any
 }
 
 // Render renders the chart in a folder of the repository dir. If that yields no CRDs, it tries
@@ -42,7 +46,7 @@ func Render(dir, folder string, values map[string]any) (r *RenderedChart, set st
 
 // RenderWith renders a chart with the user's values, and with the value named set, if any, set to
 // true. It replaces what the chart generates at random, such as passwords and certificates, so that
-// runs are repeatable.
+// runs are repeatable, and what it computes for its Secrets.
 func RenderWith(dir, folder string, values map[string]any, set string) (*RenderedChart, error) {
 	one, err := renderOnce(dir, folder, values, set)
 	if err != nil {
@@ -55,6 +59,7 @@ func RenderWith(dir, folder string, values map[string]any, set string) (*Rendere
 	for i := range min(len(one.Objects), len(other.Objects)) {
 		one.Objects[i].Object, _ = replaceRandom(one.Objects[i].Object, other.Objects[i].Object).(map[string]any)
 	}
+	replaceComputed(one, filepath.IsLocal(folder))
 	return one, nil
 }
 
@@ -80,6 +85,7 @@ func renderOnce(dir, folder string, user map[string]any, set string) (*RenderedC
 	if err != nil {
 		return nil, err
 	}
+	r.source, r.values = c, given["Values"]
 	texts, err := r.execute(c, folder, given)
 	if err != nil {
 		return nil, err

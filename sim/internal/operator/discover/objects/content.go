@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/placeholders"
+	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 
 // secretTypes holds the keys of each built-in type of Secret that a user creates. ca.crt is optional in Kubernetes,
@@ -54,7 +55,7 @@ func (o *RepositoryObject) Data() map[string]string {
 	return all
 }
 
-// WithData returns a copy of a Secret or ConfigMap in which some keys have the given values.
+// WithData returns a copy of a Secret or ConfigMap in which some keys have the given values, which vmreplay has made up.
 func (o RepositoryObject) WithData(values map[string]string) RepositoryObject {
 	o.Unstructured = *o.DeepCopy()
 	MoveStringData(&o)
@@ -64,6 +65,7 @@ func (o RepositoryObject) WithData(values map[string]string) RepositoryObject {
 	}
 	for key, value := range values {
 		if o.GetKind() == "Secret" {
+			mask.MadeUp(value)
 			value = base64.StdEncoding.EncodeToString([]byte(value))
 		}
 		data[key] = value
