@@ -29,6 +29,8 @@ var memorySockets = &patch.Patch{
 			if l.ok() && l.fd.listener != nil {
 				return l.fd.listener.Accept()
 			}`),
+		// An assertion that such a connection is a *TCPConn therefore panics.
+		patch.Func("runtime/iface.go", "panicdottypeE").Prepend(`reportBadAssertion(have, want)`),
 		patch.Func("net/tcpsock_posix.go", "TCPConn.readFrom").Prepend(`
 			if c.fd.conn != nil {
 				return genericReadFrom(c, r)
