@@ -29,6 +29,9 @@ var lacks = []struct {
 	{wire.NoDescriptor, "*, because a simulated socket has no descriptor"},
 	{wire.OwnSignal, "to deliver a signal, because a simulated suite gets none"},
 	{wire.EarlyClock, "a certificate that is valid from *, because the suite's clock is earlier"},
+	{wire.ProgramClock, "* the suite's clock, and the test passes if that clock starts at the real time"},
+	{wire.ProgramPort, "to reach *, where a started program may listen, because that needs namespaces, the address 127.0.0.1 and a program that still runs"},
+	{wire.ConnType, "a connection of the type *, because a simulated one has its own type, with the methods CloseRead and CloseWrite"},
 }
 
 func isLack(r wire.Remark) bool {
@@ -92,7 +95,7 @@ func (r *SuiteResult) RemedyFor(test wire.Test, noCluster bool) string {
 	if r.lacksOf(test) == nil {
 		return capability.Remedy
 	}
-	needsMoreThanDate := slices.ContainsFunc(r.lacksOf(test), func(r wire.Remark) bool { return r.Kind != wire.EarlyClock })
+	needsMoreThanDate := slices.ContainsFunc(r.lacksOf(test), func(r wire.Remark) bool { return r.Kind != wire.EarlyClock && r.Kind != wire.ProgramClock })
 	if !needsMoreThanDate {
 		return "pass --date now"
 	}

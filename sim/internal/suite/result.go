@@ -18,6 +18,8 @@ type SuiteResult struct {
 	EndedByFramework bool `json:",omitempty"`
 	// Detail explains the endings Hung and Abandoned.
 	Detail string
+	// RefusesProgram reports that the run was abandoned at the start of a program, which the system cannot isolate.
+	RefusesProgram bool `json:"-"`
 	// Stacks holds the stacks of a run that has hung, beginning with the goroutines that Detail names.
 	Stacks string `json:"-"`
 	// Unfinished lists the innermost tests that were running at the end, and Places the lines at which they were.

@@ -241,6 +241,7 @@ func (d *driver) handle(_, _, _ string, args []string) ([]byte, error) {
 		d.progress.noteGinkgo()
 		return nil, d.runner.await(e.Await)
 	case e.RefusedProgram != "":
+		d.progress.RefusesProgram = true
 		d.fail(isolation.DescribeRefusal(e.RefusedProgram, d.confined.refusal.Error()))
 	case e.Remark != nil:
 		d.progress.remark(*e.Remark)

@@ -80,7 +80,7 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 			return
 		}
 		if r.StuckBy != "" {
-			l.note(NoteNoVerdict, result, "the replay of %s got stuck: %s", id, r.StuckBy)
+			l.note(NoteNoVerdict, result, "the replay of %s has no verdict: %s", id, r.StuckBy)
 			return
 		}
 		l.note(NoteNoVerdict, result, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, ReplayCommand(id))

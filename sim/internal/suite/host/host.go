@@ -111,7 +111,9 @@ func runBinary(ctx context.Context, t *testing.T, s *session.TestSession, binary
 		c.Module = traced.Module
 		record.Explanations = repeat.Failures(limited, t, c, r, r.Took)
 	}
-	if !r.HasVerdict() { // the binary itself has printed nothing about its end
+	if r.HasVerdict() {
+		repeat.CheckClock(limited, t, c, r)
+	} else { // the binary itself has printed nothing about its end
 		ending.Print(streams.Stderr, r, s.WorkDir, s.UserTempDir)
 	}
 	record.SuiteResult = *r

@@ -61,6 +61,8 @@ func (j *judgement) enterBinary(run *session.SuiteRecord, index int) {
 	mayFailForLack := endsOutsideTests || failsOutsideTests
 	lack := reasonOfLack(run, "the test binary fails", wire.Test{})
 	switch {
+	case run.HasEnded && run.Ending == suite.Abandoned:
+		j.record.Set(item, verdict.Unreliable, "no verdict: a suite did not run to its end: "+run.Detail)
 	case !run.HasEnded || !run.HasVerdict():
 		j.record.Set(item, verdict.Unreliable, "no verdict: a suite did not run to its end")
 	case run.RejectsFlags():

@@ -121,7 +121,7 @@ func TestOne(t *testing.T) { t.Log(sql.Drivers()) }
 func TestFIPSModeIsRefused(t *testing.T) {
 	dir := moduleWithTests(t, map[string]string{"sound": ""})
 	test := vmreplayTest(t, dir, "--simulate", "-vet=off", "./sound").with("GODEBUG=fips140=on")
-	test.expect(exitInconclusive, "expected FIPS mode to be off")
+	test.expect(exitInconclusive, "the run was abandoned", "did not run to its end: expected FIPS mode to be off")
 }
 
 func TestBrokenPatchThatEnvtestRequires(t *testing.T) {

@@ -48,7 +48,7 @@ func TestNoRepetitionLeavesAContainerBehind(t *testing.T) {
 	log = filepath.Join(dir, "asked for")
 	trace := regexp.MustCompile(`trace (\w+)`).FindStringSubmatch(notes)[1]
 	vmreplay(t, suiteFixture, "show", trace).with("CONTAINER_LOG="+log).expect(exitFailed, `get +Pass default/one +404`)
-	prebuilt(t, suiteFixture, troubles, "-test.run=Container", "--budget=1").with("CONTAINER_LOG=" + log).expect(exitFailed)
+	prebuilt(t, suiteFixture, troubles, "-test.run=Container", "--budget=1").with("CONTAINER_LOG="+log).expect(exitInconclusive, `a search gives sh private copies`)
 	if _, err := os.Stat(log); err == nil {
 		t.Errorf("want show and the search to start no container, got\n%s", contentOf(t, log))
 	}

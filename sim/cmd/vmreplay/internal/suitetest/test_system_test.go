@@ -97,7 +97,7 @@ func TestOutsideServersAreReasonsAndNoFindings(t *testing.T) {
 	simulatedPackage(t, "./testdata/outside").with(env...).expect(exitFailed, append(reasons, ` 0 passed`)...)
 
 	reasons = append(reasons, `cannot reach database\.invalid;`) // and nothing that earlier tests have tried
-	out, _ := simulatedPackage(t, "./testdata/outside", "--budget=2", "--format=json").with(env...).expect(exitFailed, reasons...)
+	out, _ := simulatedPackage(t, "./testdata/outside", "--budget=2", "--format=json").with(env...).expect(exitInconclusive, reasons...)
 	var reports []struct{ Findings []json.RawMessage }
 	if err := json.Unmarshal([]byte(out), &reports); err != nil || len(reports) != 1 || len(reports[0].Findings) > 0 {
 		t.Errorf("want one report without findings, got the error %v and\n%s", err, out)

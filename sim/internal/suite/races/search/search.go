@@ -208,6 +208,7 @@ func (s *suiteSearch) referenceRound() planning.SearchRound {
 // noteBroken reports a test that has failed in the reference run.
 func (s *suiteSearch) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.TestRun) {
 	broken := races.FailedOf(test, suite.OutsideNeeds(r.RemarksOn(test.Test)))
+	broken.IsolationDoubt = r.IsolationDoubt(test)
 	if lack := r.LackOf(test.Test); lack != "" {
 		broken.FollowsLack = true
 		broken.Reason = cmp.Or(broken.Reason, lack) + "; " + r.RemedyFor(test.Test, s.Suite.NoCluster)

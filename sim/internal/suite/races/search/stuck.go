@@ -11,6 +11,10 @@ import (
 // noteStuck records a run of a round that has no verdict. The round counts once, however many of its parts get stuck.
 func (s *suiteSearch) noteStuck(of *planning.SearchRound, r *suite.SuiteResult) {
 	s.runner.AccountFor(r)
+	if r.RefusesProgram && s.options.Goal == nil {
+		denyVerdict(s, "schedule %d has no verdict: %s", of.Number, r.Detail)
+		return
+	}
 	if !of.WasStuck {
 		s.Stuck++
 	}
