@@ -24,6 +24,10 @@ func TestTrySavesOnlyItsFindings(t *testing.T) {
 	r.try("--budget 1", exitFailed, "this is a saved finding") // a budget of 1 searches nothing
 	r.commitAll()
 	expect(t, strings.Fields("diff HEAD"), exitFailed, "passes on neither revision")
+	const trees = "vmreplay/found/_operator/trees.yaml"
+	r.replace(trees, "./cmd", "./other")
+	r.try("--budget 1", exitOK)
+	r.replace(trees, "./other", "./cmd")
 	expect(t, strings.Fields("run --label tour --quiet"), exitOK)
 	r.guard("mine", `configmaps().exists(c, c.metadata.name.startsWith("example-"))`)
 	expect(t, []string{"run"}, exitFailed, "2 runs: 1 as expected")

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -21,8 +22,9 @@ func HashOfOuterInputs(s *run.Story) []byte {
 	}
 	for _, root := range s.Simulator().CRDs() {
 		_ = userfile.WalkDir(root, func(path string, _ fs.DirEntry, _ error) error { // loading has reported what cannot be read
-			text, _ := os.ReadFile(path)
-			hash.Write(text)
+			if text, _ := os.ReadFile(path); bytes.Contains(text, []byte("CustomResourceDefinition")) { // a folder may have reports too
+				hash.Write(text)
+			}
 			return nil
 		})
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -125,7 +126,7 @@ func (p *pair) applies(sc *run.Story) bool {
 	subject := p.head.operator.Subject
 	origin, _ := generated.AuthorOf(sc.Pos.File) // the file has just been read
 	hasOtherArgs := origin == generated.Generated && len(subject.Choice.Args) > 0
-	return p.runsOnlyKnownTrees(sc) && !hasOtherArgs
+	return p.runsOnlyKnownTrees(sc) && !hasOtherArgs && !workspace.IsOfOtherProgram(subject, sc.Pos.File)
 }
 
 // runsOnlyKnownTrees reports whether a scenario runs the discovered operator, and no other tree but its companions and the

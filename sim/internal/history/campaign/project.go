@@ -41,7 +41,8 @@ type ProjectFiles struct {
 func (pf *ProjectFiles) Replay(t *loop.T) {
 	runsScenarios := pf.Subject.HasProjectFiles() || pf.Setups != ""
 	paths := workspace.SavedFindings(pf.Subject.Project, pf.Subject.Operator.Dir)
-	runsFindings := len(paths) > 0 && len(pf.Subject.Selected.Scenarios) == 0
+	paths = slices.DeleteFunc(paths, func(path string) bool { return workspace.IsOfOtherProgram(pf.Subject, path) })
+	runsFindings := len(paths) > 0 && len(pf.Subject.Project.Trees)+len(pf.Subject.Selected.Scenarios) == 0
 	if !runsScenarios && !runsFindings || t.Stopped() {
 		return
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
+	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
@@ -123,6 +124,22 @@ func UsualFindings(dir string) string {
 // TreesBeside returns the file that describes the operator for the findings in a folder, if no project file does.
 func TreesBeside(findings string) string {
 	return filepath.Join(findings, supportFolder, setup.TreesFile)
+}
+
+// IsOfOtherProgram reports whether a saved finding is about another main package than the subject, although no project file
+// says so. The finding itself only calls its program "operator".
+func IsOfOtherProgram(s *setup.OperatorUnderTest, finding string) bool {
+	if s.Tree != nil {
+		return false
+	}
+	saved, err := project.Load(TreesBeside(filepath.Dir(finding)), packs.Simulator().Catalog())
+	if err != nil || len(saved.Trees) == 0 { // nothing then speaks against the subject
+		return false
+	}
+	own := filepath.Clean(s.SourceTree().Package)
+	return !slices.ContainsFunc(saved.Trees, func(t project.Tree) bool {
+		return t.Name == s.TreeName() && filepath.Clean(t.Tree.Package) == own
+	})
 }
 
 // ReplacedByUser reports whether the project has an edited version of a generated scenario. That version runs instead
