@@ -116,7 +116,7 @@ func launchersAPI(t *testing.T, api string) func(kind, namespace, name string, f
 	return func(kind, namespace, name string, firmware map[string]any) map[string]any {
 		t.Helper()
 		stored, err := server.Create(map[string]any{
-			"apiVersion": "kubevirt.io/v1", "kind": kind, "metadata": map[string]any{"namespace": namespace, "name": name},
+			"apiVersion": "kubevirt.io/v1", "kind": kind, "metadata": map[string]any{"namespace": namespace, "name": name, "generateName": "any-"},
 			"spec": map[string]any{"template": map[string]any{"spec": map[string]any{"domain": map[string]any{"firmware": firmware}}}},
 		})
 		if err != nil {
@@ -152,6 +152,9 @@ func TestEachVMOfAKubeVirtCheckoutHasItsOwnFirmwareUUID(t *testing.T) {
 			}
 			owners[got] = namespace + "/" + name
 		}
+	}
+	if got := uuidOf(create("VirtualMachine", "default", "", map[string]any{})); uuid.Validate(got) != nil {
+		t.Errorf("want a valid UUID for a VM with a generated name, got %q", got)
 	}
 	if got := uuidOf(create("VirtualMachine", "default", "chosen", map[string]any{"uuid": "mine"})); got != "mine" {
 		t.Errorf("want the user's UUID kept, got %q", got)
