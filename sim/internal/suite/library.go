@@ -9,11 +9,12 @@ import (
 	"internal/synctest"
 	"internal/testlog"
 	_ "unsafe"
+	"vmreplay/guest/machine"
 )
 
 //go:linkname mainHook runtime.vmreplayMain
 var mainHook = func(initialize, main func()) {
-	setTestLogger = func(l *inputLog) { testlog.SetLogger(l) }
+	machine.SetTestLogger = func(l *machine.InputLog) { testlog.SetLogger(l) }
 	Main(synctest.Run, initialize, main)
 }
 `

@@ -15,6 +15,8 @@ import (
 	"path/filepath"
 	"strconv"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/queues"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -22,8 +24,8 @@ import (
 type apiServer struct {
 	address    string // wire.Server.Address
 	engine     http.RoundTripper
-	actors     actors
-	loops      *loops
+	actors     stacks.ActorCache
+	loops      *queues.LoopWatch
 	origins    *origins    // nil in a plain run
 	probeStops *probeStops // nil unless the run has a probe
 	server     *http.Server
@@ -143,7 +145,7 @@ func (l *labeller) RoundTrip(original *http.Request) (*http.Response, error) {
 	r := *original
 	r.Header = make(http.Header, len(original.Header)+4)
 	maps.Copy(r.Header, original.Header)
-	actor := l.server.actors.current()
+	actor := l.server.actors.Current()
 	l.server.probeStops.beforeRequest(original, actor)
 	r.Header[wire.HeaderActor] = []string{actor}
 	if l.server.origins != nil {
@@ -155,7 +157,7 @@ func (l *labeller) RoundTrip(original *http.Request) (*http.Response, error) {
 	}
 	if answer.Header[wire.HeaderChanged] != nil {
 		delete(answer.Header, wire.HeaderChanged)
-		l.server.loops.observeWrite(original, actor)
+		l.server.loops.ObserveWrite(original, actor)
 	}
 	answer.Request = original
 	return answer, nil

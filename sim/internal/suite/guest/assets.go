@@ -8,6 +8,7 @@ import (
 	"strings"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -31,20 +32,20 @@ func installAssets() *assets {
 	a := &assets{downloads: map[uint64]string{}}
 	assetHook = a.find
 	downloadHook = func(version string) func() {
-		enterSimulator()
-		defer leaveSimulator()
-		a.downloads[goroutine()] = cmp.Or(version, "latest")
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
+		a.downloads[patched.Goroutine()] = cmp.Or(version, "latest")
 		return func() {
-			enterSimulator()
-			defer leaveSimulator()
-			delete(a.downloads, goroutine())
+			patched.EnterSimulator()
+			defer patched.LeaveSimulator()
+			delete(a.downloads, patched.Goroutine())
 		}
 	}
 	return a
 }
 
 // downloadVersion returns the version that the caller's Environment would download, or "".
-func (a *assets) downloadVersion() string { return a.downloads[goroutine()] }
+func (a *assets) downloadVersion() string { return a.downloads[patched.Goroutine()] }
 
 // find implements assetHook.
 func (a *assets) find(found, ownFolder string) string {

@@ -4,6 +4,7 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/journal"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -28,7 +29,7 @@ const (
 
 // A workload is the work that all goroutines of a suite have done since they last rested.
 type workload struct {
-	shortcuts *shortcuts
+	shortcuts *journal.ShortcutPolicy
 	points    int
 	// doneAt is the time at which one processor would have finished that work.
 	doneAt time.Duration
@@ -39,7 +40,7 @@ type workload struct {
 // progressInterval is the virtual time after which busy goroutines tell the watchdog that they have not stopped the clock.
 const progressInterval = 20 * time.Millisecond
 
-func installWorkload(allowed *shortcuts, elapsed func() time.Duration, reportProgress func()) *workload {
+func installWorkload(allowed *journal.ShortcutPolicy, elapsed func() time.Duration, reportProgress func()) *workload {
 	w := &workload{shortcuts: allowed}
 	var reported time.Duration
 	onBusy = func(points int) time.Duration {
@@ -75,7 +76,7 @@ func (w *workload) costOfPoint() time.Duration {
 	if w.points < doublingPoints {
 		return pointCost
 	}
-	mayDouble := w.shortcuts.take(wire.CostlierCPU)
+	mayDouble := w.shortcuts.Take(wire.CostlierCPU)
 	if !mayDouble {
 		return pointCost
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -15,11 +17,11 @@ var onCrash func(kind string, value any)
 // installCrashes makes a panic or a fatal error the failure of the test that its goroutine works for.
 func installCrashes(h *host) {
 	onCrash = func(kind string, value any) {
-		test := h.scopes.current()
+		test := h.scopes.Current()
 		if test == nil {
 			return
 		}
-		failure := failureAt(placeOfStack(belowFirstPanic(callers())), fmt.Sprintf("%s: %v", kind, value))
+		failure := failureAt(stacks.PlaceOfStack(belowFirstPanic(stacks.Callers())), fmt.Sprintf("%s: %v", kind, value))
 		failure.IsCrash = true
 		h.reportLastFailure(test, failure)
 	}
@@ -46,8 +48,8 @@ func failureAt(p wire.GoroutinePlace, message string) *wire.FailedAssertion {
 }
 
 // reportLastFailure reports a failure with which the process ends. No other goroutine runs meanwhile.
-func (h *host) reportLastFailure(test *scope, f *wire.FailedAssertion) {
-	h.stalls.end(test)
+func (h *host) reportLastFailure(test *testscope.TestScope, f *wire.FailedAssertion) {
+	h.stalls.End(test)
 	h.addQueues(f)
-	h.journal.write(wire.JournalEntry{Test: test.Test, LastFailure: f})
+	h.journal.Write(wire.JournalEntry{Test: test.Test, LastFailure: f})
 }

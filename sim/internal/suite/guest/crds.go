@@ -4,6 +4,8 @@ import (
 	"crypto/sha256"
 	"reflect"
 	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
 )
 
 // decodeHook wraps the call in which envtest decodes a YAML document into a pointer to a CRD.
@@ -26,15 +28,15 @@ type crdCache map[documentHash]reflect.Value
 
 // decode asks the folder for a document that the cache lacks.
 func (c crdCache) decode(folder crdFolder, document []byte, crd any, decode func() error) error {
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	key := sha256.Sum256(document)
 	if known, ok := c[key]; ok {
 		reflect.ValueOf(crd).Elem().Set(deepCopy(known).Elem())
 		return nil
 	}
 	var err error
-	asSuite(func() { err = folder.decode(key, crd, decode) })
+	patched.AsSuite(func() { err = folder.decode(key, crd, decode) })
 	if err == nil {
 		c[key] = deepCopy(reflect.ValueOf(crd))
 	}

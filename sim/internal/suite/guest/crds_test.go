@@ -4,6 +4,8 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/guesttest"
 )
 
 // A fakeCRD has the methods and fields of a CustomResourceDefinition that the caches use.
@@ -25,7 +27,7 @@ func (c *fakeCRD) DeepCopyObject() any {
 }
 
 func TestACachedCRDEqualsADecodedOne(t *testing.T) {
-	newFakeRuntime()
+	guesttest.NewFakeRuntime()
 	folder := crdFolder(t.TempDir())
 	decodes := 0
 	read := func(cache crdCache, document string) *fakeCRD {
@@ -44,15 +46,15 @@ func TestACachedCRDEqualsADecodedOne(t *testing.T) {
 	cache := crdCache{}
 	for _, from := range []crdCache{cache, cache, cache, {}} { // the last is that of another run
 		crd := read(from, "pass passes")
-		expectEqual(t, "CRD", crd, want)
+		guesttest.ExpectEqual(t, "CRD", crd, want)
 		crd.Names[0] = "edited by the suite"
 	}
-	expectEqual(t, "decodes", decodes, 1)
-	expectEqual(t, "an edited file", read(cache, "pass").Names, []string{"pass"})
+	guesttest.ExpectEqual(t, "decodes", decodes, 1)
+	guesttest.ExpectEqual(t, "an edited file", read(cache, "pass").Names, []string{"pass"})
 }
 
 func TestAnErrorOfACRDIsNotCached(t *testing.T) {
-	newFakeRuntime()
+	guesttest.NewFakeRuntime()
 	cache, folder, broken := crdCache{}, crdFolder(t.TempDir()), errors.New("broken")
 	for range 2 {
 		if err := cache.decode(folder, nil, new(fakeCRD), func() error { return broken }); !errors.Is(err, broken) {

@@ -55,10 +55,10 @@ func (l *detectorLog) forward() {
 	}
 	_, _ = syscall.Write(syscall.Stderr, text) // the journal has the report too
 	entry := wire.JournalEntry{Detector: &wire.DetectorOutput{Text: string(text), End: l.offset}}
-	if test := l.host.scopes.current(); test != nil {
+	if test := l.host.scopes.Current(); test != nil {
 		entry.Test = test.Test
 	}
-	l.host.journal.write(entry)
+	l.host.journal.Write(entry)
 }
 
 // readNew ignores errors, because package suite reads the rest of the file after the run.
@@ -84,6 +84,6 @@ func (h *host) remarkRaces() {
 	count := raceReports()
 	if onRace == nil && count > h.remarkedRaces {
 		h.remarkedRaces = count
-		h.remark(wire.DetectorReport, "")
+		h.Remark(wire.DetectorReport, "")
 	}
 }

@@ -12,6 +12,10 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/network"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/queues"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -42,21 +46,21 @@ const startTime = 2 * time.Second
 // A controlPlane stands in for the processes that envtest starts.
 type controlPlane struct {
 	host    *host
-	loops   *loops
+	loops   *queues.LoopWatch
 	servers map[string]*apiServer // by port
 	assets  *assets
 	etcds   *etcds
-	network *network
+	network *network.LoopbackNetwork
 }
 
 // installEnvtest also lets requests for the address runner out of the simulation.
-func installEnvtest(h *host, n *network, l *loops, runner string) {
+func installEnvtest(h *host, n *network.LoopbackNetwork, l *queues.LoopWatch, runner string) {
 	c := &controlPlane{host: h, loops: l, servers: map[string]*apiServer{}, assets: installAssets(), etcds: newEtcds(h), network: n}
 	serverHook, existingClusterHook, portsAreFree = c.start, c.replaceExisting, true
-	dial := dialHook
-	dialHook = func(ctx context.Context, kind, address string) (net.Conn, error) {
+	dial := network.DialHook
+	network.DialHook = func(ctx context.Context, kind, address string) (net.Conn, error) {
 		if c.etcds.byURL["http://"+address] != nil {
-			h.remark(wire.DirectEtcd, "")
+			h.Remark(wire.DirectEtcd, "")
 		}
 		return dial(ctx, kind, address)
 	}
@@ -66,7 +70,7 @@ func installEnvtest(h *host, n *network, l *loops, runner string) {
 		return decoded.decode(h.crds, document, crd, decode)
 	}
 	routeHook = func(t *http.Transport, r *http.Request) http.RoundTripper {
-		if goroutine() == 0 || r.URL == nil {
+		if patched.Goroutine() == 0 || r.URL == nil {
 			return nil
 		}
 		if runner != "" && r.URL.Host == runner {
@@ -83,15 +87,15 @@ func installEnvtest(h *host, n *network, l *loops, runner string) {
 }
 
 func (c *controlPlane) serverAt(u *url.URL) *apiServer {
-	if u.Scheme != "https" || !isLocal(u.Hostname()) {
+	if u.Scheme != "https" || !network.IsLocal(u.Hostname()) {
 		return nil
 	}
 	return c.servers[u.Port()]
 }
 
 func (c *controlPlane) start(path string, address url.URL, args []string) (stop func(timeout time.Duration) bool, err error) {
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	flags := wire.NormalizeFlags(args)
 	etcdURL, _, _ := strings.Cut(flags.Value("etcd-servers"), ",") // several URLs lead to one cluster
 	if etcdURL == "" {
@@ -112,14 +116,14 @@ func (c *controlPlane) start(path string, address url.URL, args []string) (stop 
 		return nil, err
 	}
 	stopping := newShutdown(c.host, starting)
-	s := &apiServer{address: address.Host, engine: c.host.Transport(), actors: actors{}, loops: c.loops, origins: c.host.origins, probeStops: c.host.probeStops}
+	s := &apiServer{address: address.Host, engine: c.host.Transport(), actors: stacks.ActorCache{}, loops: c.loops, origins: c.host.origins, probeStops: c.host.probeStops}
 	if err := s.listen(flags); err != nil {
 		return nil, err
 	}
 	c.servers[address.Port()] = s
 	return func(timeout time.Duration) bool {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		hasEnded := stopping.wait(timeout)
 		delete(c.servers, address.Port())
 		s.server.Close()
@@ -134,20 +138,20 @@ func (c *controlPlane) replaceExisting(host string) func(kubeconfig []byte) {
 	if c.isOwnListener(host) {
 		return nil
 	}
-	c.host.remark(wire.ExistingCluster, "")
+	c.host.Remark(wire.ExistingCluster, "")
 	return exportKubeconfig
 }
 
 // isOwnListener reports whether the Host of a rest.Config leads to a listener of the suite.
 func (c *controlPlane) isOwnListener(host string) bool {
 	u, err := url.Parse(host)
-	if err != nil || !isLocal(u.Hostname()) {
+	if err != nil || !network.IsLocal(u.Hostname()) {
 		return false
 	}
 	port, err := strconv.Atoi(u.Port())
-	enterSimulator()
-	defer leaveSimulator()
-	return err == nil && c.network.open[port]
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
+	return err == nil && c.network.Open[port]
 }
 
 // exportKubeconfig serves a suite for an existing cluster that also loads its configuration itself, or runs kubectl.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -59,8 +60,8 @@ func (all *etcds) start(url string, args []string) (stop func()) {
 	all.byURL[url] = &etcd{cluster: folder, args: args}
 	all.openData(folder)
 	return func() {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		all.stoppedFolders[folder] = true
 		all.tell(folder, wire.EtcdPauses)
 	}
@@ -80,7 +81,7 @@ func (all *etcds) openData(folder string) {
 		err = os.WriteFile(marker, nil, 0o600)
 	}
 	if hasForeignData || err != nil {
-		all.host.remark(wire.IgnoredFlag, "the data in etcd's --data-dir="+folder)
+		all.host.Remark(wire.IgnoredFlag, "the data in etcd's --data-dir="+folder)
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	_ "unsafe" // for go:linkname
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/rsakey"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/machine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
 )
 
 // rsaKeyHook returns the result of rsa.GenerateKey, or nil to let that function search for primes.
@@ -38,15 +40,15 @@ func installKeyPool() {
 	rsaKeyHook = func(random io.Reader, bits int) *rsa.PrivateKey {
 		// A test with a reader of its own may expect that reader's error, or the same key twice.
 		hasOwnReader := random != systemReader || cryptorand.Reader != systemReader
-		if hasOwnReader || goroutine() == 0 {
+		if hasOwnReader || patched.Goroutine() == 0 {
 			return nil
 		}
-		if drawHook != nil && !drawHook() {
+		if machine.DrawHook != nil && !machine.DrawHook() {
 			return nil
 		}
 		choice := rand.Uint64()
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		if !slices.Contains(pooledSizes, bits) {
 			return nil
 		}

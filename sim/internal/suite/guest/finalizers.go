@@ -6,6 +6,9 @@ import (
 	"slices"
 	"sync"
 	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 )
 
 //go:linkname postponeHook runtime.vmreplayPostpone
@@ -47,16 +50,16 @@ const maxPostponed = 10_000
 // postpone drops the functions of the standard library. Their number depends on the collector, because most serve caches
 // with weak pointers, and the queue would grow in a suite that never calls runtime.GC.
 func (f *finalizers) postpone(pkg string, function any) func(argument any) {
-	enterSimulator()
-	defer leaveSimulator()
-	if !isOutsideStandardLibrary(pkg) || f.registered-f.collected >= maxPostponed {
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
+	if !stacks.IsOutsideStandardLibrary(pkg) || f.registered-f.collected >= maxPostponed {
 		return nil
 	}
 	f.registered++
 	order := f.registered
 	return func(argument any) {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.due = append(f.due, finalizerCall{order, function, argument})
@@ -72,8 +75,8 @@ func (f *finalizers) runDue() {
 	if len(due) == 0 {
 		return
 	}
-	leaveSimulator() // which runtime.GC has entered
-	defer enterSimulator()
+	patched.LeaveSimulator() // which runtime.GC has entered
+	defer patched.EnterSimulator()
 	go func() { // a finalizer may wait for the goroutine that has called runtime.GC
 		beginFinalizers()
 		slices.SortFunc(due, func(a, b finalizerCall) int { return a.order - b.order })

@@ -6,7 +6,16 @@
 // may import only the standard library of Go 1.25, the agent, apifault and its own subfolders. The variables that it links to are
 // declared by the patches of package build.
 //
-// One goroutine of a bubble runs at a time, until it blocks. The state in this package therefore needs no locks, as long
+// This package connects the hooks to the host, and follows tests, specs and envtest. Its subfolders are:
+//
+//   - wire, the messages to the host, and naming, which gives operations their points;
+//   - patched, stacks, journal and testscope, which all hooks use;
+//   - network and machine, which stand between the suite and the real machine;
+//   - queues, deadlocks and stalls, which observe controllers and goroutines;
+//   - inject, which imposes faults on real envtest;
+//   - guesttest, which fakes the runtime for the tests of all these.
+//
+// One goroutine of a bubble runs at a time, until it blocks. The state in these packages therefore needs no locks, as long
 // as each hook ignores callers from outside the bubble. The exceptions are real*.go, which serve vmreplay confirm without a bubble.
 package guest
 
@@ -26,31 +35,26 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/pod"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/tracing"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/journal"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/machine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/network"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/queues"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stalls"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 //go:linkname enterSuite runtime.vmreplayEnterSuite
 var enterSuite func(ahead, tick, resolution time.Duration, extraReads int64)
 
-// goroutine returns the caller's ID, or 0 outside the suite's bubble.
-//
-//go:linkname goroutine runtime.vmreplaySuiteGoroutine
-var goroutine func() uint64
-
 //go:linkname orderPerLoop runtime.vmreplayOrderPerLoop
 var orderPerLoop bool
-
-// unnested calls a function in the suite's bubble, if the caller is in a bubble of synctest.Test.
-//
-//go:linkname unnested runtime.vmreplayUnnested
-var unnested func(func())
 
 // The clock of a suite resembles a real one more than that of a scenario does.
 const (
 	// clockTick separates two readings, because tests derive unique names from the time.
 	clockTick = time.Nanosecond
-	// timerResolution is about that of an idle Go program. Without it, a test that polls every nanosecond really would.
-	timerResolution = time.Millisecond
 	// extraClockReads is how many more readings than an operator a suite gets before it counts as waiting for the clock.
 	// Unit tests in the same package never block.
 	extraClockReads = 1_000_000
@@ -85,7 +89,7 @@ func becomeHost(host string) error {
 		return err
 	}
 	env := os.Environ()
-	if !linksEnvtest {
+	if !testscope.LinksEnvtest {
 		env = append(env, wire.EnvNoCluster+"=1")
 	}
 	err = syscall.Exec(host, append([]string{host, wire.HostCommand, self}, os.Args[1:]...), env)
@@ -93,9 +97,9 @@ func becomeHost(host string) error {
 }
 
 func serve(newBubble func(func()), settings string, initialize, main func()) error {
-	raceRelease(unsafe.Pointer(&libraryInitialized))
-	enterSimulator() // for good, with all goroutines but the one that calls main
-	s, err := readSettings(settings)
+	patched.RaceRelease(unsafe.Pointer(&libraryInitialized))
+	patched.EnterSimulator() // for good, with all goroutines but the one that calls main
+	s, err := journal.ReadSettings(settings)
 	if err != nil {
 		return fmt.Errorf("$%s: %w", wire.EnvSettings, err)
 	}
@@ -104,57 +108,58 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 	for _, name := range s.Unset {
 		os.Unsetenv(name)
 	}
-	out := newOutside(newSampler(s.SampleFile))
-	stopProfile, err := startProfile(s.CPUProfile)
+	samples := machine.NewSampler(s.SampleFile)
+	out := machine.NewOutside(samples)
+	stopProfile, err := machine.StartProfile(s.CPUProfile)
 	if err != nil {
 		return err
 	}
-	entries, err := openJournal(settings)
+	entries, err := journal.Open(settings)
 	if err != nil {
 		return err
 	}
 	err = bubble.ServeSuite(newBubble, map[string]agent.Program{wire.Process: func(ctx context.Context, env *agent.Env) error {
-		enterSuite(time.Until(s.Start), clockTick, timerResolution, extraClockReads)
+		enterSuite(time.Until(s.Start), clockTick, patched.TimerResolution, extraClockReads)
 		installFastPaths(s.NoFastPaths)
 		orderPerLoop = !s.MapOrderPerInstant
 		if hasDebugger {
 			tracing.Ran("main") // the visit lets the debugger attach, even to a suite that makes no request
 		}
 		pod.EnterSuite(env, s.Isolated, s.PrivateFiles)
-		entries.start = timerTime()
-		h := &host{Env: env, takeBlocks: tracing.TakeBlocks, journal: entries, scopes: newScopes(s.Seed), samples: out.samples}
-		h.shortcuts = newShortcuts(s.Search, entries)
+		entries.Start = patched.TimerTime()
+		h := &host{Env: env, takeBlocks: tracing.TakeBlocks, journal: entries, scopes: testscope.New(s.Seed), samples: samples}
+		h.shortcuts = journal.NewShortcutPolicy(s.Search, func(kind wire.Shortcut) { entries.Write(wire.JournalEntry{Shortcut: kind}) })
 		if s.Search == nil || s.Search.ReportsPlan {
-			h.planner = installPlanner(func(part wire.PlanPart) { entries.write(wire.JournalEntry{Plan: &part}) })
+			h.planner = installPlanner(func(part wire.PlanPart) { entries.Write(wire.JournalEntry{Plan: &part}) })
 		}
 		installDetector(h, s.Detector)
 		installFinalizers()
-		h.workload = installWorkload(h.shortcuts, entries.elapsed, func() { bubble.ReportProgress(env) })
-		n := installNetwork(h, s.FirstPort)
-		installPrograms(h, out, newBridge(h, n, s.Isolated), func() { bubble.ReportProgress(env) })
-		installMachine(h, s.Machine)
-		queues := installLoops(h)
+		h.workload = installWorkload(h.shortcuts, entries.Elapsed, func() { bubble.ReportProgress(env) })
+		n := network.Install(h, s.FirstPort)
+		machine.InstallPrograms(h, out, network.NewBridge(h, n, s.Isolated), func() { bubble.ReportProgress(env) })
+		machine.Install(h, s.Machine)
+		loops := queues.InstallLoops(h.shortcuts, func(key wire.HotKey) { h.note(wire.GuestEvent{Loop: &key}) })
 		if s.Search != nil {
-			installSearch(h, s.Search, queues)
+			installSearch(h, s.Search, loops)
 		}
 		if s.PrivateFiles {
-			refusePrograms(h)
+			machine.RefusePrograms(func(program string) { h.note(wire.GuestEvent{RefusedProgram: program}) })
 		}
-		installEnvtest(h, n, queues, s.Runner)
+		installEnvtest(h, n, loops, s.Runner)
 		if s.Runner != "" {
 			installSpecOutput(settings+".output", s.Defaults)
 		}
 		checksLeaks := installLeakChecks()
 		installTests(h, func() {
 			if checksLeaks() {
-				h.remark(wire.LeakCheck, "")
+				h.Remark(wire.LeakCheck, "")
 			}
-			out.do(stopProfile)
+			out.Do(stopProfile)
 		})
-		recordInputs(s.InputLog)
-		leaveSimulator()
+		machine.RecordInputs(s.InputLog)
+		patched.LeaveSimulator()
 		go func() { // not on this goroutine, whose panics the agent recovers
-			raceAcquire(unsafe.Pointer(&libraryInitialized))
+			patched.RaceAcquire(unsafe.Pointer(&libraryInitialized))
 			initialize()
 			bubble.ReportRecoveredPanics()
 			testing.Init()
@@ -164,7 +169,7 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 			}
 			main()
 		}()
-		enterSimulator()
+		patched.EnterSimulator()
 		if s.Search != nil && s.Search.Timeout > 0 {
 			h.hangs = installHangWatch(h, s.Search.Timeout)
 		}
@@ -172,8 +177,8 @@ func serve(newBubble func(func()), settings string, initialize, main func()) err
 		syscall.Exit(0) // vmreplay has seen enough, and the tests must not go on without their clusters
 		return nil
 	}})
-	if hasStarted := entries.start != 0; err != nil && !hasStarted {
-		entries.append(wire.JournalEntry{Refusal: err.Error()})
+	if hasStarted := entries.Start != 0; err != nil && !hasStarted {
+		entries.Append(wire.JournalEntry{Refusal: err.Error()})
 	}
 	return err
 }
@@ -190,11 +195,11 @@ type host struct {
 	*agent.Env
 	// origins is nil unless the run belongs to a search.
 	origins  *origins
-	stalls   *stalls
-	scopes   *scopes
-	journal  *journal
+	stalls   *stalls.StallObserver
+	scopes   *testscope.TestScopes
+	journal  *journal.JournalFile
 	workload *workload
-	samples  *sampler
+	samples  *machine.Sampler
 	crds     crdFolder
 	// probeStops is nil unless the run has a probe.
 	probeStops *probeStops
@@ -202,22 +207,22 @@ type host struct {
 	planner *planner
 	// divider is nil unless the run belongs to a shard.
 	divider   *divider
-	shortcuts *shortcuts
+	shortcuts *journal.ShortcutPolicy
 	// remarkedRaces is the number of the race detector's reports at the last call of remarkRaces.
 	remarkedRaces int
 	// hangs, queues and resync are nil unless the run belongs to a search.
 	hangs  *hangWatch
-	queues *queueStates
-	resync *resync
+	queues *queues.StateRecorder
+	resync *queues.Resyncer
 	// takeBlocks returns nothing unless the binary has counters.
 	takeBlocks func() []uint64
 }
 
 // tell returns when the host has handled the event. That takes no virtual time.
 func (h *host) tell(e wire.GuestEvent) error {
-	enterSimulator()
-	defer leaveSimulator()
-	if goroutine() == 0 {
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
+	if patched.Goroutine() == 0 {
 		return nil
 	}
 	if e.Progress != nil || e.Failure != nil {
@@ -233,34 +238,35 @@ func (h *host) tell(e wire.GuestEvent) error {
 // note is tell for an event that can fail only when the run has ended.
 func (h *host) note(e wire.GuestEvent) { _ = h.tell(e) }
 
-func (h *host) remark(kind wire.RemarkKind, subject string) {
+// Remark implements journal.Remarker.
+func (h *host) Remark(kind wire.RemarkKind, subject string) {
 	h.note(wire.GuestEvent{Remark: &wire.Remark{Kind: kind, Subject: subject}})
 }
 
 func (h *host) progress(p wire.TestProgress) {
-	if goroutine() == 0 {
+	if patched.Goroutine() == 0 {
 		return
 	}
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	h.planner.reportFlags()
 	h.divider.watchDeclarations()
 	h.remarkRaces()
 	h.hangs.restart()
 	h.workload.restart()
-	h.samples.observe(p)
-	test, begins := h.scopes.observe(p)
+	h.samples.Observe(p)
+	test, begins := h.scopes.Observe(p)
 	if begins {
-		p.ClockAhead = h.stalls.begin(test)
-	} else if test != nil && test.hasEnded {
-		h.stalls.end(test)
+		p.ClockAhead = h.stalls.Begin(test)
+	} else if test != nil && test.HasEnded {
+		h.stalls.End(test)
 	}
 	if test != nil {
-		p.Waits = test.waits
-		p.Queued = test.queued
+		p.Waits = test.Waits
+		p.Queued = test.Queued
 	}
 	if p.Kind != wire.GoTest {
-		p.Runner = h.scopes.goTest()
+		p.Runner = h.scopes.GoTest()
 	}
 	h.note(wire.GuestEvent{Progress: &p})
 }

@@ -1,11 +1,13 @@
 package guest
 
 import (
-	"slices"
 	"syscall"
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/deadlocks"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -13,9 +15,6 @@ import (
 //
 //go:linkname beforeAdvance runtime.vmreplayIdle
 var beforeAdvance func() bool
-
-// lastingWait is longer than any stall, and than any pause of a control run.
-const lastingWait = time.Minute
 
 // A hangWatch ends the run of a search if its running tests never end, and makes those tests fail.
 //
@@ -26,14 +25,14 @@ type hangWatch struct {
 	// timeout is wire.SearchSettings.Timeout.
 	timeout time.Duration
 	timer   *time.Timer
-	// nextLook is the timerTime at which to look for cycles of locks.
+	// nextLook is the TimerTime at which to look for cycles of locks.
 	nextLook int64
 }
 
 // installHangWatch must follow the caller's last use of timers and selects, because a new timer draws a random number.
 func installHangWatch(h *host, timeout time.Duration) *hangWatch {
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	w := &hangWatch{host: h, timeout: timeout}
 	w.timer = time.AfterFunc(timeout, w.expire)
 	wakeWatchers := beforeAdvance
@@ -49,71 +48,37 @@ func installHangWatch(h *host, timeout time.Duration) *hangWatch {
 func (w *hangWatch) restart() {
 	if w != nil {
 		w.timer.Reset(w.timeout)
-		w.nextLook = timerTime() + int64(lastingWait)
+		w.nextLook = patched.TimerTime() + int64(deadlocks.LastingWait)
 	}
 }
 
 // lookForCycles spares tickers the way to the timeout, if every running test waits behind a cycle of locks.
 func (w *hangWatch) lookForCycles() {
-	enterSimulator()
-	defer leaveSimulator()
-	if callerID() == 0 || timerTime() < w.nextLook {
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
+	if patched.CallerID() == 0 || patched.TimerTime() < w.nextLook {
 		return
 	}
-	w.nextLook = timerTime() + int64(lastingWait/6)
-	s := takeSnapshot()
-	if !slices.ContainsFunc(s.all, func(g *seenGoroutine) bool { return g.wait.IsForLock() }) {
-		return
-	}
-	tests := waitingInTests(s, w.host.scopes)
-	mayGoOn := slices.ContainsFunc(tests, func(g *seenGoroutine) bool { return !s.chainFrom(g).isCertain() })
-	if len(tests) > 0 && !mayGoOn {
-		w.timer.Reset(timerResolution)
+	w.nextLook = patched.TimerTime() + int64(deadlocks.LastingWait/6)
+	if deadlocks.AllTestsWaitBehindCycles(w.host.scopes) {
+		w.timer.Reset(patched.TimerResolution)
 	}
 }
 
 // expire ends the process as the timeout of go test does. A test in one long wait for a timer gets more time.
 func (w *hangWatch) expire() {
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	h := w.host
-	s := takeSnapshot()
-	tests := waitingInTests(s, h.scopes)
-	sleepsLong := slices.ContainsFunc(tests, func(g *seenGoroutine) bool { return g.goesOnByItself() && g.hasWaited(lastingWait) })
-	if len(tests) == 0 || sleepsLong {
+	hangs := deadlocks.ExplainHangs(h.scopes, func(test *testscope.TestScope, deadlock *wire.Deadlock) {
+		failure := failureAt(deadlock.Waits[0].GoroutinePlace, "the test hangs, so go test would fail at its timeout")
+		failure.Deadlock = deadlock
+		h.reportLastFailure(test, failure)
+	})
+	if !hangs {
 		w.restart()
 		return
 	}
-	for _, g := range tests {
-		deadlock := deadlockOfHang(s, g, h.scopes)
-		failure := failureAt(deadlock.Waits[0].GoroutinePlace, "the test hangs, so go test would fail at its timeout")
-		failure.Deadlock = deadlock
-		h.reportLastFailure(h.scopes.all[g.test], failure)
-	}
 	h.note(wire.GuestEvent{End: &wire.End{TimedOut: true}})
 	syscall.Exit(2)
-}
-
-// waitingInTests returns the goroutines of the running tests, except those that only wait for other tests.
-func waitingInTests(s *snapshot, tests *scopes) (found []*seenGoroutine) {
-	for _, test := range tests.running {
-		if slices.ContainsFunc(tests.running, func(part *scope) bool { return part != test && tests.isInside(part, test) }) {
-			continue
-		}
-		if g := s.goroutineOf(test, tests); g != nil && packageOf(g.waitingFrame()) != "testing" {
-			found = append(found, g)
-		}
-	}
-	return found
-}
-
-// hungTests explains the timeout of a plain run.
-func hungTests(tests *scopes) (hung []wire.HungTest) {
-	enterSimulator()
-	defer leaveSimulator()
-	s := takeSnapshot()
-	for _, g := range waitingInTests(s, tests) {
-		hung = append(hung, wire.HungTest{Test: tests.all[g.test].Test, Deadlock: deadlockOfHang(s, g, tests)})
-	}
-	return hung
 }

@@ -3,6 +3,8 @@ package guest
 import (
 	"strings"
 	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
 )
 
 // These hooks report whether a stack is that of a goroutine of the simulation, which a check for leaks must ignore.
@@ -17,8 +19,8 @@ var gleakHook func(stack string) bool
 func installLeakChecks() (wereUsed func() bool) {
 	used := false
 	goleakHook = func(stack string) bool {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		used = true
 		return isOfSimulation(stack)
 	}

@@ -7,6 +7,8 @@ import (
 	"strings"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/journal"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -16,21 +18,21 @@ import (
 var onMapLoop func(offset uint64) uint64
 
 // installMapOrder implements wire.SearchSettings.MapOrder, which may be nil.
-func installMapOrder(j *journal, order *wire.FixedMapOrder) {
+func installMapOrder(j *journal.JournalFile, order *wire.FixedMapOrder) {
 	if order == nil {
 		return
 	}
 	isReported := map[wire.MapLoop]bool{}
-	isFixed := map[uint64]bool{} // by wholeStackKey
+	isFixed := map[uint64]bool{} // by WholeStackKey
 	onMapLoop = func(offset uint64) uint64 {
-		key := wholeStackKey()
+		key := stacks.WholeStackKey()
 		if _, isKnown := isFixed[key]; !isKnown {
-			loop, hasLine := mapLoopOf(cachedCallers())
+			loop, hasLine := mapLoopOf(stacks.CachedCallers())
 			isSelected := order.All || slices.Contains(order.Loops, loop)
 			isFixed[key] = hasLine && isSelected
 			if hasLine && order.All && !isReported[loop] {
 				isReported[loop] = true
-				j.write(wire.JournalEntry{MapLoop: &loop})
+				j.Write(wire.JournalEntry{MapLoop: &loop})
 			}
 		}
 		if isFixed[key] {
@@ -45,10 +47,10 @@ func mapLoopOf(stack []runtime.Frame) (loop wire.MapLoop, hasLine bool) {
 	for _, f := range stack {
 		switch {
 		case inStandardIterator(f):
-		case isWrittenByUser(f):
-			loop.Line = lineOfFrame(f)
+		case stacks.IsWrittenByUser(f):
+			loop.Line = stacks.LineOfFrame(f)
 			return loop, true
-		case loop.Library == "" && isOutsideStandardLibrary(packageOf(f)):
+		case loop.Library == "" && stacks.IsOutsideStandardLibrary(stacks.PackageOf(f)):
 			loop.Library = path.Base(f.Function)
 		}
 	}

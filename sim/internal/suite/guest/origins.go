@@ -6,19 +6,23 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/queues"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // origins finds the wire.Origin of the calling goroutine.
 type origins struct {
-	actors actors
-	loops  *loops
-	scopes *scopes
+	actors stacks.ActorCache
+	loops  *queues.LoopWatch
+	scopes *testscope.TestScopes
 	known  map[originKey]string
 }
 
 type originKey struct {
-	stack        uint64 // from wholeStackKey
+	stack        uint64 // from WholeStackKey
 	actor, queue string
 	test, item   string
 	reconciles   bool
@@ -29,23 +33,23 @@ const maxOriginDepth = 96
 
 // current returns the origin as JSON.
 func (all *origins) current() string {
-	enterSimulator()
-	defer leaveSimulator()
-	key := originKey{stack: wholeStackKey(), actor: all.actors.current(), test: all.scopes.goTest()}
-	if s := all.loops.working[goroutine()]; s != nil {
-		key.queue, key.reconciles = s.queue, true
-		if all.scopes.mayOverlap && all.scopes.hasParallel { // each key costs an entry of the cache
-			key.item = keyText(s.key)
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
+	key := originKey{stack: stacks.WholeStackKey(), actor: all.actors.Current(), test: all.scopes.GoTest()}
+	if queue, item, isWorker := all.loops.ReconciledKey(); isWorker {
+		key.queue, key.reconciles = queue, true
+		if all.scopes.MayOverlap && all.scopes.HasParallel { // each key costs an entry of the cache
+			key.item = queues.KeyText(item)
 		}
 	}
 	if known, ok := all.known[key]; ok {
 		return known
 	}
-	stack := cachedCallers()[1:]
+	stack := stacks.CachedCallers()[1:]
 	handlesEvent := slices.ContainsFunc(stack, runsEventHandler)
 	stack = stack[:min(len(stack), maxOriginDepth)]
 	text, _ := json.Marshal(wire.Origin{ // plain values always encode
-		Actor: key.actor, Queue: key.queue, Reconciles: key.reconciles, Stack: ownFrames(stack),
+		Actor: key.actor, Queue: key.queue, Reconciles: key.reconciles, Stack: stacks.OwnFrames(stack),
 		Test: key.test, Key: key.item,
 		SetUp: slices.ContainsFunc(stack, inEnvtest), HandlesEvent: handlesEvent,
 	})
@@ -59,13 +63,4 @@ func inEnvtest(f runtime.Frame) bool {
 
 func runsEventHandler(f runtime.Frame) bool {
 	return strings.HasPrefix(f.Function, "k8s.io/client-go/tools/cache.(*processorListener).run")
-}
-
-func ownFrames(stack []runtime.Frame) (own []wire.StackLine) {
-	for _, f := range stack {
-		if isOwn(f) {
-			own = append(own, lineOfFrame(f))
-		}
-	}
-	return own
 }

@@ -5,6 +5,8 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -28,7 +30,7 @@ func installParallel(h *host, s *wire.SearchSettings) {
 	if s.Parallel == 1 {
 		return
 	}
-	h.scopes.mayOverlap = true
+	h.scopes.MayOverlap = true
 	if s.AsPlain {
 		return
 	}
@@ -36,13 +38,15 @@ func installParallel(h *host, s *wire.SearchSettings) {
 	resumeHook = r.resume
 }
 
-func lastTick() time.Duration { return time.Duration(timerTime()).Truncate(timerResolution) }
+func lastTick() time.Duration {
+	return time.Duration(patched.TimerTime()).Truncate(patched.TimerResolution)
+}
 
-func sleepUntil(tick time.Duration) { time.Sleep(tick - time.Duration(timerTime())) }
+func sleepUntil(tick time.Duration) { time.Sleep(tick - time.Duration(patched.TimerTime())) }
 
 // resume implements resumeHook.
 func (r *resumer) resume(name string, awaitSlot func()) {
-	if goroutine() == 0 {
+	if patched.Goroutine() == 0 {
 		awaitSlot()
 		return
 	}
@@ -50,68 +54,29 @@ func (r *resumer) resume(name string, awaitSlot func()) {
 	released := lastTick()
 	r.stall(test)
 	awaitSlot()
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	free := max(lastTick(), r.taken)
-	r.host.scopes.unfinished[test].queued = free - released
-	r.taken = free + timerResolution
+	r.host.scopes.Unfinished[test].Queued = free - released
+	r.taken = free + patched.TimerResolution
 	sleepUntil(r.taken)
 }
 
 // stall carries out a test's stall at wire.ParallelResume, if it has one.
 func (r *resumer) stall(test wire.Test) {
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	planned := r.stalls[test.Name].Stalls
 	i := slices.IndexFunc(planned, func(s wire.PlannedStall) bool { return s.SyncPoint == wire.ParallelResume })
 	if i < 0 {
 		return
 	}
 	stall := planned[i]
-	at := wire.SyncPlace{Verb: wire.SyncResume, Name: stall.Name, IsOwn: true, OnTest: true, Stack: ownFrames(callers())}
+	at := wire.SyncPlace{Verb: wire.SyncResume, Name: stall.Name, IsOwn: true, OnTest: true, Stack: stacks.OwnFrames(stacks.Callers())}
 	if len(at.Stack) > 0 {
 		at.Site = at.Stack[0]
 	}
-	applied := wire.AppliedStall{SyncVisit: wire.SyncVisit{SyncPlace: at, N: stall.N, At: r.host.journal.elapsed()}, Delay: stall.Delay}
-	r.host.journal.write(wire.JournalEntry{Test: test, Stall: &applied})
+	applied := wire.AppliedStall{SyncVisit: wire.SyncVisit{SyncPlace: at, N: stall.N, At: r.host.journal.Elapsed()}, Delay: stall.Delay}
+	r.host.journal.Write(wire.JournalEntry{Test: test, Stall: &applied})
 	sleepUntil(lastTick() + stall.Delay)
-}
-
-// goTest names the innermost unfinished Go test that has started the caller. It returns "" if there is none, and if tests
-// cannot overlap.
-func (s *scopes) goTest() string {
-	if !s.mayOverlap {
-		return ""
-	}
-	for test := s.all[*testOfGoroutine()]; test != nil; test = s.all[test.outer] {
-		if test.Kind == wire.GoTest && !test.hasEnded {
-			return test.Name
-		}
-	}
-	return ""
-}
-
-// failing returns the scope, which may be nil, of the test that the caller fails, and the name for wire.GuestEvent.Test.
-func (s *scopes) failing(call failedCall) (*scope, string) {
-	current := s.current()
-	if !s.mayOverlap {
-		return current, ""
-	}
-	name := call.testFor(s.goTest())
-	named := s.unfinished[wire.Test{Kind: wire.GoTest, Name: name}]
-	if named == nil {
-		return current, name
-	}
-	isSpecOfNamed := current != nil && current.Kind != wire.GoTest && s.all[current.outer] == named
-	if isSpecOfNamed {
-		return current, name
-	}
-	return named, name
-}
-
-// activate makes a running test the last one, for which shared goroutines work: a server answers the test that has just run.
-func (s *scopes) activate(i int) {
-	test := s.running[i]
-	copy(s.running[i:], s.running[i+1:])
-	s.running[len(s.running)-1] = test
 }

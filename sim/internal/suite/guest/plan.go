@@ -5,6 +5,7 @@ import (
 	"testing"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -40,8 +41,8 @@ func installPlanner(report func(wire.PlanPart)) *planner {
 	}
 	report(wire.PlanPart{GoTests: names})
 	planHook = func(selected [][2]string) {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		var specs []wire.Test
 		for _, spec := range selected {
 			specs = append(specs, wire.Test{Kind: wire.Spec, Name: spec[0], Place: spec[1]})

@@ -3,6 +3,9 @@ package guest
 import (
 	"runtime"
 	"unsafe"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 )
 
 //go:linkname putHook sync.vmreplayPut
@@ -29,24 +32,24 @@ func installPools() {
 	getHook = getFromPool
 }
 
-func usesPools() bool { return goroutine() != 0 && !inSimulator() }
+func usesPools() bool { return patched.Goroutine() != 0 && !patched.InSimulator() }
 
 func putInPool(state *unsafe.Pointer, item any) {
 	if !usesPools() {
 		return
 	}
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	if *state == nil {
 		var pcs [1]uintptr
 		runtime.Callers(3, pcs[:]) // skips Callers, this function and Put
-		caller := framesOf(pcs[:])[0]
-		*state = unsafe.Pointer(&pool{keepsItems: isWrittenByUser(caller)})
+		caller := stacks.FramesOf(pcs[:])[0]
+		*state = unsafe.Pointer(&pool{keepsItems: stacks.IsWrittenByUser(caller)})
 	}
 	p := (*pool)(*state)
 	if p.keepsItems && len(p.items) < maxPooled {
 		kept := item
-		raceRelease(unsafe.Pointer(&kept))
+		patched.RaceRelease(unsafe.Pointer(&kept))
 		p.items = append(p.items, &kept)
 	}
 }
@@ -56,11 +59,11 @@ func getFromPool(state *unsafe.Pointer) any {
 	if !usesPools() || p == nil || len(p.items) == 0 {
 		return nil
 	}
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	last := len(p.items) - 1
 	kept := p.items[last]
 	p.items = p.items[:last]
-	raceAcquire(unsafe.Pointer(kept))
+	patched.RaceAcquire(unsafe.Pointer(kept))
 	return *kept
 }

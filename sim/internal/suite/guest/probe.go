@@ -8,6 +8,8 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -40,23 +42,23 @@ func (p *probeStops) remember(queue, key any, enqueue func()) {
 // beforeRequest stops at a write from a test's own goroutine. Any other goroutine would not hold the test. p may be nil.
 func (p *probeStops) beforeRequest(r *http.Request, actor string) {
 	isWriteOfTest := actor == wire.ActorTest && r.Method != http.MethodGet
-	if p != nil && isWriteOfTest && slices.ContainsFunc(callers(), runsTest) {
+	if p != nil && isWriteOfTest && slices.ContainsFunc(stacks.Callers(), stacks.RunsTest) {
 		p.stop(wire.ProbeStop{})
 	}
 }
 
 // beforeFailure stops at a failed assertion on a test's own goroutine. p may be nil.
 func (p *probeStops) beforeFailure() {
-	if p != nil && slices.ContainsFunc(callers(), runsTest) {
+	if p != nil && slices.ContainsFunc(stacks.Callers(), stacks.RunsTest) {
 		p.stop(wire.ProbeStop{AtEnd: true, Fails: true})
 	}
 }
 
 func (p *probeStops) stop(stop wire.ProbeStop) {
-	enterSimulator()
-	defer leaveSimulator()
-	test := p.host.scopes.current()
-	if goroutine() == 0 || test == nil {
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
+	test := p.host.scopes.Current()
+	if patched.Goroutine() == 0 || test == nil {
 		return
 	}
 	stop.Test = test.Name
@@ -67,7 +69,7 @@ func (p *probeStops) stop(stop wire.ProbeStop) {
 		}
 		if order.Enqueue {
 			for _, enqueue := range p.keys {
-				go asSuite(enqueue) // the queue of a stopped controller may block
+				go patched.AsSuite(enqueue) // the queue of a stopped controller may block
 			}
 		}
 		p.host.hangs.restart()

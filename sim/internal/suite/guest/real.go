@@ -16,6 +16,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/inject"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/machine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/network"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/queues"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -46,14 +51,14 @@ func runOnRealEnvtest(initialize, main func()) error {
 	syscall.CloseOnExec(wire.ReportFD)
 	reports := json.NewEncoder(os.NewFile(wire.ReportFD, "reports"))
 	r := &realRun{injector: inject.New(&s, func(report wire.RealEvent) { _ = reports.Encode(report) })} // the process dies with its reader
-	startHook, existingClusterHook, routeHook = r.start, r.replaceExisting, r.route
-	onWorkQueue = func(string) func(string, any, time.Duration) { return r.observeQueue }
-	onPriorityQueue = onWorkQueue
+	machine.StartHook, existingClusterHook, routeHook = r.start, r.replaceExisting, r.route
+	queues.OnWorkQueue = func(string) func(string, any, time.Duration) { return r.observeQueue }
+	queues.OnPriorityQueue = queues.OnWorkQueue
 	installSelection(&wire.SearchSettings{Tests: s.Tests}, func([][]string) {})
 	installProgress(func(p wire.TestProgress) { r.injector.Observe(r.tests.observe(p)) })
-	installFailures(func(call failedCall, f *wire.FailedAssertion) {
+	installFailures(func(call testscope.FailedCall, f *wire.FailedAssertion) {
 		r.probe.beforeFailure()
-		r.injector.Fail(call.testFor(r.tests.current()), f)
+		r.injector.Fail(call.TestFor(r.tests.current()), f)
 	})
 	if s.Probe != nil {
 		r.probe = installRealProbe(r)
@@ -68,8 +73,8 @@ func runOnRealEnvtest(initialize, main func()) error {
 	return nil
 }
 
-// start implements startHook, to learn the addresses of the servers.
-func (r *realRun) start(path string, args []string, attr *syscall.ProcAttr, start starter) (int, error) {
+// start implements StartHook, to learn the addresses of the servers.
+func (r *realRun) start(path string, args []string, attr *syscall.ProcAttr, start machine.Starter) (int, error) {
 	flags := wire.NormalizeFlags(args)
 	if etcd := flags.Value("etcd-servers"); etcd != "" {
 		r.etcds.Store(flags.Value("secure-port"), etcd)
@@ -83,7 +88,7 @@ func (r *realRun) start(path string, args []string, attr *syscall.ProcAttr, star
 
 // etcdOf returns "" unless a URL is that of a kube-apiserver which the suite has started.
 func (r *realRun) etcdOf(u *url.URL) string {
-	if u != nil && u.Scheme == "https" && isLocal(u.Hostname()) {
+	if u != nil && u.Scheme == "https" && network.IsLocal(u.Hostname()) {
 		if etcd, ok := r.etcds.Load(u.Port()); ok {
 			return etcd.(string)
 		}
@@ -104,13 +109,13 @@ func (r *realRun) route(t *http.Transport, request *http.Request) http.RoundTrip
 	if etcd == "" || inject.IsForwarded(request) {
 		return nil
 	}
-	stack := callers()
+	stack := stacks.Callers()
 	origin := wire.Origin{Actor: wire.ActorController, Test: r.tests.current(), SetUp: slices.ContainsFunc(stack, inEnvtest)}
-	if belongsToTest(stack) {
+	if stacks.BelongsToTest(stack) {
 		origin.Actor = wire.ActorTest
 	} else if key, isWorker := r.workers.Load(printedGoroutine()); isWorker {
 		origin.Reconciles = true
-		origin.Key = keyText(key)
+		origin.Key = queues.KeyText(key)
 	}
 	r.probe.beforeRequest(request, origin.Actor, stack)
 	return r.injector.Transport(t, etcd, origin)
@@ -127,7 +132,7 @@ func (r *realRun) observeQueue(op string, key any, delay time.Duration) {
 	}
 }
 
-// printedGoroutine returns the caller's ID from "goroutine 7 [running]:". The function goroutine works only in a bubble.
+// printedGoroutine returns the caller's ID from "goroutine 7 [running]:". The function patched.Goroutine works only in a bubble.
 func printedGoroutine() string {
 	var header [32]byte
 	return strings.Fields(string(header[:runtime.Stack(header[:], false)]))[1]

@@ -8,6 +8,7 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -43,9 +44,9 @@ func (p *realProbe) observePanics() {
 		return
 	}
 	panicHandlers = append(panicHandlers, func() {
-		stack := callers()
-		if !slices.ContainsFunc(stack, runsTest) {
-			p.run.injector.Recovered(failureAt(placeOfStack(belowFirstPanic(stack)), ""))
+		stack := stacks.Callers()
+		if !slices.ContainsFunc(stack, stacks.RunsTest) {
+			p.run.injector.Recovered(failureAt(stacks.PlaceOfStack(belowFirstPanic(stack)), ""))
 		}
 	})
 }
@@ -53,14 +54,14 @@ func (p *realProbe) observePanics() {
 // beforeRequest stops where probeStops does. stack is that of the sender. p may be nil.
 func (p *realProbe) beforeRequest(r *http.Request, actor string, stack []runtime.Frame) {
 	isWriteOfTest := actor == wire.ActorTest && r.Method != http.MethodGet
-	if p != nil && isWriteOfTest && slices.ContainsFunc(stack, runsTest) {
+	if p != nil && isWriteOfTest && slices.ContainsFunc(stack, stacks.RunsTest) {
 		p.stop(wire.ProbeStop{})
 	}
 }
 
 // beforeFailure stops at a failed assertion on a test's own goroutine. p may be nil.
 func (p *realProbe) beforeFailure() {
-	if p != nil && slices.ContainsFunc(callers(), runsTest) {
+	if p != nil && slices.ContainsFunc(stacks.Callers(), stacks.RunsTest) {
 		p.stop(wire.ProbeStop{AtEnd: true, Fails: true})
 	}
 }

@@ -3,13 +3,14 @@ package guest
 import (
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
 // realTests knows which Go test has started each goroutine of a run on real envtest. It is safe for concurrent use.
 type realTests struct {
 	mu sync.Mutex
-	// names holds the test of each value of testOfGoroutine, from 1.
+	// names holds the test of each value of TestOfGoroutine, from 1.
 	names []string
 }
 
@@ -22,7 +23,7 @@ func (r *realTests) observe(p wire.TestProgress) wire.TestProgress {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.names = append(r.names, p.Name)
-	*testOfGoroutine() = len(r.names)
+	*testscope.TestOfGoroutine() = len(r.names)
 	return p
 }
 
@@ -30,7 +31,7 @@ func (r *realTests) observe(p wire.TestProgress) wire.TestProgress {
 func (r *realTests) current() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if number := *testOfGoroutine(); number > 0 {
+	if number := *testscope.TestOfGoroutine(); number > 0 {
 		return r.names[number-1]
 	}
 	return ""

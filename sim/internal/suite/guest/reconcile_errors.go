@@ -4,6 +4,7 @@ import (
 	"fmt"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -16,11 +17,11 @@ const maxErrorText = 2 << 10
 // installReconcileErrors reports the errors that reconcilers return to controller-runtime.
 func installReconcileErrors(h *host) {
 	onReconcileError = func(err error) {
-		if goroutine() == 0 {
+		if patched.Goroutine() == 0 {
 			return
 		}
-		enterSimulator() // a lock in the method Error must not become a place for stalls
-		defer leaveSimulator()
+		patched.EnterSimulator() // a lock in the method Error must not become a place for stalls
+		defer patched.LeaveSimulator()
 		text := fmt.Sprint(err) // unlike that method, this survives a nil pointer
 		h.Note(wire.SourceError, "", "", text[:min(len(text), maxErrorText)])
 	}

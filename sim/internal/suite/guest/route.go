@@ -10,11 +10,10 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
-
-// maxCached bounds the caches of this package that have an entry for each client or goroutine.
-const maxCached = 4096
 
 // route returns the RoundTripper for a request to this server, or nil to leave the request to its Transport. A client must
 // see what it normally would, so only a request for which the Transport makes no difference takes the shortcut.
@@ -25,8 +24,8 @@ func (s *apiServer) route(t *http.Transport, r *http.Request) http.RoundTripper 
 	case usesProxy(t, r) || !isValidHeader(r.Header):
 		return nil
 	}
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	if needsConnection(t) || tracesConnection(httptrace.ContextClientTrace(r.Context())) {
 		return &labeller{server: s, next: t}
 	}
@@ -99,7 +98,7 @@ func (s *apiServer) shortcut(config *tls.Config, host string) http.RoundTripper 
 	if ok || config == nil {
 		return known
 	}
-	if len(s.clients) > maxCached {
+	if len(s.clients) > stacks.MaxCached {
 		clear(s.clients)
 	}
 	if c := s.handshake(config, host); c != nil {
@@ -119,7 +118,7 @@ func (s *apiServer) handshake(config *tls.Config, host string) *client {
 	own := &tls.Certificate{}
 	if config.GetClientCertificate != nil {
 		var err error
-		asSuite(func() { own, err = config.GetClientCertificate(&tls.CertificateRequestInfo{}) })
+		patched.AsSuite(func() { own, err = config.GetClientCertificate(&tls.CertificateRequestInfo{}) })
 		if err != nil {
 			return nil
 		}

@@ -5,6 +5,13 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/deadlocks"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/machine"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/queues"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stalls"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -30,17 +37,18 @@ var onCacheRead func(apiVersion, kind, namespace, name, labels, fields string, f
 
 // installSearch sets the hooks that only the runs of a search need. All such runs report the same things, because a
 // report can change which goroutine runs next.
-func installSearch(h *host, s *wire.SearchSettings, l *loops) {
-	h.origins = &origins{actors: actors{}, loops: l, scopes: h.scopes, known: map[originKey]string{}}
-	installSelection(s, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.goTest()}) })
-	h.stalls = installStalls(h, s)
+func installSearch(h *host, s *wire.SearchSettings, l *queues.LoopWatch) {
+	h.origins = &origins{actors: stacks.ActorCache{}, loops: l, scopes: h.scopes, known: map[originKey]string{}}
+	installSelection(s, func(groups [][]string) { h.note(wire.GuestEvent{Order: groups, Test: h.scopes.GoTest()}) })
+	h.stalls = stalls.Install(h.scopes, h.journal, s)
 	installParallel(h, s)
 	installMapOrder(h.journal, s.MapOrder)
-	h.queues = newQueueStates(h.journal.elapsed)
+	h.queues = queues.NewStateRecorder(h.journal.Elapsed)
+	l.Record(h.queues, h.Note)
 	installKeyHooks(h)
 	if !s.AsPlain {
-		h.resync = installResync(s, h.queues)
-		l.changed = installPolling(h.shortcuts)
+		h.resync = queues.InstallResync(s, h.queues)
+		l.PollRarely()
 		h.crds = crdFolder(s.Folder)
 		crdsAsProtobuf = true
 	}
@@ -49,36 +57,36 @@ func installSearch(h *host, s *wire.SearchSettings, l *loops) {
 	}
 	installCrashes(h)
 	if s.IsIsolated {
-		installIsolatedUses(h)
+		machine.InstallIsolatedUses(h.scopes, h.journal)
 	}
 	installReconcileErrors(h)
-	installFailures(func(call failedCall, f *wire.FailedAssertion) {
+	installFailures(func(call testscope.FailedCall, f *wire.FailedAssertion) {
 		h.probeStops.beforeFailure()
-		enterSimulator()
-		defer leaveSimulator()
-		unnested(func() { // the assertion may be inside synctest.Test
-			test, name := h.scopes.failing(call)
-			h.stalls.end(test)
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
+		patched.Unnested(func() { // the assertion may be inside synctest.Test
+			test, name := h.scopes.Failing(call)
+			h.stalls.End(test)
 			h.addQueues(f)
-			f.Deadlock = deadlockAtFailure(test, h.scopes)
+			f.Deadlock = deadlocks.AtFailure(test, h.scopes)
 			h.note(wire.GuestEvent{Failure: f, Test: name})
 		})
 	})
 	onEventually = func(limit, interval time.Duration) {
-		if goroutine() == 0 {
+		if patched.Goroutine() == 0 {
 			return
 		}
-		enterSimulator()
-		defer leaveSimulator()
-		if test := h.scopes.current(); test != nil {
-			test.waits.ShortestLimit = min(cmp.Or(test.waits.ShortestLimit, limit), limit)
-			test.waits.LongestInterval = max(test.waits.LongestInterval, interval)
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
+		if test := h.scopes.Current(); test != nil {
+			test.Waits.ShortestLimit = min(cmp.Or(test.Waits.ShortestLimit, limit), limit)
+			test.Waits.LongestInterval = max(test.Waits.LongestInterval, interval)
 		}
 	}
 	onCacheRead = func(_, kind, namespace, name, _, _ string, found bool) {
-		enterSimulator()
-		defer leaveSimulator()
-		if goroutine() == 0 {
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
+		if patched.Goroutine() == 0 {
 			return
 		}
 		result := ""
@@ -101,12 +109,12 @@ var onPriorityQueueKey keyHook
 // installKeyHooks lets control runs and probes enqueue the keys of all work queues again.
 func installKeyHooks(h *host) {
 	onWorkQueueKey = func(queue, key any, enqueue func()) {
-		enterSimulator()
-		defer leaveSimulator()
-		if goroutine() == 0 {
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
+		if patched.Goroutine() == 0 {
 			return
 		}
-		h.queues.handedOut(enqueue)
+		h.queues.HandedOut(enqueue)
 		if h.probeStops != nil {
 			h.probeStops.remember(queue, key, enqueue)
 		}
@@ -116,25 +124,27 @@ func installKeyHooks(h *host) {
 
 // addQueues completes a failure with what the work queues are doing.
 func (h *host) addQueues(f *wire.FailedAssertion) {
-	f.ResyncedKeys = h.resync.count()
-	h.queues.fail(f)
+	f.ResyncedKeys = h.resync.Count()
+	h.queues.Fail(f)
 }
 
 // maxMessage bounds the message of a failure, which may print whole objects.
 const maxMessage = 16 << 10
 
 // installFailures calls report for each failed assertion, on the goroutine that fails.
-func installFailures(report func(failedCall, *wire.FailedAssertion)) {
+func installFailures(report func(testscope.FailedCall, *wire.FailedAssertion)) {
 	failure := func(message, file string, line int) *wire.FailedAssertion {
 		return &wire.FailedAssertion{Message: message[:min(len(message), maxMessage)], Place: wire.StackLine{File: file, Line: line}}
 	}
 	onTestFailure = func(test string, isFatal bool, message, file string, line int) {
 		f := failure(message, file, line)
-		f.Stack = ownFrames(callers())
-		report(failedCall{test, isFatal}, f)
+		f.Stack = stacks.OwnFrames(stacks.Callers())
+		report(testscope.FailedCall{Receiver: test, IsFatal: isFatal}, f)
 	}
 	onSpecFailure = func(message, file string, line int) { onTestFailure("", true, message, file, line) }
 	if !hasSpecFailures {
-		onFailedNode = func(message, file string, line int) { report(failedCall{isFatal: true}, failure(message, file, line)) }
+		onFailedNode = func(message, file string, line int) {
+			report(testscope.FailedCall{IsFatal: true}, failure(message, file, line))
+		}
 	}
 }

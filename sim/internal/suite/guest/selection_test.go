@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/guesttest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -19,7 +20,7 @@ func TestSelectionOfGoTests(t *testing.T) {
 		"an empty list": {tests: []string{}, want: []string{}},
 	} {
 		installSelection(&wire.SearchSettings{AsPlain: true, Tests: c.tests, Skipped: c.skipped}, nil)
-		expectEqual(t, name, slices.DeleteFunc(slices.Clone(all), skipHook), c.want)
+		guesttest.ExpectEqual(t, name, slices.DeleteFunc(slices.Clone(all), skipHook), c.want)
 	}
 }
 
@@ -36,25 +37,25 @@ func TestSelectionOfSpecs(t *testing.T) {
 	} {
 		var announced [][]string
 		installSelection(&wire.SearchSettings{AsPlain: true, Tests: c.tests, Skipped: c.skipped}, func(groups [][]string) { announced = groups })
-		expectEqual(t, name, orderHook([][]int{{0}, {1, 2}, {3}}, func(spec int) string { return texts[spec] }), c.want)
-		expectEqual(t, name+": announced", announced, [][]string{{"a"}, {"b", "c"}, {"d"}})
+		guesttest.ExpectEqual(t, name, orderHook([][]int{{0}, {1, 2}, {3}}, func(spec int) string { return texts[spec] }), c.want)
+		guesttest.ExpectEqual(t, name+": announced", announced, [][]string{{"a"}, {"b", "c"}, {"d"}})
 	}
 }
 
 func TestOnlyTheFirstTestAfterAStartWaitsForTheCRDs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		newFakeRuntime()
+		guesttest.NewFakeRuntime()
 		beforeTest := installWarmUp()
-		expectEqual(t, "wait before any start", timeOf(beforeTest), 0)
-		expectEqual(t, "wait in Start", timeOf(onEnvironmentStarted), afterStart)
+		guesttest.ExpectEqual(t, "wait before any start", guesttest.TimeOf(beforeTest), 0)
+		guesttest.ExpectEqual(t, "wait in Start", guesttest.TimeOf(onEnvironmentStarted), afterStart)
 		time.Sleep(time.Second)
-		expectEqual(t, "wait of the first test", timeOf(beforeTest), beforeNextTest-time.Second)
-		expectEqual(t, "wait of the second test", timeOf(beforeTest), 0)
+		guesttest.ExpectEqual(t, "wait of the first test", guesttest.TimeOf(beforeTest), beforeNextTest-time.Second)
+		guesttest.ExpectEqual(t, "wait of the second test", guesttest.TimeOf(beforeTest), 0)
 	})
 }
 
 func TestThePlanHasTheTestsOfTheBinaryAndItsFlags(t *testing.T) {
-	newFakeRuntime()
+	guesttest.NewFakeRuntime()
 	var parts []wire.PlanPart
 	p := installPlanner(func(part wire.PlanPart) { parts = append(parts, part) })
 	p.reportFlags()
@@ -63,5 +64,5 @@ func TestThePlanHasTheTestsOfTheBinaryAndItsFlags(t *testing.T) {
 	if len(parts) != 3 || !slices.Contains(parts[0].GoTests, t.Name()) || len(parts[1].Flags) != len(wire.SelectingFlags) {
 		t.Fatalf("want the tests, the flags and the specs once each, got %+v", parts)
 	}
-	expectEqual(t, "specs", parts[2].Specs, []wire.Test{{Kind: wire.Spec, Name: "A pass expires", Place: "pass_test.go:7"}})
+	guesttest.ExpectEqual(t, "specs", parts[2].Specs, []wire.Test{{Kind: wire.Spec, Name: "A pass expires", Place: "pass_test.go:7"}})
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/testscope"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -43,8 +45,8 @@ func takeShare(h *host, share *wire.BinaryShare) {
 	if share == nil {
 		return
 	}
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	d := &divider{BinaryShare: share, host: h}
 	d.divideGoTests()
 	divideHook = d.divideSpecs
@@ -118,8 +120,8 @@ func (d *divider) divideGoTests() {
 
 // divideSpecs implements divideHook.
 func (d *divider) divideSpecs(textsAndPlaces [][2]string, groups []uint, isSelected []bool) (isOwn []bool) {
-	enterSimulator()
-	defer leaveSimulator()
+	patched.EnterSimulator()
+	defer patched.LeaveSimulator()
 	all := slices.Repeat([]bool{true}, len(groups))
 	if isPreview() {
 		return all
@@ -129,7 +131,7 @@ func (d *divider) divideSpecs(textsAndPlaces [][2]string, groups []uint, isSelec
 		return all
 	}
 	division := wire.TestDivision{OfSpecs: true}
-	if caller := d.host.scopes.all[*testOfGoroutine()]; caller != nil { // TestMain may call RunSpecs too
+	if caller := d.host.scopes.All[*testscope.TestOfGoroutine()]; caller != nil { // TestMain may call RunSpecs too
 		top, _, _ := strings.Cut(caller.Name, "/")
 		if !slices.Contains(d.shared, top) {
 			return all
@@ -161,5 +163,5 @@ func (d *divider) enter(division *wire.TestDivision, test wire.Test, shard int) 
 }
 
 func (d *divider) report(division wire.TestDivision) {
-	d.host.journal.write(wire.JournalEntry{Plan: &wire.PlanPart{Division: &division}})
+	d.host.journal.Write(wire.JournalEntry{Plan: &wire.PlanPart{Division: &division}})
 }

@@ -62,11 +62,11 @@ func (s *shutdown) wait(timeout time.Duration) (hasEnded bool) {
 	wasWatched := false
 	for waited < s.delay+s.drainTime && s.isWatched(waited-s.delay) {
 		wasWatched = true
-		if s.host.stalls.holdsGoroutine() { // that goroutine may be about to end the watches
+		if s.host.stalls.HoldsGoroutine() { // that goroutine may be about to end the watches
 			timeout += drainPoll
 		}
 		if waited >= timeout {
-			s.host.remark(wire.WatchedAtStop, "")
+			s.host.Remark(wire.WatchedAtStop, "")
 			return false
 		}
 		step := min(drainPoll, timeout-waited)

@@ -5,6 +5,8 @@ import (
 	"slices"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -34,8 +36,8 @@ func installSpecProgress(report func(wire.TestProgress)) {
 		}
 	}
 	specHook = func(nodeType, text, place, state string, hasAttempt bool) {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		if prepare := beforeFirstSpec; prepare != nil && nodeType == "It" {
 			beforeFirstSpec = nil
 			prepare()
@@ -62,7 +64,7 @@ func installSpecProgress(report func(wire.TestProgress)) {
 
 // isPreview reports whether the caller is within Ginkgo's PreviewSpecs, which returns a report of the specs and runs none.
 func isPreview() bool {
-	return slices.ContainsFunc(callers(), func(f runtime.Frame) bool { return f.Function == "github.com/onsi/ginkgo/v2.PreviewSpecs" })
+	return slices.ContainsFunc(stacks.Callers(), func(f runtime.Frame) bool { return f.Function == "github.com/onsi/ginkgo/v2.PreviewSpecs" })
 }
 
 func stateOfSpec(state string) wire.TestState {

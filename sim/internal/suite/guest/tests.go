@@ -10,6 +10,9 @@ import (
 	"testing"
 	_ "unsafe" // for go:linkname
 
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/deadlocks"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/stacks"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 
@@ -34,20 +37,20 @@ var sharingHook func()
 // installTests reports the progress of tests and specs, and the end of the process.
 func installTests(h *host, beforeExit func()) {
 	installProgress(h.progress)
-	sharingHook = func() { h.remark(wire.SharedSetUp, "") }
+	sharingHook = func() { h.Remark(wire.SharedSetUp, "") }
 	timeoutHook = func() {
-		enterSimulator()
-		defer leaveSimulator()
-		h.note(wire.GuestEvent{End: &wire.End{TimedOut: true, Places: waitingTests(), Hangs: hungTests(h.scopes)}})
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
+		h.note(wire.GuestEvent{End: &wire.End{TimedOut: true, Places: stacks.WaitingTests(), Hangs: deadlocks.HungTests(h.scopes)}})
 	}
 	exitHook = func(int) {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		h.planner.reportFlags()
 		h.divider.reportStrandedSpecs()
 		h.remarkRaces()
-		end := &wire.End{ByFramework: frameworkExits(callers())}
-		if place := ownPlace(callers()); place != "" {
+		end := &wire.End{ByFramework: frameworkExits(stacks.Callers())}
+		if place := stacks.OwnPlace(stacks.Callers()); place != "" {
 			end.Places = []string{place}
 		}
 		h.note(wire.GuestEvent{End: end})
@@ -69,11 +72,11 @@ func frameworkExits(stack []runtime.Frame) bool {
 // installProgress calls report for each new state of a test or spec.
 func installProgress(report func(wire.TestProgress)) {
 	testHook = func(t *testing.T, change int) {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		test := wire.TestProgress{Test: wire.Test{Kind: wire.GoTest, Name: t.Name()}, State: stateOfTest(t, change), HasSubtests: hasSubtests(t)}
 		if test.State == wire.Skipped {
-			test.Skip = wire.SkipOrigin{Body: startOfTest(callers()), IsShort: isShort()}
+			test.Skip = wire.SkipOrigin{Body: startOfTest(stacks.Callers()), IsShort: isShort()}
 		}
 		report(test)
 	}
@@ -83,7 +86,7 @@ func installProgress(report func(wire.TestProgress)) {
 // startOfTest returns the file and line at which the function of the test in a stack begins, or "". A test that skips itself is
 // still on the stack when it ends.
 func startOfTest(stack []runtime.Frame) string {
-	runner := slices.IndexFunc(stack, runsTest)
+	runner := slices.IndexFunc(stack, stacks.RunsTest)
 	if runner < 1 || stack[runner-1].Func == nil {
 		return ""
 	}

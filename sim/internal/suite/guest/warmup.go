@@ -4,6 +4,8 @@ import (
 	"sync/atomic"
 	"time"
 	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/patched"
 )
 
 //go:linkname onEnvironmentStarted sigs.k8s.io/controller-runtime/pkg/envtest.vmreplayStarted
@@ -20,14 +22,14 @@ const afterStart, beforeNextTest = 3 * time.Second, 2 * time.Second
 func installWarmUp() (beforeTest func()) {
 	var started atomic.Int64
 	onEnvironmentStarted = func() {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		time.Sleep(afterStart)
 		started.Store(time.Now().UnixNano())
 	}
 	return func() {
-		enterSimulator()
-		defer leaveSimulator()
+		patched.EnterSimulator()
+		defer patched.LeaveSimulator()
 		at := started.Swap(0)
 		if at != 0 {
 			time.Sleep(time.Until(time.Unix(0, at).Add(beforeNextTest)))
