@@ -195,7 +195,7 @@ END
   assert_output --partial "kept       the fake of main.follow"
 }
 
-# In make test: the test above, and TestReleasedFiles/c0e0abd2/functions, which runs fakes that have state and see the pods.
+# In make test: the test above, and TestStoredFilesReplay/functions, which runs fakes that have state and see the pods.
 # bats test_tags=night,guides
 @test "docs/guides/fakes.md: functions" {
   run_part docs/guides/fakes.md 'Faking functions' ''
@@ -296,9 +296,8 @@ EOF
   git add .
   git -c commit.gpgsign=false commit --quiet --message release
   # install.bats runs the first two blocks that are skipped. The third is a Dockerfile, which needs a registry.
-  # The fourth records a release, which needs the real vmreplay.
   sed '/^## Troubleshooting$/,$d' "$checkout/docs/start/install.md" | cat - "$checkout"/docs/contributing/{release-files,compatibility}.md >"$BATS_TEST_TMPDIR/pages.md"
-  SYSTEMS=linux/amd64 run_page "$BATS_TEST_TMPDIR/pages.md" 'go mod download' ../vmreplay/ 'FROM ' release=
+  SYSTEMS=linux/amd64 run_page "$BATS_TEST_TMPDIR/pages.md" 'go mod download' ../vmreplay/ 'FROM '
   assert [ -s out/release/SHA256SUMS ]
 }
 

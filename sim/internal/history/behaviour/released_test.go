@@ -15,11 +15,11 @@ import (
 
 // A comparison has the fields and values that diff of release 9a7be061 wrote for the same differences.
 func TestComparisonKeepsItsReleasedJSON(t *testing.T) {
-	script, err := os.ReadFile("../../../../fixtures/releases/9a7be061/diff.txtar")
+	archive, err := os.ReadFile("../../../../fixtures/releases/9a7be061/diff.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, report, _ := strings.Cut(string(script), "\n-- diff.json --\n")
+	_, report, _ := strings.Cut(string(archive), "\n-- diff.json --\n")
 	var released, current map[string]any
 	if err := json.Unmarshal([]byte(report), &released); err != nil {
 		t.Fatal(err)

@@ -1,7 +1,7 @@
 // Package compat checks that the files which a release wrote keep their meaning.
 //
-// Each release has a folder under fixtures/releases, with test scripts that hold such files.
-// docs/contributing/compatibility.md describes the promise, and how to record a new release.
+// Each release has a folder under fixtures/releases, with archives of such files. One test opens them all, and the scripts
+// in testdata replay some. docs/contributing/compatibility.md describes the promise, and how to add a release.
 //
 // # Moving to a newer Kubernetes
 //

@@ -18,19 +18,6 @@ var fixedFields = []string{
 	"id", "check", "state", "seed", "budget", "depth", "bound", "of", "interrupted", "edit",
 }
 
-// secondSecret is an optional field that only a mistake of release 9a7be061 filled. Its generated scenario created the
-// Secret of the sample twice, and shrinking then dropped one of those events. The scripts that search a stored scenario
-// still require the field.
-const secondSecret = `"dropped":["the event on line 31"],`
-
-// wrongResults holds, for some scripts, the exact text of a released report that was a wrong result.
-var wrongResults = map[string]string{"9a7be061/try": secondSecret, "9a7be061/diff": secondSecret, "9a7be061/bundle": secondSecret}
-
-// withCorrections returns a released report without the wrong results of its script.
-func withCorrections(script, report string) string {
-	return strings.ReplaceAll(report, wrongResults[script], "")
-}
-
 // missing describes the first part of a released JSON value that the current one lacks, or
 // returns "". New fields and list items are allowed, and the order of lists is free.
 func missing(at string, released, current any) string {

@@ -5,24 +5,27 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"golang.org/x/tools/txtar"
 )
 
 // checkout is the root of the module.
 var checkout, _ = filepath.Abs("../../../..")
 
-// releasedScripts returns the paths of the scripts of all releases, by release.
-func releasedScripts(t *testing.T) map[string][]string {
-	t.Helper()
-	paths, err := filepath.Glob(filepath.Join(checkout, "fixtures/releases/*/*.txtar"))
-	if err != nil || len(paths) == 0 {
-		t.Fatalf("expected txtar files in the folders of fixtures/releases, found none: %v", err)
+// releases holds the files that each release wrote, in archives named RELEASE/NAME.txtar.
+var releases = filepath.Join(checkout, "fixtures/releases")
+
+// unpack extracts the archive RELEASE/NAME into a folder.
+func unpack(name, dir string) error {
+	archive, err := txtar.ParseFile(filepath.Join(releases, name+".txtar"))
+	if err != nil {
+		return err
 	}
-	scripts := map[string][]string{}
-	for _, path := range paths {
-		release := filepath.Base(filepath.Dir(path))
-		scripts[release] = append(scripts[release], path)
+	files, err := txtar.FS(archive)
+	if err != nil {
+		return err
 	}
-	return scripts
+	return os.CopyFS(dir, files)
 }
 
 // dependOnSources reads all source directories, so that go test drops a cached result when one

@@ -1,16 +1,13 @@
 package compat
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -19,34 +16,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
-// The files that a release wrote keep their meaning. Each txtar file of a release holds such
-// files and a script that uses them; hack/release/record.sh writes both.
-func TestReleasedFiles(t *testing.T) {
-	run := scriptRunner(t)
-	if !testing.Short() {
-		downloadSuiteModules(t)
+// Each script in testdata replays one format of stored files, one family of saved faults, or one scheme of IDs.
+func TestStoredFilesReplay(t *testing.T) { runScripts(t, "testdata") }
+
+// The scripts in testdata/night search again for the saved findings, and check the released JSON of the other commands.
+func TestStoredResultsComeAgain(t *testing.T) {
+	if !night.Enabled() {
+		t.Skip("nightly: TestStoredFilesOpen and TestStoredFilesReplay cover the stored formats")
 	}
-	for release, scripts := range releasedScripts(t) {
-		t.Run(release, func(t *testing.T) {
-			var quick, slow []string
-			for _, script := range scripts {
-				if name := strings.TrimSuffix(filepath.Base(script), ".txtar"); fewerRuns[release][name] != nil || name == "diff" {
-					slow = append(slow, script)
-				} else {
-					quick = append(quick, script)
-				}
-			}
-			run(t, release, quick)
-			if len(slow) > 0 {
-				t.Run("with many runs", func(t *testing.T) {
-					if !night.Enabled() {
-						t.Skip("nightly: TestReleasedFilesWithFewerRuns and TestComparisonKeepsItsReleasedJSON cover the same formats")
-					}
-					run(t, release, slow)
-				})
-			}
-		})
-	}
+	runScripts(t, "testdata/night")
 }
 
 // downloadSuiteModules fetches the modules that the recorded suites import, because scripts have no module proxy.
@@ -79,13 +57,12 @@ func homeWithSharedBuilds(t *testing.T) string {
 	return home
 }
 
-// scriptsWithoutBuilds names the working directories of the scripts that run with -short. With an empty build cache,
-// the others can exceed the default timeout of go test.
-var scriptsWithoutBuilds = []string{"script-keywords", "script-scenarios", "script-search", "script-earlier_scenarios", "script-outages", "script-test_shards"}
-
-// scriptRunner returns a function that runs scripts of a release, each as a subtest.
-func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []string) {
+// runScripts runs the scripts of a folder, each as a subtest.
+func runScripts(t *testing.T, dir string) {
 	t.Helper()
+	if !testing.Short() {
+		downloadSuiteModules(t)
+	}
 	path := filepath.Dir(binary(t)) + string(os.PathListSeparator) + os.Getenv("PATH")
 	goEnv, err := exec.CommandContext(t.Context(), "go", "env", "-json", "GOCACHE", "GOMODCACHE", "GOFLAGS", "GOTOOLCHAIN", "CGO_ENABLED").Output()
 	if err != nil {
@@ -95,66 +72,37 @@ func scriptRunner(t *testing.T) func(t *testing.T, release string, scripts []str
 	if err := json.Unmarshal(goEnv, &vars); err != nil {
 		t.Fatal(err)
 	}
-	skipListedKeywords(t)
-	return func(t *testing.T, release string, scripts []string) {
-		testscript.Run(t, testscript.Params{
-			Files: scripts,
-			Setup: func(env *testscript.Env) error {
-				if testing.Short() && !slices.Contains(scriptsWithoutBuilds, filepath.Base(env.WorkDir)) {
-					env.T().Skip("builds an operator or a suite")
-				}
-				for name, value := range vars {
-					env.Setenv(name, value)
-				}
-				env.Setenv("RELEASE", release)
-				return nil
-			},
-			Cmds: map[string]func(*testscript.TestScript, bool, []string){
-				"checkout": cmdCheckout, "exits": cmdExits, "extends": cmdExtends, "hardlink": cmdHardlink, "resumed": cmdResumed,
-				"copydir": cmdCopydir, "says": cmdSays, "unbase64": cmdUnbase64, "unpack": cmdUnpack, "usecache": cmdUsecache, "zip": cmdZip,
-			},
-		})
-	}
-}
-
-// movedFolders maps the folders that the scripts of releases name to their current paths.
-var movedFolders = map[string]string{
-	"fixtures/operator": "fixtures/examples/operator",
-	"fixtures/store":    "fixtures/examples/store",
-	"fixtures/suite":    "fixtures/examples/suite",
+	testscript.Run(t, testscript.Params{
+		Dir: dir,
+		Setup: func(env *testscript.Env) error {
+			for name, value := range vars {
+				env.Setenv(name, value)
+			}
+			return nil
+		},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"checkout": cmdCheckout, "exits": cmdExits, "extends": cmdExtends, "hardlink": cmdHardlink, "omit": cmdOmit, "resumed": cmdResumed,
+			"copydir": cmdCopydir, "says": cmdSays, "unbase64": cmdUnbase64, "unpack": cmdUnpack, "usecache": cmdUsecache, "zip": cmdZip,
+		},
+	})
 }
 
 // cmdCheckout implements "checkout DIR": it copies the files of a directory of the checkout.
 func cmdCheckout(ts *testscript.TestScript, _ bool, args []string) {
-	folder := cmp.Or(movedFolders[args[0]], args[0])
-	ts.Check(os.CopyFS(ts.MkAbs("."), os.DirFS(filepath.Join(checkout, folder))))
+	ts.Check(os.CopyFS(ts.MkAbs("."), os.DirFS(filepath.Join(checkout, args[0]))))
 }
 
-// explained holds the keywords that vmreplay is known to explain. Each release asks for over 200, mostly the same.
-var explained sync.Map
-
-// skipListedKeywords takes the keywords that `vmreplay explain` lists as explained, because the list and the explanations
-// come from one table. The scripts then start a process only for a former name, or for a keyword that has been lost.
-func skipListedKeywords(t *testing.T) {
-	t.Helper()
-	list, err := exec.CommandContext(t.Context(), binary(t), "explain").Output()
-	if err != nil {
-		t.Fatal(err)
+// cmdOmit implements "omit FILE TEXT": it removes a text from the copy of a released report, where the text must occur.
+func cmdOmit(ts *testscript.TestScript, _ bool, args []string) {
+	report := ts.ReadFile(args[0])
+	if !strings.Contains(report, args[1]) {
+		ts.Fatalf("expected %s in %s", args[1], args[0])
 	}
-	for line := range strings.Lines(string(list)) {
-		if keyword, indented := strings.CutPrefix(line, "  "); indented {
-			explained.Store(strings.TrimSpace(keyword), true)
-		}
-	}
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(strings.ReplaceAll(report, args[1], "")), 0o644))
 }
 
 // cmdExits implements "exits CODE COMMAND...": the command must end with this exit code.
 func cmdExits(ts *testscript.TestScript, _ bool, args []string) {
-	if keyword, is := strings.CutPrefix(strings.Join(args, " "), "0 vmreplay explain "); is {
-		if _, known := explained.LoadOrStore(keyword, true); known {
-			return
-		}
-	}
 	code, err := 0, ts.Exec(args[1], args[2:]...)
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		code, err = exit.ExitCode(), nil
@@ -169,7 +117,7 @@ func cmdExits(ts *testscript.TestScript, _ bool, args []string) {
 func cmdExtends(ts *testscript.TestScript, _ bool, args []string) {
 	var current, released any
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile(args[0])), &current))
-	ts.Check(json.Unmarshal([]byte(withCorrections(ts.Getenv("RELEASE")+"/"+ts.Name(), ts.ReadFile(args[1]))), &released))
+	ts.Check(json.Unmarshal([]byte(ts.ReadFile(args[1])), &released))
 	if problem := missing("", released, current); problem != "" {
 		ts.Fatalf("%s: %s", args[1], problem)
 	}

@@ -11,11 +11,10 @@ import (
 	"strings"
 
 	"github.com/rogpeppe/go-internal/testscript"
-	"golang.org/x/tools/txtar"
 )
 
 // This file has the script commands that restore what a txtar file cannot hold: archives, binary
-// files, absolute paths and the files of other releases.
+// files and absolute paths.
 
 // cmdCopydir implements "copydir FROM TO".
 func cmdCopydir(ts *testscript.TestScript, _ bool, args []string) {
@@ -29,13 +28,9 @@ func cmdUnbase64(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(os.WriteFile(ts.MkAbs(args[1]), content, 0o644))
 }
 
-// cmdUnpack implements "unpack RELEASE/SCRIPT": it extracts the files of another script.
+// cmdUnpack implements "unpack RELEASE/NAME": it extracts an archive of fixtures/releases.
 func cmdUnpack(ts *testscript.TestScript, _ bool, args []string) {
-	archive, err := txtar.ParseFile(filepath.Join(checkout, "fixtures/releases", args[0]+".txtar"))
-	ts.Check(err)
-	files, err := txtar.FS(archive)
-	ts.Check(err)
-	ts.Check(os.CopyFS(ts.MkAbs("."), files))
+	ts.Check(unpack(args[0], ts.MkAbs(".")))
 }
 
 // cmdZip implements "zip DIR FILE". Like a bundle, the archive has no entries for folders.
@@ -88,8 +83,7 @@ func filesBelow(ts *testscript.TestScript, dir string) (names []string) {
 	return names
 }
 
-// messages holds the current wording of the messages that scripts name. The scripts of a release
-// are never edited, but messages may be reworded.
+// messages holds the current wording of the messages that scripts name.
 var messages = map[string]string{
 	"rebuilt":        `from a bundle of vmreplay v\S+, whose programs are built again`,
 	"upgraded":       `from v1\.0\.0 .*: [1-9]\d* takeover`,
