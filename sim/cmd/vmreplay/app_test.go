@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -47,9 +48,9 @@ func call(t *testing.T, args ...string) (code int, out, err string) {
 // callCalmly runs a command line, and returns what it prints.
 func callCalmly(t *testing.T, args ...string) (code int, out, err string) {
 	t.Helper()
-	setMaxProcs(1) // as main does; an earlier command may have added threads
+	cli.SetMaxProcs(1) // as main does; an earlier command may have added threads
 	var o, e bytes.Buffer
-	code = (&app{t: t, out: &o, err: &e}).main(args)
+	code = runCommandLine(&cli.App{T: t, Out: &o, Err: &e}, args)
 	return code, o.String(), e.String()
 }
 

@@ -7,12 +7,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
-func (a *app) bindCommand() *cobra.Command {
+func bindCommand(a *cli.App) *cobra.Command {
 	var source tree.Tree
 	var style, output string
 	c := &cobra.Command{
@@ -30,13 +32,13 @@ A style that is named after a product is a complete binding for that product's c
 			if source.Dir == "" {
 				return errors.New("--tree: expected the folder of a controller's source, found nothing")
 			}
-			source.Progress = a.buildProgress()
+			source.Progress = a.BuildProgress()
 			text, err := command.BindingSkeleton(source, style)
 			if err != nil {
 				return err
 			}
 			if output == "" {
-				_, err := a.out.Write(text)
+				_, err := a.Out.Write(text)
 				return err
 			}
 			if err := wholefile.Create(output, text); err != nil {
@@ -50,6 +52,6 @@ A style that is named after a product is a complete binding for that product's c
 	c.Flags().StringVar(&source.ModFile, "modfile", "", "a file of the tree to use instead of its go.mod")
 	c.Flags().StringVar(&style, "style", "client-go", strings.Join(command.BindingStyles(), " or "))
 	c.Flags().StringVar(&output, "out", "", "write to this new file instead of standard output")
-	completeWords(c, "style", command.BindingStyles()...)
+	cmdline.CompleteWords(c, "style", command.BindingStyles()...)
 	return c
 }

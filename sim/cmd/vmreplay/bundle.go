@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 )
@@ -20,8 +21,8 @@ A bundle leaves out vendor and files over 16 MB. It does not support patches, de
 GOOS and GOARCH select the platform. CGO_ENABLED is 0 unless it is set, so that the programs
 run in an image without a C library. See docs/guides/ci.md#sharding.`
 
-func (a *app) bundleCommand() *cobra.Command {
-	o := a.tryOptions()
+func bundleCommand(a *cli.App) *cobra.Command {
+	o := tryOptions(a)
 	var file string
 	c := &cobra.Command{
 		Use:   "bundle [DIR] [-- ARGS]",
@@ -39,8 +40,8 @@ func (a *app) bundleCommand() *cobra.Command {
 				return err
 			}
 		}
-		a.logTo(a.out, o)
-		ctx, stop := a.untilSignal()
+		a.LogTo(a.Out, o)
+		ctx, stop := a.UntilSignal()
 		defer stop()
 		return command.Bundle(ctx, o, file)
 	})

@@ -5,17 +5,18 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
-func (a *app) cacheCommand() *cobra.Command {
+func cacheCommand(a *cli.App) *cobra.Command {
 	var format string
 	c := &cobra.Command{
 		Use:   "cache",
@@ -32,7 +33,7 @@ the latest ones, so keep an important finding with --save.`,
 			if len(args) > 0 {
 				return scenario.UnknownValue("cache", "command", args[0], []string{"trim"})
 			}
-			write, err := writer(format, formats[*diskcache.Usage]{"table": cacheTable, "json": indentedJSON[*diskcache.Usage]})
+			write, err := cli.Writer(format, cli.Formats[*diskcache.Usage]{"table": cacheTable, "json": indentedJSON[*diskcache.Usage]})
 			if err != nil {
 				return err
 			}
@@ -44,16 +45,16 @@ the latest ones, so keep an important finding with --save.`,
 			if err != nil {
 				return err
 			}
-			return write(a.out, usage)
+			return write(a.Out, usage)
 		},
 	}
 	c.Flags().StringVar(&format, "format", "table", "table or json")
-	completeWords(c, "format", "table", "json")
-	c.AddCommand(a.trimCommand())
+	cmdline.CompleteWords(c, "format", "table", "json")
+	c.AddCommand(trimCommand(a))
 	return c
 }
 
-func (a *app) trimCommand() *cobra.Command {
+func trimCommand(a *cli.App) *cobra.Command {
 	var to string
 	c := &cobra.Command{
 		Use:   "trim",
@@ -78,7 +79,7 @@ It does not change Go's build cache.`,
 				}
 			}
 			trimmed, err := cache.Trim(limit)
-			_, unwritten := io.WriteString(a.out, trimmedText(trimmed))
+			_, unwritten := io.WriteString(a.Out, trimmedText(trimmed))
 			return cmp.Or(err, unwritten)
 		},
 	}
@@ -121,25 +122,4 @@ func trimmedText(t diskcache.Trimmed) string {
 		text += fmt.Sprintf("kept %v that running commands use\n", t.InUse.Size)
 	}
 	return text
-}
-
-// prepare runs before every command. It rejects a bad limit of the cache here, because a search would otherwise
-// report it for each scenario.
-func (a *app) prepare(c *cobra.Command, args []string) error {
-	a.flags = c.Flags()
-	if _, err := diskcache.Limit(); err != nil {
-		return err
-	}
-	if err := a.profiler.start(); err != nil {
-		return err
-	}
-	switch name := c.Name(); {
-	case name == "serve" || c.Parent() != nil && c.Parent().Name() == "serve":
-		a.onSignal(leaveToCommand)
-	case c.Hidden || name == "watch" || slices.Contains(args, "-"): // these wait for input
-	case name == "test": // the output is that of go test
-	default:
-		a.startPulse(c.Flags().Lookup("main") != nil) // a log needs it only for the commands that take an operator
-	}
-	return a.acceptOldNames(c, args)
 }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
 )
 
 func TestTrimmingKeepsFindings(t *testing.T) {
@@ -35,12 +37,12 @@ func TestBuildMeter(t *testing.T) {
 		10: "\r5 of 20 p\x1b[K\r\x1b[Kmessage\n\r20 of 20 \x1b[K\r\x1b[K",
 	} {
 		var out strings.Builder
-		m := &buildMeter{w: &out, width: width}
+		m := &terminal.BuildMeter{W: &out, Width: width}
 		every, _, end := m.MeterBuild()
-		m.show(5, 20, 30*time.Second)
+		m.Show(5, 20, 30*time.Second)
 		m.Write([]byte("message\n"))
-		m.show(20, 20, time.Minute)
-		if end(); out.String() != want || (every == buildLineEvery) != (width == 0) {
+		m.Show(20, 20, time.Minute)
+		if end(); out.String() != want || (every == terminal.BuildLineEvery) != (width == 0) {
 			t.Errorf("width %d: got %q every %v, want %q", width, out.String(), every, want)
 		}
 	}

@@ -7,7 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -26,7 +29,7 @@ const (
 
 // scenariosOf returns the scenarios that a command runs: paths, or else the project's, or else those that a pack has
 // for the checkout. The caller must close the result.
-func (a *app) scenariosOf(c *cobra.Command, s *scenario.Selection, paths []string, use scenarioUse) (*checkout.Checkout, error) {
+func scenariosOf(a *cli.App, c *cobra.Command, s *scenario.Selection, paths []string, use scenarioUse) (*checkout.Checkout, error) {
 	if len(paths) == 0 {
 		p, err := scenario.Project(".")
 		if err != nil {
@@ -48,10 +51,10 @@ func (a *app) scenariosOf(c *cobra.Command, s *scenario.Selection, paths []strin
 	if s == nil {
 		return &checkout.Checkout{Paths: paths}, nil
 	}
-	o := a.tryOptions()
-	o.BuildProgress, o.OnNotice = a.buildProgress(), func(n render.Notice) {
+	o := tryOptions(a)
+	o.BuildProgress, o.OnNotice = a.BuildProgress(), func(n render.Notice) {
 		if n.Topic == render.QuestionTopic || n.Topic == render.Warning {
-			fmt.Fprint(a.err, report.Printable(n.String()))
+			fmt.Fprint(a.Err, report.Printable(n.String()))
 		}
 	}
 	if use == loadWithFindings {
@@ -69,4 +72,28 @@ func unlistedFindings(p *project.File, s *scenario.Selection) []string {
 		return nil
 	}
 	return checkout.AddUnlistedFindings(p, &s.Trees)
+}
+
+// takesScenarios makes a command run the scenarios of scenariosOf. s is nil if a pack's scenarios do not apply. rule says
+// whether the command also takes the ID of a finding.
+func takesScenarios(a *cli.App, c *cobra.Command, s *scenario.Selection, use scenarioUse, rule saved.ArgumentRule) {
+	validate, run := c.Args, c.RunE
+	c.Args = cobra.ArbitraryArgs // validated below, once the defaults are filled in
+	c.RunE = func(c *cobra.Command, paths []string) error {
+		if _, err := rule.ResolveAll(paths); err != nil {
+			return err
+		}
+		chosen, err := scenariosOf(a, c, s, paths, use)
+		if err != nil {
+			return err
+		}
+		defer chosen.Close()
+		if validate != nil {
+			if err := validate(c, chosen.Paths); err != nil {
+				return err
+			}
+		}
+		return run(c, chosen.Paths)
+	}
+	c.ValidArgsFunction = cmdline.CompleteScenarios
 }

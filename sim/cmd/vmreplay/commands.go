@@ -3,7 +3,10 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/servecmd"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
 )
 
 // Titles of groups of commands.
@@ -12,36 +15,45 @@ const (
 	toolsGroup = "Tools"
 )
 
-func (a *app) root() *cobra.Command {
+// runCommandLine runs the command line and returns the exit code.
+func runCommandLine(a *cli.App, args []string) int {
+	return a.Execute(func() *cobra.Command {
+		root := newRoot(a)
+		root.SetArgs(withBareSave(root, args))
+		return root
+	})
+}
+
+func newRoot(a *cli.App) *cobra.Command {
 	root := &cobra.Command{
 		Use:           "vmreplay",
 		Short:         "find and replay the schedules that break Kubernetes controllers",
-		Long:          aboutVMReplay,
+		Long:          cmdline.AboutVMReplay,
 		SilenceUsage:  true,
 		SilenceErrors: true,
-		Args:          isCommand,
+		Args:          cmdline.IsCommand,
 		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	root.PersistentPreRunE = a.prepare
-	root.SetFlagErrorFunc(explainFlagError)
-	root.SetOut(a.out)
-	root.SetErr(a.err)
+	root.PersistentPreRunE = a.Prepare
+	root.SetFlagErrorFunc(cmdline.ExplainFlagError)
+	root.SetOut(a.Out)
+	root.SetErr(a.Err)
 	versionFlag(root)
-	a.profiler.addFlag(root.PersistentFlags())
+	a.Profiler.AddFlag(root.PersistentFlags())
 	addGroup(root, mainGroup,
-		a.testCommand(), a.runCommand(), a.reproduceCommand(), a.diffCommand(), a.tryCommand(), a.showCommand(), a.newCommand())
-	addGroup(root, "After a failure", a.debugCommand(), a.confirmCommand(), a.exportCommand())
-	addGroup(root, "For CI", a.initCommand(), a.bundleCommand(), a.mergeCommand())
+		testcmd.Command(a), runCommand(a), reproduceCommand(a), diffCommand(a), tryCommand(a), showCommand(a), newCommand(a))
+	addGroup(root, "After a failure", debugCommand(a), confirmCommand(a), exportCommand(a))
+	addGroup(root, "For CI", initCommand(a), bundleCommand(a), mergeCommand(a))
 	addGroup(root, "For scenarios",
-		a.explainCommand(), a.schemaCommand(), a.validateCommand(), a.watchCommand(), a.listCommand(), a.matrixCommand(), a.exploreCommand())
-	addGroup(root, "For an operator that try runs", a.fieldsCommand(), a.fakeCommand())
-	addGroup(root, "For patches that you carry over another project", a.gateCommand(), a.bindCommand(), a.compareCommand())
-	addGroup(root, toolsGroup, a.serveCommand(), a.cacheCommand(), a.versionCommand())
+		explainCommand(a), schemaCommand(a), validateCommand(a), watchCommand(a), listCommand(a), matrixCommand(a), exploreCommand(a))
+	addGroup(root, "For an operator that try runs", fieldsCommand(a), fakeCommand(a))
+	addGroup(root, "For patches that you carry over another project", gateCommand(a), bindCommand(a), compareCommand(a))
+	addGroup(root, toolsGroup, servecmd.Command(a), cacheCommand(a), versionCommand(a))
 	root.SetCompletionCommandGroupID(toolsGroup)
-	root.AddCommand(a.workerCommand(), a.goTestCommand())
-	root.AddCommand(a.testHelpers()...)
-	addConsentFlags(root)
-	addHelp(root)
+	root.AddCommand(workerCommand(a), testcmd.GoTestCommand(a))
+	root.AddCommand(testcmd.HiddenCommands(a)...)
+	cli.AddConsentFlags(root)
+	cmdline.AddHelp(root)
 	return root
 }
 
@@ -52,23 +64,4 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 		c.GroupID = title
 	}
 	root.AddCommand(commands...)
-}
-
-// isCommand rejects an unknown command.
-func isCommand(root *cobra.Command, args []string) error {
-	if len(args) == 0 {
-		return nil
-	}
-	return scenario.UnknownValue("vmreplay", "command", args[0], commandNames(root))
-}
-
-// commandNames returns the names of the commands directly below parent, except the hidden ones.
-func commandNames(parent *cobra.Command) []string {
-	var names []string
-	for _, c := range parent.Commands() {
-		if c.IsAvailableCommand() {
-			names = append(names, c.Name())
-		}
-	}
-	return names
 }

@@ -3,14 +3,16 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-func (a *app) compareCommand() *cobra.Command {
+func compareCommand(a *cli.App) *cobra.Command {
 	var s scenario.Selection
-	r := a.runner()
+	r := newRunner(a)
 	c := &cobra.Command{
 		Use:   "compare [PATH...]",
 		Short: "run scenarios on the models and on the real programs, and print the differences",
@@ -42,14 +44,14 @@ hung or was nondeterministic.`,
 			if err != nil {
 				return err
 			}
-			a.record.Add(record)
-			return report.Compare(a.out, pairs, a.tableOptions(false))
+			a.Record.Add(record)
+			return report.Compare(a.Out, pairs, a.TableOptions(false))
 		},
 	}
-	a.selectionFlags(c.Flags(), &s, &r.Seed)
-	a.allTreesFlags(c, &s, scenario.All)
-	a.verbosityFlags(c.Flags(), "print only the runs that differ", "")
-	completeSelection(c)
-	a.takesScenarios(c, nil, runScenarios, saved.Scenarios)
+	a.SelectionFlags(c.Flags(), &s, &r.Seed)
+	a.AllTreesFlags(c, &s, scenario.All)
+	a.VerbosityFlags(c.Flags(), "print only the runs that differ", "")
+	cmdline.CompleteSelection(c)
+	takesScenarios(a, c, nil, runScenarios, saved.Scenarios)
 	return c
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -37,13 +39,13 @@ lists the differences (exit code 1 if there are any).
 The servers come from KUBEBUILDER_ASSETS, or from the store of setup-envtest.
 See docs/start/findings.md#confirming-a-finding-on-real-servers.`
 
-func (a *app) confirmCommand() *cobra.Command {
+func confirmCommand(a *cli.App) *cobra.Command {
 	var (
 		s              scenario.Selection
 		samples, steps bool
 		argument       string
 	)
-	o, discovery := &confirm.Options{T: a.t}, a.tryOptions()
+	o, discovery := &confirm.Options{T: a.T}, tryOptions(a)
 	c := &cobra.Command{
 		Use:   "confirm ID | PATH | --samples [DIR]",
 		Short: "replay a finding on a real kube-apiserver",
@@ -69,34 +71,34 @@ func (a *app) confirmCommand() *cobra.Command {
 			why = confirm.WhyNotRace(&arg.Race.Race)
 		}
 		if why != "" {
-			a.printIndented(string(confirm.Untried), []string{why})
-			return a.stopped(why)
+			printIndented(a, string(confirm.Untried), []string{why})
+			return a.Stopped(why)
 		}
 		if o.Assets, err = realtime.FindBinaries(); err != nil {
 			return err
 		}
-		a.logTo(a.err, discovery)
-		a.hideRuns(discovery)
+		a.LogTo(a.Err, discovery)
+		a.HideRuns(discovery)
 		o.Notify = discovery.OnNotice
 		if samples {
 			discovery.Dir = argument
-			return a.confirmSamples(o, discovery, steps)
+			return confirmSamples(a, o, discovery, steps)
 		}
 		if arg.Kind == saved.SuiteFinding {
-			return a.confirmRace(c, o, arg, steps)
+			return confirmRace(a, c, o, arg, steps)
 		}
-		s.CodeSource.Deprecations, s.DefaultVariant = &a.deprecations, !c.Flags().Changed("variant")
-		s.Trees.Warnings, s.Trees.Progress, s.Trees.Isolation.Log = a.err, a.buildProgress(), &a.uses
-		return a.confirmFinding(o, &s, argument, steps)
+		s.CodeSource.Deprecations, s.DefaultVariant = &a.Deprecations, !c.Flags().Changed("variant")
+		s.Trees.Warnings, s.Trees.Progress, s.Trees.Isolation.Log = a.Err, a.BuildProgress(), &a.Uses
+		return confirmFinding(a, o, &s, argument, steps)
 	})
 	c.Flags().VisitAll(func(f *pflag.Flag) { ofSamples = append(ofSamples, f.Name) })
 	c.Flags().BoolVar(&samples, "samples", false, "compare what the samples of the operator in DIR become in the simulation and on real servers")
 	c.Flags().BoolVar(&steps, "timeline", false, "print every step of the real run")
 	c.Flags().DurationVar(&o.Limit, "for", 10*time.Minute, "give up a finding or a sample after this time, not counting the build")
 	c.Flags().DurationVar(&o.Quiet, "settle", 3*time.Second, "how long nothing must change until the cluster counts as converged; raise it on a busy machine")
-	treesFileFlag(c.Flags(), &s.Trees)
+	cli.TreesFileFlag(c.Flags(), &s.Trees)
 	c.Flags().StringVar(&s.Trees.Dir, "tree", "", "the source tree of a scenario: a name from the project file")
-	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)
+	c.Flags().StringVar(&s.Variant, "variant", "", cli.OneVariantUsage)
 	return c
 }
 
@@ -122,8 +124,8 @@ func checkConfirmFlags(c *cobra.Command, o *confirm.Options, samples bool, ofSam
 	return nil
 }
 
-func (a *app) confirmFinding(o *confirm.Options, s *scenario.Selection, argument string, steps bool) error {
-	p, err := a.planFindings(s, []string{argument})
+func confirmFinding(a *cli.App, o *confirm.Options, s *scenario.Selection, argument string, steps bool) error {
+	p, err := planFindings(a, s, []string{argument})
 	if err != nil {
 		return err
 	}
@@ -131,27 +133,27 @@ func (a *app) confirmFinding(o *confirm.Options, s *scenario.Selection, argument
 	if len(p.Cases) != 1 {
 		return fmt.Errorf("%s: confirm takes one scenario and one variant, found %d runs: name a file, or give --variant", argument, len(p.Cases))
 	}
-	setMaxProcs(runtime.NumCPU())
+	cli.SetMaxProcs(runtime.NumCPU())
 	outcome, err := confirm.Finding(context.Background(), o, p) // a signal ends the process, which takes its children and files with it
 	if err != nil {
 		return err
 	}
 	if steps && outcome.Trace != nil {
-		if err := timeline.Print(a.out, outcome.Trace, a.realTimeline()); err != nil {
+		if err := timeline.Print(a.Out, outcome.Trace, realTimeline(a)); err != nil {
 			return err
 		}
 	}
-	return a.printConfirmation(outcome)
+	return printConfirmation(a, outcome)
 }
 
-func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, arg saved.Argument, steps bool) error {
+func confirmRace(a *cli.App, c *cobra.Command, o *confirm.Options, arg saved.Argument, steps bool) error {
 	for _, name := range []string{"settle", "trees", "tree", "variant"} {
 		if c.Flags().Changed(name) {
 			return arg.RefuseFlag(name)
 		}
 	}
 	ctx := context.Background() // a signal ends the process, as in confirmFinding
-	s, release, err := launch.Open(ctx, arg.Race, launch.Options{Streams: a.streams(), Env: os.Environ()})
+	s, release, err := launch.Open(ctx, arg.Race, launch.Options{Streams: testcmd.StreamsOf(a), Env: os.Environ()})
 	if err != nil {
 		return err
 	}
@@ -162,14 +164,14 @@ func (a *app) confirmRace(c *cobra.Command, o *confirm.Options, arg saved.Argume
 	}
 	if steps {
 		for _, line := range outcome.Steps {
-			fmt.Fprintln(a.out, report.Printable(line))
+			fmt.Fprintln(a.Out, report.Printable(line))
 		}
 	}
-	return a.printConfirmation(outcome)
+	return printConfirmation(a, outcome)
 }
 
 // printConfirmation prints and records an outcome. A finding that is confirmed fails the command.
-func (a *app) printConfirmation(outcome *confirm.Confirmation) error {
+func printConfirmation(a *cli.App, outcome *confirm.Confirmation) error {
 	heading := string(outcome.Verdict)
 	if outcome.Server != "" {
 		heading += " on kube-apiserver " + outcome.Server
@@ -178,7 +180,7 @@ func (a *app) printConfirmation(outcome *confirm.Confirmation) error {
 		heading += fmt.Sprintf("; each wait ended after %v without a change", outcome.Quiet)
 		outcome.Evidence = append(outcome.Evidence, "times are those of the scenario's clock, which skips the rest of each wait")
 	}
-	a.printIndented(heading, outcome.Evidence)
+	printIndented(a, heading, outcome.Evidence)
 	result := verdict.Passed
 	switch outcome.Verdict {
 	case confirm.Confirmed:
@@ -186,47 +188,47 @@ func (a *app) printConfirmation(outcome *confirm.Confirmation) error {
 	case confirm.Untried:
 		result = verdict.NotStarted
 	}
-	a.record.Set(verdict.Item{Kind: verdict.Finding, Name: "the replay on real servers"}, result, heading)
+	a.Record.Set(verdict.Item{Kind: verdict.Finding, Name: "the replay on real servers"}, result, heading)
 	return nil
 }
 
-func (a *app) confirmSamples(o *confirm.Options, discovery *pipeline.Options, steps bool) error {
+func confirmSamples(a *cli.App, o *confirm.Options, discovery *pipeline.Options, steps bool) error {
 	discovery.Search.Jobs = runtime.NumCPU()
 	discovery.OnNotice = func(n render.Notice) {
-		if a.verbose || n.Topic == render.Program || n.Topic == render.Samples || n.Topic == render.Skipped || n.Topic == render.Warning {
+		if a.Verbose || n.Topic == render.Program || n.Topic == render.Samples || n.Topic == render.Skipped || n.Topic == render.Warning {
 			o.Notify(n)
 		}
 	}
 	return confirm.Samples(context.Background(), o, discovery, func(s *confirm.SampleAgreement) {
 		if steps && s.Trace != nil {
-			_ = timeline.Print(a.out, s.Trace, a.realTimeline()) // fails only if the output is closed
+			_ = timeline.Print(a.Out, s.Trace, realTimeline(a)) // fails only if the output is closed
 		}
 		item := verdict.Item{Kind: verdict.Scenario, Name: s.Name}
 		switch {
 		case s.Untried != "":
-			a.printIndented(s.Name+": "+string(confirm.Untried), []string{s.Untried})
-			a.record.Set(item, verdict.NotStarted, s.Untried)
+			printIndented(a, s.Name+": "+string(confirm.Untried), []string{s.Untried})
+			a.Record.Set(item, verdict.NotStarted, s.Untried)
 		case len(s.Differences) == 0:
-			a.printIndented(fmt.Sprintf("%s: no difference in %s", s.Name, render.Plural(s.Objects, "object")), nil)
-			a.record.Set(item, verdict.Passed, "")
+			printIndented(a, fmt.Sprintf("%s: no difference in %s", s.Name, render.Plural(s.Objects, "object")), nil)
+			a.Record.Set(item, verdict.Passed, "")
 		default:
 			lines := s.Differences
 			if len(s.Fakes) > 0 {
 				lines = append(lines, "only the simulation has fakes for "+strings.Join(s.Fakes, ", ")+", which may explain this")
 			}
-			a.printIndented(fmt.Sprintf("%s: %s in %s", s.Name, render.Plural(len(s.Differences), "difference"), render.Plural(s.Objects, "object")), lines)
-			a.record.Set(item, verdict.Failed, "")
+			printIndented(a, fmt.Sprintf("%s: %s in %s", s.Name, render.Plural(len(s.Differences), "difference"), render.Plural(s.Objects, "object")), lines)
+			a.Record.Set(item, verdict.Failed, "")
 		}
 	})
 }
 
-func (a *app) realTimeline() timeline.Options {
-	return timeline.Options{Notes: true, Fields: true, Width: a.tableOptions(false).Width}
+func realTimeline(a *cli.App) timeline.Options {
+	return timeline.Options{Notes: true, Fields: true, Width: a.TableOptions(false).Width}
 }
 
-func (a *app) printIndented(heading string, lines []string) {
-	fmt.Fprintf(a.out, "\n%s\n", render.OnOneLine(heading))
+func printIndented(a *cli.App, heading string, lines []string) {
+	fmt.Fprintf(a.Out, "\n%s\n", render.OnOneLine(heading))
 	for _, text := range lines {
-		fmt.Fprintln(a.out, "  "+strings.ReplaceAll(report.Printable(strings.TrimSpace(text)), "\n", "\n  "))
+		fmt.Fprintln(a.Out, "  "+strings.ReplaceAll(report.Printable(strings.TrimSpace(text)), "\n", "\n  "))
 	}
 }

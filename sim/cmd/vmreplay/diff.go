@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
 	comparison "github.com/vmreplay/vmreplay/sim/internal/diff"
@@ -66,8 +67,8 @@ type diffOptions struct {
 	save      string
 }
 
-func (a *app) diffCommand() *cobra.Command {
-	o := &diffOptions{Options: a.tryOptions()}
+func diffCommand(a *cli.App) *cobra.Command {
+	o := &diffOptions{Options: tryOptions(a)}
 	c := &cobra.Command{
 		Use:   "diff [BASE] [-- ARGS]",
 		Short: "show what each changed function does now, and whether a test guards it",
@@ -79,13 +80,13 @@ func (a *app) diffCommand() *cobra.Command {
   vmreplay diff --format summary --report github
   vmreplay diff HEAD~1 --tree . --package ./pkg/controller --binding binding_test.go --scenarios scenarios`,
 	}
-	takesOperator(c, o.Options, &o.Upgrade.From, func() error { return a.diff(c, o) })
-	a.searchFlags(c, o.Search, diff.DefaultBudget, &o.format)
-	baselineFlag(c, o.Search)
-	failOnFlag(c, o.Search, true)
-	a.treeFlags(c, &o.Search.Selection)
+	takesOperator(c, o.Options, &o.Upgrade.From, func() error { return diffRevisions(a, c, o) })
+	a.SearchFlags(c, o.Search, diff.DefaultBudget, &o.format)
+	cli.BaselineFlag(c, o.Search)
+	cli.FailOnFlag(c, o.Search, true)
+	a.TreeFlags(c, &o.Search.Selection)
 	f := c.Flags()
-	a.sourceFlags(f, &o.Search.Selection.CodeSource)
+	a.SourceFlags(f, &o.Search.Selection.CodeSource)
 	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
 	f.BoolVar(&o.Upgrade.Rollback, "rollback", false, "also let the base take over again after the upgrade")
 	f.StringSliceVar(&o.accept, "accept", nil, "the `ID` of a finding that is intended, such as a restart; so is the trailer "+finding.AcceptTrailer+" of a commit")
@@ -97,18 +98,18 @@ func (a *app) diffCommand() *cobra.Command {
 	f.StringArrayVar(&o.prove, "prove", nil, "the file, folder or name of a `scenario`, or the ID or file of a finding, that must be red on the base and green here; may be repeated")
 	f.StringSliceVar(&o.suites, "suites", nil, "the only `packages` whose tests run, without a budget, such as ./internal/...; or none (default: those near the change)")
 	f.IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
-	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
+	f.Uint64Var(&o.Search.Seed, "seed", 1, cli.SeedUsage)
 	f.Lookup("for").Usage = "stop after this time for each revision, not counting the builds"
-	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
+	a.VerbosityFlags(f, "do not print progress or the names of written files", cli.VerboseOperator)
 	return c
 }
 
-func (a *app) diff(c *cobra.Command, o *diffOptions) error {
+func diffRevisions(a *cli.App, c *cobra.Command, o *diffOptions) error {
 	if err := o.Search.Selection.Trees.RealChoice().Check(); err != nil {
 		return err
 	}
 	if c.Flags().Changed("prove") {
-		return a.prove(c, o)
+		return proveScenarios(a, c, o)
 	}
 	if _, err := os.Stat(o.Search.Baseline); o.Search.Baseline != "" && err != nil {
 		return fmt.Errorf("--baseline: expected a baseline file, found none at %s: vmreplay try --update-baseline writes one, and --accept needs none", o.Search.Baseline)
@@ -122,20 +123,20 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 			return fmt.Errorf("--save: %w", err)
 		}
 	}
-	write, err := a.prepareTry(c, o.Options, o.format)
+	write, err := prepareTry(a, c, o.Options, o.format)
 	if err != nil {
 		return err
 	}
-	a.hideRuns(o.Options)
-	a.screen.AnswerFirst = true
-	ctx, stop := a.untilSignal()
+	a.HideRuns(o.Options)
+	a.Screen.AnswerFirst = true
+	ctx, stop := a.UntilSignal()
 	defer stop()
 	change, err := o.change(ctx)
 	if err != nil {
 		return err
 	}
 	defer change.Close()
-	change.Suites, change.Env = o.suites, a.scratch.UserEnviron()
+	change.Suites, change.Env = o.suites, a.Scratch.UserEnviron()
 	run := change.Run
 	if len(o.scenarios) > 0 {
 		run = change.RunScenarios
@@ -147,9 +148,9 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 		}
 	}
 	if change.Repository.IsCheckedOut(ctx, change.Base) {
-		fmt.Fprintf(a.screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", render.OnOneLine(change.Base.String()))
+		fmt.Fprintf(a.Screen.Out, "nothing to compare: the working tree is %s. vmreplay diff HEAD~1 shows what its last commit does\n", render.OnOneLine(change.Base.String()))
 		if run = change.RunScenarios; len(o.scenarios) == 0 {
-			return a.concludeUnchanged(o, change.Base, write)
+			return concludeUnchanged(a, o, change.Base, write)
 		}
 	}
 	accepted, err := finding.Accepted(ctx, o.accept, change.Repository, change.Base, func(text string) { o.OnNotice(render.Notice{Topic: render.Warning, Text: text}) })
@@ -159,23 +160,23 @@ func (a *app) diff(c *cobra.Command, o *diffOptions) error {
 	o.Search.Options.Baseline = append(o.Search.Options.Baseline, accepted...)
 	result, err := run(ctx, o.scenarios)
 	if err != nil {
-		return a.diffError(ctx, err)
+		return diffError(ctx, a, err)
 	}
-	a.screen.Withdraw(result.Withdrawn)
-	answer := o.answer(result, a.verbose)
+	a.Screen.Withdraw(result.Withdrawn)
+	answer := o.answer(result, a.Verbose)
 	result.Summary.Sections = append(result.Summary.Sections, finding.Unused(accepted, result.Reports)...)
-	defer a.annotateNeverRan(result.NeverRan(), result.Runs)
+	defer annotateNeverRan(a, result.NeverRan(), result.Runs)
 	o.Search.Reports.Files = o.Search.Reports.Files.WithMarkdown(result.Summary.WriteMarkdown)
-	return a.concludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, o.writer(write, result.Changes, answer))
+	return a.ConcludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, o.writer(write, result.Changes, answer))
 }
 
 // concludeUnchanged ends a comparison of the base with itself, in a project without scenarios. It passes, because the equal code
 // proves that nothing differs.
-func (a *app) concludeUnchanged(o *diffOptions, base revision.Revision, write func(io.Writer, *explore.SessionResult) error) error {
+func concludeUnchanged(a *cli.App, o *diffOptions, base revision.Revision, write func(io.Writer, *explore.SessionResult) error) error {
 	empty := &explore.SessionResult{Reports: []*finding.Report{}, Summary: finding.Summarize(nil)}
 	empty.Require("the working tree is the base", verdict.Passed, "")
 	answer := effect.NewSheet(&coverage.ChangedCode{}).Report()
-	return a.concludeSearch(o.Search, empty, false, o.writer(write, behaviour.NewChanges(base.Commit), answer))
+	return a.ConcludeSearch(o.Search, empty, false, o.writer(write, behaviour.NewChanges(base.Commit), answer))
 }
 
 // usualFolder is the value of diff's --save if the user names no folder. No argument of a process can contain it.
@@ -198,12 +199,12 @@ func withBareSave(root *cobra.Command, args []string) []string {
 }
 
 // diffError ends a comparison that has no answer. It first prints the findings and warnings that have waited for that answer.
-func (a *app) diffError(ctx context.Context, err error) error {
-	a.screen.Reveal()
+func diffError(ctx context.Context, a *cli.App, err error) error {
+	a.Screen.Reveal()
 	if ctx.Err() != nil { // the signal has killed a build
-		return a.interrupted("the results are incomplete")
+		return a.Interrupted("the results are incomplete")
 	}
-	return a.searchError(err)
+	return a.SearchError(err)
 }
 
 // boundTree returns the tree with a binding that the flags or the project select, or nil for an operator that try runs.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
@@ -15,8 +16,8 @@ import (
 
 // annotateNeverRan marks the changed lines that never ran, if --report asks for annotations. Call it after the
 // reports of runs are written: GitHub shows the first notices of a step, and those of accepted findings matter more.
-func (a *app) annotateNeverRan(lines []diff.FileLines, runs []page.Run) {
-	if !slices.Contains(strings.Split(strings.Join(a.reportSpecs, ","), ","), "github") {
+func annotateNeverRan(a *cli.App, lines []diff.FileLines, runs []page.Run) {
+	if !slices.Contains(strings.Split(strings.Join(a.ReportSpecs, ","), ","), "github") {
 		return
 	}
 	room := overview.AnnotationLimit
@@ -26,7 +27,7 @@ func (a *app) annotateNeverRan(lines []diff.FileLines, runs []page.Run) {
 		}
 	}
 	for _, l := range lines {
-		_, _ = io.WriteString(mask.ForCommands(a.err), report.Notice(userfile.InRepository(l.File, ""), l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
+		_, _ = io.WriteString(mask.ForCommands(a.Err), report.Notice(userfile.InRepository(l.File, ""), l.First, l.Last, "vmreplay diff", "No run executed these changed lines."))
 	}
-	_, _ = io.WriteString(mask.ForCommands(a.err), overview.AnnotationOverflow(len(lines), room, "changes that never ran"))
+	_, _ = io.WriteString(mask.ForCommands(a.Err), overview.AnnotationOverflow(len(lines), room, "changes that never ran"))
 }

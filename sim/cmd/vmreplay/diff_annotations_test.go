@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -22,9 +23,9 @@ func TestLinesThatNeverRanAreAnnotatedFromTheRepositoryRoot(t *testing.T) {
 	}
 	t.Chdir(filepath.Join(dir, "operators/x"))
 	var out strings.Builder
-	a := &app{err: &out, reportSpecs: []string{"junit=a.xml,github"}}
+	a := &cli.App{Err: &out, ReportSpecs: []string{"junit=a.xml,github"}}
 	lines := slices.Repeat([]diff.FileLines{{File: "main.go", Span: revision.Span{First: 3, Last: 4}}}, 10)
-	a.annotateNeverRan(lines, []page.Run{{Result: report.Result{Baseline: []string{"accepted"}}}, {}})
+	annotateNeverRan(a, lines, []page.Run{{Result: report.Result{Baseline: []string{"accepted"}}}, {}})
 	if got := out.String(); strings.Count(got, "::notice file=operators/x/main.go,line=3,endLine=4,") != 10 || !strings.Contains(got, "Only 9 of 10 changes") {
 		t.Errorf("want ten notices, and a warning that an accepted finding takes the place of one:\n%s", got)
 	}

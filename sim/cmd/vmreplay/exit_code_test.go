@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -22,8 +23,8 @@ const (
 )
 
 func TestACommandThatRecordsNothingHasNoVerdict(t *testing.T) {
-	a := &app{t: t, out: io.Discard, err: io.Discard}
-	root := a.root()
+	a := &cli.App{T: t, Out: io.Discard, Err: io.Discard}
+	root := newRoot(a)
 	for want, names := range map[int][]string{
 		exitInconclusive: {"test", "run", "gate", "diff", "explore", "try", "reproduce", "merge", "matrix", "compare", "confirm"},
 		exitOK:           {"list", "cache trim", "new scenario", ""},
@@ -33,7 +34,7 @@ func TestACommandThatRecordsNothingHasNoVerdict(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if code := a.exitCode(c).Int(); code != want {
+			if code := a.ExitCode(c).Int(); code != want {
 				t.Errorf("%s: expected exit code %d, found %d", c.CommandPath(), want, code)
 			}
 		}
@@ -41,12 +42,12 @@ func TestACommandThatRecordsNothingHasNoVerdict(t *testing.T) {
 }
 
 func TestARelayedSuccessHidesNoObjection(t *testing.T) {
-	a := &app{}
-	a.relay(0)
-	if err := a.stopped("interrupted"); err != nil {
+	a := &cli.App{}
+	a.Relay(0)
+	if err := a.Stopped("interrupted"); err != nil {
 		t.Fatal(err)
 	}
-	if code := a.exitCode(&cobra.Command{}).Int(); code != exitInconclusive {
+	if code := a.ExitCode(&cobra.Command{}).Int(); code != exitInconclusive {
 		t.Errorf("expected exit code 3, found %d", code)
 	}
 }
@@ -95,9 +96,9 @@ func TestMergeHasNoVerdictAfterAnInterruptedShard(t *testing.T) {
 		t.Fatal(err)
 	}
 	var stopped strings.Builder
-	a := &app{out: &stopped, err: io.Discard}
+	a := &cli.App{Out: &stopped, Err: io.Discard}
 	asJSON := func(w io.Writer, r *explore.SessionResult) error { return report.WriteJSON(w, r.Reports) }
-	if err := a.concludeSearch(&explore.Session{}, explore.Merged(reports), true, asJSON); err != nil {
+	if err := a.ConcludeSearch(&explore.Session{}, explore.Merged(reports), true, asJSON); err != nil {
 		t.Fatal(err)
 	}
 	write(t, ".", map[string]string{"whole.json": whole, "stopped.json": stopped.String()})

@@ -5,13 +5,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
-func (a *app) explainCommand() *cobra.Command {
+func explainCommand(a *cli.App) *cobra.Command {
 	var all bool
 	var source scenario.CodeSource
 	c := &cobra.Command{
@@ -31,7 +32,7 @@ Without a keyword it lists them all. Given a family, such as events, it lists it
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(source.CRDs) == 0 && command.ConcernsKinds(args) {
-				defer checkout.AddKinds(c.Context(), a.tryOptions(), &source).Close()
+				defer checkout.AddKinds(c.Context(), tryOptions(a), &source).Close()
 			}
 			m, err := source.Simulator()
 			if err != nil {
@@ -49,11 +50,11 @@ Without a keyword it lists them all. Given a family, such as events, it lists it
 			if err != nil {
 				return err
 			}
-			_, err = io.WriteString(a.out, text)
+			_, err = io.WriteString(a.Out, text)
 			return err
 		},
 	}
 	c.Flags().BoolVar(&all, "all", false, "print the whole reference as Markdown")
-	a.sourceFlags(c.Flags(), &source)
+	a.SourceFlags(c.Flags(), &source)
 	return c
 }

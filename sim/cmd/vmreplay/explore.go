@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
@@ -27,10 +29,10 @@ oracles that need no written check. See docs/reference/oracles.md#histories.
 The findings depend on the seed and the budget, not on --jobs. With --for they also depend
 on the machine. See docs/guides/scenarios.md#searching for baselines, shards and coverage.
 
-` + searchExitCodes
+` + cli.SearchExitCodes
 
-func (a *app) exploreCommand() *cobra.Command {
-	s := &explore.Session{T: a.t, Meter: a.meter(true)}
+func exploreCommand(a *cli.App) *cobra.Command {
+	s := &explore.Session{T: a.T, Meter: a.Meter(true)}
 	var format, shard string
 	var expectRed, vary bool
 	c := &cobra.Command{
@@ -43,11 +45,11 @@ func (a *app) exploreCommand() *cobra.Command {
   vmreplay explore scenarios/ovn --variant wake --shard 1/4 --format json > 1.json
   vmreplay explore scenarios --variant all --tree ~/portmover --package ./migration \
     --binding binding_test.go --patches 'patches/*.diff' --save`,
-		Args: atLeastOne(aScenario),
+		Args: cmdline.AtLeastOne(cmdline.AScenario),
 		RunE: func(c *cobra.Command, paths []string) (err error) {
 			s.Options.Regression = !expectRed
 			s.AwaitsRetries = !c.Flags().Changed("bound")
-			s.Options.Shard, s.Options.Shards, err = parseShard(shard)
+			s.Options.Shard, s.Options.Shards, err = cli.ParseShard(shard)
 			if s.Bound <= 0 {
 				err = errors.Join(err, fmt.Errorf("--bound: expected more than 0, found %s", s.Bound))
 			}
@@ -60,19 +62,19 @@ func (a *app) exploreCommand() *cobra.Command {
 			if s.Options.First && c.Flags().Changed("fail-on") {
 				err = errors.Join(err, errors.New("--first: the search would stop at a finding that --fail-on lets pass: leave out one of the two"))
 			}
-			if err := errors.Join(err, positive("--depth", s.Options.Depth)); err != nil {
+			if err := errors.Join(err, cli.Positive("--depth", s.Options.Depth)); err != nil {
 				return err
 			}
-			return a.explore(c, s, paths, format)
+			return exploreScenarios(a, c, s, paths, format)
 		},
 	}
-	a.searchFlags(c, s, finding.DefaultBudget, &format)
-	baselineFlags(c, s)
-	resumeFlag(c, s)
-	saveFlag(c, s)
-	failOnFlag(c, s, false)
+	a.SearchFlags(c, s, finding.DefaultBudget, &format)
+	cli.BaselineFlags(c, s)
+	cli.ResumeFlag(c, s)
+	cli.SaveFlag(c, s)
+	cli.FailOnFlag(c, s, false)
 	f := c.Flags()
-	f.StringVar(&s.Selection.Variant, "variant", "", oneVariantUsage)
+	f.StringVar(&s.Selection.Variant, "variant", "", cli.OneVariantUsage)
 	f.BoolVar(&vary, "vary", false, "also generate other histories of the scenario's objects, and check every run with the oracles")
 	f.IntVar(&s.Histories, "histories", 0, fmt.Sprintf("the number of runs without faults for each object; implies --vary, which runs %d", pipeline.DefaultVariations))
 	f.BoolVar(&s.Options.ByMistake, "by-mistake", false, "for a source tree, report the causes that one change of the code would fix as one finding, with the ID that try gives it")
@@ -83,26 +85,26 @@ func (a *app) exploreCommand() *cobra.Command {
 	f.StringVar(&shard, "shard", "1/1", "run the i-th of n equal parts of the budget (see: vmreplay merge)")
 	f.BoolVar(&expectRed, "expect-red", false, "save findings with verdicts that expect the failure, so that their replay passes while the bug is there")
 	f.StringVar(&s.Coverage, "coverage", "", "an empty folder for coverage counters; lists the code that no schedule reached (needs make build-cover)")
-	a.treeFlags(c, &s.Selection)
-	a.sourceFlags(f, &s.Selection.CodeSource)
-	a.verbosityFlags(f, "do not print progress or the names of written files", verboseSearch)
-	completeVariants(c)
-	a.takesScenarios(c, &s.Selection, runScenarios, saved.Scenarios)
+	a.TreeFlags(c, &s.Selection)
+	a.SourceFlags(f, &s.Selection.CodeSource)
+	a.VerbosityFlags(f, "do not print progress or the names of written files", cli.VerboseSearch)
+	cmdline.CompleteVariants(c)
+	takesScenarios(a, c, &s.Selection, runScenarios, saved.Scenarios)
 	return c
 }
 
-func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, format string) error {
-	write, err := a.searchWriter(format)
+func exploreScenarios(a *cli.App, c *cobra.Command, s *explore.Session, paths []string, format string) error {
+	write, err := a.SearchWriter(format)
 	if err != nil {
 		return err
 	}
-	if err := chooseFolder(s); err != nil {
+	if err := cli.ChooseFolder(s); err != nil {
 		return err
 	}
-	if err := a.prepareSearch(c, s); err != nil {
+	if err := a.PrepareSearch(c, s); err != nil {
 		return err
 	}
-	ctx, stop := a.untilSignal()
+	ctx, stop := a.UntilSignal()
 	defer stop()
 	s.Selection.Trees.Context = ctx
 	var chosen explore.Strategy = explore.AsWritten{Session: s}
@@ -111,34 +113,34 @@ func (a *app) explore(c *cobra.Command, s *explore.Session, paths []string, form
 	}
 	result, err := s.Run(ctx, paths, chosen)
 	if err != nil {
-		return a.searchError(err)
+		return a.SearchError(err)
 	}
 	show := func(w io.Writer, result *explore.SessionResult) error {
-		if format != "table" && !a.quiet { // keep standard output machine-readable
-			fmt.Fprint(a.err, result.Summary.Render(a.layout()))
+		if format != "table" && !a.Quiet { // keep standard output machine-readable
+			fmt.Fprint(a.Err, result.Summary.Render(a.Layout()))
 		}
 		return write(w, result)
 	}
-	if err := a.concludeSearch(s, result, ctx.Err() != nil, show); err != nil || s.Coverage == "" {
+	if err := a.ConcludeSearch(s, result, ctx.Err() != nil, show); err != nil || s.Coverage == "" {
 		return err
 	}
-	w := a.out
+	w := a.Out
 	if format != "table" { // keep standard output machine-readable
-		w = a.err
+		w = a.Err
 	}
 	return explore.WriteCoverage(w, s.Coverage)
 }
 
-func (a *app) workerCommand() *cobra.Command {
-	s := &explore.Session{T: a.t}
+func workerCommand(a *cli.App) *cobra.Command {
+	s := &explore.Session{T: a.T}
 	c := &cobra.Command{
 		Use:    explore.WorkerCommand,
 		Hidden: true,
 		Args:   cobra.NoArgs,
-		RunE:   func(*cobra.Command, []string) error { return s.Serve(os.Stdin, a.out) },
+		RunE:   func(*cobra.Command, []string) error { return s.Serve(os.Stdin, a.Out) },
 	}
-	a.treeFlags(c, &s.Selection)
-	a.sourceFlags(c.Flags(), &s.Selection.CodeSource)
+	a.TreeFlags(c, &s.Selection)
+	a.SourceFlags(c.Flags(), &s.Selection.CodeSource)
 	c.Flags().StringVar(&s.Selection.ProjectDir, "of", "", "the folder whose vmreplay.yaml applies")
 	c.Flags().StringVar(&s.Selection.Setups, "setups", "", "the folder in which the operator is prepared")
 	return c

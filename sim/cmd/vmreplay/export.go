@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/export"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -15,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
-func (a *app) exportCommand() *cobra.Command {
+func exportCommand(a *cli.App) *cobra.Command {
 	var s scenario.Selection
 	var seed uint64
 	var format, output string
@@ -31,17 +33,17 @@ export first runs the exported steps in the simulation. If they do not show the 
 kubectl cannot see it, export writes nothing, says why, and exits with code 2.`,
 		Example: `  vmreplay export 3f9a12c4 --out repro.sh
   vmreplay export 3f9a12c4 --format ginkgo --out internal/controller/labels_test.go`,
-		Args:              exactlyOne(aFinding),
-		ValidArgsFunction: completeScenarios,
+		Args:              cmdline.ExactlyOne(cmdline.AFinding),
+		ValidArgsFunction: cmdline.CompleteScenarios,
 		RunE: func(_ *cobra.Command, args []string) error {
 			if output == "-" {
 				output = ""
 			}
-			render, err := a.exportFormat(format, output, export.ScriptScope(clusterScoped))
+			render, err := exportFormat(a, format, output, export.ScriptScope(clusterScoped))
 			if err != nil {
 				return err
 			}
-			p, err := a.planFindings(&s, args)
+			p, err := planFindings(a, &s, args)
 			if err != nil {
 				return err
 			}
@@ -50,7 +52,7 @@ kubectl cannot see it, export writes nothing, says why, and exits with code 2.`,
 				return fmt.Errorf("%s: export takes one scenario and one variant, found %d runs: name a file", args[0], len(p.Cases))
 			}
 			c := &p.Cases[0]
-			run := func(story *run.Story) *run.Result { return simulator.Run(a.t, story, c.Variant, c.Options(seed)) }
+			run := func(story *run.Story) *run.Result { return simulator.Run(a.T, story, c.Variant, c.Options(seed)) }
 			var text string
 			exported, err := export.Rehearse(run(c.Scenario), run)
 			if err == nil {
@@ -60,7 +62,7 @@ kubectl cannot see it, export writes nothing, says why, and exits with code 2.`,
 			case err != nil:
 				return fmt.Errorf("%s cannot be exported: %w\nvmreplay show replays it, and its scenario is a regression test for vmreplay run", args[0], err)
 			case output == "":
-				_, err = io.WriteString(a.out, text)
+				_, err = io.WriteString(a.Out, text)
 			default:
 				if err = wholefile.Create(output, []byte(text)); err != nil {
 					err = fmt.Errorf("--out: %w", err)
@@ -72,17 +74,17 @@ kubectl cannot see it, export writes nothing, says why, and exits with code 2.`,
 	c.Flags().StringVar(&format, "format", "script", "script or ginkgo")
 	c.Flags().StringVar(&output, "out", "", "write to this new file instead of standard output; a spec joins the suite in that folder")
 	c.Flags().BoolVar(&clusterScoped, "cluster-scoped", false, "let a script create cluster-scoped objects; it stops if one exists, and deletes only its own")
-	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)
-	c.Flags().Uint64Var(&seed, "seed", 1, seedUsage)
-	a.treeFlags(c, &s)
-	a.sourceFlags(c.Flags(), &s.CodeSource)
-	completeWords(c, "format", "script", "ginkgo")
-	completeSelection(c)
+	c.Flags().StringVar(&s.Variant, "variant", "", cli.OneVariantUsage)
+	c.Flags().Uint64Var(&seed, "seed", 1, cli.SeedUsage)
+	a.TreeFlags(c, &s)
+	a.SourceFlags(c.Flags(), &s.CodeSource)
+	cmdline.CompleteWords(c, "format", "script", "ginkgo")
+	cmdline.CompleteSelection(c)
 	return c
 }
 
 // exportFormat returns the renderer that --format names. It reports a wrong --out before anything is built.
-func (a *app) exportFormat(format, output string, scope export.ScriptScope) (render func(*export.ExportPlan) (string, error), err error) {
+func exportFormat(a *cli.App, format, output string, scope export.ScriptScope) (render func(*export.ExportPlan) (string, error), err error) {
 	suite := export.Scaffold
 	switch {
 	case format == "script" && strings.HasSuffix(output, ".go"):
@@ -99,7 +101,7 @@ func (a *app) exportFormat(format, output string, scope export.ScriptScope) (ren
 			return nil, fmt.Errorf("--out: %w", err)
 		}
 		if !suite.HasManager {
-			fmt.Fprintln(a.err, "warning: the spec needs running controllers, and the suite creates no manager: start one in its BeforeSuite, as docs/start/findings.md#exporting-a-finding shows")
+			fmt.Fprintln(a.Err, "warning: the spec needs running controllers, and the suite creates no manager: start one in its BeforeSuite, as docs/start/findings.md#exporting-a-finding shows")
 		}
 	}
 	return func(p *export.ExportPlan) (string, error) { return p.Spec(suite) }, nil

@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command/fake"
 )
 
@@ -14,8 +15,8 @@ far as the types tell. Every command then calls them in place of those functions
 fake only adds to an existing file. Arguments after "--" are passed to the operator.
 See docs/guides/fakes.md#faking-functions.`
 
-func (a *app) fakeCommand() *cobra.Command {
-	o := a.tryOptions()
+func fakeCommand(a *cli.App) *cobra.Command {
+	o := tryOptions(a)
 	var functions []string
 	c := &cobra.Command{
 		Use:   "fake [DIR] [-- ARGS]",
@@ -25,8 +26,8 @@ func (a *app) fakeCommand() *cobra.Command {
   vmreplay fake ~/widget-operator --function db.Client.Status,db.Client.Promote`,
 	}
 	takesOperator(c, o, &o.Dir, func() error {
-		a.logTo(a.out, o)
-		ctx, stop := a.untilSignal()
+		a.LogTo(a.Out, o)
+		ctx, stop := a.UntilSignal()
 		defer stop()
 		return fake.Run(ctx, o, functions)
 	})

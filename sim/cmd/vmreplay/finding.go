@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -14,26 +15,26 @@ import (
 )
 
 // scenarioFiles is saved.ScenarioFiles, and prints its warning.
-func (a *app) scenarioFiles(s *scenario.Selection, args []string) ([]string, error) {
+func scenarioFiles(a *cli.App, s *scenario.Selection, args []string) ([]string, error) {
 	paths, warning, err := saved.ScenarioFiles(s, args)
 	if warning != "" {
-		fmt.Fprintln(a.err, "warning:", render.OnOneLine(warning))
+		fmt.Fprintln(a.Err, "warning:", render.OnOneLine(warning))
 	}
 	return paths, err
 }
 
 // printSavedFinding prints the finding that a saved scenario describes at its top.
-func (a *app) printSavedFinding(path string) error {
+func printSavedFinding(a *cli.App, path string) error {
 	text, err := scenario.FindingHeading(path)
 	if text != "" {
-		_, err = fmt.Fprintf(a.out, "\n%s\n", report.Printable(text))
+		_, err = fmt.Fprintf(a.Out, "\n%s\n", report.Printable(text))
 	}
 	return err
 }
 
 // planFindings is like Selection.Plan, but also accepts the ID of a finding.
-func (a *app) planFindings(s *scenario.Selection, args []string) (*scenario.Plan, error) {
-	paths, err := a.scenarioFiles(s, args)
+func planFindings(a *cli.App, s *scenario.Selection, args []string) (*scenario.Plan, error) {
+	paths, err := scenarioFiles(a, s, args)
 	if err != nil {
 		return nil, err
 	}
@@ -43,8 +44,8 @@ func (a *app) planFindings(s *scenario.Selection, args []string) (*scenario.Plan
 	} else if err != nil {
 		return nil, err
 	}
-	if err := checkout.UseCurrentRoles(cmp.Or(s.Trees.Context, context.Background()), a.tryOptions(), &s.Trees, p.Cases); err != nil {
-		fmt.Fprintln(a.err, "warning: saved scenarios run with their copies of the roles, which may be outdated:", render.OnOneLine(err.Error()))
+	if err := checkout.UseCurrentRoles(cmp.Or(s.Trees.Context, context.Background()), tryOptions(a), &s.Trees, p.Cases); err != nil {
+		fmt.Fprintln(a.Err, "warning: saved scenarios run with their copies of the roles, which may be outdated:", render.OnOneLine(err.Error()))
 	}
 	return p, nil
 }

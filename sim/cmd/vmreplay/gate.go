@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
@@ -36,11 +38,11 @@ the pack's scenarios, unless you add --pack. See docs/guides/patches.md.
 Exit codes: 0 the gate passes, 1 it fails, 2 bad input (also a patch that does not apply
 or a tree that does not compile), 3 a run hung or was nondeterministic.`
 
-func (a *app) gateCommand() *cobra.Command {
+func gateCommand(a *cli.App) *cobra.Command {
 	var s scenario.Selection
 	var g replay.Gate
 	var format, output string
-	r := a.runner()
+	r := newRunner(a)
 	c := &cobra.Command{
 		Use:   "gate --tree DIR --binding FILE --scenarios PATH",
 		Short: "run scenarios on a patched source tree and print which patch fixes which",
@@ -56,20 +58,20 @@ func (a *app) gateCommand() *cobra.Command {
 			return cobra.NoArgs(c, args)
 		},
 		RunE: func(c *cobra.Command, _ []string) error {
-			write, err := a.gateWriter(format, output)
+			write, err := gateWriter(a, format, output)
 			if err != nil {
 				return err
 			}
-			err = a.gate(c, &s, r, &g, write)
-			endsEarly := err != nil && a.published == nil
+			err = gatePatches(a, c, &s, r, &g, write)
+			endsEarly := err != nil && a.Published == nil
 			if endsEarly && output != "" { // the green report of an earlier job must not stay
-				_ = write(replay.RejectedGate(wholeCommand, err)) // the command fails in any case
+				_ = write(replay.RejectedGate(cli.WholeCommand, err)) // the command fails in any case
 			}
 			return err
 		},
 	}
-	a.treeFlags(c, &s)
-	a.sourceFlags(c.Flags(), &s.CodeSource)
+	a.TreeFlags(c, &s)
+	a.SourceFlags(c.Flags(), &s.CodeSource)
 	c.Flags().StringArrayVar(&g.Named, "scenarios", nil, "a scenario file or a folder of scenarios; may be repeated")
 	c.Flags().BoolVar(&s.WithPack, "pack", false, "run all scenarios of the checkout's pack in addition to your own")
 	c.Flags().BoolVar(&g.NoReuse, "no-reuse", false, "run each scenario with every patch set, even if it reaches no changed line")
@@ -77,19 +79,19 @@ func (a *app) gateCommand() *cobra.Command {
 	c.Flags().StringSliceVar(&g.AllowInert, "allow-inert", nil, "patches that need not change any verdict, such as refactorings")
 	c.Flags().StringVar(&format, "format", "table", "table, json, junit or markdown")
 	c.Flags().StringVar(&output, "out", "", "write the report to this file instead of standard output")
-	a.reportFlag(c)
-	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
-	c.Flags().Uint64Var(&r.Seed, "seed", 1, seedUsage)
-	c.Flags().IntVar(&r.Jobs, "jobs", 1, parallelRunUsage)
-	completeWords(c, "format", "table", "json", "junit", "markdown")
-	completeWords(c, "variants", tree.Kinds()...)
+	a.ReportFlag(c)
+	a.VerbosityFlags(c.Flags(), cli.QuietRuns, cli.VerboseRuns)
+	c.Flags().Uint64Var(&r.Seed, "seed", 1, cli.SeedUsage)
+	c.Flags().IntVar(&r.Jobs, "jobs", 1, cli.ParallelRunUsage)
+	cmdline.CompleteWords(c, "format", "table", "json", "junit", "markdown")
+	cmdline.CompleteWords(c, "variants", tree.Kinds()...)
 	return c
 }
 
 // gateWriter checks --format and --out, and returns the function that writes the result.
-func (a *app) gateWriter(format, output string) (func(*replay.GateResult) error, error) {
-	write, err := writer(format, formats[*replay.GateResult]{
-		"table":    func(w io.Writer, r *replay.GateResult) error { return a.ownership(w, r.Ownership) },
+func gateWriter(a *cli.App, format, output string) (func(*replay.GateResult) error, error) {
+	write, err := cli.Writer(format, cli.Formats[*replay.GateResult]{
+		"table":    func(w io.Writer, r *replay.GateResult) error { return judgePatches(a, w, r.Ownership) },
 		"json":     func(w io.Writer, r *replay.GateResult) error { return r.Ownership.JSON(w) },
 		"junit":    func(w io.Writer, r *replay.GateResult) error { return r.JUnit(w) },
 		"markdown": func(w io.Writer, r *replay.GateResult) error { return r.Ownership.Markdown(w) },
@@ -103,15 +105,15 @@ func (a *app) gateWriter(format, output string) (func(*replay.GateResult) error,
 		}
 	}
 	return func(r *replay.GateResult) error {
-		return a.emit(output, func(w io.Writer) error { return write(w, r) })
+		return emitScenarios(a, output, func(w io.Writer) error { return write(w, r) })
 	}, nil
 }
 
-func (a *app) gate(c *cobra.Command, s *scenario.Selection, r *replay.PlanRunner, g *replay.Gate, write func(*replay.GateResult) error) error {
+func gatePatches(a *cli.App, c *cobra.Command, s *scenario.Selection, r *replay.PlanRunner, g *replay.Gate, write func(*replay.GateResult) error) error {
 	if c.Flags().Changed("patches") && s.Trees.Patches == "" { // as with a variable that the CI job does not set
 		return errors.New("--patches: expected the patches to check, found an empty value: pass a glob such as 'patches/*.diff', or leave out the flag")
 	}
-	chosen, err := a.scenariosOf(c, s, g.Named, runWithFindings)
+	chosen, err := scenariosOf(a, c, s, g.Named, runWithFindings)
 	if err != nil {
 		return err
 	}
@@ -122,13 +124,13 @@ func (a *app) gate(c *cobra.Command, s *scenario.Selection, r *replay.PlanRunner
 	g.CodeSource = s.CodeSource
 	g.Scenarios = chosen.Paths
 	g.Unrated = chosen.Unrated
-	if err := positive("--jobs", r.Jobs); err != nil {
+	if err := cli.Positive("--jobs", r.Jobs); err != nil {
 		return err
 	}
 	if len(g.Scenarios) == 0 {
 		return errors.New("--scenarios: expected the scenarios of the tree, found none: the built-in ones are for the built-in controllers")
 	}
-	if err := a.prepareReports(&r.Reports); err != nil {
+	if err := a.PrepareReports(&r.Reports); err != nil {
 		return err
 	}
 	result, err := r.Gate(g)
@@ -136,28 +138,28 @@ func (a *app) gate(c *cobra.Command, s *scenario.Selection, r *replay.PlanRunner
 		return err
 	}
 	for _, text := range result.Omissions {
-		fmt.Fprintln(a.err, "warning:", render.OnOneLine(text))
+		fmt.Fprintln(a.Err, "warning:", render.OnOneLine(text))
 	}
-	if result.Reused > 0 && !a.quiet {
-		fmt.Fprintf(a.err, "reused %d of %d runs from another patch set, because they reach no code in which the sets differ\n", result.Reused, len(result.Ownership.Results))
+	if result.Reused > 0 && !a.Quiet {
+		fmt.Fprintf(a.Err, "reused %d of %d runs from another patch set, because they reach no code in which the sets differ\n", result.Reused, len(result.Ownership.Results))
 	}
-	return a.conclude(&r.Reports, result.Runs, result.Record, func() error { return write(result) })
+	return a.Conclude(&r.Reports, result.Runs, result.Record, func() error { return write(result) })
 }
 
-// ownership writes the matrix and what each patch fixes. With --verbose it also explains the
+// judgePatches writes the matrix and what each patch fixes. With --verbose it also explains the
 // failing runs.
-func (a *app) ownership(w io.Writer, owned *tree.Ownership) error {
-	o := a.tableOptions(a.verbose)
-	if err := owned.Table(w, o); err != nil || !a.verbose {
+func judgePatches(a *cli.App, w io.Writer, owned *tree.Ownership) error {
+	o := a.TableOptions(a.Verbose)
+	if err := owned.Table(w, o); err != nil || !a.Verbose {
 		return err
 	}
 	return report.Explain(w, owned.Results, o)
 }
 
-// emit writes a report to file, or to standard output if file is "".
-func (a *app) emit(file string, write func(io.Writer) error) error {
+// emitScenarios writes a report to file, or to standard output if file is "".
+func emitScenarios(a *cli.App, file string, write func(io.Writer) error) error {
 	if file == "" {
-		return write(a.out)
+		return write(a.Out)
 	}
 	var b bytes.Buffer
 	if err := write(&b); err != nil {

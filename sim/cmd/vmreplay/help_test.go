@@ -9,11 +9,14 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 )
 
 // commandTree returns the root with the commands that cobra adds when it executes.
 func commandTree(t *testing.T) *cobra.Command {
-	root := (&app{t: t, out: io.Discard, err: io.Discard}).root()
+	root := newRoot(&cli.App{T: t, Out: io.Discard, Err: io.Discard})
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	return root
@@ -63,7 +66,7 @@ func TestFirstScreenHasOnlyTheMainCommands(t *testing.T) {
 			t.Errorf("vmreplay %s: expected at most 35 lines, found %d", line, lines)
 		}
 	}
-	examples := regexp.MustCompile(`(?m)^  vmreplay (.+?)  `).FindAllStringSubmatch(firstScreen, -1)
+	examples := regexp.MustCompile(`(?m)^  vmreplay (.+?)  `).FindAllStringSubmatch(cmdline.FirstScreen, -1)
 	if len(examples) == 0 {
 		t.Fatal("expected examples on the first screen, found none")
 	}
@@ -74,7 +77,7 @@ func TestFirstScreenHasOnlyTheMainCommands(t *testing.T) {
 
 func TestHelpAllListsEveryCommand(t *testing.T) {
 	out := printedCase{line: "help all"}.run(t)
-	if diff := cmp.Diff(commandNames(commandTree(t)), listedCommands(out)); diff != "" {
+	if diff := cmp.Diff(cmdline.CommandNames(commandTree(t)), listedCommands(out)); diff != "" {
 		t.Errorf("(-want +listed):\n%s", diff)
 	}
 }
@@ -94,15 +97,15 @@ func TestHelpOfEveryCommand(t *testing.T) {
 func TestEveryOtherCommandIsANextStep(t *testing.T) {
 	root := commandTree(t)
 	named := map[string]bool{"completion": true} // it follows the installation, and no command
-	for path, steps := range nextSteps {
+	for path, steps := range cmdline.NextSteps {
 		c, _, _ := root.Find(strings.Fields(path)[1:])
 		if c.CommandPath() != path {
 			t.Errorf("expected next steps only for commands, found some for %q", path)
 		}
 		for _, step := range steps {
-			expectKnownWords(t, root, step.line)
+			expectKnownWords(t, root, step.Line)
 			if c.GroupID == mainGroup {
-				named[strings.Fields(step.line)[0]] = true
+				named[strings.Fields(step.Line)[0]] = true
 			}
 		}
 	}

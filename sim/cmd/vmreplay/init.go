@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
@@ -18,8 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-func (a *app) initCommand() *cobra.Command {
-	o := a.tryOptions()
+func initCommand(a *cli.App) *cobra.Command {
+	o := tryOptions(a)
 	var folder string
 	var onlySuites bool
 	c := &cobra.Command{
@@ -45,42 +46,42 @@ See docs/guides/ci.md.`,
 		if !filepath.IsLocal(folder) {
 			return fmt.Errorf("--folder: expected a folder of the repository, found %q", folder)
 		}
-		if err := positive("--budget", o.Search.Options.Budget); err != nil {
+		if err := cli.Positive("--budget", o.Search.Options.Budget); err != nil {
 			return err
 		}
-		a.calmScreen(c.Name(), a.out, o)
-		ctx, stop := a.untilSignal()
+		a.CalmScreen(c.Name(), a.Out, o)
+		ctx, stop := a.UntilSignal()
 		defer stop()
-		if flag := otherFlag(c, []string{"suites", "verbose"}); onlySuites && flag != "" {
+		if flag := cli.OtherFlag(c, []string{"suites", "verbose"}); onlySuites && flag != "" {
 			return fmt.Errorf("--suites: expected no flag about the operator, found --%s: remove one of the two", flag)
 		}
 		setup, failed, err := initialize(ctx, o, folder, onlySuites)
 		if ctx.Err() != nil {
-			return a.interrupted("run vmreplay init again")
+			return a.Interrupted("run vmreplay init again")
 		}
 		if err != nil {
 			return err
 		}
 		if len(failed) > 0 {
 			var table strings.Builder
-			if err := a.table(&table, failed); err != nil {
+			if err := a.Table(&table, failed); err != nil {
 				return err
 			}
-			a.screen.Close("\n" + table.String())
-			fmt.Fprintln(a.err, "the files are written, but these scenarios do not pass: fix the operator or answer its question, and run vmreplay init again")
-			replay.RecordResults(&a.record, failed...)
+			a.Screen.Close("\n" + table.String())
+			fmt.Fprintln(a.Err, "the files are written, but these scenarios do not pass: fix the operator or answer its question, and run vmreplay init again")
+			replay.RecordResults(&a.Record, failed...)
 			return nil
 		}
 		if err := setup.WriteWorkflow(); err != nil {
 			return err
 		}
-		a.screen.Close("\n" + setup.Instructions())
+		a.Screen.Close("\n" + setup.Instructions())
 		return nil
 	})
 	c.Flags().StringVar(&folder, "folder", "vmreplay", "the folder of the repository for scenarios, findings and the baseline")
 	c.Flags().IntVar(&o.Search.Options.Budget, "budget", campaign.DefaultBudget, "the number of schedules per scenario in the workflow")
 	c.Flags().BoolVar(&onlySuites, "suites", false, "set up only the envtest suites, and do not build or run the operator")
-	c.Flags().BoolVarP(&a.verbose, "verbose", "v", false, "also print each scenario and every guess")
+	c.Flags().BoolVarP(&a.Verbose, "verbose", "v", false, "also print each scenario and every guess")
 	return c
 }
 

@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -13,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-func (a *app) listCommand() *cobra.Command {
+func listCommand(a *cli.App) *cobra.Command {
 	s := scenario.Selection{Variant: scenario.All}
 	var variants bool
 	c := &cobra.Command{
@@ -39,13 +41,13 @@ func (a *app) listCommand() *cobra.Command {
 				}
 				rows = scenarioList(scenarios)
 			}
-			return report.List(a.out, rows, a.tableOptions(false))
+			return report.List(a.Out, rows, a.TableOptions(false))
 		},
 	}
-	a.filterFlags(c.Flags(), &s)
+	a.FilterFlags(c.Flags(), &s)
 	c.Flags().BoolVar(&variants, "variants", false, "list the variants of the controllers instead")
-	completeSelection(c)
-	a.takesScenarios(c, &s, loadWithFindings, saved.Scenarios)
+	cmdline.CompleteSelection(c)
+	takesScenarios(a, c, &s, loadWithFindings, saved.Scenarios)
 	return c
 }
 

@@ -13,9 +13,9 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"runtime"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/run/schemacache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -23,19 +23,13 @@ import (
 
 func main() {
 	limitMemory()
-	setMaxProcs(1)
+	cli.SetMaxProcs(1)
 	resolveWorkingDirectory()
 	cacheSchema()
 	args := os.Args[1:]
 	os.Args = os.Args[:1] // testing.Main would try to parse the arguments as test flags
 	program := func(t *testing.T) {
-		app := &app{t: t, out: os.Stdout, err: os.Stderr, scratch: diskcache.EnterScratch()}
-		app.maskSecrets(args)
-		app.guardProcess()
-		code := app.main(args)
-		app.exiting.Lock()
-		app.scratch.Remove()
-		os.Exit(code)
+		cli.RunProcess(t, args, runCommandLine)
 	}
 	testing.Main(
 		func(string, string) (bool, error) { return true, nil },
@@ -53,14 +47,5 @@ func resolveWorkingDirectory() {
 func cacheSchema() {
 	if root, err := diskcache.Root(); err == nil { // a command that needs the cache reports the error
 		schemacache.Dir = filepath.Join(root, diskcache.Builds, diskcache.BuildFiles)
-	}
-}
-
-// setMaxProcs sets GOMAXPROCS to the number of concurrent runs, unless the user set it. Only one
-// goroutine of a run is active at a time; extra threads move it between cores, which makes
-// runs about 20% slower.
-func setMaxProcs(runs int) {
-	if os.Getenv("GOMAXPROCS") == "" {
-		runtime.GOMAXPROCS(min(runs, runtime.NumCPU()))
 	}
 }

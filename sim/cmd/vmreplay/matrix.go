@@ -6,15 +6,17 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
-func (a *app) matrixCommand() *cobra.Command {
+func matrixCommand(a *cli.App) *cobra.Command {
 	s := scenario.Selection{Variant: scenario.All, EverySet: true}
 	var format, value string
-	r := a.runner()
+	r := newRunner(a)
 	c := &cobra.Command{
 		Use:   "matrix [PATH...]",
 		Short: "print which variant passes which scenario",
@@ -26,7 +28,7 @@ fails without it.`,
   vmreplay matrix scenarios/deckhouse --value 'dvm("default/vm").status.phase'
   vmreplay matrix --format json`,
 		RunE: func(_ *cobra.Command, paths []string) error {
-			write, err := writer(format, formats[[]report.Result]{"table": a.matrix, "json": report.MatrixJSON})
+			write, err := cli.Writer(format, cli.Formats[[]report.Result]{"table": func(w io.Writer, rs []report.Result) error { return printMatrix(a, w, rs) }, "json": report.MatrixJSON})
 			if err != nil {
 				return err
 			}
@@ -39,25 +41,25 @@ fails without it.`,
 					return fmt.Errorf("--value: %w", err)
 				}
 			}
-			return a.replay(r, &s, paths, write)
+			return replayCases(a, r, &s, paths, write)
 		},
 	}
-	a.filterFlags(c.Flags(), &s)
-	a.treeFlags(c, &s)
-	c.Flags().Uint64Var(&r.Seed, "seed", 1, seedUsage)
+	a.FilterFlags(c.Flags(), &s)
+	a.TreeFlags(c, &s)
+	c.Flags().Uint64Var(&r.Seed, "seed", 1, cli.SeedUsage)
 	c.Flags().StringVar(&format, "format", "table", "table or json")
 	c.Flags().StringVar(&value, "value", "", "print this field of an object at the end of each run, instead of green or red")
-	a.reportFlag(c)
-	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
-	completeSelection(c)
-	completeWords(c, "format", "table", "json")
-	a.takesScenarios(c, &s, runWithFindings, saved.ScenariosOrFinding)
+	a.ReportFlag(c)
+	a.VerbosityFlags(c.Flags(), cli.QuietRuns, cli.VerboseRuns)
+	cmdline.CompleteSelection(c)
+	cmdline.CompleteWords(c, "format", "table", "json")
+	takesScenarios(a, c, &s, runWithFindings, saved.ScenariosOrFinding)
 	return c
 }
 
-// matrix writes the matrix, followed by the unexpected runs and the commands that replay them.
-func (a *app) matrix(w io.Writer, rs []report.Result) error {
-	o := a.tableOptions(a.verbose)
+// printMatrix writes the matrix, followed by the unexpected runs and the commands that replay them.
+func printMatrix(a *cli.App, w io.Writer, rs []report.Result) error {
+	o := a.TableOptions(a.Verbose)
 	if err := report.Matrix(w, rs, o); err != nil {
 		return err
 	}

@@ -11,6 +11,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
@@ -37,10 +40,10 @@ For "vmreplay explore --shard i/n --format json", pass the reports. Only --forma
 json" also take --baseline, --update-baseline and --report.
 See docs/guides/ci.md#sharding.
 
-` + searchExitCodes + coverageExitCodes
+` + cli.SearchExitCodes + coverageExitCodes
 
-func (a *app) mergeCommand() *cobra.Command {
-	o := a.tryOptions()
+func mergeCommand(a *cli.App) *cobra.Command {
+	o := tryOptions(a)
 	var format string
 	var gate rankOrClass
 	c := &cobra.Command{
@@ -51,18 +54,18 @@ func (a *app) mergeCommand() *cobra.Command {
   vmreplay merge shards --operator operator.bundle
   vmreplay merge shards --report junit=junit.xml
   vmreplay merge shard-*.json`,
-		Args: atLeastOne("the folders or JSON reports of the shards"),
+		Args: cmdline.AtLeastOne("the folders or JSON reports of the shards"),
 		RunE: func(c *cobra.Command, paths []string) (err error) {
 			ofTests, err := shards.Find(paths)
 			if err != nil {
 				return err
 			}
 			if len(ofTests) > 0 {
-				return a.mergeTests(c, paths, ofTests)
+				return mergeTests(a, c, paths, ofTests)
 			}
 			var merged []*finding.Report
 			if !slices.ContainsFunc(paths, holdsJournals) {
-				if merged, err = a.mergeFiles(paths); err != nil {
+				if merged, err = mergeFiles(a, paths); err != nil {
 					return err
 				}
 			}
@@ -74,32 +77,32 @@ func (a *app) mergeCommand() *cobra.Command {
 				if err := rejectJournalFlags(c, paths[0], "baseline", "update-baseline", "report"); err != nil {
 					return err
 				}
-				return a.mergeSuites(c.Context(), o.Search, merged, format)
+				return mergeSuites(c.Context(), a, o.Search, merged, format)
 			case gate.isClass:
 				return fmt.Errorf("--fail-on controller: expected the reports of vmreplay test, found %s", paths[0])
 			case merged == nil:
-				return a.mergeJournals(c, o, paths, format)
+				return mergeJournals(a, c, o, paths, format)
 			case o.Search.FailOn == consequence.Regression:
 				return fmt.Errorf("--fail-on regression: expected the folders of try's shards, found the report %s: name a rank instead", paths[0])
 			}
 			if err := rejectJournalFlags(c, paths[0]); err != nil {
 				return err
 			}
-			return a.mergeReports(merged, format, o.Search.FailOn)
+			return mergeReports(a, merged, format, o.Search.FailOn)
 		},
 	}
 	f := c.Flags()
 	f.StringVar(&o.Dir, "operator", "", "the checkout or bundle that the shards have searched (default: the working directory)")
-	f.IntVar(&o.Search.Jobs, "jobs", runtime.NumCPU(), jobsUsage)
-	f.StringVar(&o.Search.Out, "out", "", outUsage)
-	saveFlag(c, o.Search)
-	baselineFlags(c, o.Search)
+	f.IntVar(&o.Search.Jobs, "jobs", runtime.NumCPU(), cli.JobsUsage)
+	f.StringVar(&o.Search.Out, "out", "", cli.OutUsage)
+	cli.SaveFlag(c, o.Search)
+	cli.BaselineFlags(c, o.Search)
 	tryResultFlags(c, o)
 	failOn := f.Lookup("fail-on")
 	gate.Value, failOn.Value, failOn.Usage = failOn.Value, &gate, failOn.Usage+"; for suites, controller"
-	searchFormatFlag(c, &format)
-	a.reportFlag(c)
-	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
+	cli.SearchFormatFlag(c, &format)
+	a.ReportFlag(c)
+	a.VerbosityFlags(f, "do not print progress or the names of written files", cli.VerboseOperator)
 	return c
 }
 
@@ -111,7 +114,7 @@ type rankOrClass struct {
 
 // Set implements pflag.Value.
 func (v *rankOrClass) Set(name string) error {
-	v.isClass = namesBugs(name)
+	v.isClass = testcmd.NamesBugs(name)
 	if v.isClass {
 		name = finding.ControllerBugLevel.String()
 	}
@@ -128,8 +131,8 @@ func rejectJournalFlags(c *cobra.Command, path string, allowed ...string) error 
 	return nil
 }
 
-func (a *app) mergeSuites(ctx context.Context, s *explore.Session, merged []*finding.Report, format string) error {
-	judging, err := a.judging(s, format)
+func mergeSuites(ctx context.Context, a *cli.App, s *explore.Session, merged []*finding.Report, format string) error {
+	judging, err := testcmd.JudgingOf(a, s, format)
 	if err != nil {
 		return err
 	}
@@ -137,7 +140,7 @@ func (a *app) mergeSuites(ctx context.Context, s *explore.Session, merged []*fin
 	if err != nil {
 		return err
 	}
-	return a.publishSuites(s, out, format, false)
+	return testcmd.PublishSuites(a, s, out, format, false)
 }
 
 // holdsJournals reports whether an argument of merge comes from try.
@@ -146,7 +149,7 @@ func holdsJournals(path string) bool {
 	return err == nil && info.IsDir() || filepath.Ext(path) == shard.Extension
 }
 
-func (a *app) mergeJournals(c *cobra.Command, o *pipeline.Options, paths []string, format string) error {
+func mergeJournals(a *cli.App, c *cobra.Command, o *pipeline.Options, paths []string, format string) error {
 	files, err := shard.Find(paths)
 	if err != nil {
 		return err
@@ -157,17 +160,17 @@ func (a *app) mergeJournals(c *cobra.Command, o *pipeline.Options, paths []strin
 	}
 	defer set.Close()
 	o.AdoptSettings(&set.SearchFlags)
-	return a.searchOperator(c, o, format, func(ctx context.Context, o *pipeline.Options) (*explore.SessionResult, error) {
+	return searchOperator(a, c, o, format, func(ctx context.Context, o *pipeline.Options) (*explore.SessionResult, error) {
 		return command.Merge(ctx, o, set)
 	})
 }
 
-func (a *app) mergeReports(merged []*finding.Report, format string, gate consequence.Level) error {
-	write, err := a.searchWriter(format)
+func mergeReports(a *cli.App, merged []*finding.Report, format string, gate consequence.Level) error {
+	write, err := a.SearchWriter(format)
 	if err != nil {
 		return err
 	}
-	return a.concludeSearch(&explore.Session{FailOn: gate}, explore.Merged(merged), false, write)
+	return a.ConcludeSearch(&explore.Session{FailOn: gate}, explore.Merged(merged), false, write)
 }
 
 func readReports(file string) ([]*finding.Report, error) {
@@ -183,7 +186,7 @@ func readReports(file string) ([]*finding.Report, error) {
 }
 
 // mergeFiles merges the JSON reports of shards, and records those that have no verdict.
-func (a *app) mergeFiles(files []string) ([]*finding.Report, error) {
+func mergeFiles(a *cli.App, files []string) ([]*finding.Report, error) {
 	var all []*finding.Report
 	for _, file := range files {
 		reports, err := readReports(file)
@@ -192,9 +195,9 @@ func (a *app) mergeFiles(files []string) ([]*finding.Report, error) {
 		}
 		all = append(all, reports...)
 	}
-	explore.RecordShards(&a.record, all)
-	for _, e := range a.record.Objections() {
-		fmt.Fprintln(a.err, "warning:", e.Explain())
+	explore.RecordShards(&a.Record, all)
+	for _, e := range a.Record.Objections() {
+		fmt.Fprintln(a.Err, "warning:", e.Explain())
 	}
 	return finding.Merge(all)
 }

@@ -8,13 +8,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
 )
 
 // mergeTests gives the verdict of a plain vmreplay test from the files of its shards, which are at the paths.
-func (a *app) mergeTests(c *cobra.Command, paths, files []string) error {
+func mergeTests(a *cli.App, c *cobra.Command, paths, files []string) error {
 	for _, path := range paths {
 		journals, _ := shard.Find([]string{path}) // the error says that there is none
 		if holdsJournals(path) && len(journals) > 0 {
@@ -31,15 +32,15 @@ func (a *app) mergeTests(c *cobra.Command, paths, files []string) error {
 		return unusable
 	}
 	var reports replay.Reports
-	if err := a.prepareReports(&reports); err != nil {
+	if err := a.PrepareReports(&reports); err != nil {
 		return err
 	}
 	merged, err := shards.Merge(files)
 	if err != nil {
 		return err
 	}
-	return a.conclude(&reports, merged.Runs, merged.Verdict, func() error {
-		_, err := io.WriteString(a.out, merged.Text())
+	return a.Conclude(&reports, merged.Runs, merged.Verdict, func() error {
+		_, err := io.WriteString(a.Out, merged.Text())
 		return err
 	})
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -24,7 +26,7 @@ import (
 // scenarioName matches valid names of scenarios and processes.
 var scenarioName = regexp.MustCompile(`^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$`)
 
-func (a *app) newCommand() *cobra.Command {
+func newCommand(a *cli.App) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "new scenario",
 		Short: "write the skeleton of a scenario",
@@ -36,7 +38,7 @@ func (a *app) newCommand() *cobra.Command {
 		},
 	}
 	var controller, process, kind string
-	o := a.tryOptions()
+	o := tryOptions(a)
 	s := &cobra.Command{
 		Use:   "scenario NAME",
 		Short: "write a commented scenario to start from",
@@ -62,13 +64,13 @@ NAME may be a path. An existing file is never overwritten.`,
 			chosen := kind+o.Choice.Main+o.Choice.Installation != ""
 			_, pack := checkout.OfPack() // its checkout has no binding for the skeleton
 			if process == "" && (controller == "" || controller == run.TypeTree && (chosen || pack != nil)) {
-				if err := a.newStarter(o, path, kind); chosen || !errors.Is(err, command.ErrNoOperator) {
+				if err := newStarter(a, o, path, kind); chosen || !errors.Is(err, command.ErrNoOperator) {
 					return err
 				}
 			} else if chosen {
 				return errors.New("--kind, --main and --installation apply to the repository's operator: leave out --controller and --process")
 			}
-			return a.newSkeleton(path, name, controller, process)
+			return newSkeleton(a, path, name, controller, process)
 		},
 	}
 	s.Flags().StringVar(&kind, "kind", "", "the kind whose sample the scenario creates (default: the first that the operator reads)")
@@ -76,23 +78,23 @@ NAME may be a path. An existing file is never overwritten.`,
 	s.Flags().StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart, OLM bundle or manifest that installs the operator, if the guess is wrong")
 	s.Flags().StringVar(&controller, "controller", "", "the type of controller: "+strings.Join(scenario.ControllerTypes(), ", ")+", or "+run.TypeTree+" for one in its own source tree; none by default")
 	s.Flags().StringVar(&process, "process", "", "the name of the controller's process; for a source tree, a name that its binding serves")
-	completeWords(s, "controller", append(scenario.ControllerTypes(), run.TypeTree)...)
+	cmdline.CompleteWords(s, "controller", append(scenario.ControllerTypes(), run.TypeTree)...)
 	c.AddCommand(s)
 	return c
 }
 
 // newStarter writes a scenario for the operator around the working directory.
-func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
+func newStarter(a *cli.App, o *pipeline.Options, file, kind string) error {
 	if o.Dir = checkout.Repository(); o.Dir == "" {
 		return command.ErrNoOperator
 	}
-	a.calmScreen("new", a.out, o)
-	ctx, stop := a.untilSignal()
+	a.CalmScreen("new", a.Out, o)
+	ctx, stop := a.UntilSignal()
 	defer stop()
 	path, err := command.WriteStarter(ctx, o, file, kind)
-	a.pulse.stop()
+	a.Pulse.Stop()
 	if ctx.Err() != nil {
-		return a.interrupted("run the command again")
+		return a.Interrupted("run the command again")
 	} else if err != nil {
 		return err
 	}
@@ -101,11 +103,11 @@ func (a *app) newStarter(o *pipeline.Options, file, kind string) error {
 	}
 	o.OnNotice(render.Notice{Topic: render.Wrote, Text: path})
 	next := render.Notice{Topic: render.Next, Text: "add the steps of the bug and a check, until this fails: vmreplay run " + report.Quote(file)}
-	a.screen.Close(next.String())
+	a.Screen.Close(next.String())
 	return nil
 }
 
-func (a *app) newSkeleton(path, name, controller, process string) error {
+func newSkeleton(a *cli.App, path, name, controller, process string) error {
 	variants, known := packs.Simulator().Catalog().Controllers[controller]
 	if !known && controller != "" {
 		return scenario.UnknownValue("--controller", "type of controller", controller, append(scenario.ControllerTypes(), run.TypeTree))
@@ -125,6 +127,6 @@ func (a *app) newSkeleton(path, name, controller, process string) error {
 	if err := wholefile.Create(path, text); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(a.out, "wrote %s\n%s\n", path, howToRun)
+	_, err = fmt.Fprintf(a.Out, "wrote %s\n%s\n", path, howToRun)
 	return err
 }

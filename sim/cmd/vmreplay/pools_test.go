@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 
@@ -22,7 +23,7 @@ func TestWorkerPools(t *testing.T) {
 	vmreplay := func(t *testing.T, want int, args ...string) []byte {
 		t.Helper()
 		var stdout, stderr bytes.Buffer
-		if code := (&app{t: t, out: &stdout, err: &stderr}).main(args); code != want {
+		if code := runCommandLine(&cli.App{T: t, Out: &stdout, Err: &stderr}, args); code != want {
 			t.Fatalf("%v: expected exit code %d, found %d\n%s%s", args, want, code, &stdout, &stderr)
 		}
 		return stdout.Bytes()

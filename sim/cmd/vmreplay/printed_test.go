@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 )
 
@@ -196,13 +197,13 @@ func TestShellCompletions(t *testing.T) {
 func TestMeterPrintsALineAtEachInterval(t *testing.T) {
 	var out strings.Builder
 	now := time.Now()
-	m := &meter{w: &out, name: "idle", began: now.Add(-onLines), shown: now.Add(-onLines)}
-	m.show(faults.SearchProgress{Done: 5, Total: 10})
-	if m.shown.Before(now) {
+	m := &terminal.Meter{W: &out, Name: "idle", Began: now.Add(-terminal.OnLines), Shown: now.Add(-terminal.OnLines)}
+	m.Show(faults.SearchProgress{Done: 5, Total: 10})
+	if m.Shown.Before(now) {
 		t.Error("the next interval has not begun")
 	}
-	m.shown = now.Add(time.Hour)
-	m.show(faults.SearchProgress{Done: 6, Total: 10})
+	m.Shown = now.Add(time.Hour)
+	m.Show(faults.SearchProgress{Done: 6, Total: 10})
 	if !regexp.MustCompile(`^idle \[#{10}\.{10}\] .*: 5 schedules, .* left\n$`).MatchString(out.String()) {
 		t.Errorf("got %q, want one line for 5 of 10 schedules", out.String())
 	}

@@ -4,10 +4,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 )
 
 func TestProfileFlag(t *testing.T) {
-	t.Setenv(envProfile, "") // the command sets it
+	t.Setenv(cli.EnvProfile, "") // the command sets it
 	folder := filepath.Join(t.TempDir(), "profiles")
 	expect(t, []string{"version", "--profile", folder}, exitOK)
 	for _, pattern := range []string{"vmreplay-*.cpu", "vmreplay-*.heap"} {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 )
 
 const flagTableHeader = "\n| Flag | Default | Meaning |\n|---|---|---|\n"
@@ -30,7 +32,7 @@ func commandsPage(root *cobra.Command) string {
 	}
 
 	var b strings.Builder
-	fmt.Fprintf(&b, "# Commands\n\n%s\n\n", aboutPaths)
+	fmt.Fprintf(&b, "# Commands\n\n%s\n\n", cmdline.AboutPaths)
 	b.WriteString("This page has the purpose, examples and flags of each command. A flag that several commands take is described once, under [Shared flags](#shared-flags).\n")
 	b.WriteString("**`vmreplay help COMMAND` prints the whole description of a command**, and the default of `--jobs`, which can depend on the machine.\n")
 	b.WriteString("[Exit codes](verdict.md) explains when a command passes.\n\n")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -30,7 +31,7 @@ func TestReferencePages(t *testing.T) {
 	}
 	scenarioTopics := slices.Concat(topics[:i], topics[i+1:])
 	for name, body := range map[string]string{
-		"commands.md":      commandsPage((&app{t: t, out: io.Discard, err: io.Discard}).root()),
+		"commands.md":      commandsPage(newRoot(&cli.App{T: t, Out: io.Discard, Err: io.Discard})),
 		"scenario.md":      scenarioPage(scenarioTopics),
 		"vmreplay-yaml.md": projectPage(topics[i], scenarioTopics),
 	} {

@@ -5,11 +5,13 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 )
 
 func TestBadShardsAreRejected(t *testing.T) {
 	t.Chdir(t.TempDir())
-	t.Setenv(jobIndexVariable, "")
+	t.Setenv(cli.JobIndexVariable, "")
 	for line, want := range map[string]string{
 		"try --out shards --shard 3/2":                          "--shard: expected i/n",
 		"try --out shards --shard job/2":                        "expected a number in JOB_COMPLETION_INDEX",
@@ -51,7 +53,7 @@ func TestEveryCommandReportsAFullStdout(t *testing.T) {
 	} {
 		t.Run(line, func(t *testing.T) {
 			var said bytes.Buffer
-			code := (&app{t: t, out: full, err: &said}).main(strings.Fields(strings.ReplaceAll(line, "IDLE", idleFile)))
+			code := runCommandLine(&cli.App{T: t, Out: full, Err: &said}, strings.Fields(strings.ReplaceAll(line, "IDLE", idleFile)))
 			if code != exitBadInput || !strings.Contains(said.String(), "no space left on device") {
 				t.Errorf("want exit code 2 and the error of the write, got %d\n%s", code, &said)
 			}

@@ -11,6 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
@@ -58,8 +60,8 @@ type reproduceOptions struct {
 	date      string
 }
 
-func (a *app) reproduceCommand() *cobra.Command {
-	o := &reproduceOptions{Options: a.tryOptions()}
+func reproduceCommand(a *cli.App) *cobra.Command {
+	o := &reproduceOptions{Options: tryOptions(a)}
 	c := &cobra.Command{
 		Use:   "reproduce REPORT [FILE...] [-- ARGS]",
 		Short: "find a run that fails as a bug report or a CI log says",
@@ -78,32 +80,32 @@ func (a *app) reproduceCommand() *cobra.Command {
 		if len(args) == 0 {
 			return errors.New("expected the file of a bug report, found none: save the issue's text, and run vmreplay reproduce FILE")
 		}
-		return a.reproduce(c, o, args)
+		return reproduceInput(a, c, o, args)
 	}
-	a.searchFlags(c, o.Search, directed.DefaultBudget, &o.format)
-	a.treeFlags(c, &o.Search.Selection)
+	a.SearchFlags(c, o.Search, directed.DefaultBudget, &o.format)
+	a.TreeFlags(c, &o.Search.Selection)
 	f := c.Flags()
-	a.sourceFlags(f, &o.Search.Selection.CodeSource)
+	a.SourceFlags(f, &o.Search.Selection.CodeSource)
 	f.StringVar(&o.Dir, "dir", "", "the operator's folder (default: the working directory)")
 	f.StringVar(&o.Keep, "keep", "", "save the finding and the generated scenarios in this folder")
 	f.StringArrayVar(&o.scenarios, "scenario", nil, "a scenario to start from, instead of the samples: a file, a folder or a name, as for run; may be repeated")
-	f.StringVar(&o.Search.Selection.Variant, "variant", "", "with --scenario: "+oneVariantUsage)
+	f.StringVar(&o.Search.Selection.Variant, "variant", "", "with --scenario: "+cli.OneVariantUsage)
 	f.StringVar(&o.Symptom, "symptom", "", "a CEL `condition` that is true at the end of a run that shows the bug")
 	f.BoolVar(&o.FromDump, "from-dump", false, "start from the report's live objects, instead of searching for a run that ends with them")
 	f.BoolVar(&o.All, "all", false, "use the whole budget, and report every bug that logs the lines, not only the first")
-	consentFlag(f, "let the operator start programs, such as git or helm, although values of the report may reach them; where the system cannot isolate programs, they run on the host")
-	f.Uint64Var(&o.Search.Seed, "seed", 1, seedUsage)
+	cli.ConsentFlag(f, "let the operator start programs, such as git or helm, although values of the report may reach them; where the system cannot isolate programs, they run on the host")
+	f.Uint64Var(&o.Search.Seed, "seed", 1, cli.SeedUsage)
 	f.Bool("operator", false, "search for the lines that the operator has logged, although the report has the output of tests")
 	f.StringVar(&o.flake.Name, "test", "", "for a test's log: take the first failed test whose name contains this `text`")
-	saveFlag(c, o.Search)
+	cli.SaveFlag(c, o.Search)
 	f.Lookup("save").Usage += "; for a test's log, in the package's testdata, where vmreplay test replays it"
 	f.StringVar(&o.date, "date", "today", "for a test's log: the time at which the suite's clock starts, as for vmreplay test")
 	f.Lookup("jobs").Usage = "for a test's log: the number of parallel runs"
 	f.Lookup("package").Usage += "; for a test's log, that of the test"
 	f.Lookup("budget").Usage = "the number of histories and schedules to run"
 	f.Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
-	a.verbosityFlags(f, "do not print progress or the names of written files", verboseOperator)
-	completeVariants(c)
+	a.VerbosityFlags(f, "do not print progress or the names of written files", cli.VerboseOperator)
+	cmdline.CompleteVariants(c)
 	return c
 }
 
@@ -129,27 +131,27 @@ func commandLine(c *cobra.Command, args []string) string {
 	return c.CommandPath() + scenario.ShellArgs(append(words, after...))
 }
 
-func (a *app) reproduce(c *cobra.Command, o *reproduceOptions, files []string) error {
+func reproduceInput(a *cli.App, c *cobra.Command, o *reproduceOptions, files []string) error {
 	in := &bugreport.ReportFiles{Paths: files, Options: bugreport.Options{Stdin: os.Stdin}}
 	in.NeedsText = o.Symptom == "" // a symptom alone can direct a search
 	defer in.Close()
-	if choice, err := a.chooseFlake(c, o, in); err != nil {
+	if choice, err := chooseFlake(a, c, o, in); err != nil {
 		return err
 	} else if choice != nil {
 		o.flake.Save = o.Search.Saves
-		return a.reproduceFlake(c, o, choice)
+		return reproduceFlake(a, c, o, choice)
 	}
 	if i := slices.IndexFunc(onlyForTests, c.Flags().Changed); i >= 0 {
 		return fmt.Errorf("--%s applies only to the log of a failed test, and the input was read as a bug report: pass the whole log of the test, or leave the flag out", onlyForTests[i])
 	}
-	return a.reproduceReport(c, o, in)
+	return reproduceReport(a, c, o, in)
 }
 
-func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) error {
+func reproduceReport(a *cli.App, c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) error {
 	if !isolation.HasConsent() {
 		o.Search.Selection.Trees.Isolation.Programs = isolation.Refused
 	}
-	write, err := a.prepareTry(c, o.Options, o.format)
+	write, err := prepareTry(a, c, o.Options, o.format)
 	if err != nil {
 		return err
 	}
@@ -158,33 +160,33 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 		return err
 	}
 	if len(o.scenarios) > 0 {
-		if err := chooseFolder(o.Search); err != nil {
+		if err := cli.ChooseFolder(o.Search); err != nil {
 			return err
 		}
 	}
 	if o.Report == nil {
-		in.Progress = a.readProgress()
+		in.Progress = readProgress(a)
 		if o.Report, err = in.Report(); err != nil {
 			return err
 		}
 	}
 	if len(o.scenarios) > 0 {
-		chosen, err := a.startsOf(c, o)
+		chosen, err := startsOf(a, c, o)
 		if err != nil {
 			return err
 		}
 		defer chosen.Close()
 		o.scenarios = chosen.Paths
 	}
-	a.hideRuns(o.Options)
-	o.OnSection = func(s render.Section) { a.screen.Print(report.Fit(report.Printable(s.String()), a.layout().Width)) }
+	a.HideRuns(o.Options)
+	o.OnSection = func(s render.Section) { a.Screen.Print(report.Fit(report.Printable(s.String()), a.Layout().Width)) }
 	done := o.meterFromFirstRun()
-	ctx, stop := a.untilSignal()
+	ctx, stop := a.UntilSignal()
 	defer stop()
 	o.Search.Selection.Trees.Context = ctx
 	result, err := o.run(ctx, in.Paths[0])
 	if done(); err != nil {
-		return a.searchError(err)
+		return a.SearchError(err)
 	}
 	for i := range result.Summary.Findings {
 		if len(o.scenarios) > 0 { // try has announced its finding
@@ -200,19 +202,19 @@ func (a *app) reproduceReport(c *cobra.Command, o *reproduceOptions, in *bugrepo
 			}{result.Outcome, r.Outcome, r.Reports})
 		}
 	}
-	return a.concludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, write)
+	return a.ConcludeOnScreen(o.Search, result.SessionResult, ctx.Err() != nil, write)
 }
 
 // startsOf finds and prepares the scenarios of --scenario as run does. The caller must close the result.
-func (a *app) startsOf(c *cobra.Command, o *reproduceOptions) (*checkout.Checkout, error) {
+func startsOf(a *cli.App, c *cobra.Command, o *reproduceOptions) (*checkout.Checkout, error) {
 	if _, err := saved.Scenarios.ResolveAll(o.scenarios); err != nil { // the search would replace the files of a cached finding
 		return nil, err
 	}
-	chosen, err := a.scenariosOf(c, &o.Search.Selection, o.scenarios, runScenarios)
+	chosen, err := scenariosOf(a, c, &o.Search.Selection, o.scenarios, runScenarios)
 	if err != nil {
 		return nil, err
 	}
-	if chosen.Paths, err = a.scenarioFiles(&o.Search.Selection, chosen.Paths); err != nil {
+	if chosen.Paths, err = scenarioFiles(a, &o.Search.Selection, chosen.Paths); err != nil {
 		chosen.Close()
 		return nil, err
 	}
@@ -269,16 +271,16 @@ func (o *reproduceOptions) run(ctx context.Context, file string) (*command.Repro
 const progressStep = 32 << 20
 
 // readProgress returns the function that shows how much of a report has been read.
-func (a *app) readProgress() func(read, total int64) {
+func readProgress(a *cli.App) func(read, total int64) {
 	var shown int64
 	return func(read, total int64) {
-		if a.quiet || read < shown+progressStep {
+		if a.Quiet || read < shown+progressStep {
 			return
 		}
 		text := fmt.Sprintf("%d MB", read>>20)
 		if shown = read; total > 0 {
 			text += fmt.Sprintf(" of %d", total>>20)
 		}
-		fmt.Fprint(a.err, render.Section{Label: "reading", Text: text})
+		fmt.Fprint(a.Err, render.Section{Label: "reading", Text: text})
 	}
 }

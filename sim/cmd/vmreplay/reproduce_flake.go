@@ -13,6 +13,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
@@ -56,9 +58,9 @@ func readTestLog(in *bugreport.ReportFiles, log *testlog.TestLog) error {
 
 // chooseFlake returns the failed test that the input is about. If the input is about an operator, chooseFlake says why and
 // returns nil. It may set o.Report.
-func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) (*flake.ChosenFailure, error) {
+func chooseFlake(a *cli.App, c *cobra.Command, o *reproduceOptions, in *bugreport.ReportFiles) (*flake.ChosenFailure, error) {
 	if name := operatorFlag(c); name != "" {
-		a.announceBugReport("--" + name + " rules out tests")
+		announceBugReport(a, "--"+name+" rules out tests")
 		return nil, nil
 	}
 	var log testlog.TestLog
@@ -69,23 +71,23 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.R
 		log.Complete(checkout)
 	}
 	if !log.HasTests && len(log.Failures) == 0 {
-		a.announceBugReport("it names no failed test of this checkout")
+		announceBugReport(a, "it names no failed test of this checkout")
 		return nil, nil
 	}
-	in.Progress = a.readProgress()
+	in.Progress = readProgress(a)
 	if log.IsUncertain() {
 		o.Report = asBugReport(c, in, &log)
 	}
 	if o.Report != nil {
 		first := log.Failures[0]
 		advice := fmt.Sprintf("to search the test at %s instead, add --test %s", first.Origin, report.Quote(mask.Foreign(first.Name)))
-		a.announceBugReport("it only mentions a test", report.Printable(advice))
+		announceBugReport(a, "it only mentions a test", report.Printable(advice))
 		return nil, nil
 	}
 	tree := &o.Search.Selection.Trees
 	o.flake.Dir = o.Dir
 	o.flake.Package = tree.Package
-	o.flake.Test = launch.Options{Args: slices.Concat(tree.BuildFlags, o.Choice.Args), Env: a.scratch.UserEnviron(), Streams: a.streams()}
+	o.flake.Test = launch.Options{Args: slices.Concat(tree.BuildFlags, o.Choice.Args), Env: a.Scratch.UserEnviron(), Streams: testcmd.StreamsOf(a)}
 	choice, err := flake.Choose(c.Context(), &log, &o.flake)
 	if err == nil {
 		return choice, nil
@@ -97,7 +99,7 @@ func (a *app) chooseFlake(c *cobra.Command, o *reproduceOptions, in *bugreport.R
 	if o.Report == nil {
 		return nil, fmt.Errorf("%w\nThe input was read as the report of a failed test.\nTo search for the lines that an operator has logged instead, add --operator", err)
 	}
-	a.announceBugReport("none of its tests can be searched", strings.Split(report.Printable(err.Error()), "\n")...)
+	announceBugReport(a, "none of its tests can be searched", strings.Split(report.Printable(err.Error()), "\n")...)
 	return nil, nil
 }
 
@@ -113,41 +115,41 @@ func asBugReport(c *cobra.Command, in *bugreport.ReportFiles, log *testlog.TestL
 }
 
 // announceBugReport says why the input is read as an operator's bug report.
-func (a *app) announceBugReport(reason string, details ...string) {
-	fmt.Fprint(a.err, render.Section{Label: "input", Text: "a bug report: " + reason + ", so the search is for its log lines", Details: details})
+func announceBugReport(a *cli.App, reason string, details ...string) {
+	fmt.Fprint(a.Err, render.Section{Label: "input", Text: "a bug report: " + reason + ", so the search is for its log lines", Details: details})
 }
 
-func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flake.ChosenFailure) error {
+func reproduceFlake(a *cli.App, c *cobra.Command, o *reproduceOptions, choice *flake.ChosenFailure) error {
 	if args := o.Choice.Args; len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		return fmt.Errorf(`expected flags of go test after "--", found %s: name a package with --package`, args[0])
 	}
 	s, f := o.Search, &o.flake
-	write, err := a.searchWriter(o.format)
-	start, badDate := parseDate(o.date, time.Now())
-	if err := cmp.Or(err, badDate, a.prepareSearch(c, s)); err != nil {
+	write, err := a.SearchWriter(o.format)
+	start, badDate := testcmd.ParseDate(o.date, time.Now())
+	if err := cmp.Or(err, badDate, a.PrepareSearch(c, s)); err != nil {
 		return err
 	}
-	screen := a.err
+	screen := a.Err
 	if o.format == "table" {
-		screen, write = a.out, func(io.Writer, *explore.SessionResult) error { return nil }
+		screen, write = a.Out, func(io.Writer, *explore.SessionResult) error { return nil }
 	}
 	f.Test.Seed, f.Test.Start, f.Test.Stuck = s.Seed, start, launch.DefaultStuck
 	f.Test.StartsToday = o.date == "today"
-	f.Search = suitesearch.Options{Run: execute.Simulate(a.t), Jobs: s.Jobs, Budget: s.Options.Budget}
-	f.Command, f.For, f.NeedsRuns, f.OnProgress = o.Command, s.For, c.Flags().Changed("report"), a.pulse.report
+	f.Search = suitesearch.Options{Run: execute.Simulate(a.T), Jobs: s.Jobs, Budget: s.Options.Budget}
+	f.Command, f.For, f.NeedsRuns, f.OnProgress = o.Command, s.For, c.Flags().Changed("report"), a.Pulse.Report
 	f.OnSection = func(section render.Section) {
 		fmt.Fprint(screen, report.Fit(report.Printable(section.String()), s.Layout.Width))
 	}
-	ctx, release := a.untilSignal()
+	ctx, release := a.UntilSignal()
 	defer release()
 	r, err := flake.Reproduce(ctx, choice, f)
-	a.pulse.stop()
+	a.Pulse.Stop()
 	if err != nil {
 		return err
 	}
-	a.onSignal(finish)
+	a.OnSignal(cli.Finish)
 	if ctx.Err() != nil {
-		r.Verdict.Set(wholeCommand, verdict.Unfinished, incompleteResults)
+		r.Verdict.Set(cli.WholeCommand, verdict.Unfinished, cli.IncompleteResults)
 	}
 	s.Layout.FoldMinor = false
 	for i := range r.Summary.Findings {
@@ -163,11 +165,11 @@ func (a *app) reproduceFlake(c *cobra.Command, o *reproduceOptions, choice *flak
 	if s.Reports.Files.NeedsRecords() {
 		s.Reports.Search = r.Overview()
 	}
-	return cmp.Or(r.Unsaved, a.conclude(&s.Reports, r.Runs, r.Verdict, func() error {
+	return cmp.Or(r.Unsaved, a.Conclude(&s.Reports, r.Runs, r.Verdict, func() error {
 		if o.format != "json" {
-			return write(a.out, &r.SessionResult)
+			return write(a.Out, &r.SessionResult)
 		}
-		return report.WriteJSON(a.out, struct {
+		return report.WriteJSON(a.Out, struct {
 			flake.FlakeOutcome
 			Reports []*finding.Report `json:"reports"`
 		}{r.Outcome, r.Reports})

@@ -9,6 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -20,15 +23,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
-func (a *app) runCommand() *cobra.Command {
+func runCommand(a *cli.App) *cobra.Command {
 	var s scenario.Selection
 	var format string
-	r := a.runner()
+	r := newRunner(a)
 	checkFlags := func() (write func(io.Writer, []report.Result) error, err error) {
-		if write, err = writer(format, formats[[]report.Result]{"table": a.table, "json": report.JSON, "junit": report.JUnit}); err != nil {
+		if write, err = cli.Writer(format, cli.Formats[[]report.Result]{"table": a.Table, "json": report.JSON, "junit": report.JUnit}); err != nil {
 			return nil, err
 		}
-		return write, errors.Join(positive("--repeat", r.Repeat), positive("--jobs", r.Jobs))
+		return write, errors.Join(cli.Positive("--repeat", r.Repeat), cli.Positive("--jobs", r.Jobs))
 	}
 	c := &cobra.Command{
 		Use:   "run [PATH... | ID]",
@@ -67,32 +70,32 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 			if err := checkTested(c, &s, paths); err != nil {
 				return err
 			}
-			return a.replay(r, &s, paths, write)
+			return replayCases(a, r, &s, paths, write)
 		},
 	}
-	a.selectionFlags(c.Flags(), &s, &r.Seed)
-	a.treeFlags(c, &s)
+	a.SelectionFlags(c.Flags(), &s, &r.Seed)
+	a.TreeFlags(c, &s)
 	c.Flags().IntVar(&r.Repeat, "repeat", 1, "repeat each run this many times; all must have the same hash")
-	c.Flags().IntVar(&r.Jobs, "jobs", runtime.NumCPU(), parallelRunUsage)
+	c.Flags().IntVar(&r.Jobs, "jobs", runtime.NumCPU(), cli.ParallelRunUsage)
 	c.Flags().StringVar(&format, "format", "table", "table, json or junit; for a search, table, json, summary or sarif")
 	c.Flags().BoolVar(&r.Strict, "strict", false, "fail on every warning, such as that of a stub that nothing uses")
-	a.reportFlag(c)
-	a.verbosityFlags(c.Flags(), quietRuns, verboseRuns)
-	completeSelection(c)
-	completeWords(c, "format", "table", "json", "junit")
-	a.takesScenarios(c, &s, runWithFindings, saved.ScenariosOrFinding)
-	runRace := func(f namedRace) error {
+	a.ReportFlag(c)
+	a.VerbosityFlags(c.Flags(), cli.QuietRuns, cli.VerboseRuns)
+	cmdline.CompleteSelection(c)
+	cmdline.CompleteWords(c, "format", "table", "json", "junit")
+	takesScenarios(a, c, &s, runWithFindings, saved.ScenariosOrFinding)
+	runRace := func(f testcmd.NamedRace) error {
 		write, err := checkFlags()
 		if err != nil {
 			return err
 		}
-		if format == "table" && !a.quiet {
+		if format == "table" && !a.Quiet {
 			write = nil
 		}
-		return a.runRace(f, r, write)
+		return testcmd.RunRace(a, f, r, write)
 	}
-	a.takesSaved(c, &s, suiteCommand{flags: []string{"repeat", "strict", "jobs", "format", "report", "quiet", "verbose"}, race: runRace})
-	a.takesSearch(c, &s, r, &format) // last, because a search takes other arguments
+	testcmd.TakesSaved(a, c, &s, testcmd.SuiteCommand{Flags: []string{"repeat", "strict", "jobs", "format", "report", "quiet", "verbose"}, Race: runRace})
+	takesSearch(a, c, &s, r, &format) // last, because a search takes other arguments
 	return c
 }
 
@@ -113,50 +116,50 @@ func namesBuiltIns(s *scenario.Selection) bool {
 	return namesModel || s.Label != ""
 }
 
-// runner returns a runner with a progress bar. It sets GOMAXPROCS for each batch of runs.
-func (a *app) runner() *replay.PlanRunner {
-	r := &replay.PlanRunner{T: a.t, Jobs: runtime.NumCPU()}
+// newRunner returns a runner with a progress bar. It sets GOMAXPROCS for each batch of runs.
+func newRunner(a *cli.App) *replay.PlanRunner {
+	r := &replay.PlanRunner{T: a.T, Jobs: runtime.NumCPU()}
 	r.Progress = func(n int) (step, done func()) {
-		setMaxProcs(min(r.Jobs, n))
-		bar := a.progress(n)
-		return bar.add, bar.end
+		cli.SetMaxProcs(min(r.Jobs, n))
+		bar := a.Progress(n)
+		return bar.Add, bar.End
 	}
 	return r
 }
 
-// replay runs the selected cases and prints their results with write.
-func (a *app) replay(r *replay.PlanRunner, s *scenario.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
-	ctx, stop := a.untilSignal()
+// replayCases runs the selected cases and prints their results with write.
+func replayCases(a *cli.App, r *replay.PlanRunner, s *scenario.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
+	ctx, stop := a.UntilSignal()
 	defer stop()
 	s.Trees.Context = ctx
-	p, err := a.planFindings(s, paths)
+	p, err := planFindings(a, s, paths)
 	if err != nil {
 		return err
 	}
 	defer p.Close()
-	if err := a.prepareReports(&r.Reports); err != nil {
+	if err := a.PrepareReports(&r.Reports); err != nil {
 		return err
 	}
 	r.WholeProject, r.Inputs = checkout.CoversProject(p.Cases), s.Inputs
 	record := replay.Plan(p.Cases)
 	if len(paths) > 0 { // --variant is meant to select among the built-in scenarios
 		for _, text := range replay.Omissions(&s.CodeSource, paths, p) {
-			a.warnOrFail(record, text, r.Strict)
+			warnOrFail(a, record, text, r.Strict)
 		}
 	}
 	runs := r.RunUntil(ctx, p.Cases)
-	a.onSignal(finish)
+	a.OnSignal(cli.Finish)
 	replay.RecordResults(record, page.Results(runs)...)
 	if len(runs) < len(p.Cases) {
-		defer fmt.Fprintf(a.err, "interrupted after %d of %d runs\n", len(runs), len(p.Cases))
+		defer fmt.Fprintf(a.Err, "interrupted after %d of %d runs\n", len(runs), len(p.Cases))
 	}
-	return a.conclude(&r.Reports, runs, record, func() error { return write(a.out, page.Results(replay.Agree(runs, record))) })
+	return a.Conclude(&r.Reports, runs, record, func() error { return write(a.Out, page.Results(replay.Agree(runs, record))) })
 }
 
-func (a *app) warnOrFail(record *verdict.Record, text string, strict bool) {
+func warnOrFail(a *cli.App, record *verdict.Record, text string, strict bool) {
 	if strict {
 		record.Set(verdict.Item{Kind: verdict.Requirement, Name: "--strict"}, verdict.Failed, "--strict: "+text)
 		return
 	}
-	fmt.Fprintln(a.err, "warning:", render.OnOneLine(text))
+	fmt.Fprintln(a.Err, "warning:", render.OnOneLine(text))
 }

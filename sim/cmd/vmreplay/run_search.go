@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
@@ -35,17 +36,17 @@ var (
 )
 
 // takesSearch makes run search instead if --for or --budget is given. The other arguments hold the values of run's flags.
-func (a *app) takesSearch(c *cobra.Command, selection *scenario.Selection, r *replay.PlanRunner, format *string) {
-	s := &explore.Session{T: a.t, Meter: a.meter(true), Bound: finding.DefaultBound, AwaitsRetries: true}
+func takesSearch(a *cli.App, c *cobra.Command, selection *scenario.Selection, r *replay.PlanRunner, format *string) {
+	s := &explore.Session{T: a.T, Meter: a.Meter(true), Bound: finding.DefaultBound, AwaitsRetries: true}
 	s.Options.Depth = finding.DefaultDepth
 	s.Options.Shard, s.Options.Shards = 1, 1
 	s.Options.Regression = true
 	f := c.Flags()
 	f.DurationVar(&s.For, "for", 0, "search each scenario for this time")
 	f.IntVar(&s.Options.Budget, "budget", 0, "search each scenario with this many schedules")
-	saveFlag(c, s)
-	baselineFlags(c, s)
-	failOnFlag(c, s, false)
+	cli.SaveFlag(c, s)
+	cli.BaselineFlags(c, s)
+	cli.FailOnFlag(c, s, false)
 
 	replayScenarios := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
@@ -60,7 +61,7 @@ func (a *app) takesSearch(c *cobra.Command, selection *scenario.Selection, r *re
 		if !f.Changed("variant") {
 			s.Selection.Variant = ""
 		}
-		return a.searchScenarios(c, s, args, *format)
+		return searchScenarios(a, c, s, args, *format)
 	}
 }
 
@@ -80,14 +81,14 @@ func checkRunFlags(f *pflag.FlagSet, searches bool, limit time.Duration) error {
 }
 
 // searchScenarios searches the scenarios that args name, or else those of the project.
-func (a *app) searchScenarios(c *cobra.Command, s *explore.Session, args []string, format string) error {
+func searchScenarios(a *cli.App, c *cobra.Command, s *explore.Session, args []string, format string) error {
 	if i := slices.IndexFunc(args, scenario.NamesFinding); i >= 0 {
 		return fmt.Errorf("%s: expected a scenario to search, found the ID of a finding: leave out --for and --budget to replay it", args[i])
 	}
 	if _, err := saved.Scenarios.ResolveAll(args); err != nil {
 		return err
 	}
-	chosen, err := a.scenariosOf(c, &s.Selection, args, runScenarios)
+	chosen, err := scenariosOf(a, c, &s.Selection, args, runScenarios)
 	if err != nil {
 		return err
 	}
@@ -99,7 +100,7 @@ func (a *app) searchScenarios(c *cobra.Command, s *explore.Session, args []strin
 	if len(paths) == 0 {
 		return errors.New("expected a scenario to search, found none: name one, write one with vmreplay new scenario NAME, or let vmreplay try generate some")
 	}
-	return a.explore(c, s, paths, format)
+	return exploreScenarios(a, c, s, paths, format)
 }
 
 func isSavedFinding(path string) bool {

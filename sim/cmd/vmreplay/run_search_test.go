@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 )
 
 func TestRunSearchesAsExploreDoes(t *testing.T) {
@@ -57,7 +59,7 @@ func TestRunRejectsFlagsWithoutEffect(t *testing.T) {
 }
 
 func TestSaveOfDiffTakesAFolderOrNone(t *testing.T) {
-	root := (&app{t: t, out: io.Discard, err: io.Discard}).root()
+	root := newRoot(&cli.App{T: t, Out: io.Discard, Err: io.Discard})
 	for line, want := range map[string]string{
 		"diff --save":             "diff --save=" + usualFolder,
 		"diff HEAD --save -v":     "diff HEAD --save=" + usualFolder + " -v",

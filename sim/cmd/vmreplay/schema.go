@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -26,7 +27,7 @@ var schemas = map[string]func() []byte{
 	"gate":     tree.JSONSchema,
 }
 
-func (a *app) schemaCommand() *cobra.Command {
+func schemaCommand(a *cli.App) *cobra.Command {
 	names := slices.Sorted(maps.Keys(schemas))
 	return &cobra.Command{
 		Use:   "schema [" + strings.Join(names, "|") + "]",
@@ -47,7 +48,7 @@ The others describe --format json of the command with that name; "explore" also 
 			if !known {
 				return scenario.UnknownValue("schema", "schema", name, names)
 			}
-			_, err := a.out.Write(schema())
+			_, err := a.Out.Write(schema())
 			return err
 		},
 	}

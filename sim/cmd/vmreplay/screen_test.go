@@ -5,8 +5,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 )
@@ -53,19 +51,4 @@ func TestTryHasACalmScreenIfNothingIsExercised(t *testing.T) {
 	r := newSmallRepository(t, "")
 	r.sample("{size: 1, color: blue}")
 	r.tryCalmly("--budget 1", exitInconclusive, "untested   not exercised: Widget", "answer the question above")
-}
-
-func TestProgressIsSparseInALog(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var log strings.Builder
-		p := &pulse{w: &log, began: time.Now(), heard: time.Now()}
-		p.report("searching")
-		for range 600 {
-			time.Sleep(time.Second)
-			p.beat(time.Now())
-		}
-		if got := log.String(); strings.Count(got, "\n") != 8 || !strings.HasPrefix(got, "working    9s: searching\nworking    18s: searching\n") {
-			t.Errorf("want eight lines in ten minutes, got\n%s", got)
-		}
-	})
 }

@@ -7,6 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 )
 
@@ -21,12 +23,12 @@ func TestTimeLimitLiftsOnlyTheDefaultBudget(t *testing.T) {
 		"--for 1m --budget 7":   7,
 		"--for 1m --budget 200": byDefault,
 	} {
-		a, c, s := &app{t: t, out: &output{Writer: io.Discard}}, &cobra.Command{}, &explore.Session{}
-		a.searchFlags(c, s, byDefault, new(string))
+		a, c, s := &cli.App{T: t, Out: &terminal.Output{Writer: io.Discard}}, &cobra.Command{}, &explore.Session{}
+		a.SearchFlags(c, s, byDefault, new(string))
 		if err := c.ParseFlags(strings.Fields(flags)); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.prepareSearch(c, s); err != nil || s.Options.Budget != want {
+		if err := a.PrepareSearch(c, s); err != nil || s.Options.Budget != want {
 			t.Errorf("%q: got the budget %d and the error %v, want %d", flags, s.Options.Budget, err, want)
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/servecmd"
 )
 
 func TestServe(t *testing.T) {
@@ -56,7 +58,7 @@ func TestServeIsolatesOnlyGoTestsByDefault(t *testing.T) {
 		"go test ./...": true, "/usr/bin/go -C api test": true, "go tool ginkgo -r": true, "bin/ginkgo -r": true, "gotestsum": true,
 		"go run ./cmd test": false, "go": false, "kubectl get pods": false, "sh -c true": false, "make test": false, "": false,
 	} {
-		if got := runsGoTests(strings.Fields(command)); got != want {
+		if got := servecmd.RunsGoTests(strings.Fields(command)); got != want {
 			t.Errorf("runsGoTests(%q) = %t, want %t", command, got, want)
 		}
 	}

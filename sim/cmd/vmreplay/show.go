@@ -5,6 +5,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
@@ -37,25 +40,25 @@ const showExamples = `  vmreplay show 3f9a12c4
   vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none
   vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s`
 
-func (a *app) showCommand() *cobra.Command {
+func showCommand(a *cli.App) *cobra.Command {
 	var s scenario.Selection
 	var brief, points, code, steps bool
 	var objects revisions.ObjectQuery
-	r := a.runner()
+	r := newRunner(a)
 	options := func() timeline.Options {
-		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.tableOptions(false).Width}
+		return timeline.Options{Notes: !brief && !points, Fields: !brief, Points: points, Code: code, Numbers: steps, Width: a.TableOptions(false).Width}
 	}
 	c := &cobra.Command{
 		Use:     "show PATH | ID | TRACE",
 		Short:   "print the timeline of one run",
 		Long:    showHelp,
 		Example: showExamples,
-		Args:    exactlyOne(aFinding),
+		Args:    cmdline.ExactlyOne(cmdline.AFinding),
 		RunE: func(_ *cobra.Command, paths []string) error {
-			if len(a.reportSpecs) > 0 {
-				return a.replay(r, &s, paths, a.table)
+			if len(a.ReportSpecs) > 0 {
+				return replayCases(a, r, &s, paths, a.Table)
 			}
-			p, err := a.planFindings(&s, paths)
+			p, err := planFindings(a, &s, paths)
 			if err != nil {
 				return err
 			}
@@ -64,57 +67,57 @@ func (a *app) showCommand() *cobra.Command {
 				return fmt.Errorf("%s: show takes one scenario and one variant, found %d runs: name a file", paths[0], len(p.Cases))
 			}
 			if objects.IsSet() {
-				return r.ShowObjects(a.out, &p.Cases[0], objects)
+				return r.ShowObjects(a.Out, &p.Cases[0], objects)
 			}
-			result, err := r.Show(a.out, &p.Cases[0], options())
+			result, err := r.Show(a.Out, &p.Cases[0], options())
 			results := []report.Result{result}
-			if err == nil && !a.quiet {
-				fmt.Fprintln(a.out)
-				err = report.Table(a.out, results, a.tableOptions(true))
+			if err == nil && !a.Quiet {
+				fmt.Fprintln(a.Out)
+				err = report.Table(a.Out, results, a.TableOptions(true))
 			}
-			if err == nil && !a.quiet && scenario.NamesFinding(paths[0]) {
-				err = a.printSavedFinding(p.Cases[0].Scenario.Pos.File)
+			if err == nil && !a.Quiet && scenario.NamesFinding(paths[0]) {
+				err = printSavedFinding(a, p.Cases[0].Scenario.Pos.File)
 			}
 			if err != nil {
 				return err
 			}
-			replay.RecordResults(&a.record, result)
+			replay.RecordResults(&a.Record, result)
 			return nil
 		},
 	}
-	c.Flags().StringVar(&s.Variant, "variant", "", oneVariantUsage)
-	a.treeFlags(c, &s)
-	a.sourceFlags(c.Flags(), &s.CodeSource)
-	c.Flags().Uint64Var(&r.Seed, "seed", 1, seedUsage)
+	c.Flags().StringVar(&s.Variant, "variant", "", cli.OneVariantUsage)
+	a.TreeFlags(c, &s)
+	a.SourceFlags(c.Flags(), &s.CodeSource)
+	c.Flags().Uint64Var(&r.Seed, "seed", 1, cli.SeedUsage)
 	c.Flags().BoolVar(&brief, "brief", false, "one line per step, without queue operations, logs and fields")
 	c.Flags().BoolVar(&code, "code", false, "print the source line of each request")
 	c.Flags().BoolVar(&points, "points", false, "print the names of the decision points, for use in a scenario's schedule")
 	c.Flags().BoolVar(&steps, "steps", false, "number the steps, for the --at of show and debug")
-	objectFlags(c, &objects)
-	a.verbosityFlags(c.Flags(), "print the timeline without the verdict", "")
-	completeSelection(c)
-	a.takesScenarios(c, &s, runScenarios, saved.ScenariosOrFinding)
-	a.takesSaved(c, &s, suiteCommand{
-		flags: []string{"report", "brief", "code", "points", "steps", "quiet", "object", "at"},
-		race: func(f namedRace) error {
-			if len(a.reportSpecs) > 0 {
-				return a.runRace(f, r, nil)
+	testcmd.ObjectFlags(c, &objects)
+	a.VerbosityFlags(c.Flags(), "print the timeline without the verdict", "")
+	cmdline.CompleteSelection(c)
+	takesScenarios(a, c, &s, runScenarios, saved.ScenariosOrFinding)
+	testcmd.TakesSaved(a, c, &s, testcmd.SuiteCommand{
+		Flags: []string{"report", "brief", "code", "points", "steps", "quiet", "object", "at"},
+		Race: func(f testcmd.NamedRace) error {
+			if len(a.ReportSpecs) > 0 {
+				return testcmd.RunRace(a, f, r, nil)
 			}
 			if objects.IsSet() {
-				return a.showRaceObjects(f, objects)
+				return testcmd.ShowRaceObjects(a, f, objects)
 			}
-			return a.showRace(f, options())
+			return testcmd.ShowRace(a, f, options())
 		},
-		test: func(test *plainrun.ChosenTest, build launch.Options) error {
-			if len(a.reportSpecs) > 0 {
+		Test: func(test *plainrun.ChosenTest, build launch.Options) error {
+			if len(a.ReportSpecs) > 0 {
 				return errReportOfTrace
 			}
 			if objects.IsSet() {
-				return a.showTestObjects(test, build, objects)
+				return testcmd.ShowTestObjects(a, test, build, objects)
 			}
-			return a.showTest(test, build, options())
+			return testcmd.ShowTest(a, test, build, options())
 		},
 	})
-	a.offersPage(c)
+	offersPage(a, c)
 	return c
 }

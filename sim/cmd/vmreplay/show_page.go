@@ -6,6 +6,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -17,11 +19,11 @@ var textFlags = []string{"brief", "code", "points", "steps", "object", "at"}
 
 // offersPage adds --report to show. After the steps of a finding, show then names the command that writes the page.
 // Only a terminal gets that line, because a script has no use for it.
-func (a *app) offersPage(c *cobra.Command) {
-	a.reportFlag(c)
+func offersPage(a *cli.App, c *cobra.Command) {
+	a.ReportFlag(c)
 	show := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
-		wantsReport := len(a.reportSpecs) > 0
+		wantsReport := len(a.ReportSpecs) > 0
 		for _, flag := range textFlags {
 			if wantsReport && c.Flags().Changed(flag) {
 				return fmt.Errorf("--report: expected no flag for the printed steps, found --%s: remove one of the two", flag)
@@ -30,11 +32,11 @@ func (a *app) offersPage(c *cobra.Command) {
 		if err := show(c, args); err != nil {
 			return err
 		}
-		if wantsReport || a.quiet || terminal(a.err) == nil {
+		if wantsReport || a.Quiet || terminal.Of(a.Err) == nil {
 			return nil
 		}
 		if isFinding(args[0]) {
-			fmt.Fprintf(a.err, "\nto see this run in a browser: vmreplay show %s --report html=finding.html\n", report.Quote(args[0]))
+			fmt.Fprintf(a.Err, "\nto see this run in a browser: vmreplay show %s --report html=finding.html\n", report.Quote(args[0]))
 		}
 		return nil
 	}

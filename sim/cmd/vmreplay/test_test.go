@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
 )
 
 // The tests that run a suite are in package suitetest.
@@ -35,7 +37,7 @@ func TestSuiteFlagsAreChecked(t *testing.T) {
 }
 
 func TestTodayStartsAtMidnight(t *testing.T) {
-	if today, err := parseDate("today", time.Date(2026, 5, 1, 17, 30, 0, 0, time.UTC)); err != nil || today.Format(time.DateTime) != "2026-05-01 00:00:00" {
+	if today, err := testcmd.ParseDate("today", time.Date(2026, 5, 1, 17, 30, 0, 0, time.UTC)); err != nil || today.Format(time.DateTime) != "2026-05-01 00:00:00" {
 		t.Errorf("today starts at %v, %v", today, err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
@@ -29,12 +30,12 @@ After vmreplay init, it also replays the saved findings and searches your own sc
 Only --save and --write change the repository. Arguments after "--" are passed to the
 operator. See docs/start/try.md, and docs/guides/ci.md#sharding for --shard and bundles.
 
-` + searchExitCodes + coverageExitCodes
+` + cli.SearchExitCodes + coverageExitCodes
 
 const historiesUsage = "the number of runs without faults for each kind (default: five times --budget)"
 
-func (a *app) tryCommand() *cobra.Command {
-	o := a.tryOptions()
+func tryCommand(a *cli.App) *cobra.Command {
+	o := tryOptions(a)
 	var format, shard string
 	c := &cobra.Command{
 		Use:   "try [DIR | BUNDLE] [-- ARGS]",
@@ -47,32 +48,32 @@ func (a *app) tryCommand() *cobra.Command {
 	}
 	takesOperator(c, o, &o.Dir, func() error {
 		if c.Flags().Changed("shard") {
-			return a.tryShard(c, o, shard)
+			return tryShard(a, c, o, shard)
 		}
 		if c.Flags().Changed("scenario") && len(o.Scenarios) == 0 {
 			return errors.New("--scenario: expected a name, found none: leave the flag out to search every scenario")
 		}
-		return a.searchOperator(c, o, format, command.Try)
+		return searchOperator(a, c, o, format, command.Try)
 	})
-	c.Flags().StringVar(&shard, "shard", "", shardUsage)
-	saveFlag(c, o.Search)
+	c.Flags().StringVar(&shard, "shard", "", cli.ShardUsage)
+	cli.SaveFlag(c, o.Search)
 	scenarioFlag(c, o)
 	tryResultFlags(c, o)
 	c.Flags().BoolVar(&o.UnusedPermissions, "unused-permissions", false, "list the permissions of the installation's roles that no run without faults used")
-	a.searchFlags(c, o.Search, campaign.DefaultBudget, &format)
-	baselineFlags(c, o.Search)
-	resumeFlag(c, o.Search)
+	a.SearchFlags(c, o.Search, campaign.DefaultBudget, &format)
+	cli.BaselineFlags(c, o.Search)
+	cli.ResumeFlag(c, o.Search)
 	c.Flags().IntVar(&o.Search.Histories, "histories", 0, historiesUsage)
 	c.Flags().Uint64Var(&o.Search.Seed, "seed", 1, "the seed of all randomness in the search and its runs; 0 counts as 1")
 	c.Flags().Lookup("for").Usage = "stop after this time, not counting the build; without --budget, search until then"
-	a.verbosityFlags(c.Flags(), "do not print progress or the names of written files", verboseOperator)
+	a.VerbosityFlags(c.Flags(), "do not print progress or the names of written files", cli.VerboseOperator)
 	return c
 }
 
 // tryResultFlags adds the flags that try and merge share, and explore lacks.
 func tryResultFlags(c *cobra.Command, o *pipeline.Options) {
 	c.Flags().StringVar(&o.Keep, "keep", "", "save the generated scenarios and the findings in this folder; files that you edited are kept")
-	failOnFlag(c, o.Search, true)
+	cli.FailOnFlag(c, o.Search, true)
 	coverageFlags(c.Flags(), o)
 	upgradeFromFlag(c, o)
 }
@@ -86,9 +87,9 @@ func upgradeFromFlag(c *cobra.Command, o *pipeline.Options) {
 	c.Flags().StringVar(&o.Upgrade.From, "upgrade-from", "", "the git `revision` to test an upgrade from, or "+pipeline.NoUpgrade+" (default: the last release tag)")
 }
 
-func (a *app) tryOptions() *pipeline.Options {
-	o := &pipeline.Options{Search: &explore.Session{T: a.t, Meter: a.meter(false)}}
-	o.Search.Selection.Trees.Isolation = isolation.Settings{Programs: isolation.Isolated, Log: &a.uses}
+func tryOptions(a *cli.App) *pipeline.Options {
+	o := &pipeline.Options{Search: &explore.Session{T: a.T, Meter: a.Meter(false)}}
+	o.Search.Selection.Trees.Isolation = isolation.Settings{Programs: isolation.Isolated, Log: &a.Uses}
 	return o
 }
 
@@ -119,43 +120,43 @@ func discoveryFlags(f *pflag.FlagSet, o *pipeline.Options) {
 
 // prepareTry validates the flags of a command that searches an operator. It opens the screen, and returns the
 // writer of the result.
-func (a *app) prepareTry(c *cobra.Command, o *pipeline.Options, format string) (write func(io.Writer, *explore.SessionResult) error, err error) {
-	if write, err = a.searchWriter(format); err != nil {
+func prepareTry(a *cli.App, c *cobra.Command, o *pipeline.Options, format string) (write func(io.Writer, *explore.SessionResult) error, err error) {
+	if write, err = a.SearchWriter(format); err != nil {
 		return nil, err
 	}
-	if err := a.prepareSearch(c, o.Search); err != nil {
+	if err := a.PrepareSearch(c, o.Search); err != nil {
 		return nil, err
 	}
 	if f := c.Flags().Lookup("histories"); f != nil && !f.Changed && len(o.Scenarios) == 0 { // merge takes the number from the shards
 		o.Search.Histories = campaign.HistoriesByBudget
 	}
-	log := a.err
+	log := a.Err
 	if format == "table" { // findings are printed as they are found, and the summary follows them
-		log, write = a.out, func(io.Writer, *explore.SessionResult) error { return nil }
+		log, write = a.Out, func(io.Writer, *explore.SessionResult) error { return nil }
 	}
-	a.calmScreen(c.Name(), log, o)
+	a.CalmScreen(c.Name(), log, o)
 	return write, nil
 }
 
 // searchOperator searches a checkout or a bundle with run, and prints the result.
-func (a *app) searchOperator(c *cobra.Command, o *pipeline.Options, format string, run func(context.Context, *pipeline.Options) (*explore.SessionResult, error)) error {
+func searchOperator(a *cli.App, c *cobra.Command, o *pipeline.Options, format string, run func(context.Context, *pipeline.Options) (*explore.SessionResult, error)) error {
 	release, err := o.OpenBundle()
 	if err != nil {
 		return err
 	}
 	defer release()
-	write, err := a.prepareTry(c, o, format)
+	write, err := prepareTry(a, c, o, format)
 	if err != nil {
 		return err
 	}
-	ctx, stop := a.untilSignal()
+	ctx, stop := a.UntilSignal()
 	defer stop()
 	result, err := run(ctx, o)
 	if err != nil && result != nil && format == "json" { // a script can answer the questions
-		err = errors.Join(err, write(a.out, result))
+		err = errors.Join(err, write(a.Out, result))
 	}
 	if err != nil {
-		return a.searchError(err)
+		return a.SearchError(err)
 	}
-	return a.concludeOnScreen(o.Search, result, ctx.Err() != nil, write)
+	return a.ConcludeOnScreen(o.Search, result, ctx.Err() != nil, write)
 }

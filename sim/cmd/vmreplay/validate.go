@@ -9,6 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -16,7 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 )
 
-func (a *app) validateCommand() *cobra.Command {
+func validateCommand(a *cli.App) *cobra.Command {
 	var s scenario.Selection
 	source := &s.CodeSource
 	c := &cobra.Command{
@@ -29,7 +31,7 @@ of its dependencies the operator needs.
 It also rejects an expression that names a field which the schema lacks, or that compares
 different types.`,
 		Example: `  vmreplay validate scenarios/ovn`,
-		Args:    atLeastOne(aScenario),
+		Args:    cmdline.AtLeastOne(cmdline.AScenario),
 		RunE: func(_ *cobra.Command, paths []string) error {
 			scenarios, err := source.Load(paths)
 			if err == nil {
@@ -38,25 +40,25 @@ different types.`,
 			if err != nil {
 				return err
 			}
-			_, err = io.WriteString(a.out, a.valid(scenarios))
+			_, err = io.WriteString(a.Out, checkValid(a, scenarios))
 			return err
 		},
 	}
-	a.sourceFlags(c.Flags(), source)
-	treesFileFlag(c.Flags(), &source.Trees)
+	a.SourceFlags(c.Flags(), source)
+	cli.TreesFileFlag(c.Flags(), &source.Trees)
 	c.Flags().StringSliceVar(&source.Trees.Real, "real", nil, "NAME=DIR: load the scenarios for this checkout of a real neighbour; may be repeated")
-	a.verbosityFlags(c.Flags(), "print only errors", "also name each scenario that is valid")
-	a.takesScenarios(c, &s, loadWithFindings, saved.Scenarios)
+	a.VerbosityFlags(c.Flags(), "print only errors", "also name each scenario that is valid")
+	takesScenarios(a, c, &s, loadWithFindings, saved.Scenarios)
 	return c
 }
 
-// valid returns the message for scenarios that are all valid.
-func (a *app) valid(scenarios []*run.Story) string {
-	if a.quiet {
+// checkValid returns the message for scenarios that are all valid.
+func checkValid(a *cli.App, scenarios []*run.Story) string {
+	if a.Quiet {
 		return ""
 	}
 	var b strings.Builder
-	if a.verbose {
+	if a.Verbose {
 		for _, s := range scenarios {
 			fmt.Fprintf(&b, "%s: valid, for %d variants of %s\n", render.OnOneLine(s.Pos.File), len(s.Variants()), cmp.Or(s.Type(), "the cluster alone"))
 		}

@@ -1,27 +1,23 @@
 package main
 
 import (
-	"fmt"
 	"io"
-	"runtime"
-	"runtime/debug"
 	"strings"
 
 	"github.com/spf13/cobra"
-)
 
-// libraries are the modules whose version can change the result of a run.
-var libraries = []string{"k8s.io/client-go", "kubevirt.io/api", "sigs.k8s.io/controller-runtime"}
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+)
 
 const aboutVersion = "print the versions of vmreplay, Go and the Kubernetes libraries"
 
-func (a *app) versionCommand() *cobra.Command {
+func versionCommand(a *cli.App) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: aboutVersion,
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			_, err := io.WriteString(a.out, versionText())
+			_, err := io.WriteString(a.Out, versionText())
 			return err
 		},
 	}
@@ -35,22 +31,4 @@ func versionFlag(root *cobra.Command) {
 	root.Flags().Bool("version", false, aboutVersion)
 }
 
-func versionText() string { return strings.Join(versions(), "\n") + "\n" }
-
-// versions returns the versions that can change the result of a run, one per entry.
-func versions() []string {
-	own, deps := "unknown", map[string]string{}
-	if info, ok := debug.ReadBuildInfo(); ok {
-		own = info.Main.Version
-		for _, m := range info.Deps {
-			deps[m.Path] = m.Version
-		}
-	}
-	all := []string{"vmreplay " + own, fmt.Sprintf("%s %s/%s", runtime.Version(), runtime.GOOS, runtime.GOARCH)}
-	for _, path := range libraries {
-		if v, ok := deps[path]; ok {
-			all = append(all, path+" "+v)
-		}
-	}
-	return all
-}
+func versionText() string { return strings.Join(cli.Versions(), "\n") + "\n" }

@@ -6,20 +6,22 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 )
 
-func (a *app) watchCommand() *cobra.Command {
+func watchCommand(a *cli.App) *cobra.Command {
 	w := command.ScenarioWatcher{
-		Runner: replay.PlanRunner{T: a.t}, OnError: a.fail,
+		Runner: replay.PlanRunner{T: a.T}, OnError: a.Fail,
 		OnListen: func(address net.Addr) error {
-			_, err := fmt.Fprintf(a.out, "the report is at http://%s/\n", address)
+			_, err := fmt.Fprintf(a.Out, "the report is at http://%s/\n", address)
 			return err
 		},
 		OnReplay: func(fresh, total, unexpected int) {
-			fmt.Fprintf(a.out, "replayed %d of %d runs: %d as expected, %d unexpected\n", fresh, total, total-unexpected, unexpected)
+			fmt.Fprintf(a.Out, "replayed %d of %d runs: %d as expected, %d unexpected\n", fresh, total, total-unexpected, unexpected)
 		},
 	}
 	var listen string
@@ -32,24 +34,24 @@ page reloads. An invalid or missing file is reported in the terminal and on the 
 until it is fixed. Ctrl-C stops it with exit code 0.`,
 		Example: `  vmreplay watch scenarios/ovn
   vmreplay watch scenarios/ovn/same-node.yaml --variant none --listen 127.0.0.1:8080`,
-		Args: atLeastOne(aScenario),
+		Args: cmdline.AtLeastOne(cmdline.AScenario),
 		RunE: func(_ *cobra.Command, paths []string) error {
-			ctx, stop := a.untilSignal() // first, so that whoever sees the listener can stop the command with exit code 0
+			ctx, stop := a.UntilSignal() // first, so that whoever sees the listener can stop the command with exit code 0
 			defer stop()
 			l, err := listenLocal(listen)
 			if err != nil {
 				return err
 			}
 			defer l.Close()
-			w.Paths, w.Versions = paths, versions()
+			w.Paths, w.Versions = paths, cli.Versions()
 			return w.Watch(ctx, l)
 		},
 	}
-	a.selectionFlags(c.Flags(), &w.Selection, &w.Runner.Seed)
-	a.treeFlags(c, &w.Selection)
+	a.SelectionFlags(c.Flags(), &w.Selection, &w.Runner.Seed)
+	a.TreeFlags(c, &w.Selection)
 	c.Flags().StringVar(&listen, "listen", "127.0.0.1:0", "the loopback address to serve the report on; port 0 picks a free port")
-	completeSelection(c)
-	a.takesScenarios(c, &w.Selection, runWithFindings, saved.Scenarios)
+	cmdline.CompleteSelection(c)
+	takesScenarios(a, c, &w.Selection, runWithFindings, saved.Scenarios)
 	return c
 }
 

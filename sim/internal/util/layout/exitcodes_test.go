@@ -23,14 +23,14 @@ var otherProcesses = []string{
 // exitCallers lists, for each function that ends the process or makes an exit code without a record, the files and folders of
 // sim that may use it.
 var exitCallers = map[string][]string{
-	"os.Exit":          append([]string{"cmd/vmreplay/main.go", "cmd/vmreplay/signals.go", "cmd/vmreplay/gotest.go"}, otherProcesses...),
+	"os.Exit":          append([]string{"cmd/vmreplay/internal/cli/process.go", "cmd/vmreplay/internal/cli/signals.go", "cmd/vmreplay/internal/testcmd/gotest.go"}, otherProcesses...),
 	"syscall.Exit":     otherProcesses,
 	"log.Fatal":        nil,
 	"log.Fatalf":       nil,
-	"verdict.Done":     {"cmd/vmreplay/exit_code.go"},
-	"verdict.Relay":    {"cmd/vmreplay/exit_code.go"},
-	"verdict.Signaled": {"cmd/vmreplay/signals.go", "cmd/vmreplay/serve_exec.go"},
-	"a.relay":          {"cmd/vmreplay/gotest.go", "cmd/vmreplay/serve_exec.go", "cmd/vmreplay/test.go"},
+	"verdict.Done":     {"cmd/vmreplay/internal/cli/exit_code.go"},
+	"verdict.Relay":    {"cmd/vmreplay/internal/cli/exit_code.go"},
+	"verdict.Signaled": {"cmd/vmreplay/internal/cli/signals.go", "cmd/vmreplay/internal/servecmd/serve_exec.go"},
+	"a.Relay":          {"cmd/vmreplay/internal/testcmd/gotest.go", "cmd/vmreplay/internal/servecmd/serve_exec.go", "cmd/vmreplay/internal/testcmd/test.go"},
 }
 
 // exitCodeUses returns the places in a file that decide an exit code outside package verdict. name is relative to sim.
