@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -54,7 +55,7 @@ func (s *Subject) reachOf(patch int) (r patchReach) {
 
 // explainInert says why the patch with this index changes no verdict, and what to do.
 func (s *Subject) explainInert(patch int) string {
-	name := report.Quote(s.Patches[patch].Name)
+	name := shellword.Quote(s.Patches[patch].Name)
 	advice := fmt.Sprintf(" Add a scenario that fails without the patch: start it with vmreplay new scenario %s, and pass it with --scenarios%s. "+
 		"Or allow the patch with --allow-inert %[1]s", name, s.packAdvice())
 	switch r := s.reachOf(patch); {

@@ -12,6 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -38,7 +39,7 @@ func (o *diffOptions) saveExamples(result *diff.DiffResult) {
 	}
 	if len(paths) > 0 {
 		add("saved", render.Plural(len(paths), "scenario")+" with the behaviour of the working tree", paths)
-		step := "if you intend the differences above, commit the saved scenarios; vmreplay run " + report.Quote(o.save) + " runs them"
+		step := "if you intend the differences above, commit the saved scenarios; vmreplay run " + shellword.Quote(o.save) + " runs them"
 		if fresh, _, _ := s.Counts(); fresh > 0 {
 			step = "fix or accept the new findings before you commit the saved scenarios, because those may expect the wrong behaviour"
 		}

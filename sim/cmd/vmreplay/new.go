@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -102,7 +102,7 @@ func newStarter(a *cli.App, o *pipeline.Options, file, kind string) error {
 		file = strings.TrimSuffix(file, ".yaml")
 	}
 	o.OnNotice(render.Notice{Topic: render.Wrote, Text: path})
-	next := render.Notice{Topic: render.Next, Text: "add the steps of the bug and a check, until this fails: vmreplay run " + report.Quote(file)}
+	next := render.Notice{Topic: render.Next, Text: "add the steps of the bug and a check, until this fails: vmreplay run " + shellword.Quote(file)}
 	a.Screen.Close(next.String())
 	return nil
 }
@@ -112,10 +112,10 @@ func newSkeleton(a *cli.App, path, name, controller, process string) error {
 	if !known && controller != "" {
 		return scenario.UnknownValue("--controller", "type of controller", controller, append(scenario.ControllerTypes(), run.TypeTree))
 	}
-	howToRun := "vmreplay run " + report.Quote(path)
+	howToRun := "vmreplay run " + shellword.Quote(path)
 	if controller == run.TypeTree {
 		variants = []string{tree.None, tree.All} // every patch series has these sets
-		howToRun = "vmreplay run --tree DIR --package ./PKG --binding FILE " + report.Quote(path)
+		howToRun = "vmreplay run --tree DIR --package ./PKG --binding FILE " + shellword.Quote(path)
 	}
 	if process != "" && !scenarioName.MatchString(process) {
 		return fmt.Errorf("--process: %q: expected a name of lower-case letters, digits, dots and dashes", process)

@@ -25,6 +25,7 @@ import (
 	suitesearch "github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/testlog"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
@@ -51,7 +52,7 @@ func readTestLog(in *bugreport.ReportFiles, log *testlog.TestLog) error {
 	err := in.Preview(log.Add)
 	var missing *fs.PathError
 	if errors.Is(err, fs.ErrNotExist) && errors.As(err, &missing) && slices.Contains(in.Paths, missing.Path) {
-		return fmt.Errorf("%w; if that is the name of a test, run: echo %s | vmreplay reproduce -", err, report.Quote(missing.Path))
+		return fmt.Errorf("%w; if that is the name of a test, run: echo %s | vmreplay reproduce -", err, shellword.Quote(missing.Path))
 	}
 	return err
 }
@@ -80,7 +81,7 @@ func chooseFlake(a *cli.App, c *cobra.Command, o *reproduceOptions, in *bugrepor
 	}
 	if o.Report != nil {
 		first := log.Failures[0]
-		advice := fmt.Sprintf("to search the test at %s instead, add --test %s", first.Origin, report.Quote(mask.Foreign(first.Name)))
+		advice := fmt.Sprintf("to search the test at %s instead, add --test %s", first.Origin, shellword.Quote(mask.Foreign(first.Name)))
 		announceBugReport(a, "it only mentions a test", report.Printable(advice))
 		return nil, nil
 	}

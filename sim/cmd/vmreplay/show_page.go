@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 var errReportOfTrace = errors.New("--report: expected a finding or a scenario, found a trace: for a page of the tests, repeat vmreplay test with --report html=FILE")
@@ -36,7 +36,7 @@ func offersPage(a *cli.App, c *cobra.Command) {
 			return nil
 		}
 		if isFinding(args[0]) {
-			fmt.Fprintf(a.Err, "\nto see this run in a browser: vmreplay show %s --report html=finding.html\n", report.Quote(args[0]))
+			fmt.Fprintf(a.Err, "\nto see this run in a browser: vmreplay show %s --report html=finding.html\n", shellword.Quote(args[0]))
 		}
 		return nil
 	}

@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/kustomize"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -227,7 +227,7 @@ func (b *bundler) write(file string) error {
 		return err
 	}
 	b.head.Log.Notifyf(render.Wrote, "%s: %s for %s, %d MB", file, render.Plural(len(b.manifest.Programs), "program"), b.manifest.Platform, info.Size()>>20)
-	b.head.Log.Notifyf(render.Next, "vmreplay try %s searches it, without Go or a checkout", report.Quote(file))
+	b.head.Log.Notifyf(render.Next, "vmreplay try %s searches it, without Go or a checkout", shellword.Quote(file))
 	return nil
 }
 

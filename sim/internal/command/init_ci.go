@@ -28,7 +28,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 //go:embed setup.txt
@@ -88,7 +88,7 @@ func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
 	s.Diff = "vmreplay diff" + scenario.ShellArgs(args) + " --fail-on " + consequence.Regression.String() +
 		` --report github --format summary >> "$GITHUB_STEP_SUMMARY"`
 	s.Search = "vmreplay try" + scenario.ShellArgs(args)
-	s.Scenarios = report.Quote(run.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep)))
+	s.Scenarios = shellword.Quote(run.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep)))
 	return s
 }
 
@@ -130,7 +130,7 @@ func testCommand(folder string, selections [][]string) string {
 	for _, args := range selections {
 		steps = append(steps, "go test"+inFolder+scenario.ShellArgs(args))
 	}
-	return command + " --suites --strict -- sh -c " + report.Quote(strings.Join(steps, "; "))
+	return command + " --suites --strict -- sh -c " + shellword.Quote(strings.Join(steps, "; "))
 }
 
 // defaultBranches returns the default branch of the remote "origin", or the usual names if git does not know it.
@@ -171,7 +171,7 @@ func (s *InitSetup) fill(text string) string {
 	var b strings.Builder
 	// A workflow uses double braces for its own expressions, in which a string has single quotes.
 	expression := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-	parsed := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"expression": expression, "quote": report.Quote, "join": strings.Join}).Parse(text))
+	parsed := template.Must(template.New("").Delims("<<", ">>").Funcs(template.FuncMap{"expression": expression, "quote": shellword.Quote, "join": strings.Join}).Parse(text))
 	if err := parsed.Execute(&b, s); err != nil {
 		panic(fmt.Sprint("cannot render a template of vmreplay init: ", err))
 	}

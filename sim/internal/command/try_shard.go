@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 // TryShard runs the index-th of count parts of a search, and records the results in a journal in Search.Out. It
@@ -52,7 +52,7 @@ func TryShard(ctx context.Context, o *pipeline.Options, index, count int) (finis
 		return false, err
 	}
 	p.Log.Notifyf(render.Done, "shard %d/%d is complete in %s", index, count, journal.Path())
-	p.Log.Notifyf(render.Next, "when all shards are, vmreplay merge %s reports the findings", report.Quote(o.Search.Out))
+	p.Log.Notifyf(render.Next, "when all shards are, vmreplay merge %s reports the findings", shellword.Quote(o.Search.Out))
 	return true, nil
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 // Table writes reports for a terminal, with the statistics of each search.
@@ -186,7 +186,7 @@ func (r *Report) ReplayCommand(f *Finding) string {
 	if f.Replay != "" || f.File == "" {
 		return f.Replay
 	}
-	return fmt.Sprintf("vmreplay run %s --variant %s%s", report.Quote(f.File), r.Variant, r.Flags)
+	return fmt.Sprintf("vmreplay run %s --variant %s%s", shellword.Quote(f.File), r.Variant, r.Flags)
 }
 
 // Line returns the likeliest source line of a finding. file is empty if none is known.

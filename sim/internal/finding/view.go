@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 // unpatched is the variant of a source tree without patches.
@@ -83,7 +83,7 @@ func (r *Report) SearchCommand(f *Finding) string {
 	if len(f.FormerIDs) > 0 {
 		flags += " --by-mistake"
 	}
-	return fmt.Sprintf("vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s%s", report.Quote(r.Path), r.Variant, r.Seed, r.BudgetFor(f), r.Depth, flags, r.Flags)
+	return fmt.Sprintf("vmreplay explore %s --variant %s --seed %d --budget %d --depth %d%s%s", shellword.Quote(r.Path), r.Variant, r.Seed, r.BudgetFor(f), r.Depth, flags, r.Flags)
 }
 
 // portableReplay returns a command that replays a finding in any checkout of the same code, which lacks

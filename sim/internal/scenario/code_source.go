@@ -11,10 +11,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -134,7 +134,7 @@ func (s *CodeSource) ModelFlags() string {
 func ShellArgs(args []string) string {
 	var b strings.Builder
 	for _, arg := range args {
-		b.WriteString(" " + report.Quote(arg))
+		b.WriteString(" " + shellword.Quote(arg))
 	}
 	return b.String()
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
@@ -215,7 +215,7 @@ func (p *pair) path(c *scenario.PlannedRun) string {
 
 // showCommand returns the command that prints the run of a case on the working tree.
 func (p *pair) showCommand(c *scenario.PlannedRun) string {
-	command := "vmreplay show " + report.Quote(p.path(c))
+	command := "vmreplay show " + shellword.Quote(p.path(c))
 	if p.head.operator == nil { // otherwise the flags name temporary files
 		command += " --variant " + c.Variant + c.Flags
 	} else {

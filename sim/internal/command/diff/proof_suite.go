@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -52,7 +53,7 @@ func (c *WorkingChange) proveSuiteFinding(ctx context.Context, proof *Proof, arg
 	t := ScenarioPair{
 		Scenario: f.Race.ID, Path: userfile.Relative(f.Path), Outcome: judgeReplays(base.Outcome, here.Outcome),
 		OnBase: failedTest(base, onBase.Dir), Here: failedTest(here.Replayed, f.Dir),
-		Replay: "vmreplay show " + report.Quote(arg.Text), Nearby: &here.Attempts,
+		Replay: "vmreplay show " + shellword.Quote(arg.Text), Nearby: &here.Attempts,
 	}
 	t.Message = suiteExplanations[t.Outcome]
 	if base.Outcome == nearby.FailsNearby {

@@ -19,8 +19,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // A builder builds one test binary for both sides.
@@ -178,7 +178,7 @@ func (b *builder) command(args ...string) string {
 		words = append([]string{"-C", dir}, words...)
 	}
 	for i := range words {
-		words[i] = report.Quote(words[i])
+		words[i] = shellword.Quote(words[i])
 	}
 	return "vmreplay test " + strings.Join(words, " ")
 }

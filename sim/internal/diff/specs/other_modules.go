@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // testsOfOtherModules returns the new and edited tests outside the operator's module, such as those of a nested module api.
@@ -28,7 +28,7 @@ func (c *comparison) testsOfOtherModules() (all []effect.ChangedTest) {
 		}
 		declared := declarationsIn(map[string][]byte{name: c.read(coverage.Head, name)})
 		markEdits(declared, declarationsIn(map[string][]byte{name: c.read(coverage.Base, name)}))
-		detail := "the test belongs to another module: run vmreplay test -C " + report.Quote(userfile.Relative(module)) + " ./..."
+		detail := "the test belongs to another module: run vmreplay test -C " + shellword.Quote(userfile.Relative(module)) + " ./..."
 		for _, d := range declared {
 			if d.edit != unedited {
 				all = append(all, effect.ChangedTest{Name: d.title, File: name, Line: d.first, Guard: effect.TestNotRun, Detail: detail, Result: verdict.Passed})

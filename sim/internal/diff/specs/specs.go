@@ -20,7 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/inventory"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 // None runs no test if it is the only element of Options.Suites.
@@ -79,7 +79,7 @@ type binary struct {
 }
 
 // choice returns the step that selects the binary.
-func (b *binary) choice() string { return "add --suites " + report.Quote(b.String()) }
+func (b *binary) choice() string { return "add --suites " + shellword.Quote(b.String()) }
 
 // Compare adds to a sheet what the tests show about its change. A package that cannot be used becomes a gap, and is no error.
 func Compare(ctx context.Context, o Options, sheet *effect.Sheet) error {

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -25,7 +26,7 @@ func shellWord(text string) string {
 		if text == "" {
 			return "''"
 		}
-		return report.Quote(text)
+		return shellword.Quote(text)
 	}
 	var b strings.Builder
 	for _, c := range []byte(text) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -208,7 +209,9 @@ func ReplayByID(id string) string { return "vmreplay run " + id }
 
 // ReplayInSuite returns the command that replays the finding of a suite. Every command prints this one, although vmreplay run
 // takes such a finding too.
-func ReplayInSuite(idOrFile string) string { return "vmreplay test --replay " + report.Quote(idOrFile) }
+func ReplayInSuite(idOrFile string) string {
+	return "vmreplay test --replay " + shellword.Quote(idOrFile)
+}
 
 // RenderAll renders each search with its findings, and then the summary.
 func (s *Summary) RenderAll(l Layout) string {

@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 const suggestInit = "vmreplay init sets up a CI check for pull requests"
@@ -16,7 +16,7 @@ const suggestInit = "vmreplay init sets up a CI check for pull requests"
 // stepWithoutNewFindings returns the most useful step after a search that has no new finding to show.
 func (s *Conclusion) stepWithoutNewFindings(summary *render.Summary) string {
 	if s.Settings.UpdateBaseline {
-		return "give each new entry of " + report.Quote(s.Settings.Baseline) + " a reason, and commit the file"
+		return "give each new entry of " + shellword.Quote(s.Settings.Baseline) + " a reason, and commit the file"
 	}
 	if step := s.Unblock(); step != "" {
 		return step

@@ -21,7 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 const (
@@ -110,7 +110,7 @@ func (vd Varied) command(start *explore.Seed) string {
 		flags = fmt.Sprintf(" --budget %d", s.Options.Budget) + flags
 	}
 	return fmt.Sprintf("vmreplay explore %s --variant %s --seed %d --histories %d --depth %d%s",
-		report.Quote(start.Scenario.Pos.File), start.Variant, s.SeedOf(start), s.Histories, s.Options.Depth, flags)
+		shellword.Quote(start.Scenario.Pos.File), start.Variant, s.SeedOf(start), s.Histories, s.Options.Depth, flags)
 }
 
 // run runs the scenario or one of its variations without faults.

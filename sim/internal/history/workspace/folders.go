@@ -16,11 +16,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -318,7 +318,7 @@ func (w *Folders) runCommand(path string, trees ...string) string {
 	prefix, place := "", userfile.Relative
 	if dir := userfile.Absolute(filepath.Dir(projectFile)); projectFile != "" && !filepath.IsLocal(run.SeenFrom(dir, ".")) {
 		// The project's stubs and settings apply only within its folder.
-		prefix, place = "cd "+report.Quote(dir)+" && ", func(path string) string { return run.SeenFrom(dir, path) }
+		prefix, place = "cd "+shellword.Quote(dir)+" && ", func(path string) string { return run.SeenFrom(dir, path) }
 	}
 	args := []string{place(path)}
 	for _, file := range trees {

@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 // A plainRun is the run of a scenario as vmreplay run makes it. A search extends every deadline and skips some checks, so
@@ -55,7 +55,7 @@ func (s *Session) runPlain(ctx context.Context, c scenario.PlannedRun) plainRun 
 		if !k.OK && !slices.Contains(found, k.Name) {
 			first, _, _ := strings.Cut(k.Message, "\n")
 			plain.failure = fmt.Sprintf("%s: check %q fails without any added fault: %s; see vmreplay run %s --variant %s --seed %d%s",
-				k.Pos, k.Name, first, report.Quote(c.Scenario.Pos.File), c.Variant, r.Seed, c.Flags)
+				k.Pos, k.Name, first, shellword.Quote(c.Scenario.Pos.File), c.Variant, r.Seed, c.Flags)
 			break
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/recent"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -114,7 +115,7 @@ func toReport(r *run.Result) report.Result {
 		Unexpected: r.Surprise(), Value: r.Value, Remark: strings.Join(slices.Concat(r.Remarks, failingRemark(r)), "\n"),
 		Hash: r.Trace.Hash, VirtualSeconds: r.Trace.End.Seconds(), Steps: len(r.Trace.Steps),
 		Status: string(r.Status), Detail: r.Detail,
-		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", report.Quote(r.Story.Pos.File), r.Variant, r.Seed),
+		Replay: fmt.Sprintf("vmreplay show %s --variant %s --seed %d", shellword.Quote(r.Story.Pos.File), r.Variant, r.Seed),
 	}
 	for _, c := range r.Checks {
 		out.Checks = append(out.Checks, report.Check{

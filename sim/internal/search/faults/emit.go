@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
@@ -92,7 +92,7 @@ func (s *Search) render(f *finding.Finding, source story.Source, path string, ke
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	body, err := doc.Bytes()
-	replay := cmp.Or(s.player.test(path), fmt.Sprintf("vmreplay run %s --variant %s --verbose%s", report.Quote(path), s.report.Variant, s.report.Flags))
+	replay := cmp.Or(s.player.test(path), fmt.Sprintf("vmreplay run %s --variant %s --verbose%s", shellword.Quote(path), s.report.Variant, s.report.Flags))
 	return fmt.Appendf(nil, "%s%s\n# %s\n", s.header(f), body, replay), err
 }
 

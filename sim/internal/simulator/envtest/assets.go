@@ -15,7 +15,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 // The names of the fake binaries.
@@ -32,7 +32,7 @@ type Assets string
 func (a Assets) Write(command []string) error {
 	var words []string
 	for _, word := range command {
-		words = append(words, report.Quote(word))
+		words = append(words, shellword.Quote(word))
 	}
 	for _, name := range []string{APIServer, Etcd} {
 		// envtest searches the output of --help for optional flags. The fakes offer none.

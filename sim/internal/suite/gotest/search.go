@@ -20,7 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 // Search builds the suites, replays their saved findings, and searches their tests. After a signal it returns what it has.
@@ -147,7 +147,7 @@ func (o *Options) searchCommand(budget int, withProbes bool) string {
 		command += " --"
 	}
 	for _, word := range slices.Concat(o.Args, o.Command) {
-		command += " " + report.Quote(word)
+		command += " " + shellword.Quote(word)
 	}
 	return command
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // beginShard returns nil for a whole run.
@@ -35,12 +35,12 @@ func (o *Options) shardFlags() string {
 	if !o.Shard.IsShard() {
 		return ""
 	}
-	flags := fmt.Sprintf(" --shard %d/%d --out %s", o.Shard.Index, o.Shard.Count, report.Quote(o.ShardFile.Out))
+	flags := fmt.Sprintf(" --shard %d/%d --out %s", o.Shard.Index, o.Shard.Count, shellword.Quote(o.ShardFile.Out))
 	for _, pattern := range o.DivideFlag {
-		flags += " --divide " + report.Quote(pattern)
+		flags += " --divide " + shellword.Quote(pattern)
 	}
 	for _, pattern := range o.UndividedFlag {
-		flags += " --undivided " + report.Quote(pattern)
+		flags += " --undivided " + shellword.Quote(pattern)
 	}
 	return flags
 }

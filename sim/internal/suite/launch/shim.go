@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/child"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 
 // GoCommand is the hidden command that calls Go.
@@ -31,7 +31,7 @@ exec %s "$@"
 func quoteAll(words []string) string {
 	var quoted []string
 	for _, word := range words {
-		quoted = append(quoted, report.Quote(word))
+		quoted = append(quoted, shellword.Quote(word))
 	}
 	return strings.Join(quoted, " ")
 }
@@ -47,9 +47,9 @@ func (p *process) wrap(ctx context.Context, command []string) (int, error) {
 		return 0, err
 	}
 	dir := p.session.Path(session.ShimFolder)
-	script := fmt.Sprintf(shimScript, quoteAll(p.session.OwnVariables(self)), report.Quote(self), GoCommand, report.Quote(realGo))
+	script := fmt.Sprintf(shimScript, quoteAll(p.session.OwnVariables(self)), shellword.Quote(self), GoCommand, shellword.Quote(realGo))
 	// go run puts the real go command first on the PATH of its program, which may be ginkgo.
-	restore := fmt.Sprintf("#!/bin/sh\nPATH=%s:$PATH\nexec \"$@\"\n", report.Quote(dir))
+	restore := fmt.Sprintf("#!/bin/sh\nPATH=%s:$PATH\nexec \"$@\"\n", shellword.Quote(dir))
 	if err := cmp.Or(os.Mkdir(dir, 0o700), os.WriteFile(filepath.Join(dir, "go"), []byte(script), 0o700), os.WriteFile(p.withShim(), []byte(restore), 0o700)); err != nil {
 		return 0, err
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
@@ -42,9 +43,9 @@ func (t *ChosenTest) isNamed(name string) bool {
 // flag returns the flag that chooses the test.
 func (t *ChosenTest) flag() string {
 	if t.isNameShared {
-		return "--test " + report.Quote(t.qualifiedName())
+		return "--test " + shellword.Quote(t.qualifiedName())
 	}
-	return "--test " + report.Quote(t.Name)
+	return "--test " + shellword.Quote(t.Name)
 }
 
 // tests returns each test of each package once, beginning with those that have not passed.

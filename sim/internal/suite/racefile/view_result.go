@@ -11,6 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -97,7 +98,7 @@ func (v *View) Result() report.Result {
 
 func (v *View) remarks() (all []string) {
 	if f := v.Test.Failure; f == nil && v.Test.State == wire.Passed {
-		all = append(all, fmt.Sprintf("Finding %s no longer fails. One schedule proves little, so search again: vmreplay test %s --for 1m", v.race.ID, report.Quote(packageFromHere(v.suite.Dir))))
+		all = append(all, fmt.Sprintf("Finding %s no longer fails. One schedule proves little, so search again: vmreplay test %s --for 1m", v.race.ID, shellword.Quote(packageFromHere(v.suite.Dir))))
 	} else if f != nil && !v.FailsAsFound() {
 		all = append(all, fmt.Sprintf("The test now fails at %s, and the finding names %s: either lines have moved, or this is another failure.", f.Place, v.race.Failure.Place))
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
-	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
@@ -60,7 +60,7 @@ func Begin(ctx context.Context, o Options, scope packages.ShardScope, command []
 func (r *ShardRecorder) portable(words []string) string {
 	var quoted []string
 	for _, word := range words {
-		quoted = append(quoted, report.Quote(session.WithoutFolder(word, r.workDir)))
+		quoted = append(quoted, shellword.Quote(session.WithoutFolder(word, r.workDir)))
 	}
 	return strings.Join(quoted, " ")
 }

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // A LocatedTest is a failure of the log in a package of the checkout.
@@ -41,9 +41,9 @@ func (t *LocatedTest) searchCommand() string {
 	}
 	command := "vmreplay test"
 	if module := userfile.Relative(t.Checkout.Path(t.Module)); module != "." {
-		command += " -C " + report.Quote(module)
+		command += " -C " + shellword.Quote(module)
 	}
-	command += " " + report.Quote(t.PatternInModule())
+	command += " " + shellword.Quote(t.PatternInModule())
 	if tags := t.Tags(); tags != nil {
 		command += " -tags=" + strings.Join(tags, ",")
 	}

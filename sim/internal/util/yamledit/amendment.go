@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/vmreplay/vmreplay/sim/engine"
 )
 
 // An Amendment holds entries to add to the text of a scenario, such as the check for the symptom of a bug report.
@@ -44,7 +42,10 @@ func (a Amendment) Apply(scenario []byte) ([]byte, error) {
 	return doc.Bytes()
 }
 
-func nameOf(object map[string]any) engine.Ref {
+// An objectName identifies an object within a scenario.
+type objectName struct{ kind, namespace, name string }
+
+func nameOf(object map[string]any) objectName {
 	o := unstructured.Unstructured{Object: object}
-	return engine.Ref{Kind: o.GetKind(), Namespace: o.GetNamespace(), Name: o.GetName()}
+	return objectName{o.GetKind(), o.GetNamespace(), o.GetName()}
 }

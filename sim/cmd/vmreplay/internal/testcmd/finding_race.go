@@ -18,6 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -154,7 +155,7 @@ func RunRace(a *cli.App, f NamedRace, runner *replay.PlanRunner, write func(io.W
 		}
 		a.OnSignal(cli.Finish)
 		result := &runs[0].Result
-		result.Replay = "vmreplay show " + report.Quote(r.argument)
+		result.Replay = "vmreplay show " + shellword.Quote(r.argument)
 		r.judge(result)
 		if r.view.FailsAsFound() && result.Status == "" {
 			summary := &render.Summary{Scenarios: 1, Schedules: 1, Findings: []render.Description{*r.describe()}}

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
+	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // SessionRecords are all that the processes of a session have recorded. Each list is in the order in which its work began.
@@ -188,7 +188,7 @@ func (r *SessionRecords) EmptySpecFilter() []string {
 func (b *BinaryStart) SpecFilters() (filters []string) {
 	for _, name := range []string{"focus", "skip", "focus-file", "skip-file", "label-filter"} {
 		if value := b.Args.Value("ginkgo." + name); value != "" {
-			filters = append(filters, "-ginkgo."+name+"="+report.Quote(value))
+			filters = append(filters, "-ginkgo."+name+"="+shellword.Quote(value))
 		}
 	}
 	return filters

@@ -41,7 +41,7 @@ func similarSchedules(saved races.Schedule, r *suite.SuiteResult, isUnapplied bo
 	}
 	for i, e := range longer.Entries {
 		for k, f := range e.Faults[:min(len(e.Faults), races.MaxShortened)] {
-			others := similar(f, r.Test(e.Name))
+			others := similarOperations(f, r.Test(e.Name))
 			for _, o := range others[:min(len(others), moves)] {
 				moved := slices.Clone(e.Faults)
 				moved[k].Point = o.Point.String()
@@ -71,7 +71,7 @@ func withAllMoved(s races.Schedule, r *suite.SuiteResult) races.Schedule {
 		moved := slices.Clone(e.Faults)
 		isFree := func(o *suite.Operation) bool { return !races.HasPoint(moved, o.Point.String()) }
 		for k, f := range e.Faults {
-			nearest := recorded.First(similar(f, test), isFree)
+			nearest := recorded.First(similarOperations(f, test), isFree)
 			if nearest != nil && !races.HasPoint(test.Faults, f.Point) {
 				moved[k].Point = nearest.Point.String()
 			}
@@ -94,9 +94,9 @@ func movedTogether(all []engine.Fault, f engine.Fault, to *suite.Operation) []en
 	return moved
 }
 
-// similar returns the other operations of a test, which may be nil, that could take a fault. They have the fault's sender
+// similarOperations returns the other operations of a test, which may be nil, that could take a fault. They have the fault's sender
 // and kind, and those that also have its name come first. If the fault has not applied, operations on other kinds follow.
-func similar(f engine.Fault, t *suite.TestRun) []*suite.Operation {
+func similarOperations(f engine.Fault, t *suite.TestRun) []*suite.Operation {
 	if t == nil {
 		return nil
 	}

@@ -1,4 +1,5 @@
-package report
+// Package shellword quotes the words of the commands that vmreplay suggests.
+package shellword
 
 import "strings"
 

@@ -1,4 +1,4 @@
-package scenarios_test
+package packs_test
 
 import (
 	"fmt"
@@ -16,10 +16,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-// TestReference loads every YAML example in the scenario guide. The first is a complete
+// TestGuideExamplesLoad loads every YAML example in the scenario guide. The first is a complete
 // scenario; each later one is a part of it, a fixture, or another complete scenario.
-func TestReference(t *testing.T) {
-	examples := yamlBlocks(t, "../docs/guides/scenarios.md")
+func TestGuideExamplesLoad(t *testing.T) {
+	examples := yamlBlocks(t, "../../docs/guides/scenarios.md")
 	if len(examples) < 5 {
 		t.Fatalf("found %d examples: they have moved", len(examples))
 	}
