@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // Controllers send the same update or patch in every reconcile. The server remembers the requests that
@@ -19,7 +19,7 @@ import (
 type noOpKey struct {
 	stored *Object              // the revision that the request addresses
 	res    *catalog.KindVersion // a changed CRD yields another resource
-	body   recent.Hash
+	body   memo.Hash
 
 	method, contentType, manager string
 	path                         string // includes the subresource and the options
@@ -49,7 +49,7 @@ func skipNoOps(handle handler) handler {
 
 func (s *Server) noOpKey(stored *Object, to *route, q *params.RequestOptions, r *engine.Request) noOpKey {
 	return noOpKey{
-		stored: stored, res: to.Res, body: recent.Text(r.Body),
+		stored: stored, res: to.Res, body: memo.Text(r.Body),
 		method: r.Method, contentType: apireply.MediaType(r.Header["Content-Type"]), manager: to.newWrite(q, r).Manager,
 		path: r.Path, taken: strings.Join(s.allocated(stored.Resource(), stored.Ref()), " "),
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 const (
@@ -57,7 +57,7 @@ func mustAccept(t testing.TB, s *Server, r *engine.Request) *engine.Response {
 	return got
 }
 
-func forgetNoOps(s *Server) { s.noOps = recent.Map[noOpKey, kind.Warnings]{} }
+func forgetNoOps(s *Server) { s.noOps = memo.Map[noOpKey, kind.Warnings]{} }
 
 // markNoOp repeats a request until the server remembers it, and replaces the remembered warnings. The
 // returned function serves a request and reports whether the response came from that entry.
@@ -204,7 +204,7 @@ func BenchmarkNoOp(b *testing.B) {
 		}
 		run("unshared", func(s *Server) {
 			forgetNoOps(s)
-			s.catalog.ByKind["Deployment"].Managers.Results = recent.Memo[ownership.ManagedWrite, map[string]any]{}
+			s.catalog.ByKind["Deployment"].Managers.Results = memo.Memo[ownership.ManagedWrite, map[string]any]{}
 		})
 		run("first", forgetNoOps)
 		run("repeated", func(*Server) {})

@@ -23,7 +23,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/run/runtimeconfig"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // Options configure a Server.
@@ -93,7 +93,7 @@ type Server struct {
 }
 
 // A noOpCache holds the requests that changed nothing, with their warnings.
-type noOpCache = recent.Map[noOpKey, kind.Warnings]
+type noOpCache = memo.Map[noOpKey, kind.Warnings]
 
 var _ engine.Server = (*Server)(nil)
 

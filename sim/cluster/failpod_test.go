@@ -8,7 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // webPod returns the event that creates a pod with the label app=web. spec holds further fields.

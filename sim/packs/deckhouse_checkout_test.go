@@ -14,9 +14,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // openDeckhouseCRD stands in for a CRD that only a checkout has. Its schema allows every field.

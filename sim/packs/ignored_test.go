@@ -22,11 +22,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 func waits(ctx context.Context, _ *agent.Env) error {

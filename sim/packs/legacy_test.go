@@ -13,8 +13,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )

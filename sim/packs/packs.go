@@ -7,10 +7,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/scenarios"
-	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/kubevirtcheckout"

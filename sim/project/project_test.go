@@ -10,10 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 

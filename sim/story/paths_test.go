@@ -12,8 +12,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/scenarios"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // library is the project's built-in library.

@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/vmreplay/vmreplay/sim/internal/migrate"
+	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/event"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"

@@ -12,7 +12,7 @@ package story
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/migrate"
+	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"

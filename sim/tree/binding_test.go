@@ -11,9 +11,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // A generated starter binding compiles and serves runs without edits, in a source tree that matches
@@ -25,7 +25,7 @@ func TestBindCompiles(t *testing.T) {
 		plain          bool // build without the patched runtime and vmreplay's compiler flags, to reuse this module's build cache
 	}{
 		{"client-go", "migration", Tree{Dir: withWebappModules(t, "", map[string]string{"migration/doc.go": "package migration\n"}), Package: "./migration"}, false},
-		{"controller-runtime", "nearest", Tree{Dir: "../..", Package: "./sim/story/nearest", Flags: []string{"-gcflags="}}, true},
+		{"controller-runtime", "nearest", Tree{Dir: "../..", Package: "./sim/internal/util/nearest", Flags: []string{"-gcflags="}}, true},
 	}
 	for _, test := range tests {
 		t.Run(test.style, func(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // A Cast is a list of real programs that replace built-in controller models and fake cluster

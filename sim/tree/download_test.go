@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 const libMod = "module lib.example\n\ngo 1.22\n"

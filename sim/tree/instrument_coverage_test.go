@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // countedCode has a branch that no call enters, and every construct that ends a block.

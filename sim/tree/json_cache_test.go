@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // readingCode decodes a document repeatedly, as Kubernetes libraries do, and reports whether that

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // loggingInMain looks for its cluster as client-go's default loader does, and runs the login program of the

@@ -8,7 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 const revisedCode = `package ctl

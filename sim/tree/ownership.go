@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // An Ownership reports which patch fixes which scenario.

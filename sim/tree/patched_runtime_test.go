@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // An electionEngine answers the requests of the package election in fixtures/examples/tree, each after a

@@ -13,7 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // ownMain does what an operator's main function typically does besides running controllers.

@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // sleepingMain compiles with every language version and needs virtual time.

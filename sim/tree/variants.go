@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // ParseAs parses "SET=VARIANT" pairs. Each says that with that patch set, the source tree behaves

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // Parsing, defaulting and validating the CRDs of some operators takes seconds, so valid CRDs are
@@ -84,7 +84,7 @@ func readCache(text []byte) (all []loadedCRD, known bool) {
 var cachedResources sync.Map // recent.Hash of the complete CRD -> kind.Resource
 
 func cachedResource(outline *definition, whole []byte) (kind.Resource, error) {
-	key := recent.Text(whole)
+	key := memo.Text(whole)
 	if known, ok := cachedResources.Load(key); ok {
 		return known.(kind.Resource), nil
 	}

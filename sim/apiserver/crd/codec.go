@@ -15,7 +15,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // A codec defaults and prunes content with the schema of its version, if there is one.
@@ -79,11 +79,11 @@ func (c codec) conform(content map[string]any, defaults bool) error {
 }
 
 // coercedMetadata spares most writes a round trip through JSON, because they leave the metadata as it is.
-var coercedMetadata recent.Memo[recent.Hash, map[string]any]
+var coercedMetadata memo.Memo[memo.Hash, map[string]any]
 
 // coerceMetadata returns what an ObjectMeta keeps of the given metadata. The result is shared and must not be modified.
 func coerceMetadata(given any) (map[string]any, error) {
-	return coercedMetadata.Get(recent.Content(given), func() (map[string]any, error) {
+	return coercedMetadata.Get(memo.Content(given), func() (map[string]any, error) {
 		meta, _, err := objectmeta.GetObjectMeta(map[string]any{"metadata": given}, false)
 		if err != nil {
 			return nil, err

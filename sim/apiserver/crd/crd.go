@@ -25,7 +25,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // crdRules returns the rules for CRD objects themselves. They reject non-structural schemas, and
@@ -42,10 +42,10 @@ var kindCache sync.Map // releaseKey of kind.State.ID -> kind.Resource
 // A releaseKey identifies a CRD in one release of Kubernetes. Releases differ in the CEL functions and the formats that they know.
 type releaseKey struct {
 	release emulation.Release
-	content recent.Hash
+	content memo.Hash
 }
 
-func inCurrentRelease(content recent.Hash) releaseKey {
+func inCurrentRelease(content memo.Hash) releaseKey {
 	return releaseKey{emulation.Current(), content}
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // Load returns the kinds of all CRDs in the given files, and in the .yaml, .yml and .json files
@@ -90,13 +90,13 @@ func (l *loader) result() ([]kind.Resource, error) {
 }
 
 // validFiles holds the CRDs of files by their text, because every scenario of a search loads the same files.
-var validFiles recent.Memo[recent.Hash, []loadedCRD]
+var validFiles memo.Memo[memo.Hash, []loadedCRD]
 
 var errNotValid = errors.New("the text has problems or patches")
 
 // readFile is like read, but it decodes a valid text once, so that all loads share the compiled schemas.
 func (l *loader) readFile(file string, text []byte) {
-	all, err := validFiles.Get(recent.Text(text), func() ([]loadedCRD, error) { return new(loader).crdsOf(file, text) })
+	all, err := validFiles.Get(memo.Text(text), func() ([]loadedCRD, error) { return new(loader).crdsOf(file, text) })
 	if err != nil {
 		all, _ = l.crdsOf(file, text) // l records the problems, under the name of this file
 	}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/kube-openapi/pkg/validation/strfmt"
 	openapivalidate "k8s.io/kube-openapi/pkg/validation/validate"
 
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // A validator accepts valid objects quickly. Kubernetes' validator, which builds a new validator for every value that it
@@ -80,7 +80,7 @@ func newSchemaNode(schema spec.Schema) *schemaNode {
 }
 
 func (n *schemaNode) accepts(value any) bool {
-	hash := uint64(recent.Content(value))
+	hash := uint64(memo.Content(value))
 	slot := &n.valid[hash%uint64(len(n.valid))]
 	if hash != 0 && slot.Load() == hash { // zero marks an empty slot
 		return true

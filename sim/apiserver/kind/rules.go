@@ -21,7 +21,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // Rules default and validate the writes of one kind with Kubernetes' own code. Results depend only
@@ -31,9 +31,9 @@ type Rules struct {
 	resource schema.GroupVersionResource
 	code     func() *Code
 
-	results    recent.Memo[write, Result]
-	states     recent.Memo[recent.Hash, *State]
-	fitResults recent.Memo[recent.Hash, struct{}]
+	results    memo.Memo[write, Result]
+	states     memo.Memo[memo.Hash, *State]
+	fitResults memo.Memo[memo.Hash, struct{}]
 }
 
 // Code holds the Kubernetes code that implements a kind.
@@ -83,7 +83,7 @@ type Codec interface {
 type write struct {
 	release     emulation.Release
 	subresource string
-	next, old   recent.Hash // content hashes after and before the write; old is zero for a create
+	next, old   memo.Hash // content hashes after and before the write; old is zero for a create
 	taken       string
 }
 

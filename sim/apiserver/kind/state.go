@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // A State is an object's content without its run-specific metadata. Runs of one scenario pass
@@ -23,7 +23,7 @@ type State struct {
 	// TellsTime is set if Content contains Now, the placeholder for the time of the write.
 	TellsTime bool
 	// ID is a hash of the content, so equal states have equal IDs.
-	ID recent.Hash
+	ID memo.Hash
 
 	once  sync.Once
 	typed runtime.Object
@@ -63,7 +63,7 @@ func Typed(content map[string]any, empty func() runtime.Object) (runtime.Object,
 }
 
 // Identify returns the hash of content, ignoring run-specific metadata.
-func Identify(content map[string]any) recent.Hash { return recent.Content(withoutRunMetadata(content)) }
+func Identify(content map[string]any) memo.Hash { return memo.Content(withoutRunMetadata(content)) }
 
 // withoutRunMetadata returns content without the run-specific metadata fields listed in Own.
 func withoutRunMetadata(content map[string]any) map[string]any {

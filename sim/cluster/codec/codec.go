@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // Remember adds the cache to a client's codecs. The results are the same as without it.
@@ -38,7 +38,7 @@ func (r cachingSerializer) SupportedMediaTypes() []runtime.SerializerInfo { retu
 
 // A cacheKey identifies the input, serializer and target type of a Decode call.
 type cacheKey struct {
-	recent.Hash
+	memo.Hash
 	by   runtime.Serializer
 	into reflect.Type
 }
@@ -50,9 +50,9 @@ type cacheEntry struct {
 
 var (
 	// decoded holds results by their whole input.
-	decoded recent.Memo[cacheKey, cacheEntry]
+	decoded memo.Memo[cacheKey, cacheEntry]
 	// examples holds one result for each apiVersion and kind, which shows the type of the others.
-	examples recent.Memo[cacheKey, cacheEntry]
+	examples memo.Memo[cacheKey, cacheEntry]
 )
 
 // errUncached stands for the rare results that are not cached: errors, and objects whose type
@@ -83,7 +83,7 @@ func (d decoder) decodeCached(data []byte, into runtime.Object) (cacheEntry, err
 	if _, isEvent := into.(*metav1.WatchEvent); isEvent { // it only wraps the text of an object, which is decoded next
 		return d.decodeParts(data, target)
 	}
-	m, err := decoded.Get(cacheKey{recent.Text(data), d.Serializer, target}, func() (cacheEntry, error) { return d.decodeParts(data, target) })
+	m, err := decoded.Get(cacheKey{memo.Text(data), d.Serializer, target}, func() (cacheEntry, error) { return d.decodeParts(data, target) })
 	if err == nil {
 		m.object = m.object.DeepCopyObject()
 	}
@@ -102,7 +102,7 @@ func (d decoder) decodeParts(data []byte, into reflect.Type) (cacheEntry, error)
 			typeMeta = append(append(typeMeta, m.name...), m.value...)
 		}
 	}
-	example, err := examples.Get(cacheKey{recent.Text(typeMeta), d.Serializer, into}, func() (cacheEntry, error) { return d.decodeWhole(data, into) })
+	example, err := examples.Get(cacheKey{memo.Text(typeMeta), d.Serializer, into}, func() (cacheEntry, error) { return d.decodeWhole(data, into) })
 	if err != nil {
 		return d.decodeWhole(data, into)
 	}

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // maxDepth is the depth down to which an object is divided into parts. It separates the template of a
@@ -22,12 +22,12 @@ const maxDepth = 3
 
 // A partKey identifies the text and the Go type of a part of an object.
 type partKey struct {
-	recent.Hash
+	memo.Hash
 	reflect.Type
 }
 
 // parts holds decoded parts. They are shared by the cached objects, and never modified.
-var parts recent.Memo[partKey, reflect.Value]
+var parts memo.Memo[partKey, reflect.Value]
 
 // fillStruct decodes the members of a JSON object into a zero struct.
 func fillStruct(v reflect.Value, fields map[string][]int, members []member, depth int) error {
@@ -52,7 +52,7 @@ func fill(v reflect.Value, text []byte, depth int) error {
 	case *runtime.RawExtension:
 		return target.UnmarshalJSON(text)
 	}
-	part, err := parts.Get(partKey{recent.Text(text), v.Type()}, func() (reflect.Value, error) {
+	part, err := parts.Get(partKey{memo.Text(text), v.Type()}, func() (reflect.Value, error) {
 		part := reflect.New(v.Type()).Elem()
 		return part, decodePart(part, text, depth)
 	})

@@ -24,9 +24,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
 const diffHelp = `diff shows what the working tree changes, compared with the git revision BASE. The default is

@@ -6,9 +6,9 @@ import (
 	"runtime/debug"
 	"runtime/metrics"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 	_ "github.com/vmreplay/vmreplay/sim/internal/util/quietstart" // until limitMemory takes over
 	"github.com/vmreplay/vmreplay/sim/internal/util/singlerun"
-	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // A run allocates tens of megabytes and retains almost nothing, so collecting less often trades
@@ -42,7 +42,7 @@ func adjustMemory(floor uint64) {
 	live := sample[0].Value.Uint64()
 	floor, evict := nextFloor(floor, live)
 	if evict {
-		recent.Age()
+		memo.Age()
 	}
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent(live))

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // One program of a run calls another over HTTP, which queries the API server to answer. Repeated

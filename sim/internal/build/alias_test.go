@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // Two patches of one package apply, however the tree selects the module. The package keeps its embedded files, and the tree stays as it is.

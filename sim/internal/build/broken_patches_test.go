@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
 	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // reportingModule has a test that prints which patches of lib.example have run, and which capabilities its binary lacks.

@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
 	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 const tinyMod = "module tiny.example\n\ngo 1.25\n"

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/cache"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // A chanWriter sends each write to a channel.

@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/fixtures"
-	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // sampleReference is a keyword that no declaration has, because given.operator replaces it before the file is read.

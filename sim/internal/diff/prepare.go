@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // install builds both revisions, with the installation with which the working tree gets furthest.

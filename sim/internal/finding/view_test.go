@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 func TestSourceOfANestedModule(t *testing.T) {

@@ -5,8 +5,8 @@ import (
 	"io"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 )
 
 // Deprecations collects the names of an earlier release that a command uses, and prints each of

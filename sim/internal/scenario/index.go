@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 )
 
 // The cache keeps the latest maxFindings findings of each of the latest maxRepositories repositories.

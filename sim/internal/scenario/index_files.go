@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 )
 
 // AddFindingFile stores a file of a finding that has no scenario, and so no FindingRecord. It returns the file's path.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 func TestFixturesAndVariablesAreInputsOfAScenario(t *testing.T) {

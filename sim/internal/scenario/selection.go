@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 

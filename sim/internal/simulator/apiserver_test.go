@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // A pod needs an existing ServiceAccount only if the scenario enables that setting.

@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 const definedLater = `apiVersion: vmreplay/v1alpha1

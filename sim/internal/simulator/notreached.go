@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // notReached says that a run has no decision for a fault's point, and which one may be meant.

@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 

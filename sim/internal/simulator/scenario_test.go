@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // A scenario without controllers needs only a timeline and checks.

@@ -21,8 +21,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/network"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // podsScenario has two pods behind a Service. Its arguments are further fields of given, and the timeline.

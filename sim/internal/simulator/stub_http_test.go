@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 const cloudScenario = `apiVersion: vmreplay/v1alpha1

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 const hookedScenario = `apiVersion: vmreplay/v1alpha1

@@ -11,11 +11,11 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/perfetto"
-	"github.com/vmreplay/vmreplay/sim/report/wholefile"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // A format is one kind of report.

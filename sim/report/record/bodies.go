@@ -6,11 +6,11 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // normalizedBodies caches normalizeBody by the body's hash, because the runs of a scenario share most of their requests.
-var normalizedBodies recent.Memo[[sha256.Size]byte, []byte]
+var normalizedBodies memo.Memo[[sha256.Size]byte, []byte]
 
 var errNotJSON = errors.New("expected a JSON body")
 

@@ -14,8 +14,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
-	"github.com/vmreplay/vmreplay/sim/internal/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
+	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 )
 
 // maxSize is the size limit for a file. Hand-written scenarios have a few kilobytes, so a larger

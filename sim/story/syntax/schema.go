@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/migrate"
+	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 )
 
 // A Schema is a JSON schema.

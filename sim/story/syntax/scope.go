@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/migrate"
+	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 )
 
 // A Scope is the state shared by all files of one scenario: the declared names and the errors found

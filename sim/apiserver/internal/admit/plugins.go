@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // A pluginChain runs kube-apiserver's built-in admission plugins on one write, in either the
@@ -36,7 +36,7 @@ type pluginChain struct {
 // A pluginInput holds everything that the result of a pluginChain depends on.
 type pluginInput struct {
 	release                    emulation.Release
-	object, old                recent.Hash
+	object, old                memo.Hash
 	mutating, noTolerations    bool
 	subresource, plugins, read string
 }
@@ -47,7 +47,7 @@ type pluginResult struct {
 }
 
 // pluginResults caches results across all runs of the process, as kind.Rules does.
-var pluginResults recent.Memo[pluginInput, pluginResult]
+var pluginResults memo.Memo[pluginInput, pluginResult]
 
 // RunPlugins runs the mutating or the validating admission plugins. Mutation modifies object and
 // its metadata map, so these must not be shared.

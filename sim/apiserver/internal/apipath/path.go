@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/endpoints/request"
 
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // ConnectSubresources are the subresources whose admission operation is CONNECT.
@@ -27,7 +27,7 @@ type ParsedRequest struct {
 
 // requests caches parsed requests across all runs of the process. Each request is parsed for
 // Describe and again for Serve, and most requests repeat.
-var requests recent.Memo[[2]string, ParsedRequest]
+var requests memo.Memo[[2]string, ParsedRequest]
 
 // Parse parses a request with kube-apiserver's RequestInfoFactory.
 func Parse(method, path string) (ParsedRequest, error) {

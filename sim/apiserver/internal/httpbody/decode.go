@@ -13,23 +13,23 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // A bodyKey identifies a request body in decodedBodies.
 type bodyKey struct {
-	recent.Hash
+	memo.Hash
 	schema.GroupVersionKind
 	contentType string
 }
 
 // decodedBodies caches decoded request bodies across all runs of the process, since most runs send
 // the same ones.
-var decodedBodies recent.Memo[bodyKey, map[string]any]
+var decodedBodies memo.Memo[bodyKey, map[string]any]
 
 // Decode decodes the object in a request body. The result is shared and must not be modified.
 func Decode(res *catalog.KindVersion, contentType string, text []byte) (map[string]any, error) {
-	this := bodyKey{recent.Text(text), res.GroupKind.WithVersion(res.Version), contentType}
+	this := bodyKey{memo.Text(text), res.GroupKind.WithVersion(res.Version), contentType}
 	return decodedBodies.Get(this, func() (map[string]any, error) { return decodeUncached(res, contentType, text) })
 }
 

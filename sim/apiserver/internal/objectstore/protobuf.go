@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
-	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // Protobuf does not carry the same object as JSON. It has no field for the kind and apiVersion of an
@@ -28,7 +28,7 @@ func AppendField(to []byte, field protowire.Number, message []byte) []byte {
 
 // afterMetadata caches the encoding of all fields of a state other than its metadata, across all runs
 // of the process. The metadata holds everything in which the runs differ.
-var afterMetadata recent.Memo[recent.Hash, []byte]
+var afterMetadata memo.Memo[memo.Hash, []byte]
 
 // Protobuf returns the object in protobuf, without an envelope. It is shared and must not be modified.
 func (o *Object) Protobuf() ([]byte, error) {

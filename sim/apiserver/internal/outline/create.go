@@ -6,13 +6,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/util/frozen"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // A releaseKey is a SchemaKey in one release of Kubernetes, which decides what a valid schema is.
 type releaseKey struct {
 	release emulation.Release
-	schemas recent.Hash
+	schemas memo.Hash
 }
 
 func releaseKeyOf(definition map[string]any) releaseKey {

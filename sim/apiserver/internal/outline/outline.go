@@ -5,16 +5,16 @@ package outline
 import (
 	"maps"
 
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // SchemaKey returns a hash of everything in a CRD on which the validity of its schemas depends: the
 // whole spec except for the conversion.
-func SchemaKey(definition map[string]any) recent.Hash {
+func SchemaKey(definition map[string]any) memo.Hash {
 	spec, _ := definition["spec"].(map[string]any)
 	spec = maps.Clone(spec)
 	delete(spec, "conversion")
-	return recent.Content(spec)
+	return memo.Content(spec)
 }
 
 // Of returns a copy of a CRD in which every version has an empty schema. The CRD must have the

@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // Managers computes managedFields for one kind with Kubernetes' own code. Controllers apply
@@ -22,9 +22,9 @@ type Managers struct {
 	custom     bool // a CRD defines the kind
 	versions   runtime.ObjectConvertor
 
-	byTarget recent.Memo[ManagerID, *managedfields.FieldManager] // one field manager per subresource and version, created on demand because each holds the whole schema
-	Results  recent.Memo[ManagedWrite, map[string]any]
-	changes  recent.Memo[fieldChange, []any] // the undated managedFields after an update
+	byTarget memo.Memo[ManagerID, *managedfields.FieldManager] // one field manager per subresource and version, created on demand because each holds the whole schema
+	Results  memo.Memo[ManagedWrite, map[string]any]
+	changes  memo.Memo[fieldChange, []any] // the undated managedFields after an update
 }
 
 // New returns the field managers of a kind, which is custom if a CRD defines it. The results of versions
@@ -38,7 +38,7 @@ type ManagedWrite struct {
 	By         ManagerID
 	Intent     bool
 	Force      bool
-	live, next recent.Hash
+	live, next memo.Hash
 }
 
 // NewFieldManager returns Kubernetes' field manager for the subresource and the version of a writer.
@@ -80,7 +80,7 @@ func withVersion(content map[string]any, version string) map[string]any {
 }
 
 func (m *Managers) cached(this ManagedWrite, live, next map[string]any) (map[string]any, error) {
-	this.live, this.next = recent.Content(live), recent.Content(next)
+	this.live, this.next = memo.Content(live), memo.Content(next)
 	return m.Results.Get(this, func() (map[string]any, error) {
 		target := ManagerID{Subresource: this.By.Subresource, Version: this.By.Version}
 		fields, err := m.byTarget.Get(target, func() (*managedfields.FieldManager, error) {

@@ -10,14 +10,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonconv"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // The field sets in managedFields are often larger than the rest of an object, but they rarely change, and similar
 // objects have equal ones. Each set is therefore decoded once and encoded once.
 
 // fieldSetTexts is keyed by the address of a map. The key keeps the map alive, so no other map can get its address.
-var fieldSetTexts recent.Memo[unsafe.Pointer, []byte]
+var fieldSetTexts memo.Memo[unsafe.Pointer, []byte]
 
 // FieldSetText returns the JSON of a fieldsV1. Neither the set nor the result may be modified afterwards.
 func FieldSetText(set map[string]any) []byte {
@@ -25,11 +25,11 @@ func FieldSetText(set map[string]any) []byte {
 	return encoded
 }
 
-var fieldSets recent.Memo[recent.Hash, map[string]any]
+var fieldSets memo.Memo[memo.Hash, map[string]any]
 
 // decodeFieldSet returns the content of a fieldsV1, or nil if the text is no JSON object. The result must not be modified.
 func decodeFieldSet(text []byte) map[string]any {
-	set, _ := fieldSets.Get(recent.Text(text), func() (map[string]any, error) {
+	set, _ := fieldSets.Get(memo.Text(text), func() (map[string]any, error) {
 		var decoded map[string]any
 		if err := utiljson.Unmarshal(text, &decoded); err != nil {
 			return nil, err
@@ -62,15 +62,15 @@ func WithManagedFields(content map[string]any, entries any) map[string]any {
 }
 
 // hashEntries returns a hash of managedFields that ignores their times.
-func hashEntries(entries []any) recent.Hash {
-	var all recent.Hash
+func hashEntries(entries []any) memo.Hash {
+	var all memo.Hash
 	for _, e := range entries {
-		var sum recent.Hash
+		var sum memo.Hash
 		for key, value := range jsonmap.AsMap(e) {
 			if set := jsonmap.AsMap(value); set != nil {
-				sum += hashMember(key, recent.Text(FieldSetText(set)))
+				sum += hashMember(key, memo.Text(FieldSetText(set)))
 			} else if key != "time" {
-				sum += hashMember(key, recent.Content(value))
+				sum += hashMember(key, memo.Content(value))
 			}
 		}
 		all = hashPair(all, sum)

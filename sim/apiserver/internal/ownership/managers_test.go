@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // randomPod has a granular map, an atomic map and a keyed list.
@@ -38,7 +38,7 @@ func TestShortcutsAgreeWithThePlainFieldManager(t *testing.T) {
 	for step := range 600 {
 		next := randomPod(t, random)
 		w := ManagedWrite{By: ManagerID{Manager: []string{"a", "kubectl"}[random.IntN(2)]}, Intent: random.IntN(3) == 0, Force: random.IntN(2) == 0}
-		inputs := recent.Content([]any{live, next})
+		inputs := memo.Content([]any{live, next})
 		want, wantErr := w.Run(plain, UnstructuredCopy(live), UnstructuredCopy(next))
 		got, err := managers.write(w, live, next)
 		want = withoutClock(want, live)
@@ -46,7 +46,7 @@ func TestShortcutsAgreeWithThePlainFieldManager(t *testing.T) {
 		if (err == nil) != (wantErr == nil) || !jsonmap.Equal(want, got) {
 			t.Fatalf("step %d: errors %v and %v (-want +got):\n%s", step, wantErr, err, cmp.Diff(want, got))
 		}
-		if inputs != recent.Content([]any{live, next}) {
+		if inputs != memo.Content([]any{live, next}) {
 			t.Fatalf("step %d modified its input", step)
 		}
 		if string(jsonmap.Encode(WithFieldSetTexts(got))) != string(kind.AppendJSON(nil, want)) {
@@ -66,7 +66,7 @@ func TestShortcutsAgreeWithThePlainFieldManager(t *testing.T) {
 }
 
 func TestChangesAreTheSameUpToStringsOutsideLists(t *testing.T) {
-	seen := map[recent.Hash]int{}
+	seen := map[memo.Hash]int{}
 	for class, changes := range [][][2]string{
 		{{`{}`, `{"a":"x"}`}, {`{}`, `{"a":"y"}`}},
 		{{`{"a":"x"}`, `{}`}, {`{"a":"y"}`, `{}`}},

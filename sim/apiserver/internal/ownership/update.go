@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // A PlainWrite is a write other than an apply.
@@ -67,7 +67,7 @@ func (m *Managers) ownable(content map[string]any) map[string]any {
 	}
 	content = jsonmap.With(content, "metadata", meta)
 	if spec := jsonmap.Child(content, "spec"); m.res.GVK().GroupKind() == builtin.CRDKind && spec["versions"] != nil {
-		version := map[string]any{"name": fmt.Sprint(recent.Content(spec["versions"])), "served": false, "storage": false}
+		version := map[string]any{"name": fmt.Sprint(memo.Content(spec["versions"])), "served": false, "storage": false}
 		content["spec"] = jsonmap.With(spec, "versions", []any{version})
 	}
 	return content

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // maxJSONPatchOperations is kube-apiserver's limit.
@@ -19,10 +19,10 @@ const maxJSONPatchOperations = 10_000
 
 // jsonPatchResults caches results by object and patch. Runs of one scenario apply the same patches
 // thousands of times, and the library decodes and encodes the whole object each time.
-var jsonPatchResults recent.Memo[[2]recent.Hash, map[string]any]
+var jsonPatchResults memo.Memo[[2]memo.Hash, map[string]any]
 
 func applyCachedJSONPatch(old *objectstore.Object, data []byte) (map[string]any, error) {
-	content, err := jsonPatchResults.Get([2]recent.Hash{recent.Text(old.JSON()), recent.Text(data)}, func() (map[string]any, error) { return ApplyJSON(old, data) })
+	content, err := jsonPatchResults.Get([2]memo.Hash{memo.Text(old.JSON()), memo.Text(data)}, func() (map[string]any, error) { return ApplyJSON(old, data) })
 	return maps.Clone(content), err // the caller may set apiVersion and kind
 }
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 func TestAProxyThatNeverAnswers(t *testing.T) {

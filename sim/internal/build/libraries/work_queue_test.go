@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 func TestTheQueueEditsFitEachFormOfTheConstructors(t *testing.T) {

@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
 
 // A typedModule holds the functions of an operator's own module, with their types.

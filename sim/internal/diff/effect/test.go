@@ -1,6 +1,6 @@
 package effect
 
-import "github.com/vmreplay/vmreplay/sim/internal/verdict"
+import "github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 
 // A ChangedTest is a spec, a Go test or a scenario that the change adds or edits.
 type ChangedTest struct {

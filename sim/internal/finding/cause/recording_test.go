@@ -24,9 +24,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // fixtureProject runs the fixture as its Deployment does. The verbs stand for its folder and its arguments.

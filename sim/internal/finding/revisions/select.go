@@ -9,10 +9,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/expr"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 // A life holds the writes of one object in the whole run.

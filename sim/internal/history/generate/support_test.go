@@ -33,8 +33,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 var (

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
 
 // A SampleSelection is the part of a search that the user has asked for. Its zero value selects everything.

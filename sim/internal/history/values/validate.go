@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // maxWork limits the API server's validations in one call of Fields. Each costs workPerValidation,
@@ -22,12 +22,12 @@ const (
 type validator struct {
 	kind     *KindSchema
 	sites    *siteTree
-	verdicts map[recent.Hash]bool // by the hash of the new and the old object
-	work     int                  // the cost so far; see maxWork
+	verdicts map[memo.Hash]bool // by the hash of the new and the old object
+	work     int                // the cost so far; see maxWork
 }
 
 func newValidator(k *KindSchema, sites *siteTree) *validator {
-	return &validator{kind: k, sites: sites, verdicts: map[recent.Hash]bool{}}
+	return &validator{kind: k, sites: sites, verdicts: map[memo.Hash]bool{}}
 }
 
 // allows reports whether the sample is valid with a change. It asks the API server only if the

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/kustomize"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 func TestCRDOfADependencyHasItsPatches(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	apischema "k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // A kind gets the resource name that the roles state, or else the plural of controller-gen.

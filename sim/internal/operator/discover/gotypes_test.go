@@ -7,7 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/gocode"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // The versions, scope and status subresource of a kind are read from its Go type.

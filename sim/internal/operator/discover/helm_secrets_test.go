@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 const computedSecret = `{{ $hash := sha256sum .Values.db.seed }}

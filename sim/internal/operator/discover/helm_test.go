@@ -18,7 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/helm"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // If only a chart installs the operator, the pod comes from the Deployment that runs the program,

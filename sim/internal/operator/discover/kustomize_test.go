@@ -5,7 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/installations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // If each program has its own kustomization, that of the chosen program is used.

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/commandline"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // TestLayouts compares what Find chooses and proposes for each repository in testdata/layouts with its file "want".

@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 const gearServiceVersion = `apiVersion: operators.coreos.com/v1alpha1

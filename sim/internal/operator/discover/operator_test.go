@@ -11,7 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 func TestFind(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
 
 // Options override the guesses of Find.

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // A folder is skipped as an example only if a whole word of its path says so, and that word is not

@@ -3,7 +3,7 @@ package discover
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // For an operator without CRDs, the samples are valid documented objects with an annotation that

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 func TestFocusSelectsAndAddsSamples(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
 
 // PositionRoot precedes FakesFile.Name in the positions of the generated code. The compiler would put the folder of the

@@ -20,9 +20,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
 // Unlimited is the budget of a search that only its time limit ends.

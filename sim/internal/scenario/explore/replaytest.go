@@ -26,7 +26,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // RecordShards records which of the shards, whose reports are not yet merged, a signal has stopped. Such a shard has no verdict,

@@ -7,8 +7,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 func TestScenariosThatLoadingPassesOver(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/recent"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -94,7 +94,7 @@ type conditionKey struct {
 }
 
 // conditionPrograms caches compileCondition, because every variant of a scenario records the same conditions.
-var conditionPrograms recent.Memo[conditionKey, *expr.Program]
+var conditionPrograms memo.Memo[conditionKey, *expr.Program]
 
 func compileCondition(env *expr.Env, source string) (*expr.Program, error) {
 	return conditionPrograms.Get(conditionKey{env, source}, func() (*expr.Program, error) { return env.Compile(source) })

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // A script is a source of schedules that are their own sightings. Each list is the result of one call of Next.

@@ -1,6 +1,6 @@
 package nearby
 
-import "github.com/vmreplay/vmreplay/sim/internal/verdict"
+import "github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 
 // A ReplayStatus says whether a saved bug is still there.
 type ReplayStatus int

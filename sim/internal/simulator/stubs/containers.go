@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
-	"github.com/vmreplay/vmreplay/sim/recent"
 )
 
 // Exec answers a command in a pod from given.applications or given.exec. If nothing matches, it
@@ -55,7 +55,7 @@ func (s *ScenarioStubs) Log(pod map[string]any, container string) string {
 }
 
 // Every request to a stub is matched against the same few selectors.
-var parsedSelectors recent.Memo[string, labels.Selector]
+var parsedSelectors memo.Memo[string, labels.Selector]
 
 func selects(match string, pod map[string]any) bool {
 	selector, err := parsedSelectors.Get(match, func() (labels.Selector, error) { return labels.Parse(match) })

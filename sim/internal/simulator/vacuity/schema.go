@@ -15,7 +15,7 @@ import (
 	"k8s.io/kube-openapi/pkg/validation/spec"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // A kindType is the CEL type of a kind's objects.
@@ -33,7 +33,7 @@ type typeKey struct {
 	crd    uintptr
 }
 
-var kindTypes recent.Memo[typeKey, *kindType]
+var kindTypes memo.Memo[typeKey, *kindType]
 
 // typeOfKind returns the type of a kind, from its CRD or else from its Go type. Without either, the type is dyn.
 func typeOfKind(r *kind.Resource) *kindType {

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
 )
 
 const ifOptional = "; if that is meant, add optional: true to it"

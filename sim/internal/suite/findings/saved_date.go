@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // noteSavedDate says so if the test of a replay fails without any fault at the finding's date, and passes at the command's. A

@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/resultcache"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 func TestTheExitCodeOfABinaryHidesNoEarlyEnd(t *testing.T) {

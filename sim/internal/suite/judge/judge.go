@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // A FinishedCommand is a plain run of vmreplay test whose processes have ended.

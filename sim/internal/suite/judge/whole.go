@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // This file has the requirements that only a whole run can meet. A shard may get no test, so it leaves them to merge.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/wholefile"
 )
 
 // Suffix ends the name of a shard's file.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 func TestMergeRefusesShardsWithOtherFixtures(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // soundShard returns one of two shards that each run one of two tests.

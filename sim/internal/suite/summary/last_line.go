@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // VerdictLine returns the verdict of any command in a few words.

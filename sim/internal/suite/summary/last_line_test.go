@@ -3,7 +3,7 @@ package summary
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 func TestTheLastLineFollowsTheWholeRecord(t *testing.T) {

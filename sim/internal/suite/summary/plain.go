@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // A PlainSummary is what follows the output of go test. It says what has not been tested as the user may think.

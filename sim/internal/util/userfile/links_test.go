@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 func TestFoldersBehindLinks(t *testing.T) {

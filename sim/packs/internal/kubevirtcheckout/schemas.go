@@ -8,14 +8,14 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // schemasVariable is the generated map from the singular name of each kind to its schema in YAML.
 const schemasVariable = "CRDsValidation"
 
 // parsedSchemas caches the schemas, because diff reads two revisions, and most commands read a revision several times.
-var parsedSchemas recent.Memo[recent.Hash, *apiextensionsv1.CustomResourceValidation]
+var parsedSchemas memo.Memo[memo.Hash, *apiextensionsv1.CustomResourceValidation]
 
 // schemaOf returns the schema of a kind, which the caller must not modify.
 func (s valueScope) schemaOf(singular string) (*apiextensionsv1.CustomResourceValidation, error) {
@@ -28,7 +28,7 @@ func (s valueScope) schemaOf(singular string) (*apiextensionsv1.CustomResourceVa
 	if !has {
 		return nil, fmt.Errorf("%s: expected a schema for %q in the map %s, found none: run make generate", folder, singular, schemasVariable)
 	}
-	schema, err := parsedSchemas.Get(recent.Text([]byte(text)), func() (*apiextensionsv1.CustomResourceValidation, error) { return parseSchema(text) })
+	schema, err := parsedSchemas.Get(memo.Text([]byte(text)), func() (*apiextensionsv1.CustomResourceValidation, error) { return parseSchema(text) })
 	if err != nil {
 		return nil, fmt.Errorf("%s: expected a schema for %q in the map %s: %w", folder, singular, schemasVariable, err)
 	}

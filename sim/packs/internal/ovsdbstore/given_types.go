@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
 
 // checkFields reports the fields of a row that its table lacks, and the values of a wrong type. The API server validates no

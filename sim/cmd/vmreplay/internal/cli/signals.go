@@ -11,7 +11,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // A response is what the process does at its first signal. The second signal always ends it at once.

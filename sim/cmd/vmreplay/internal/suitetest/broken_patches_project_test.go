@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/buildtest"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // A stubbedProject is fixtures/examples/operator with the files of testdata/stubbed: a suite, a binding, scenarios, and stubs of the

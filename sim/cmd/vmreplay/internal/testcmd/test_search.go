@@ -25,7 +25,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
-	"github.com/vmreplay/vmreplay/sim/internal/verdict"
+	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 
 // NamesBugs reports whether a value of --fail-on is the class of a suite's bugs, which findings print in two ways.

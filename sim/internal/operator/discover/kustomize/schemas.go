@@ -13,7 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/placeholders"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // Kustomize copies, encodes and parses every object several times, which takes seconds for a large CRD, and
@@ -155,14 +155,14 @@ func (f *foldingFS) unfold(folder string, output []byte) ([]objects.RepositoryOb
 	return all, len(seen) == len(f.blocks) && restored == bytes.Count(output, []byte(placeholderPrefix))
 }
 
-var parsedBlocks recent.Memo[recent.Hash, any]
+var parsedBlocks memo.Memo[memo.Hash, any]
 
 // parseBlock decodes YAML as kustomize does. It returns nil if the text is empty or invalid.
 func parseBlock(text []byte) any {
 	if text == nil {
 		return nil
 	}
-	value, _ := parsedBlocks.Get(recent.Text(text), func() (content any, _ error) {
+	value, _ := parsedBlocks.Get(memo.Text(text), func() (content any, _ error) {
 		var decoded any
 		if err := yaml.Unmarshal(text, &decoded); err != nil {
 			return nil, err

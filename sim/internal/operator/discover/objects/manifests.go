@@ -19,7 +19,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/placeholders"
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 // ParseConcrete returns the objects in a file of the repository, except unrendered templates.
@@ -52,14 +52,14 @@ func Parse(from string, text []byte) []RepositoryObject {
 }
 
 // splitTexts caches the documents of manifests. One command may discover several revisions and installations, which share most files.
-var splitTexts recent.Memo[recent.Hash, [][]byte]
+var splitTexts memo.Memo[memo.Hash, [][]byte]
 
 // ParseManifest is like ParseObjects, but also returns the first syntax error.
 func ParseManifest(from string, text []byte) (all []RepositoryObject, syntaxErr error) {
 	if !bytes.Contains(text, []byte("apiVersion")) {
 		return nil, nil
 	}
-	contents, syntaxErr := splitTexts.Get(recent.Text(text), func() ([][]byte, error) { return SplitDocuments(placeholders.SubstituteVariables(text)) })
+	contents, syntaxErr := splitTexts.Get(memo.Text(text), func() ([][]byte, error) { return SplitDocuments(placeholders.SubstituteVariables(text)) })
 	for _, content := range contents {
 		o := RepositoryObject{From: from}
 		if o.UnmarshalJSON(content) != nil || o.GetAPIVersion() == "" {

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/recent"
+	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )
 
 var (
@@ -16,12 +16,12 @@ var (
 )
 
 // foundBlocks caches the matches of codeBlock. One command may discover several revisions, which share most files.
-var foundBlocks recent.Memo[recent.Hash, [][]int]
+var foundBlocks memo.Memo[memo.Hash, [][]int]
 
 // CodeBlocks yields the number of the first line and the text of each code block of a Markdown text, without the
 // indentation of its fence.
 func CodeBlocks(text []byte) iter.Seq2[int, []byte] {
-	blocks, _ := foundBlocks.Get(recent.Text(text), func() ([][]int, error) { return codeBlock.FindAllSubmatchIndex(text, -1), nil })
+	blocks, _ := foundBlocks.Get(memo.Text(text), func() ([][]int, error) { return codeBlock.FindAllSubmatchIndex(text, -1), nil })
 	return func(yield func(int, []byte) bool) {
 		line, counted := 1, 0
 		for _, at := range blocks {

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 
 // Source files of a package p: PlainFile imports nothing, and SuiteFile imports envtest.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
-	"github.com/vmreplay/vmreplay/sim/story/nearest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
 
 // CheckDashes returns an error for a flag of vmreplay with one dash, which each test binary would reject with its whole usage

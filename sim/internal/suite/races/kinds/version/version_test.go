@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
+	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
-	"github.com/vmreplay/vmreplay/sim/testfiles"
 )
 
 // write returns the nth write of an actor with a verb. Its time is n milliseconds.

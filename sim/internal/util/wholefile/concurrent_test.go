@@ -5,7 +5,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/report/wholefile"
+	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 )
 
 // Shards that start together check the same missing folder.

@@ -1,6 +1,6 @@
-// Package recent (an implementation detail of vmreplay) provides a cache that evicts the entries that were not used
+// Package memo (an implementation detail of vmreplay) provides a cache that evicts the entries that were not used
 // recently.
-package recent
+package memo
 
 // size is large enough for the objects that most runs of a scenario share. That many pods take
 // about ten megabytes.
