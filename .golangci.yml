@@ -37,7 +37,7 @@ linters:
           # Controllers under test receive only a *rest.Config and a context, as in production.
           files: ["**/sim/packs/ovn/migration/*.go", "**/sim/packs/deckhouse/machine/*.go", "!$test"]
           deny:
-            - pkg: github.com/vmreplay/vmreplay/sim/engine
+            - pkg: github.com/vmreplay/vmreplay/sim/internal/engine
               desc: a controller under test must not import the simulator
             - pkg: github.com/vmreplay/vmreplay/sim/apiserver
               desc: a controller under test must not import the simulator
@@ -46,7 +46,7 @@ linters:
         command:
           files: ["**/sim/cmd/vmreplay/*.go", "!$test"]
           deny:
-            - pkg: github.com/vmreplay/vmreplay/sim/engine
+            - pkg: github.com/vmreplay/vmreplay/sim/internal/engine
               desc: the command only parses flags and prints; running scenarios belongs in sim/internal
             - pkg: github.com/vmreplay/vmreplay/sim/story/check
               desc: the command only parses flags and prints; evaluating runs belongs in sim/internal

@@ -119,7 +119,7 @@ fixture-libraries: build
 	-bin/vmreplay test -C fixtures/examples/suite -c -o "$(CURDIR)/$(CACHE)/bin/suite.test" ./controller
 
 .PHONY: test-go
-test-go: build $(GOTESTSUM) $(DELVE) ## go test, with the tests that need Delve or make (PACKAGES=./sim/engine for all tests of a package)
+test-go: build $(GOTESTSUM) $(DELVE) ## go test, with the tests that need Delve or make (PACKAGES=./sim/internal/engine for all tests of a package)
 	$(call go-test,go,-tags $(TEST_TAGS) $(PACKAGES),$(TEST_ENV) $(GO_NIGHT))
 
 .PHONY: night-go

@@ -4,7 +4,7 @@ import (
 	"k8s.io/apiserver/pkg/authentication/user"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/serverflags"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A bare server is a kube-apiserver without the rest of a cluster, as envtest starts it. Tests assert on

@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/jsonmap"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
 // Bind assigns a pod to a node, as pods/binding does: it sets spec.nodeName and the PodScheduled

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A conversion webhook may need virtual time for its answer, for example to fill a cache on its first call. The engine then

@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // serveLog returns the log of a container that has started. The default is the pod's first

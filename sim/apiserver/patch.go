@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/ownership"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/params"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/patches"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // Patch patches an object or one of its subresources, such as "status". Server-side apply creates a

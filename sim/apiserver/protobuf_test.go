@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	wire "github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
 )
 

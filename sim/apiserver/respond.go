@@ -2,7 +2,7 @@ package apiserver
 
 import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/httpbody"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // show returns an object in the API version that the client requested.

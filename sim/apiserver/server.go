@@ -20,7 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/serverflags"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/webhookclient"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/run/runtimeconfig"
 	"github.com/vmreplay/vmreplay/sim/internal/util/memo"

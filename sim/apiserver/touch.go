@@ -1,6 +1,6 @@
 package apiserver
 
-import "github.com/vmreplay/vmreplay/sim/engine"
+import "github.com/vmreplay/vmreplay/sim/internal/engine"
 
 var _ engine.Toucher = (*Server)(nil)
 

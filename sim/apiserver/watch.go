@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/catalog"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/httpbody"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // WatchOptions say what a watch covers and where it starts.

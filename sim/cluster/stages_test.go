@@ -17,7 +17,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
 	"github.com/vmreplay/vmreplay/sim/cluster/stages"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 const widgets = `

@@ -5,7 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // newProcess returns a process in an empty test cluster.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 var absent = engine.Ref{Kind: "ConfigMap", Namespace: "default", Name: "absent"}

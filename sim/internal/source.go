@@ -5,5 +5,5 @@ import "embed"
 
 // Source holds those packages by their paths below this folder, with their tests.
 //
-//go:embed agent run/apifault suite/guest
+//go:embed agent engine/apifault suite/guest
 var Source embed.FS

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 )
 

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A Handler serves requests immediately, without waiting for the simulation engine to schedule

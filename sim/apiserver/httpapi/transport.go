@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // RoundTrip implements http.RoundTripper. Watch events are buffered in memory until they are read.

@@ -19,7 +19,7 @@ import (
 	"k8s.io/kubernetes/pkg/controller/volume/ephemeral"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // table lists each controller with the kinds that start it and its constructor, which uses the

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // CNI ADD polls every 500 ms, for at most 30 s, until the ports are installed. A failed sandbox is

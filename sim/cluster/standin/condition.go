@@ -3,7 +3,7 @@ package standin
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
 // Condition returns the entry of status.conditions with the given type, or nil.

@@ -3,8 +3,8 @@ package standin
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A Queue passes keys to a reconcile function, like a client-go work queue with its workers. A

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // claimUsers holds the pods that refer to each PVC, by claim key and pod name. It is not a

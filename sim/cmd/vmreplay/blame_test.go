@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
 // Two programs have a file main.go, and a mistake of either fails the same check. Each finding marks the program whose

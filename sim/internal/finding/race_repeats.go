@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 )
 
 // This file prints the races that have one fix as one finding. Only summaries are folded: JSON, JUnit and SARIF keep each race

@@ -3,8 +3,8 @@ package history
 import (
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 func TestAddedStorageClassKeepsTheDefault(t *testing.T) {

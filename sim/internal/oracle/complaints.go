@@ -3,8 +3,8 @@ package oracle
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // complaints sums up the errors of the operator in a part of a run.

@@ -1,7 +1,7 @@
 package oracle
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // A run.OracleFailure is expressed in these types of package state.

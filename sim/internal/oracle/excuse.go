@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // An excuse is a reason for a difference that rests on words alone. For example, a condition named RestartRequired may

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // This file finds the places in which the values of a spec land.

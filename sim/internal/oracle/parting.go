@@ -4,12 +4,12 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // LifeOf returns the history that creates the object with some changes, and then deletes it. PartingOf compares two such

@@ -5,7 +5,7 @@ import (
 	"encoding/base64"
 	"unicode/utf8"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // A salted payload, such as a keystore, differs between any two runs, so a plain comparison takes it for noise. But the

@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // onlyDataChanged reports whether all edits are of Secrets and ConfigMaps that another object refers to.

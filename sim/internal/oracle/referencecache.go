@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // maxReferences is the number of reference runs that a References holds.

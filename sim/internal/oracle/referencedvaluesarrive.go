@@ -7,10 +7,10 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 var referencedValuesArriveOracle = Oracle{

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // resumptionsAfter returns the changes of other people's objects that the operator undoes for a deleted object, and then

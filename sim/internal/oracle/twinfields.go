@@ -3,9 +3,9 @@ package oracle
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // Twins are fields that share one declaration in Go, such as spec.server.tolerations and spec.agent.tolerations. The source

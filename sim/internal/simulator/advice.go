@@ -3,8 +3,8 @@ package simulator
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // advice collects the advice of a finished run.

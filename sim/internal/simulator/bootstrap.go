@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // BootstrapObjects returns the creations of the objects of a kind that every cluster has from the start, such as the

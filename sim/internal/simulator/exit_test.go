@@ -3,7 +3,7 @@ package simulator
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 func TestPanicExitOfChildProcess(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"

@@ -4,8 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
 // manifests holds what the timeline has written to each object, like the annotation in which kubectl apply keeps the

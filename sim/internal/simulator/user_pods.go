@@ -1,6 +1,6 @@
 package simulator
 
-import "github.com/vmreplay/vmreplay/sim/engine"
+import "github.com/vmreplay/vmreplay/sim/internal/engine"
 
 // FailContainers makes the containers of a pod exit with an error, and reports whether they were
 // running.

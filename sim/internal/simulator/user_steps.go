@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // After schedules a further step of a timeline event, such as one eviction of a drain. If the step

@@ -1,6 +1,6 @@
 package suite
 
-import "github.com/vmreplay/vmreplay/sim/internal/run/capability"
+import "github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 
 // MissingToPass returns the missing capabilities without which a sound test may have failed in this run. No failure of the
 // run is a verdict then, unless a fault has provoked it.

@@ -1,5 +1,5 @@
 package kubevirt_test
 
-import "github.com/vmreplay/vmreplay/sim/engine"
+import "github.com/vmreplay/vmreplay/sim/internal/engine"
 
 type change = engine.Change

@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cluster"
 	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn"

@@ -3,7 +3,7 @@ package page
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 

@@ -3,7 +3,7 @@ package record
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // addInitialObjects stores the initial objects as blobs, so that reads can refer to them.

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	clusterstate "github.com/vmreplay/vmreplay/sim/internal/run/state"
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // Conditions indexes a list of status conditions by type. It returns nil if an item is not a

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
-	clusterstate "github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	clusterstate "github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // A settledPeriod is the final part of a run, in which the cluster should have converged.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A State says what has happened to a work queue key, such as whether it is queued or waits for a

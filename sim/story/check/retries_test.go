@@ -3,8 +3,8 @@ package check
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 func TestChecksOfQueuesThatCannotBeTraced(t *testing.T) {

@@ -3,7 +3,7 @@ package check
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 func TestSettles(t *testing.T) {

@@ -3,7 +3,7 @@ package event
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 

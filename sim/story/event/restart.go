@@ -3,7 +3,7 @@ package event
 import (
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 

@@ -3,8 +3,8 @@ package fault
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 func TestChance(t *testing.T) {

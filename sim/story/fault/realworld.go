@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // Means describes what a fault corresponds to in a real cluster.

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // smaller is implemented by effects that have simpler forms of the same type. Effects that are

@@ -21,7 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/patches"
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/webhookclient"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // sendReview sends an AdmissionReview to a webhook and verifies the response.

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/apiserver/openapi"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // buildOpenAPIV3 returns the OpenAPI v3 documents by path. Few clients request them, so they are

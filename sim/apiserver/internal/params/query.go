@@ -18,7 +18,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/apireply"
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // RequestOptions are the options in the query of a request. PatchOptions serves for creates and updates too, because

@@ -2,7 +2,7 @@ package patches
 
 import (
 	"github.com/vmreplay/vmreplay/sim/apiserver/internal/objectstore"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
 // applyMergePatch applies an RFC 7386 merge patch.

@@ -24,7 +24,7 @@ const (
 	Election = "github.com/vmreplay/vmreplay/sim/election"
 	Agent    = "github.com/vmreplay/vmreplay/sim/internal/agent"
 	Guest    = "github.com/vmreplay/vmreplay/sim/internal/suite/guest"
-	apiFault = "github.com/vmreplay/vmreplay/sim/internal/run/apifault"
+	apiFault = "github.com/vmreplay/vmreplay/sim/internal/engine/apifault"
 )
 
 var folders = []string{Lockstep, Election, Agent, Guest, apiFault}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/goruntime"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 //go:embed fsnotify/event.go fsnotify/simulator.go fsnotify/snapshot.go fsnotify/watch.go fsnotify/watcher.go

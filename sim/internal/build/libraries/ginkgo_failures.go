@@ -2,7 +2,7 @@ package libraries
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 var ginkgoFailures = &patch.Patch{

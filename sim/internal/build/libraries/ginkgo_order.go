@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 var ginkgoOrder = &patch.Patch{

@@ -2,7 +2,7 @@ package libraries
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 // Ginkgo points the descriptors 1 and 2 at a pipe. In a suite, a write to that pipe would block for ever once the pipe is

@@ -2,7 +2,7 @@ package libraries
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 // ginkgoReports has no anchor, and uses only Ginkgo's public API. It is the second choice because its nodes show in Ginkgo's

@@ -2,7 +2,7 @@ package libraries
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 // ginkgoSpecs wraps the suite's reporter, whose interface is public. Ginkgo calls the reporter on the goroutine that starts

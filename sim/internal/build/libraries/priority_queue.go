@@ -2,7 +2,7 @@ package libraries
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 // priorityQueue wraps a queue as workQueue does. That queue exists since release 0.20, and is the default since 0.23.

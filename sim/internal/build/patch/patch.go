@@ -18,7 +18,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 // A Necessity says what happens to a build if a patch does not match or does not compile.

@@ -3,8 +3,8 @@ package approach
 import (
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // An action gets up to pointsForSubject if the code deals with what the action affects. The rest of its points say how often

@@ -3,10 +3,10 @@ package approach
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
 // A requestType is what the reconciles of one queue ask for. Only a trial that sends a request can make that request fail, and a

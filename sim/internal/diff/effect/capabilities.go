@@ -3,7 +3,7 @@ package effect
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/capability"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 )
 
 // AddMissing records a gap, once, if a run lacks a capability without which some differences do not show.

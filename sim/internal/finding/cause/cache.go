@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // existedAtStart reports whether an object that changes during the run existed before the first

@@ -3,9 +3,9 @@ package cause
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // changeOf returns the step of the change to which the operator should have reacted, or -1. That is the loss of the wrong

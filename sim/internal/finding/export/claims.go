@@ -3,7 +3,7 @@ package export
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // Only a bound claim may grow, and only if its class allows that. The simulated class does, but envtest binds no claim,

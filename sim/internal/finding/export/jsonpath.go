@@ -9,7 +9,7 @@ import (
 
 	"k8s.io/client-go/util/jsonpath"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // in returns what kubectl prints for the probe, given the content of its object or nil.

@@ -3,7 +3,7 @@ package export
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
 // scriptRejection takes the names of the operator's validators. controller-runtime turns a webhook's panic into a

@@ -4,8 +4,8 @@ import (
 	"path"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
-	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
 // maxPanicFrames is how many frames of a panic a finding shows.

@@ -1,6 +1,6 @@
 package overview
 
-import "github.com/vmreplay/vmreplay/sim/engine"
+import "github.com/vmreplay/vmreplay/sim/internal/engine"
 
 // PageEvidence is what the page needs, besides the timeline, to explain a run.
 type PageEvidence struct {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // An ObjectLog holds the writes of a run, and places them among the steps of its timeline.

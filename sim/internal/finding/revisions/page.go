@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/secretdata"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
-	"github.com/vmreplay/vmreplay/sim/internal/run/secretdata"
 )
 
 // maxUnlistedBytes bounds the JSON of the writes for which a page has no step. A suite's CRDs alone can take more.

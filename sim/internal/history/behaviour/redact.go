@@ -3,7 +3,7 @@ package behaviour
 import (
 	"reflect"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )
 

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 

@@ -1,8 +1,8 @@
 package campaign
 
 import (
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
 )
 
 // noteMasked tells the user once about each field that a mask has hidden from the named comparison. A mask may hide a

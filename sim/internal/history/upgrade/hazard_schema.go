@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // SchemaHazards compares the CRDs of two releases. It returns a hazard for each way in which a spec that the old

@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // identityFields are the fields in which the items of a list must differ.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A node is a schema. Nodes of recursive Go types form cycles.

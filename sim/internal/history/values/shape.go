@@ -5,8 +5,8 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A shape holds the values for one of Kubernetes' types or fields. Values are YAML, in which $NAME,

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
 // Clues say on which inputs some code may depend. They are a backward slice through variables, parameters, results and the

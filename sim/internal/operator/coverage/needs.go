@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/run/callstack"
 )
 
 // A Miss is a request of the operator that got no answer, or a read of an object that never existed.

@@ -5,7 +5,7 @@ import (
 	"go/token"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // maxCondition bounds the text of a condition that is compiled into the program.

@@ -1,8 +1,8 @@
 package action
 
 import (
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // Arrive is the creation of an input after the operator has looked for it. The input does not exist before.

@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // ChangeReference is a change of one key of a Secret or ConfigMap that the object refers to, such as a

@@ -1,8 +1,8 @@
 package action
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
 
 // DeleteInput is another client's deletion of an object that the operator reads, such as a child, a referenced Secret or

@@ -1,8 +1,8 @@
 package action
 
 import (
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A Departure is a ChangeInput that leads to a named state, such as Unselected. It can happen as an action, or hold from the

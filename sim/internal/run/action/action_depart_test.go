@@ -3,8 +3,8 @@ package action
 import (
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 func TestUndoTakesBackOnlyWhatTheHistoryHasChanged(t *testing.T) {

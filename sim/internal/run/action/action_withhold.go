@@ -1,6 +1,6 @@
 package action
 
-import "github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+import "github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 
 // Withhold is the user's failure to create one of the object's dependencies before the object. It can only be the
 // first action of a history.

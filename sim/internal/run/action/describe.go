@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // A description lists at most maxListed fields, and abbreviates values to maxValue bytes.

@@ -3,7 +3,7 @@ package action
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
 // An Input is an object that the operator reads, other than the target: a child, or an object of someone else.

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
 // A FieldChange sets or removes the value at a path. Changes share their values with each other and with

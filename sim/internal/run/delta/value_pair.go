@@ -3,7 +3,7 @@ package delta
 import (
 	"reflect"
 
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
 // A ValuePair holds the values that two versions of an object have at one path. A value is nil if its version lacks the field.

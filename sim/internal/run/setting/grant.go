@@ -1,6 +1,6 @@
 package setting
 
-import "github.com/vmreplay/vmreplay/sim/engine"
+import "github.com/vmreplay/vmreplay/sim/internal/engine"
 
 // A Grant is a permission that a role gives to a ServiceAccount.
 type Grant struct {

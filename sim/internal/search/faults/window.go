@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A Window is a period of virtual time in the run without faults. It includes From and excludes Until. If

@@ -5,7 +5,7 @@ package ipam
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // An AddressSource is the part of CNI ADD that finds a pod's addresses.

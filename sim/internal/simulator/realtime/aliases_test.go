@@ -3,7 +3,7 @@ package realtime
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 func created(name string) engine.Change {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // leaseRetry is the longest time between two attempts to become the leader, with client-go's defaults and jitter.

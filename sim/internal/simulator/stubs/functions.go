@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // replacedFunctions serves the calls of the operator's functions that the user has replaced with fakes. A fake runs

@@ -4,11 +4,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // namesakeWritesIn applies the rule NamesakeWrite. A reconcile may adopt, release or delete an old child.

@@ -26,5 +26,5 @@
 //
 // Replacing each "admin" or "true" would make a report unreadable, and would change its keys and verdicts. An ordinary
 // value is therefore masked only directly after the name of its credential, as in -password=admin. A value of a Secret
-// that also names an object or a test is public. Package run/secretdata hides the data of Secrets whatever the values.
+// that also names an object or a test is public. Package engine/secretdata hides the data of Secrets whatever the values.
 package mask

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A VM holds the VirtualMachine fields that the fake components read.

@@ -3,7 +3,7 @@ package diagnose
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 )
 

@@ -3,8 +3,8 @@ package diagnose
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
 // CreatesTasks reports whether one of the processes creates a pod that is not restarted when it succeeds. Such a pod

@@ -3,9 +3,9 @@ package supply
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
-	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/statetest"
 )
 
 func TestPrerequisites(t *testing.T) {

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
-	"github.com/vmreplay/vmreplay/sim/internal/run/state"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // Results returns what the controller of a custom input reports once it has done its work. A result is a text or a list

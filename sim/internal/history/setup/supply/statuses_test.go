@@ -3,9 +3,9 @@ package supply
 import (
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	"github.com/vmreplay/vmreplay/sim/internal/run/statetest"
 )
 
 // comparesStatuses uses the constants of dependencies, and some literals.

@@ -3,7 +3,7 @@ package environment
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A followingGate is a gate whose time of day follows that of the test binary, as it would on one machine.

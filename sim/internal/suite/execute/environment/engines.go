@@ -3,7 +3,7 @@ package environment
 import (
 	"math"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // NewEngine returns an engine without limits, because only the suite decides when it has failed.

@@ -3,7 +3,7 @@ package environment
 import (
 	"path"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )

@@ -3,7 +3,7 @@ package environment
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // envtestLatency has the medians of real envtest on an idle machine, from BenchmarkEnvtestLatency in sim/conformance. A read

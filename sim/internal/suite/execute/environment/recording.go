@@ -1,6 +1,6 @@
 package environment
 
-import "github.com/vmreplay/vmreplay/sim/engine"
+import "github.com/vmreplay/vmreplay/sim/internal/engine"
 
 // A traceLength is how much of a trace stays.
 type traceLength struct{ steps, notes int }

@@ -1,7 +1,7 @@
 package environment
 
 import (
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/requestlog"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
-	"github.com/vmreplay/vmreplay/sim/internal/util/jsonobj"
 )
 
 // begin does what the current step does at its start.

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // lastWrites holds the last write of each object among some steps. It forgets an object that those steps create and delete,

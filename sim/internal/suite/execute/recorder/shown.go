@@ -3,7 +3,7 @@ package recorder
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A shownTrace cuts a trace down to the times at which a test of FaultPlan.Shown runs. Of the other times it keeps

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // Tap returns a server that logs what passes through it. version returns the resourceVersion of the server's last write.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/apifault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
 )
 

@@ -1,7 +1,7 @@
 package naming
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/apifault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 

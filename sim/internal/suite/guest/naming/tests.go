@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/apifault"
+	"github.com/vmreplay/vmreplay/sim/internal/engine/apifault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 

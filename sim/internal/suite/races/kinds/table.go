@@ -3,7 +3,7 @@ package kinds
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/clock"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/request"
