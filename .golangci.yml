@@ -39,9 +39,9 @@ linters:
           deny:
             - pkg: github.com/vmreplay/vmreplay/sim/internal/engine
               desc: a controller under test must not import the simulator
-            - pkg: github.com/vmreplay/vmreplay/sim/apiserver
+            - pkg: github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver
               desc: a controller under test must not import the simulator
-            - pkg: github.com/vmreplay/vmreplay/sim/cluster
+            - pkg: github.com/vmreplay/vmreplay/sim/internal/cluster
               desc: a controller under test must not import the simulator
         command:
           files: ["**/sim/cmd/vmreplay/*.go", "!$test"]

@@ -12,9 +12,9 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
-	simenvtest "github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/emulation"
+	simenvtest "github.com/vmreplay/vmreplay/sim/internal/cluster/envtest"
 )
 
 // bareDifferences are the accepted differences of a bare server, in addition to knownDifferences.

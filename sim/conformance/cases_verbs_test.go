@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/dynamic"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/builtin"
 )
 
 // verbCases sends each kind of servedKinds every verb and every type of patch. The cases also check the outcome of

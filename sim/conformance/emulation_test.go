@@ -9,8 +9,8 @@ import (
 
 	"k8s.io/client-go/discovery"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
-	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/emulation"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
 )
 
 // emulationDifferences are the accepted differences between an emulated version and a real server of that version. They

@@ -8,9 +8,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"pgregory.net/rapid"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/scheduler"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/scheduler"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
@@ -30,7 +30,7 @@ func placedByFake(tb testing.TB, c smallCluster, namespace string) placement {
 	server := apiserver.New(apiserver.Options{Clock: clock, Seed: 1})
 	clock.engine = engine.New(engine.Config{Seed: 1, Start: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC), Server: server})
 	server.Observe(clock.engine.Committed)
-	if _, err := scheduler.New(standin.Host{Gate: clock.engine, API: server}, scheduler.Options{}); err != nil {
+	if _, err := scheduler.New(fakekit.Host{Gate: clock.engine, API: server}, scheduler.Options{}); err != nil {
 		tb.Fatal(err)
 	}
 	load := func(o runtime.Object) {

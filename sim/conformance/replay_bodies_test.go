@@ -15,7 +15,7 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/yaml"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/builtin"
 	protoconv "github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/builtin"
 )
 
 // A mismatch is a difference in what the servers say about an object. Without a key, it is about a list or a path.

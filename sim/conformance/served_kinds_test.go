@@ -14,7 +14,7 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/util/cert"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/builtin"
 )
 
 // servedKinds has a valid object of every built-in kind in every served version, and of two custom kinds. The format

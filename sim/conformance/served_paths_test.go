@@ -15,9 +15,9 @@ import (
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	simenvtest "github.com/vmreplay/vmreplay/sim/internal/cluster/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	simenvtest "github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 )
 
 // TestSuiteServerServesOrNamesEachRealPath takes the paths that a real server with all APIs lists at "/", and the resources of

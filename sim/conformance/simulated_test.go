@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
-	"github.com/vmreplay/vmreplay/sim/apiserver/loopback"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/emulation"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/loopback"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 

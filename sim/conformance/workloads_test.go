@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
 
@@ -183,8 +183,8 @@ func finalObjects(r *sim.Result) map[string]any {
 		meta := content["metadata"].(map[string]any)
 		namespace := textOf(meta, "namespace")
 		kind, name, _ := strings.Cut(id, " ")
-		if kind == "Namespace" || kind == "Node" || kind == standin.KindVolume { // cluster-scoped, but each belongs to one case
-			namespace = cmp.Or(standin.String(content, "spec", "claimRef", "namespace"), name)
+		if kind == "Namespace" || kind == "Node" || kind == fakekit.KindVolume { // cluster-scoped, but each belongs to one case
+			namespace = cmp.Or(fakekit.String(content, "spec", "claimRef", "namespace"), name)
 		}
 		if namespace == "" || slices.Contains(namespaceDefaults, kind+" "+textOf(meta, "name")) || kind == "Event" {
 			continue

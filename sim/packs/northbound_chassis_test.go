@@ -7,9 +7,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
@@ -71,7 +71,7 @@ func TestNorthboundChassis(t *testing.T) {
 			}
 			c.do(chassis)
 			s.Engine.Advance(2 * time.Second)
-			if got := standin.String(s.Object(northbound.Kind, "vm.default"), "chassis"); got != c.claimed {
+			if got := fakekit.String(s.Object(northbound.Kind, "vm.default"), "chassis"); got != c.claimed {
 				t.Errorf("want it claimed by %q, found %q", c.claimed, got)
 			}
 			var installed []string

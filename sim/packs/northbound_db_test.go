@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
@@ -84,7 +84,7 @@ func TestNorthboundCall(t *testing.T) {
 			if diff := cmp.Diff(c.err, text); diff != "" {
 				t.Errorf("error (-want +found):\n%s", diff)
 			}
-			if diff := cmp.Diff(c.options, standin.Map(s.Object(northbound.Kind, "vm.default"), "options")); diff != "" {
+			if diff := cmp.Diff(c.options, fakekit.Map(s.Object(northbound.Kind, "vm.default"), "options")); diff != "" {
 				t.Errorf("options (-want +found):\n%s", diff)
 			}
 			if got := s.API.Version() - before; got != c.writes {

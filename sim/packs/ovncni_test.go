@@ -10,11 +10,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncni"
 )
@@ -43,7 +43,7 @@ func startCNI(t *testing.T, annotations, spec, status string) *clustertest.Stage
 	}
 	s.Load(fmt.Sprintf(`{apiVersion: v1, kind: Pod, metadata: {namespace: default, name: web, annotations: {%s}},
   spec: {nodeName: node-a, containers: [{name: web, image: web}], %s}, status: {%s}}`, annotations, spec, status))
-	fakes := []standin.Definition{kubelet.StandIn, ovncni.StandIn}
+	fakes := []fakekit.Definition{kubelet.StandIn, ovncni.StandIn}
 	if _, err := cluster.New(s.Host(), fakes, cluster.Names(fakes), nil); err != nil {
 		t.Fatal(err)
 	}
@@ -85,14 +85,14 @@ func TestCNIAddresses(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			s := startCNI(t, c.annotations, c.spec, c.status)
 			s.Engine.Advance(time.Minute)
-			status := standin.Map(s.Object("Pod", "default/web"), "status")
+			status := fakekit.Map(s.Object("Pod", "default/web"), "status")
 			var ips []string
-			for _, item := range standin.Items(status, "podIPs") {
-				ips = append(ips, standin.String(item, "ip"))
+			for _, item := range fakekit.Items(status, "podIPs") {
+				ips = append(ips, fakekit.String(item, "ip"))
 			}
 			first, _, _ := strings.Cut(c.want, " ")
 			runs := status["phase"] == "Running"
-			if strings.Join(ips, " ") != c.want || standin.String(status, "podIP") != first || runs != (c.want != "") {
+			if strings.Join(ips, " ") != c.want || fakekit.String(status, "podIP") != first || runs != (c.want != "") {
 				t.Errorf("want the addresses %q, got the status %v", c.want, status)
 			}
 		})

@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 )
 

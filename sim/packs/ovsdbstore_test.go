@@ -6,9 +6,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
@@ -41,7 +41,7 @@ func TestStoreKeepsRowsAndCopiesPorts(t *testing.T) {
 	call("transact", "vm.default", "second", "["+replaced+","+portRow("a", "vm.default", "")+`,"Deleted":true},`+portRow("b", "new.default", "")+`,"Deleted":true}]`)
 
 	port := s.Object(northbound.Kind, "vm.default")
-	if diff := cmp.Diff(map[string]any{"requested-chassis": "node-b"}, standin.Map(port, "options")); diff != "" || port["chassis"] != "node-a" || port["externalIDs"] != nil {
+	if diff := cmp.Diff(map[string]any{"requested-chassis": "node-b"}, fakekit.Map(port, "options")); diff != "" || port["chassis"] != "node-a" || port["externalIDs"] != nil {
 		t.Errorf("want the row's options and the old chassis, found %v", port)
 	}
 	if n := len(s.API.List(northbound.Kind, "")); n != 2 {
@@ -75,7 +75,7 @@ func TestStoreRegistersEachNodeOnce(t *testing.T) {
 	s.Load("{apiVersion: v1, kind: Node, metadata: {name: early}}")
 	store := ovsdbstore.New(s.API)
 	first, err := store.Call("rows", nil)
-	if err != nil || !strings.Contains(string(first), `"hostname":"early"`) || standin.String(s.Object("Node", "early"), "metadata", "annotations", "ovn.kubernetes.io/chassis") != "early" {
+	if err != nil || !strings.Contains(string(first), `"hostname":"early"`) || fakekit.String(s.Object("Node", "early"), "metadata", "annotations", "ovn.kubernetes.io/chassis") != "early" {
 		t.Fatalf("want a chassis that the node names, found %s, %v", first, err)
 	}
 	s.Load("{apiVersion: v1, kind: Node, metadata: {name: late}}")

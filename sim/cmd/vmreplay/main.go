@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
-	"github.com/vmreplay/vmreplay/sim/internal/run/schemacache"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/schemacache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )

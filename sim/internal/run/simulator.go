@@ -1,8 +1,8 @@
 package run
 
 import (
-	"github.com/vmreplay/vmreplay/sim/apiserver/kind"
-	"github.com/vmreplay/vmreplay/sim/internal/run/setting"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kind"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/setting"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -87,7 +87,7 @@ func (w *SimulatedCluster) restartControllers() {
 func (w *SimulatedCluster) restartTime() time.Duration {
 	var lease int64
 	for _, o := range w.Objects("Lease") {
-		if seconds, _ := standin.Int(o, "spec", "leaseDurationSeconds"); standin.String(o, "metadata", "namespace") != "kube-node-lease" {
+		if seconds, _ := fakekit.Int(o, "spec", "leaseDurationSeconds"); fakekit.String(o, "metadata", "namespace") != "kube-node-lease" {
 			lease = max(lease, min(seconds, 600))
 		}
 	}

@@ -7,8 +7,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
@@ -17,7 +17,7 @@ import (
 // server. *apiserver.Server implements it, and so can a client of a real server. All methods are
 // called from the engine's goroutine.
 type API interface {
-	standin.API
+	fakekit.API
 	engine.Server
 	// Load stores an object exactly as the scenario gives it, including its uid and status.
 	Load(content map[string]any) (*apiserver.Object, error)

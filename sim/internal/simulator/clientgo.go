@@ -16,17 +16,17 @@ import (
 	"k8s.io/klog/v2"
 	ctrllog "sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/self"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/queuemetrics"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/queuemetrics"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // clientSettings are the settings of the controllers' client libraries (see story.StreamedLists).
-var clientSettings = standin.Settings(struct {
+var clientSettings = fakekit.Settings(struct {
 	StreamedLists bool `setting:"client-go.streamedLists" about:"whether informers of controllers from source trees use streamed lists (WatchList) if their client-go does by default, as it does since 0.35; otherwise they list and then watch"`
 }{})
 
@@ -101,7 +101,7 @@ const controllerRate, controllerBurst = 20, 30
 
 // LimitRequests gives Kubernetes' controllers and the garbage collector their client-side rate limits. The real collector
 // may send twice as many requests, but needs two for each deletion.
-func LimitRequests(e *engine.Engine, fakes []standin.Definition) {
+func LimitRequests(e *engine.Engine, fakes []fakekit.Definition) {
 	for _, d := range fakes {
 		if d.Run != nil && strings.HasSuffix(d.Process, "-controller") || d.Name == "garbage-collector" {
 			e.LimitRequests(d.Process, controllerRate, controllerBurst)

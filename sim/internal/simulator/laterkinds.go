@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -79,7 +79,7 @@ func (w *SimulatedCluster) laterKindProblems() (all []string) {
 			continue
 		}
 		spec := firstCRDSpec(w.Engine.Trace(), &r)
-		switch scope := standin.String(spec, "scope"); {
+		switch scope := fakekit.String(spec, "scope"); {
 		case spec == nil:
 			all = append(all, fmt.Sprintf("laterKinds: no CRD for the kind %s of %s was created during the run", r.Kind, r.Group))
 		case r.Namespaced != (scope == "Namespaced"):
@@ -95,15 +95,15 @@ func firstCRDSpec(t *engine.Trace, r *apiserver.Resource) map[string]any {
 		if c.Ref.Kind != "CustomResourceDefinition" || c.After == nil {
 			return false
 		}
-		spec := standin.Map(c.After.Content(), "spec")
-		return spec["group"] == r.Group && standin.String(spec, "names", "kind") == r.Kind
+		spec := fakekit.Map(c.After.Content(), "spec")
+		return spec["group"] == r.Group && fakekit.String(spec, "names", "kind") == r.Kind
 	}
 	changes := t.Given
 	for i := 0; i < len(t.Steps) && !slices.ContainsFunc(changes, defines); i++ {
 		changes = t.Steps[i].Changes
 	}
 	if at := slices.IndexFunc(changes, defines); at >= 0 {
-		return standin.Map(changes[at].After.Content(), "spec")
+		return fakekit.Map(changes[at].After.Content(), "spec")
 	}
 	return nil
 }

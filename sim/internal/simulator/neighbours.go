@@ -6,13 +6,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/neighbours"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/statusfakes"
 )
 
 // addNeighbours adds the fake that plays the scenario's neighbours.
 func (s *compiled) addNeighbours() error {
-	var all []neighbours.Neighbour
+	var all []statusfakes.Neighbour
 	for _, n := range s.Given.Neighbours {
 		group := schema.FromAPIVersionAndKind(n.APIVersion, n.Kind).Group
 		i := slices.IndexFunc(s.sim.resources, func(r apiserver.Resource) bool {
@@ -21,11 +21,11 @@ func (s *compiled) addNeighbours() error {
 		if i < 0 {
 			return fmt.Errorf("%s: neighbours: expected a kind that the cluster has, found %q: correct it, or add its CRD under given.crds", n.Pos, n.Kind)
 		}
-		all = append(all, neighbours.Neighbour{Kind: &s.sim.resources[i], Status: n.Status, Finalizer: n.RemovesFinalizer})
+		all = append(all, statusfakes.Neighbour{Kind: &s.sim.resources[i], Status: n.Status, Finalizer: n.RemovesFinalizer})
 	}
 	if len(all) > 0 {
-		s.fakes = append(slices.Clone(s.fakes), neighbours.StandIn(all))
-		s.activeFakes = append(slices.Clone(s.activeFakes), neighbours.Name)
+		s.fakes = append(slices.Clone(s.fakes), statusfakes.StandIn(all))
+		s.activeFakes = append(slices.Clone(s.activeFakes), statusfakes.Name)
 	}
 	return nil
 }

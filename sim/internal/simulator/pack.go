@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -21,7 +21,7 @@ type Pack struct {
 	// kind in lower case.
 	Funcs map[string]string
 	// StandIns are fakes of the product's components that are not under test.
-	StandIns []standin.Definition
+	StandIns []fakekit.Definition
 	// Agents names the StandIns that "fakes: cluster" includes where the real product is installed, which is where
 	// CRDs define its internal kinds.
 	Agents  []string
@@ -48,10 +48,10 @@ type Pack struct {
 type System struct {
 	Name string
 	// Call executes an operation. A read returns JSON, and a write returns no data.
-	Call func(api standin.API, op string, args []string) ([]byte, error)
+	Call func(api fakekit.API, op string, args []string) ([]byte, error)
 	// Start, if set, returns the function that takes the place of Call for one run. It is for a system with further
 	// state, which scenarios do not see.
-	Start func(api standin.API) func(op string, args []string) ([]byte, error)
+	Start func(api fakekit.API) func(op string, args []string) ([]byte, error)
 	// IsRead reports whether a real client answers the operation from its local cache. Such a call
 	// takes no virtual time.
 	IsRead func(op string) bool

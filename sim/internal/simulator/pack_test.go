@@ -15,9 +15,9 @@ import (
 	"k8s.io/client-go/dynamic"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
@@ -28,8 +28,8 @@ func toyKind(kind string) apiserver.Resource {
 		New: func() runtime.Object { return new(unstructured.Unstructured) }}
 }
 
-func readMeta(r engine.Revision) *standin.Meta {
-	m := standin.MetaOf(r)
+func readMeta(r engine.Revision) *fakekit.Meta {
+	m := fakekit.MetaOf(r)
 	return &m
 }
 
@@ -38,14 +38,14 @@ type painterOptions struct {
 }
 
 // painter is a fake cluster component that sets the colour of each new widget.
-var painter = standin.Define(standin.Definition{Name: "painter", Process: "painter", Stage: standin.ControlPlane},
+var painter = fakekit.Define(fakekit.Definition{Name: "painter", Process: "painter", Stage: fakekit.ControlPlane},
 	painterOptions{Latency: time.Second},
-	func(site *standin.Site, o painterOptions) (standin.Process, error) {
-		s := standin.New(site.Host, "painter")
-		_, err := standin.Watch(s, "Widget", apiserver.WatchOptions{}, readMeta, func(ev standin.Event[standin.Meta]) {
+	func(site *fakekit.Site, o painterOptions) (fakekit.Process, error) {
+		s := fakekit.New(site.Host, "painter")
+		_, err := fakekit.Watch(s, "Widget", apiserver.WatchOptions{}, readMeta, func(ev fakekit.Event[fakekit.Meta]) {
 			if ev.Old == nil {
 				s.Timer(ev.New.Ref, "paint", o.Latency, func() {
-					s.Run([]standin.Write{s.PatchMerge(ev.New.Ref, map[string]any{"colour": "red"}, "")}, nil)
+					s.Run([]fakekit.Write{s.PatchMerge(ev.New.Ref, map[string]any{"colour": "red"}, "")}, nil)
 				})
 			}
 		})
@@ -59,7 +59,7 @@ func toy() sim.Pack {
 	return sim.Pack{
 		Name:     "toy",
 		Kinds:    []apiserver.Resource{toyKind("Widget"), toyKind("Box")},
-		StandIns: []standin.Definition{painter},
+		StandIns: []fakekit.Definition{painter},
 		Controllers: []run.RunnableController{{Type: "toy", Variants: []string{"none"}, Run: func(ctx context.Context, env *agent.Env, _ string) error {
 			client, err := dynamic.NewForConfig(sim.RESTConfig(env))
 			if err != nil {
@@ -124,7 +124,7 @@ func TestBadPacks(t *testing.T) {
 	}{
 		{"a pack twice", []sim.Pack{toy(), toy()}, "the packs toy and toy both define the name toy"},
 		{"one kind", []sim.Pack{toy(), kind}, "the packs toy and other both define the kind Box"},
-		{"a fake of the cluster", []sim.Pack{{Name: "other", StandIns: []standin.Definition{{Name: "kubelet"}}}}, "the packs kubernetes and other both define the fake kubelet"},
+		{"a fake of the cluster", []sim.Pack{{Name: "other", StandIns: []fakekit.Definition{{Name: "kubelet"}}}}, "the packs kubernetes and other both define the fake kubelet"},
 		{"no schema", []sim.Pack{bare}, "the kind Bag of the pack bare has neither a schema nor a Go type"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -23,7 +23,7 @@ func (s *compiled) addPods() error {
 		return fmt.Errorf("%s:%d:%d: pods: needs the fake kubelet: add kubelet to fakes, or set fakes: cluster", given[0].Pos.File, given[0].Pos.Line, given[0].Pos.Column)
 	}
 	s.fakes = slices.Clone(s.fakes)
-	s.fakes[slices.IndexFunc(s.fakes, func(d standin.Definition) bool { return d.Name == kubelet.StandIn.Name })] = kubelet.Of(behavioursOf(given))
+	s.fakes[slices.IndexFunc(s.fakes, func(d fakekit.Definition) bool { return d.Name == kubelet.StandIn.Name })] = kubelet.Of(behavioursOf(given))
 	return nil
 }
 
@@ -91,7 +91,7 @@ func (w *SimulatedCluster) podsSeen() (all []map[string]any) {
 	trace := w.Engine.Trace()
 	see := func(changes []engine.Change) {
 		for _, c := range changes {
-			if c.Ref.Kind == standin.KindPod && c.After != nil {
+			if c.Ref.Kind == fakekit.KindPod && c.After != nil {
 				all = append(all, c.After.Content())
 			}
 		}

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 )
 
@@ -69,22 +69,22 @@ func podStatuses(r *run.Result) (lines string) {
 }
 
 func podInShort(pod map[string]any) string {
-	line := strings.TrimSpace(standin.String(pod, "status", "phase") + " " + standin.String(pod, "status", "reason"))
-	if standin.String(standin.Condition(pod, "Initialized"), "status") == "False" {
+	line := strings.TrimSpace(fakekit.String(pod, "status", "phase") + " " + fakekit.String(pod, "status", "reason"))
+	if fakekit.String(fakekit.Condition(pod, "Initialized"), "status") == "False" {
 		line += " Init"
 	}
-	if standin.String(standin.Condition(pod, "Ready"), "status") == "True" {
+	if fakekit.String(fakekit.Condition(pod, "Ready"), "status") == "True" {
 		line += " Ready"
 	}
-	for _, c := range slices.Concat(standin.Items(pod, "status", "initContainerStatuses"), standin.Items(pod, "status", "containerStatuses")) {
-		state := standin.String(c, "state", "waiting", "reason")
-		if code, ended := standin.Int(c, "state", "terminated", "exitCode"); ended {
+	for _, c := range slices.Concat(fakekit.Items(pod, "status", "initContainerStatuses"), fakekit.Items(pod, "status", "containerStatuses")) {
+		state := fakekit.String(c, "state", "waiting", "reason")
+		if code, ended := fakekit.Int(c, "state", "terminated", "exitCode"); ended {
 			state = fmt.Sprint(code)
 		} else if state == "" {
-			state = map[bool]string{true: "runs", false: "starts"}[standin.Bool(c, "started")]
+			state = map[bool]string{true: "runs", false: "starts"}[fakekit.Bool(c, "started")]
 		}
-		restarts, _ := standin.Int(c, "restartCount")
-		line += " " + standin.String(c, "image") + "=" + state + strings.Repeat("+", int(restarts))
+		restarts, _ := fakekit.Int(c, "restartCount")
+		line += " " + fakekit.String(c, "image") + "=" + state + strings.Repeat("+", int(restarts))
 	}
 	return line
 }

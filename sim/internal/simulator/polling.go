@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/polling"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -14,7 +14,7 @@ import (
 // SkipPollsSetting is the key of the setting that skips the equal turns of polling loops.
 const SkipPollsSetting = "controllers.skipPolls"
 
-var pollingSettings = standin.Settings(struct {
+var pollingSettings = fakekit.Settings(struct {
 	SkipPolls bool `setting:"controllers.skipPolls" about:"whether a controller from a source tree is paused between the turns of a polling loop that changes nothing; ignored if a check counts requests"`
 }{})
 

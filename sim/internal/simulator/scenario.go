@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/latency"
-	"github.com/vmreplay/vmreplay/sim/cluster/stages"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/latency"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/stages"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -23,7 +23,7 @@ type compiled struct {
 	whens map[int]*expr.Program // the conditions of timeline events, by index
 	// fakes are all the available fake cluster components, and activeFakes names those that the
 	// scenario uses.
-	fakes       []standin.Definition
+	fakes       []fakekit.Definition
 	activeFakes []string
 	// installed holds the objects that real programs and RBAC need in addition to the given ones.
 	// ignoredSettings holds the scenario's settings for fakes that real programs have replaced.

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
-	"github.com/vmreplay/vmreplay/sim/cluster/latency"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubelet"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/stubs"
@@ -35,7 +35,7 @@ type simulator struct {
 	setups     string // the folder with the setups of given.operator
 	catalog    story.Catalog
 	resources  []apiserver.Resource
-	fakes      []standin.Definition
+	fakes      []fakekit.Definition
 	systems    map[string]System
 	vacuity    *vacuity.Analysis
 }
@@ -51,7 +51,7 @@ func kubernetesPack() Pack {
 }
 
 // apiSettings are the settings of the API server (see story.FrontEnds and apiLatency).
-var apiSettings = standin.Settings(struct {
+var apiSettings = fakekit.Settings(struct {
 	FrontEnds int           `setting:"kube-apiserver.replicas" about:"number of API server replicas; with two or more, one may serve stale data"`
 	Latency   time.Duration `setting:"kube-apiserver.latency" about:"how long the API server takes to answer a request; 1s models an overloaded server"`
 	Watch     time.Duration `setting:"kube-apiserver.watchLatency" about:"how long a watch event takes from the API server to an informer's cache"`
@@ -60,7 +60,7 @@ var apiSettings = standin.Settings(struct {
 	Protobuf  bool          `setting:"kube-apiserver.protobuf" about:"whether the API server answers in protobuf to clients that prefer it, as a real one does; otherwise they get JSON"`
 }{1, latency.Request, latency.Watch, false, false, false})
 
-var profileSetting = standin.Setting{Key: latency.Profile, Default: "usual", Check: latency.CheckProfile,
+var profileSetting = fakekit.Setting{Key: latency.Profile, Default: "usual", Check: latency.CheckProfile,
 	About: "fast, usual or loaded: the default latencies of all cluster components; individual settings override them"}
 
 const apiLatency, watchLatency = "kube-apiserver.latency", "kube-apiserver.watchLatency"
@@ -124,12 +124,12 @@ func (s *simulator) Subjects() []run.RunnableController {
 }
 
 // Settings implements the method of run.Simulator.
-func (s *simulator) Settings() []standin.Setting {
+func (s *simulator) Settings() []fakekit.Setting {
 	all := append(slices.Concat(apiSettings, clientSettings, pollingSettings), profileSetting)
 	for _, d := range s.fakes {
 		all = append(all, d.Settings...)
 	}
-	slices.SortFunc(all, func(a, b standin.Setting) int { return cmp.Compare(a.Key, b.Key) })
+	slices.SortFunc(all, func(a, b fakekit.Setting) int { return cmp.Compare(a.Key, b.Key) })
 	return all
 }
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/polling"
@@ -89,7 +89,7 @@ func NewWorld(s *run.Story, variant string, start time.Time, o Options) (*Simula
 		}
 	}
 	var err error
-	host := standin.Host{Gate: w.gate(), API: w.API}
+	host := fakekit.Host{Gate: w.gate(), API: w.API}
 	if w.cluster, err = cluster.New(host, story.fakes, story.activeFakes, story.settings()); err != nil {
 		return nil, fmt.Errorf("%s: %w", story.Metadata.Name, err)
 	}

@@ -4,7 +4,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/eviction"
@@ -24,17 +24,17 @@ func refuses(state simulator.State, object map[string]any) (reason string) {
 	if object["kind"] != facts.KindMigration {
 		return ""
 	}
-	namespace, machine := standin.String(object, "metadata", "namespace"), standin.String(object, "spec", "vmiName")
+	namespace, machine := fakekit.String(object, "metadata", "namespace"), fakekit.String(object, "spec", "vmiName")
 	conflict := ""
 	for _, other := range state.List(facts.KindMigration, namespace) {
 		switch {
-		case other.Ref().Name == standin.String(object, "metadata", "name"):
+		case other.Ref().Name == fakekit.String(object, "metadata", "name"):
 			if spec, given := object["spec"]; given && !jsonobj.Equal(spec, other.Content()["spec"]) {
 				return "KubeVirt's migration-update-validator denies it: the spec of a migration cannot be changed; create another migration instead"
 			}
 			return ""
-		case facts.Final(standin.String(other.Content(), "status", "phase")):
-		case standin.String(other.Content(), "metadata", "labels", facts.LabelVMIName) == machine:
+		case facts.Final(fakekit.String(other.Content(), "status", "phase")):
+		case fakekit.String(other.Content(), "metadata", "labels", facts.LabelVMIName) == machine:
 			conflict = fmt.Sprintf("the migration %s of the machine %s has not ended", other.Ref().Key(), machine)
 		}
 	}
@@ -56,7 +56,7 @@ func whyImmovable(state simulator.State, namespace, name string) string {
 			return fmt.Sprintf("the VMI %q has ended", name)
 		case vmi.Has(string(kubevirtv1.VirtualMachineInstanceIsMigratable), "False"):
 			why := fmt.Sprintf("the VMI %q cannot migrate: its condition LiveMigratable is False", name)
-			if message := standin.String(vmi.Condition(string(kubevirtv1.VirtualMachineInstanceIsMigratable)), "message"); message != "" {
+			if message := fakekit.String(vmi.Condition(string(kubevirtv1.VirtualMachineInstanceIsMigratable)), "message"); message != "" {
 				why += " (" + message + ")"
 			}
 			return why

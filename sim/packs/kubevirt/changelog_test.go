@@ -3,7 +3,7 @@ package kubevirt_test
 import (
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -31,7 +31,7 @@ func (w *world) recordChanges() *changeLog {
 			c.differ("shows ", field(before, "status", "printableStatus"), field(after, "status", "printableStatus"))
 		case facts.KindVMI:
 			c.life("instance", before, after)
-		case standin.KindPod:
+		case fakekit.KindPod:
 			c.life("pod", before, after)
 		}
 	})
@@ -65,7 +65,7 @@ func (c *changeLog) add(line string) {
 
 // field returns the string at path, or "-" if there is none.
 func field(content map[string]any, path ...string) string {
-	if s := standin.String(content, path...); s != "" {
+	if s := fakekit.String(content, path...); s != "" {
 		return s
 	}
 	return "-"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -40,7 +40,7 @@ spec: {runStrategy: Manual, template: {spec: {domain: {devices: {}}}}}
 status: {stateChangeRequests: [{action: Stop, uid: vmi-1}, {action: Start}]}
 `)
 	vm := facts.ReadVM(r)
-	found := []any{vm.UID, vm.Key(), vm.WithoutFinalizer("a/b"), facts.StateChanges(vm.Content()), standin.ControllerRef("kubevirt.io/v1", &vm.Meta)["kind"]}
+	found := []any{vm.UID, vm.Key(), vm.WithoutFinalizer("a/b"), facts.StateChanges(vm.Content()), fakekit.ControllerRef("kubevirt.io/v1", &vm.Meta)["kind"]}
 	want := []any{"kvm", "default/vm", []any{"c/d"}, []facts.StateChange{{Action: "Stop", UID: "vmi-1"}, {Action: "Start"}}, "VirtualMachine"}
 	if diff := cmp.Diff(want, found); diff != "" {
 		t.Errorf("facts (-want +found):\n%s", diff)

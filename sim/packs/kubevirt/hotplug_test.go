@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -35,16 +35,16 @@ func removeVolume(name string) string { return "{removeVolumeOptions: {name: " +
 
 func (w *world) requestVolumes(at time.Duration, requests ...string) {
 	w.At(at, "request", func() {
-		w.Patch(facts.KindVM, theVMI, standin.Status, "status: {volumeRequests: ["+strings.Join(requests, ", ")+"]}")
+		w.Patch(facts.KindVM, theVMI, fakekit.Status, "status: {volumeRequests: ["+strings.Join(requests, ", ")+"]}")
 	})
 }
 
 // attachments describes the attachment pods, as in "node-a:a+b:Running". It omits the pods that have no node yet.
 func (w *world) attachments() string {
 	var pods []string
-	for _, stored := range w.API.List(standin.KindPod, "default") {
+	for _, stored := range w.API.List(fakekit.KindPod, "default") {
 		if pod := facts.ReadPod(stored); pod.Label(facts.LabelApp) == "hotplug-disk" && pod.NodeName != "" {
-			claims := strings.ReplaceAll(strings.Join(standin.ClaimsOf(stored), "+"), "default/", "")
+			claims := strings.ReplaceAll(strings.Join(fakekit.ClaimsOf(stored), "+"), "default/", "")
 			pods = append(pods, fmt.Sprintf("%s:%s:%s", pod.NodeName, claims, pod.Phase))
 		}
 	}
@@ -54,7 +54,7 @@ func (w *world) attachments() string {
 
 // targetAttachment returns the attachment pod that a migration has created.
 func (w *world) targetAttachment() *facts.Pod {
-	for _, stored := range w.API.List(standin.KindPod, "default") {
+	for _, stored := range w.API.List(fakekit.KindPod, "default") {
 		if pod := facts.ReadPod(stored); pod.Label(facts.LabelApp) == "hotplug-disk" && pod.Label(facts.LabelMigrationUID) != "" {
 			return pod
 		}
@@ -66,18 +66,18 @@ func (w *world) targetAttachment() *facts.Pod {
 // volumes describes the statuses of the VMI's volumes, as in "a:Ready:sda".
 func (w *world) volumes() string {
 	var all []string
-	for _, status := range standin.Items(w.Object(facts.KindVMI, theVMI), "status", "volumeStatus") {
+	for _, status := range fakekit.Items(w.Object(facts.KindVMI, theVMI), "status", "volumeStatus") {
 		all = append(all, strings.TrimSuffix(fmt.Sprintf("%s:%s:%s", status["name"], status["phase"], status["target"]), ":"))
 	}
 	return strings.Join(all, " ")
 }
 
 func (w *world) instancePhase() string {
-	return standin.String(w.Object(facts.KindVMI, theVMI), "status", "phase")
+	return fakekit.String(w.Object(facts.KindVMI, theVMI), "status", "phase")
 }
 
 func (w *world) migratable() string {
-	return standin.String(standin.Condition(w.Object(facts.KindVMI, theVMI), "LiveMigratable"), "status")
+	return fakekit.String(fakekit.Condition(w.Object(facts.KindVMI, theVMI), "LiveMigratable"), "status")
 }
 
 // A volumeScenario runs a VM whose template has the hot-plugged volume "a". The claims "a" and "b" are shared.
@@ -139,8 +139,8 @@ func TestHotPluggedVolumes(t *testing.T) {
 		check: func(t *testing.T, w *world) {
 			vm := w.Object(facts.KindVM, theVMI)
 			equal(t, "volumes", "a:Ready:sda b:Ready:sdb", w.volumes())
-			equal(t, "volumes of the template", 2, len(standin.Items(vm, "spec", "template", "spec", "volumes")))
-			equal(t, "RestartRequired", "", standin.String(standin.Condition(vm, "RestartRequired"), "status"))
+			equal(t, "volumes of the template", 2, len(fakekit.Items(vm, "spec", "template", "spec", "volumes")))
+			equal(t, "RestartRequired", "", fakekit.String(fakekit.Condition(vm, "RestartRequired"), "status"))
 			w.want(t, facts.KindVM, theVMI, nil, "status", "volumeRequests")
 		},
 	}, {
@@ -194,21 +194,21 @@ func TestHotPluggedVolumes(t *testing.T) {
 			"Running | node-b:a:Running", "Succeeded | node-b:a:Running"},
 		check: func(t *testing.T, w *world) {
 			uid := w.targetAttachment().UID
-			status := standin.Items(w.Object(facts.KindVMI, theVMI), "status", "volumeStatus")[0]
+			status := fakekit.Items(w.Object(facts.KindVMI, theVMI), "status", "volumeStatus")[0]
 			equal(t, "attachment pods", "node-b:a:Running", w.attachments())
-			equal(t, "pod of the volume", uid, standin.String(status, "hotplugVolume", "attachPodUID"))
+			equal(t, "pod of the volume", uid, fakekit.String(status, "hotplugVolume", "attachPodUID"))
 			w.want(t, facts.KindVMI, theVMI, uid, "status", "migrationState", "targetAttachmentPodUID")
 		},
 	}, {
 		name: "a migration fails with its attachment pod",
 		do: migrate(facts.PhaseScheduling, func(w *world) {
-			w.Patch(standin.KindPod, w.targetAttachment().Key(), standin.Status, "status: {phase: Failed}")
+			w.Patch(fakekit.KindPod, w.targetAttachment().Key(), fakekit.Status, "status: {phase: Failed}")
 		}),
 		observe: observers{(*world).phase}, from: started,
 		want: []string{"", "Pending", "Scheduling", "Failed"},
 	}, {
 		name:    "no hand-over without the attachment pod",
-		do:      migrate(facts.PhaseScheduled, func(w *world) { w.Delete(standin.KindPod, w.targetAttachment().Key()) }),
+		do:      migrate(facts.PhaseScheduled, func(w *world) { w.Delete(fakekit.KindPod, w.targetAttachment().Key()) }),
 		observe: observers{(*world).phase}, from: started,
 		want: []string{"", "Pending", "Scheduling", "Scheduled"},
 	}} {

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -38,7 +38,7 @@ var interferenceScenarios = []*scenario{
 			"4.094s TargetReady", "4.107s Running", "4.12s Failed"}},
 	{name: "instance deleted in Scheduling", during: facts.PhaseScheduling, do: func(w *world) { w.Delete(facts.KindVMI, theVMI) },
 		phases: []string{"1.026s Pending", "1.052s Scheduling"}, check: checkOrphaned},
-	{name: "source pod deleted in Running", during: facts.PhaseRunning, do: func(w *world) { w.Delete(standin.KindPod, "default/source") },
+	{name: "source pod deleted in Running", during: facts.PhaseRunning, do: func(w *world) { w.Delete(fakekit.KindPod, "default/source") },
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "3.563s Scheduled", "3.589s PreparingTarget",
 			"4.094s TargetReady", "4.107s Running", "5.124s Failed"},
 		check: func(t *testing.T, w *world) { w.want(t, facts.KindVMI, theVMI, "Succeeded", "status", "phase") }},
@@ -46,7 +46,7 @@ var interferenceScenarios = []*scenario{
 	// (kubevirt/kubevirt#7787).
 	{name: "cancelled before the cache has the target pod", before: func(w *world) {
 		w.when(func() bool { return w.target() != nil }, func() {
-			w.Engine.Lag("virt-controller", standin.KindPod, "", time.Second)
+			w.Engine.Lag("virt-controller", fakekit.KindPod, "", time.Second)
 			cancel(w)
 		})
 	}, noNetwork: true, phases: []string{"1.026s Pending", "1.052s Failed", "1.065s -"}, check: func(t *testing.T, w *world) {

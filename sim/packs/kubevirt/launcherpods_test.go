@@ -7,10 +7,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
-	"github.com/vmreplay/vmreplay/sim/cluster/latency"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubelet"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/launcherpods"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"
 )
@@ -35,7 +35,7 @@ func onKubelets(t *testing.T, pod string) (*clustertest.Stage, virthandler.Launc
 		t.Fatal(err)
 	}
 	l := launcherpods.On(k)
-	l.OnExit(func(*standin.Pod, bool) {})
+	l.OnExit(func(*fakekit.Pod, bool) {})
 	return s, l
 }
 
@@ -68,7 +68,7 @@ func TestMachineWait(t *testing.T) {
 			if got := r.Deeds("no machine after"); len(got) != c.waits {
 				t.Errorf("want %d timers, found %v", c.waits, got)
 			}
-			if got := standin.String(r.Object("Pod", "default/one"), "status", "phase"); got != c.phase {
+			if got := fakekit.String(r.Object("Pod", "default/one"), "status", "phase"); got != c.phase {
 				t.Errorf("want phase %q, found %q", c.phase, got)
 			}
 		})

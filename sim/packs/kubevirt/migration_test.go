@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
@@ -45,11 +45,11 @@ var happyScenarios = []*scenario{
 func checkSucceeded(t *testing.T, w *world) {
 	w.want(t, facts.KindVMI, theVMI, "node-b", "status", "nodeName")
 	w.want(t, facts.KindVMI, theVMI, map[string]any{facts.LabelNodeName: "node-b", "app": "web"}, "metadata", "labels")
-	w.want(t, standin.KindPod, "default/source", "Succeeded", "status", "phase")
+	w.want(t, fakekit.KindPod, "default/source", "Succeeded", "status", "phase")
 	w.want(t, facts.KindMigration, theMigration, nil, "metadata", "finalizers")
 	// The VMI's full migrationState is copied to the migration in the reconcile after the phase
 	// becomes final.
-	state := standin.Field(w.Object(facts.KindVMI, theVMI), "status", "migrationState")
+	state := fakekit.Field(w.Object(facts.KindVMI, theVMI), "status", "migrationState")
 	w.want(t, facts.KindMigration, theMigration, state, "status", "migrationState")
 	row := northbound.Row{Name: thePort, ExternalIDs: map[string]string{"pod": theVMI},
 		Options: map[string]string{"requested-chassis": "node-b"}, Chassis: "node-b"}
@@ -70,19 +70,19 @@ func TestCompletionOrder(t *testing.T) {
 	}
 	state := func(field string) func() bool {
 		return func() bool {
-			return standin.Field(w.Object(facts.KindVMI, theVMI), "status", "migrationState", field) != nil
+			return fakekit.Field(w.Object(facts.KindVMI, theVMI), "status", "migrationState", field) != nil
 		}
 	}
 	note("target address", state("targetNodeAddress"))
 	note("start", state("startTimestamp"))
 	note("domain ready", state("targetNodeDomainReadyTimestamp"))
 	note("node name", func() bool {
-		return standin.String(w.Object(facts.KindVMI, theVMI), "status", "nodeName") == "node-b"
+		return fakekit.String(w.Object(facts.KindVMI, theVMI), "status", "nodeName") == "node-b"
 	})
 	note("completed", state("completed"))
 	note("Succeeded", func() bool { return w.phase() == facts.PhaseSucceeded })
 	note("source pod Succeeded", func() bool {
-		return standin.String(w.Object(standin.KindPod, "default/source"), "status", "phase") == facts.PhaseSucceeded
+		return fakekit.String(w.Object(fakekit.KindPod, "default/source"), "status", "phase") == facts.PhaseSucceeded
 	})
 	w.Engine.Advance(time.Minute)
 	want := []string{"4.081s target address", "4.085s start", "14.086s domain ready", "14.09s node name",
@@ -105,7 +105,7 @@ func TestWhatControllersSeeInScheduling(t *testing.T) {
 		// The VMI has no state for this migration yet.
 		w.want(t, facts.KindVMI, theVMI, nil, "status", "migrationState")
 		// The pod is already bound, as measured: binding at about 43 ms, Scheduling at about 44 ms.
-		if got := standin.String(w.target().Content(), "spec", "nodeName"); got != "node-b" {
+		if got := fakekit.String(w.target().Content(), "spec", "nodeName"); got != "node-b" {
 			t.Errorf("want the target pod bound to node-b, found %q", got)
 		}
 	})
@@ -142,7 +142,7 @@ spec:
 	if pod == nil {
 		t.Fatal("want a target pod, found none")
 	}
-	uid := standin.String(w.Object(facts.KindMigration, theMigration), "metadata", "uid")
+	uid := fakekit.String(w.Object(facts.KindMigration, theMigration), "metadata", "uid")
 	for _, c := range []struct {
 		name string
 		want any
@@ -161,15 +161,15 @@ spec:
 			"labelSelector": map[string]any{"matchLabels": map[string]any{"kubevirt.io/created-by": "vmi-1"}}}},
 			[]string{"spec", "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution"}},
 	} {
-		if diff := cmp.Diff(c.want, standin.Field(pod.Content(), c.path...)); diff != "" {
+		if diff := cmp.Diff(c.want, fakekit.Field(pod.Content(), c.path...)); diff != "" {
 			t.Errorf("%s (-want +found):\n%s", c.name, diff)
 		}
 	}
-	compute := standin.Items(pod.Content(), "spec", "containers")[0]
-	if diff := cmp.Diff(map[string]any{"cpu": "400m", "memory": "1338Mi"}, standin.Field(compute, "resources", "requests")); diff != "" {
+	compute := fakekit.Items(pod.Content(), "spec", "containers")[0]
+	if diff := cmp.Diff(map[string]any{"cpu": "400m", "memory": "1338Mi"}, fakekit.Field(compute, "resources", "requests")); diff != "" {
 		t.Errorf("requests (-want +found):\n%s", diff)
 	}
-	if standin.String(compute, "image") != "launcher:v1" {
+	if fakekit.String(compute, "image") != "launcher:v1" {
 		t.Errorf("want the source's image launcher:v1, found %q", compute["image"])
 	}
 }
@@ -209,7 +209,7 @@ func TestScheduleReachesFakes(t *testing.T) {
 	w = newWorld(t, nil, late)
 	w.startKubeOVN()
 	phases := w.Watch(facts.KindMigration, theMigration, "status", "phase")
-	nodes := w.Watch(standin.KindPod, pod, "spec", "nodeName")
+	nodes := w.Watch(fakekit.KindPod, pod, "spec", "nodeName")
 	w.createMigration(time.Second, "migration", nil)
 	w.Engine.Advance(time.Minute)
 	if unapplied := w.Engine.Unapplied(); len(unapplied) > 0 {

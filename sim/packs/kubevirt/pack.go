@@ -7,7 +7,7 @@ package kubevirt
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
@@ -20,7 +20,7 @@ func Pack() simulator.Pack {
 		Name:     "kubevirt",
 		Kinds:    facts.Kinds(),
 		Funcs:    map[string]string{facts.KindVM: "vm", facts.KindVMI: "vmi", facts.KindMigration: "vmim"},
-		StandIns: []standin.Definition{virtcontroller.StandIn, virthandler.StandIn},
+		StandIns: []fakekit.Definition{virtcontroller.StandIn, virthandler.StandIn},
 		Protects: protects,
 		Refuses:  refuses,
 

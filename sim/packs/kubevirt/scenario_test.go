@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -105,7 +105,7 @@ func (w *world) when(is func() bool, do func()) {
 // want checks one field of an object. A nil value means that the field must be unset.
 func (w *world) want(t *testing.T, kind, key string, want any, path ...string) {
 	t.Helper()
-	if diff := cmp.Diff(want, standin.Field(w.Object(kind, key), path...)); diff != "" {
+	if diff := cmp.Diff(want, fakekit.Field(w.Object(kind, key), path...)); diff != "" {
 		t.Errorf("%s %s, %v (-want +found):\n%s", kind, key, path, diff)
 	}
 }

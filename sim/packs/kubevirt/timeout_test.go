@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -27,7 +27,7 @@ var timeoutScenarios = []*scenario{
 	// 10 s.
 	{name: "unschedulable, then uncordoned", before: cordonTarget,
 		during: facts.PhaseScheduling, do: func(w *world) {
-			w.At(10*time.Second, "uncordon", func() { w.Patch(standin.KindNode, "node-b", "", "spec: {unschedulable: null}") })
+			w.At(10*time.Second, "uncordon", func() { w.Patch(fakekit.KindNode, "node-b", "", "spec: {unschedulable: null}") })
 		},
 		phases: []string{"1.026s Pending", "1.052s Scheduling", "24.022s Scheduled", "24.048s PreparingTarget",
 			"24.553s TargetReady", "24.566s Running", "34.559s Succeeded"}},
@@ -37,7 +37,7 @@ func annotated(name, value string) map[string]any {
 	return map[string]any{"annotations": map[string]any{name: value}}
 }
 
-func cordonTarget(w *world) { w.Patch(standin.KindNode, "node-b", "", "spec: {unschedulable: true}") }
+func cordonTarget(w *world) { w.Patch(fakekit.KindNode, "node-b", "", "spec: {unschedulable: true}") }
 
 func checkDeadlock(t *testing.T, w *world) {
 	if w.target() != nil {
@@ -70,9 +70,9 @@ func checkUnschedulable(t *testing.T, w *world) {
 	found := ""
 	for _, step := range w.Engine.Trace().Steps {
 		for _, c := range step.Changes {
-			if c.Ref.Kind == standin.KindPod && c.After != nil {
-				if cond := standin.Condition(c.After.Content(), "PodScheduled"); standin.String(cond, "reason") == "Unschedulable" {
-					found = standin.String(cond, "message")
+			if c.Ref.Kind == fakekit.KindPod && c.After != nil {
+				if cond := fakekit.Condition(c.After.Content(), "PodScheduled"); fakekit.String(cond, "reason") == "Unschedulable" {
+					found = fakekit.String(cond, "message")
 				}
 			}
 		}

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 )
@@ -80,7 +80,7 @@ func startControllerVersion(t *testing.T, head bool, documents ...string) *clust
 }
 
 func phaseOf(s *clustertest.Stage, name string) string {
-	return standin.String(s.Object(facts.KindMigration, "default/"+name), "status", "phase")
+	return fakekit.String(s.Object(facts.KindMigration, "default/"+name), "status", "phase")
 }
 
 // oneReconcile is long enough for one reconcile and its writes, but too short for two.

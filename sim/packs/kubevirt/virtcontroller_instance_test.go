@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 )
@@ -102,10 +102,10 @@ func TestVirtControllerInstancePhases(t *testing.T) {
 			s := startControllerWith(t, virtcontroller.Options{}, c.docs...)
 			s.Engine.Advance(17 * time.Millisecond)
 			o := s.Object(facts.KindVMI, "default/vm")
-			if got := standin.String(o, "status", "phase"); got != c.want {
+			if got := fakekit.String(o, "status", "phase"); got != c.want {
 				t.Errorf("want %q, found %q; steps %v", c.want, got, s.Deeds())
 			}
-			if got := standin.String(standin.Condition(o, "PodScheduled"), "message"); got != c.cond && c.want != "Failed" {
+			if got := fakekit.String(fakekit.Condition(o, "PodScheduled"), "message"); got != c.cond && c.want != "Failed" {
 				t.Errorf("want PodScheduled %q, found %q", c.cond, got)
 			}
 			step, mustNot := strings.CutPrefix(c.step, "!")
@@ -121,8 +121,8 @@ func TestVirtControllerHandOff(t *testing.T) {
 	s := startControllerWith(t, virtcontroller.Options{}, unplacedVMI("Scheduling", "", ""), ownedPod(podRunning))
 	s.Engine.Advance(time.Second)
 	o := s.Object(facts.KindVMI, "default/vm")
-	found := []any{standin.String(o, "status", "nodeName"), standin.String(o, "metadata", "labels", "kubevirt.io/nodeName"),
-		standin.Map(o, "status", "activePods"), standin.String(s.Object(standin.KindPod, "default/launcher"), "metadata", "labels", "kubevirt.io/nodeName")}
+	found := []any{fakekit.String(o, "status", "nodeName"), fakekit.String(o, "metadata", "labels", "kubevirt.io/nodeName"),
+		fakekit.Map(o, "status", "activePods"), fakekit.String(s.Object(fakekit.KindPod, "default/launcher"), "metadata", "labels", "kubevirt.io/nodeName")}
 	want := []any{"node-a", "node-a", map[string]any{"launcher": "node-a"}, "node-a"}
 	if diff := cmp.Diff(want, found); diff != "" {
 		t.Errorf("node name, label, active pods, the pod's label (-want +found):\n%s", diff)
@@ -136,10 +136,10 @@ func TestVirtControllerFinalizer(t *testing.T) {
 	s := startControllerWith(t, virtcontroller.Options{}, doc, ownedPod("phase: Failed"))
 	s.Engine.Advance(time.Second)
 	want := []any{"kubevirt.io/foregroundDeleteVirtualMachine"}
-	if diff := cmp.Diff(want, standin.Field(s.Object(facts.KindVMI, "default/vm"), "metadata", "finalizers")); diff != "" {
+	if diff := cmp.Diff(want, fakekit.Field(s.Object(facts.KindVMI, "default/vm"), "metadata", "finalizers")); diff != "" {
 		t.Errorf("finalizers while the pod is there (-want +found):\n%s", diff)
 	}
-	s.Patch(standin.KindPod, "default/launcher", "", "metadata: {finalizers: null}")
+	s.Patch(fakekit.KindPod, "default/launcher", "", "metadata: {finalizers: null}")
 	s.Engine.Advance(2 * time.Second)
 	if o := s.Object(facts.KindVMI, "default/vm"); o != nil {
 		t.Errorf("want the instance gone, found %v", o["metadata"])
@@ -167,8 +167,8 @@ func TestVirtControllerReady(t *testing.T) {
 			}
 			s := startControllerWith(t, virtcontroller.Options{}, docs...)
 			s.Engine.Advance(oneReconcile)
-			r := standin.Condition(s.Object(facts.KindVMI, "default/vm"), "Ready")
-			if got := standin.String(r, "status") + " " + standin.String(r, "reason"); got != c.want {
+			r := fakekit.Condition(s.Object(facts.KindVMI, "default/vm"), "Ready")
+			if got := fakekit.String(r, "status") + " " + fakekit.String(r, "reason"); got != c.want {
 				t.Errorf("want %q, found %q", c.want, got)
 			}
 		})

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 )
@@ -32,9 +32,9 @@ func TestVirtControllerLostEvent(t *testing.T) {
 			s.Engine.Advance(3 * time.Millisecond)
 			s.Engine.Hold("virt-controller", facts.KindVMI, "")
 			// An early event enqueues the key while the expectation is still unsatisfied.
-			s.At(20*time.Millisecond, "poke", func() { s.Patch(standin.KindPod, "default/launcher", "", "metadata: {labels: {a: b}}") })
+			s.At(20*time.Millisecond, "poke", func() { s.Patch(fakekit.KindPod, "default/launcher", "", "metadata: {labels: {a: b}}") })
 			if c.poke > 0 {
-				s.At(c.poke, "poke", func() { s.Patch(standin.KindPod, "default/launcher", "", "metadata: {labels: {a: c}}") })
+				s.At(c.poke, "poke", func() { s.Patch(fakekit.KindPod, "default/launcher", "", "metadata: {labels: {a: c}}") })
 			}
 			s.Engine.Advance(8 * time.Minute)
 			// The second write conflicts, because the cache does not have the first.
@@ -70,7 +70,7 @@ func TestVirtControllerFailedPods(t *testing.T) {
 			s := startControllerWith(t, virtcontroller.Options{Stock: c.stock}, docs...)
 			s.Engine.Advance(time.Second)
 			var left []string
-			for _, o := range s.API.List(standin.KindPod, "default") {
+			for _, o := range s.API.List(fakekit.KindPod, "default") {
 				left = append(left, o.Ref().Name)
 			}
 			if diff := cmp.Diff(c.want, left); diff != "" {
@@ -86,11 +86,11 @@ func TestVirtControllerContainerName(t *testing.T) {
 	for stock, want := range map[bool]string{false: "d8v-compute", true: "compute"} {
 		s := startControllerWith(t, virtcontroller.Options{Stock: stock}, unplacedVMI("Pending", "", ""))
 		s.Engine.Advance(time.Second)
-		pods := s.API.List(standin.KindPod, "default")
+		pods := s.API.List(fakekit.KindPod, "default")
 		if len(pods) != 1 {
 			t.Fatalf("stock=%v: want one pod, found %d", stock, len(pods))
 		}
-		if got := standin.String(standin.Items(pods[0].Content(), "spec", "containers")[0], "name"); got != want {
+		if got := fakekit.String(fakekit.Items(pods[0].Content(), "spec", "containers")[0], "name"); got != want {
 			t.Errorf("stock=%v: want the container %q, found %q", stock, want, got)
 		}
 	}
@@ -122,13 +122,13 @@ status: {conditions: [{type: Ready, status: "True"}]}
 			s := startControllerWith(t, virtcontroller.Options{}, unplacedVMI("Running", "", ", nodeName: node-a"), ownedPod(podRunning), node)
 			phases := s.Watch(facts.KindVMI, "default/vm", "status", "phase")
 			*phases = nil
-			s.At(time.Minute, "lose", func() { s.Patch(standin.KindNode, "node-a", standin.Status, notReady) })
+			s.At(time.Minute, "lose", func() { s.Patch(fakekit.KindNode, "node-a", fakekit.Status, notReady) })
 			if c.ended > 0 {
-				s.At(c.ended, "end", func() { s.Patch(standin.KindPod, "default/launcher", standin.Status, "status: {phase: Failed}") })
+				s.At(c.ended, "end", func() { s.Patch(fakekit.KindPod, "default/launcher", fakekit.Status, "status: {phase: Failed}") })
 			}
 			if c.back > 0 {
 				s.At(c.back, "back", func() {
-					s.Patch(standin.KindNode, "node-a", standin.Status, `status: {conditions: [{type: Ready, status: "True"}]}`)
+					s.Patch(fakekit.KindNode, "node-a", fakekit.Status, `status: {conditions: [{type: Ready, status: "True"}]}`)
 				})
 			}
 			s.Engine.Advance(time.Hour)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -17,7 +17,7 @@ import (
 func TestVirtControllerExpectations(t *testing.T) {
 	s := startController(t, vmi("vm", "Running", ""), source("vm"), mig("vm", "Pending", ""))
 	s.Engine.Advance(10 * time.Millisecond)
-	rule := s.Engine.Hold("virt-controller", standin.KindPod, "")
+	rule := s.Engine.Hold("virt-controller", fakekit.KindPod, "")
 	poke := func(at time.Duration) {
 		s.At(at, "poke", func() {
 			s.Patch(facts.KindMigration, "default/vm", "", `metadata: {labels: {poke: "`+at.String()+`"}}`)
@@ -50,7 +50,7 @@ metadata: {name: vm, namespace: default, finalizers: [x/y]}
 spec: {vmiName: vm}
 `)
 	s.Engine.Advance(oneReconcile)
-	meta := standin.Map(s.Object(facts.KindMigration, "default/vm"), "metadata")
+	meta := fakekit.Map(s.Object(facts.KindMigration, "default/vm"), "metadata")
 	found := map[string]any{"labels": meta["labels"], "annotations": meta["annotations"], "finalizers": meta["finalizers"]}
 	want := map[string]any{
 		"labels":      map[string]any{"kubevirt.io/vmi-name": "vm"},
@@ -91,11 +91,11 @@ func TestVirtControllerStatusConflict(t *testing.T) {
 func TestEndTakesTwoReconciles(t *testing.T) {
 	s := startController(t, vmi("vm", "Failed", ""), source("vm"), mig("vm", "Pending", ""))
 	s.Engine.Advance(oneReconcile)
-	if o := s.Object(facts.KindMigration, "default/vm"); phaseOf(s, "vm") != facts.PhaseFailed || standin.Field(o, "metadata", "finalizers") == nil {
+	if o := s.Object(facts.KindMigration, "default/vm"); phaseOf(s, "vm") != facts.PhaseFailed || fakekit.Field(o, "metadata", "finalizers") == nil {
 		t.Errorf("want Failed with the finalizer after one reconcile, found %v", o["metadata"])
 	}
 	s.Engine.Advance(2 * oneReconcile)
-	if o := s.Object(facts.KindMigration, "default/vm"); standin.Field(o, "metadata", "finalizers") != nil {
+	if o := s.Object(facts.KindMigration, "default/vm"); fakekit.Field(o, "metadata", "finalizers") != nil {
 		t.Errorf("want no finalizer after two reconciles, found %v", o["metadata"])
 	}
 }
@@ -132,26 +132,26 @@ func TestVirtControllerInstance(t *testing.T) {
 		s := startController(t, vmi("vm", "Running", ""), source("vm"), done)
 		s.Engine.Advance(time.Second)
 		want := map[string]any{"source-vm": "node-a", "done-vm": "node-a"}
-		if diff := cmp.Diff(want, standin.Map(s.Object(facts.KindVMI, "default/vm"), "status", "activePods")); diff != "" {
+		if diff := cmp.Diff(want, fakekit.Map(s.Object(facts.KindVMI, "default/vm"), "status", "activePods")); diff != "" {
 			t.Errorf("active pods (-want +found):\n%s", diff)
 		}
 	})
 	t.Run("the readiness gate opens", func(t *testing.T) {
 		s := startController(t, vmi("vm", "Running", ""), gated)
 		s.Engine.Advance(time.Second)
-		c := standin.Condition(s.Object(standin.KindPod, "default/source-vm"), facts.GateUnpaused)
-		if standin.String(c, "status") != "True" {
+		c := fakekit.Condition(s.Object(fakekit.KindPod, "default/source-vm"), facts.GateUnpaused)
+		if fakekit.String(c, "status") != "True" {
 			t.Errorf("want the gate open, found %v", c)
 		}
 	})
 	t.Run("its pod is gone", func(t *testing.T) {
 		s := startController(t, vmi("vm", "Running", ""), source("vm"))
 		s.At(time.Second, "kill", func() {
-			s.Patch(standin.KindPod, "default/source-vm", standin.Status, "status: {phase: Failed}")
-			s.Delete(standin.KindPod, "default/source-vm")
+			s.Patch(fakekit.KindPod, "default/source-vm", fakekit.Status, "status: {phase: Failed}")
+			s.Delete(fakekit.KindPod, "default/source-vm")
 		})
 		s.Engine.Advance(2 * time.Second)
-		if got := standin.String(s.Object(facts.KindVMI, "default/vm"), "status", "phase"); got != facts.PhaseFailed {
+		if got := fakekit.String(s.Object(facts.KindVMI, "default/vm"), "status", "phase"); got != facts.PhaseFailed {
 			t.Errorf("want Failed, found %q", got)
 		}
 	})

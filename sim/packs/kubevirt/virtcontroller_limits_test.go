@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -45,7 +45,7 @@ func TestParallelMigrations(t *testing.T) {
 			// starts at its next requeue.
 			s.At(3*time.Second, "end", func() {
 				if len(c.busy) > 0 {
-					s.Patch(facts.KindMigration, "default/busy0", standin.Status, "status: {phase: Failed}")
+					s.Patch(facts.KindMigration, "default/busy0", fakekit.Status, "status: {phase: Failed}")
 				}
 			})
 			s.Engine.Advance(8 * time.Second)
@@ -72,7 +72,7 @@ func TestVirtControllerWaitsBeforeTarget(t *testing.T) {
 	}{
 		{"two active pods: again every second", []string{vmi("vm", "Running", ""), source("vm"), second, mig("vm", "Pending", "")}, 4 * time.Second,
 			func(s *clustertest.Stage) {
-				s.At(2500*time.Millisecond, "end", func() { s.Patch(standin.KindPod, "default/another-vm", standin.Status, "status: {phase: Succeeded}") })
+				s.At(2500*time.Millisecond, "end", func() { s.Patch(fakekit.KindPod, "default/another-vm", fakekit.Status, "status: {phase: Succeeded}") })
 			}, []string{"3.043s virt-controller: create Pod default/virt-launcher-vm- #1"}},
 		{"a completed pod does not count (kubevirt#12773)", []string{vmi("vm", "Running", ""), source("vm"),
 			strings.ReplaceAll(second, "phase: Running", "phase: Succeeded"), mig("vm", "Pending", "")}, time.Second,

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 )
@@ -50,10 +50,10 @@ const (
 func changed(old, now string) string { return strings.Replace(startedTemplate, old, now, 1) }
 
 func conditionOf(s *clustertest.Stage, kind, condition string, fields ...string) string {
-	c := standin.Condition(s.Object(kind, "default/vm"), condition)
+	c := fakekit.Condition(s.Object(kind, "default/vm"), condition)
 	var out []string
 	for _, f := range fields {
-		out = append(out, standin.String(c, f))
+		out = append(out, fakekit.String(c, f))
 	}
 	return strings.Join(out, " ")
 }
@@ -88,10 +88,10 @@ func TestVirtControllerHotplug(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			s := startControllerWith(t, virtcontroller.Options{}, kvm(c.template, c.phase, c.conditions, c.state)...)
 			s.Engine.Advance(time.Second)
-			domain := standin.Map(s.Object(facts.KindVMI, "default/vm"), "spec", "domain")
-			sockets, _ := standin.Int(domain, "cpu", "sockets")
-			found := []any{sockets, standin.String(domain, "resources", "requests", "cpu"), standin.String(domain, "memory", "guest"),
-				standin.String(domain, "resources", "requests", "memory"),
+			domain := fakekit.Map(s.Object(facts.KindVMI, "default/vm"), "spec", "domain")
+			sockets, _ := fakekit.Int(domain, "cpu", "sockets")
+			found := []any{sockets, fakekit.String(domain, "resources", "requests", "cpu"), fakekit.String(domain, "memory", "guest"),
+				fakekit.String(domain, "resources", "requests", "memory"),
 				conditionOf(s, facts.KindVM, "RestartRequired", "message"), conditionOf(s, facts.KindVM, "Failure", "reason")}
 			want := []any{c.sockets, c.cpu, c.guest, c.memory, c.required, c.failure}
 			if diff := cmp.Diff(want, found); diff != "" {
@@ -115,7 +115,7 @@ func TestVirtControllerLiveUpdateOrder(t *testing.T) {
 				return
 			}
 			for _, field := range []string{"affinity", "nodeSelector", "tolerations"} {
-				if !standin.Equal(standin.Field(c.Before.Content(), "spec", field), standin.Field(c.After.Content(), "spec", field)) {
+				if !fakekit.Equal(fakekit.Field(c.Before.Content(), "spec", field), fakekit.Field(c.After.Content(), "spec", field)) {
 					seen = append(seen, s.Engine.Elapsed().String()+" "+field)
 				}
 			}
@@ -129,7 +129,7 @@ func TestVirtControllerLiveUpdateOrder(t *testing.T) {
 		template := strings.Replace(placed, "sockets: 2", "sockets: 4", 1)
 		s := startControllerWith(t, virtcontroller.Options{Stock: true}, kvm(template, "Running", migratable+`, {type: HotVCPUChange, status: "True"}`, "")...)
 		s.Engine.Advance(time.Second)
-		if standin.Map(s.Object(facts.KindVMI, "default/vm"), "spec", "nodeSelector") != nil {
+		if fakekit.Map(s.Object(facts.KindVMI, "default/vm"), "spec", "nodeSelector") != nil {
 			t.Errorf("want the placement kept back, found %v", patches(s))
 		}
 		if got := conditionOf(s, facts.KindVM, "Failure", "reason", "message"); got != "HotPlugCPUError handling CPU change request: another CPU hotplug is in progress" {
@@ -139,7 +139,7 @@ func TestVirtControllerLiveUpdateOrder(t *testing.T) {
 			s.Patch(facts.KindVMI, "default/vm", "", `status: {conditions: [{type: LiveMigratable, status: "True"}]}`)
 		})
 		s.Engine.Advance(4 * time.Second)
-		if standin.String(s.Object(facts.KindVMI, "default/vm"), "spec", "nodeSelector", "zone") != "one" || conditionOf(s, facts.KindVM, "Failure", "reason") != "" {
+		if fakekit.String(s.Object(facts.KindVMI, "default/vm"), "spec", "nodeSelector", "zone") != "one" || conditionOf(s, facts.KindVM, "Failure", "reason") != "" {
 			t.Errorf("want the placement and no failure, found %v", s.Object(facts.KindVM, "default/vm")["status"])
 		}
 	})
@@ -162,7 +162,7 @@ func TestVirtControllerLiveUpdateOrder(t *testing.T) {
 		docs[2] = strings.Replace(docs[2], "spec: {", "spec: {nodeSelector: {zone: one}, ", 1)
 		s := startControllerWith(t, virtcontroller.Options{}, docs...)
 		s.Engine.Advance(time.Second)
-		if got := standin.Field(s.Object(facts.KindVMI, "default/vm"), "spec", "nodeSelector"); got != nil {
+		if got := fakekit.Field(s.Object(facts.KindVMI, "default/vm"), "spec", "nodeSelector"); got != nil {
 			t.Errorf("want no nodeSelector, found %v", got)
 		}
 	})

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 )
@@ -42,13 +42,13 @@ func TestVirtControllerStartedInstance(t *testing.T) {
 		{"phase", "Pending", []string{"status", "phase"}},
 		{"revision", "revision-start-vm-kvm-3", []string{"status", "virtualMachineRevisionName"}},
 	} {
-		if diff := cmp.Diff(c.want, standin.Field(vmi, c.path...)); diff != "" {
+		if diff := cmp.Diff(c.want, fakekit.Field(vmi, c.path...)); diff != "" {
 			t.Errorf("%s (-want +found):\n%s", c.name, diff)
 		}
 	}
 	revision := s.Object(facts.KindRevision, "default/revision-start-vm-kvm-3")
-	spec := standin.Field(s.Object(facts.KindVM, "default/vm"), "spec")
-	if diff := cmp.Diff(spec, standin.Field(revision, "data", "spec")); diff != "" {
+	spec := fakekit.Field(s.Object(facts.KindVM, "default/vm"), "spec")
+	if diff := cmp.Diff(spec, fakekit.Field(revision, "data", "spec")); diff != "" {
 		t.Errorf("revision's spec (-want +found):\n%s", diff)
 	}
 }
@@ -74,7 +74,7 @@ func TestMachineExpectations(t *testing.T) {
 				s.At(at, "poke", func() { s.Patch(facts.KindVM, "default/vm", "", `metadata: {labels: {poke: "`+at.String()+`"}}`) })
 			}
 			s.Engine.Advance(2 * time.Minute)
-			if got := standin.String(s.Object(facts.KindVM, "default/vm"), "status", "printableStatus"); got != "Starting" {
+			if got := fakekit.String(s.Object(facts.KindVM, "default/vm"), "status", "printableStatus"); got != "Starting" {
 				t.Errorf("want the status written while the expectation is open, found %q", got)
 			}
 			s.Engine.Advance(6*time.Minute + time.Second)
@@ -112,10 +112,10 @@ status: {phase: Running, nodeName: node-a}
 		t.Run(c.name, func(t *testing.T) {
 			s := startControllerWith(t, virtcontroller.Options{}, strings.Replace(newKVM, "Always", "Manual", 1), orphan(c.owner), ownedPod(podRunning))
 			s.Engine.Advance(time.Second)
-			if got := standin.OwnerOf(s.Object(facts.KindVMI, "default/vm")).UID; got != c.want {
+			if got := fakekit.OwnerOf(s.Object(facts.KindVMI, "default/vm")).UID; got != c.want {
 				t.Errorf("want the owner %q, found %q", c.want, got)
 			}
-			if got := standin.String(s.Object(facts.KindVM, "default/vm"), "status", "printableStatus"); got != c.status {
+			if got := fakekit.String(s.Object(facts.KindVM, "default/vm"), "status", "printableStatus"); got != c.status {
 				t.Errorf("want %s, found %q", c.status, got)
 			}
 		})
@@ -130,8 +130,8 @@ func TestConditionsMirrored(t *testing.T) {
 	s := startControllerWith(t, virtcontroller.Options{Stock: true}, docs...)
 	s.Engine.Advance(time.Second)
 	var found []string
-	for _, c := range standin.Items(s.Object(facts.KindVM, "default/vm"), "status", "conditions") {
-		found = append(found, standin.String(c, "type")+"="+standin.String(c, "status")+" "+standin.String(c, "reason"))
+	for _, c := range fakekit.Items(s.Object(facts.KindVM, "default/vm"), "status", "conditions") {
+		found = append(found, fakekit.String(c, "type")+"="+fakekit.String(c, "status")+" "+fakekit.String(c, "reason"))
 	}
 	want := []string{"Ready=False PodConditionMissing", "LiveMigratable=True ", "Paused=True PausedByUser"}
 	if diff := cmp.Diff(want, found); diff != "" {

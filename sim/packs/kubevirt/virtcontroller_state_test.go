@@ -6,14 +6,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
 func TestFinalizerIsRemovedInASecondReconcile(t *testing.T) {
 	s := startController(t, vmi("vm", "Running", ", migrationState: {migrationUid: mig-vm, completed: true}"), source("vm"), mig("vm", "Succeeded", ""))
 	finalizers := func() any {
-		return standin.Field(s.Object(facts.KindMigration, "default/vm"), "metadata", "finalizers")
+		return fakekit.Field(s.Object(facts.KindMigration, "default/vm"), "metadata", "finalizers")
 	}
 	if s.Engine.Advance(oneReconcile); finalizers() == nil {
 		t.Error("want the first update to conflict with the status, found the finalizer gone")
@@ -28,7 +28,7 @@ func TestOnlyNewerVersionsFailATransferThatBegan(t *testing.T) {
 		const began = `, migrationState: {migrationUid: mig-vm, startTimestamp: "2030-01-01T00:00:00Z"}`
 		s := startControllerVersion(t, head, vmi("vm", "Running", began), source("vm"), mig("vm", "Failed", ""))
 		s.Engine.Advance(time.Second)
-		if failed := standin.Field(s.Object(facts.KindVMI, "default/vm"), "status", "migrationState", "failed") == true; failed != head {
+		if failed := fakekit.Field(s.Object(facts.KindVMI, "default/vm"), "status", "migrationState", "failed") == true; failed != head {
 			t.Errorf("newer version %t: the instance's state says failed: %t", head, failed)
 		}
 	}

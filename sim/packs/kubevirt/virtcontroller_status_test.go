@@ -3,7 +3,7 @@ package kubevirt_test
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -90,7 +90,7 @@ func TestVirtControllerSourcePodUnknown(t *testing.T) {
 	if got := phaseOf(s, "vm"); got != facts.PhasePending {
 		t.Errorf("want Pending, found %q", got)
 	}
-	if state := standin.Map(s.Object(facts.KindMigration, "default/vm"), "status", "migrationState"); state != nil {
+	if state := fakekit.Map(s.Object(facts.KindMigration, "default/vm"), "status", "migrationState"); state != nil {
 		t.Errorf("want no migrationState, found %v", state)
 	}
 }

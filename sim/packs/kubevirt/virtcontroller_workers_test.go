@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -67,7 +67,7 @@ spec: {containers: [{name: c, image: i}]}
 	s := startController(t, vmi("vm", "Running", ""), source("vm"))
 	s.Engine.Advance(time.Second)
 	s.Load(bystander)
-	s.Patch(standin.KindPod, "default/source-vm", "", "metadata: {labels: {a: b}}")
+	s.Patch(fakekit.KindPod, "default/source-vm", "", "metadata: {labels: {a: b}}")
 	s.Engine.Advance(time.Second)
 	var seen []string
 	for _, step := range s.Steps("deliver Pod") {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"
 )
@@ -23,10 +23,10 @@ status: {phase: Scheduled, nodeName: node-a}
 
 // TestDomain checks virt-handler's part of kubevirt.md#phases-of-a-vmi.
 func TestDomain(t *testing.T) {
-	launcher := func(uid, node string) *standin.Pod {
+	launcher := func(uid, node string) *fakekit.Pod {
 		r := startHandler(t, 0, "\napiVersion: v1\nkind: Pod\nmetadata: {name: launcher-on-"+node+", namespace: default, labels: {vm.kubevirt.io/name: vm, kubevirt.io/created-by: "+uid+
 			"}}\nspec: {nodeName: "+node+", containers: [{name: compute, image: i}]}")
-		return standin.ReadPod(r.API.List(standin.KindPod, "default")[0])
+		return fakekit.ReadPod(r.API.List(fakekit.KindPod, "default")[0])
 	}
 	ends := func(at time.Duration, uid, node string, succeeded bool) func(*handlerRun) {
 		pod := launcher(uid, node)
@@ -111,7 +111,7 @@ func TestGraceEnds(t *testing.T) {
 			r := startHandlerWith(t, virthandler.Options{Latency: virthandler.DefaultLatency, Start: virthandler.DefaultStart, Shutdown: c.shutdown}, scheduled)
 			r.At(10*time.Second, "delete", func() { r.Delete(facts.KindVMI, "default/vm") })
 			r.Engine.Advance(time.Minute)
-			if got := standin.String(r.Object(facts.KindVMI, "default/vm"), "status", "phase"); got != c.want {
+			if got := fakekit.String(r.Object(facts.KindVMI, "default/vm"), "status", "phase"); got != c.want {
 				t.Errorf("want %s, found %q", c.want, got)
 			}
 		})
@@ -123,7 +123,7 @@ func TestRunningFields(t *testing.T) {
 	r := startHandler(t, virthandler.DefaultTransfer, scheduled)
 	r.Engine.Advance(5 * time.Second)
 	o := r.Object(facts.KindVMI, "default/vm")
-	if got := standin.String(standin.Condition(o, "LiveMigratable"), "status"); got != "True" {
+	if got := fakekit.String(fakekit.Condition(o, "LiveMigratable"), "status"); got != "True" {
 		t.Errorf("want LiveMigratable, found %q", got)
 	}
 	if diff := cmp.Diff([]string{"default/launcher-on-node-a"}, r.launchers.started); diff != "" {

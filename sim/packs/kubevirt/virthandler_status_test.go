@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"
 )
@@ -17,7 +17,7 @@ func statusAfterHandler(t *testing.T, vmi string) map[string]any {
 	t.Helper()
 	r := startHandler(t, virthandler.DefaultTransfer, vmi)
 	r.Engine.Advance(time.Minute)
-	return standin.Map(r.API.List(facts.KindVMI, "default")[0].Content(), "status")
+	return fakekit.Map(r.API.List(facts.KindVMI, "default")[0].Content(), "status")
 }
 
 // TestInterfacesAreReported checks kubevirt.md#interfaces.
@@ -33,7 +33,7 @@ func TestInterfacesAreReported(t *testing.T) {
 		{"name": "back", "mac": "02:00:00:00:00:01", "infoSource": "domain"},
 	}
 	for event, vmi := range map[string]string{"a start": scheduled, "a migration": handedOff} {
-		if diff := cmp.Diff(want, standin.Items(statusAfterHandler(t, withInterfaces.Replace(vmi)), "interfaces")); diff != "" {
+		if diff := cmp.Diff(want, fakekit.Items(statusAfterHandler(t, withInterfaces.Replace(vmi)), "interfaces")); diff != "" {
 			t.Errorf("after %s (-want +found):\n%s", event, diff)
 		}
 	}

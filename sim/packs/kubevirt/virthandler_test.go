@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"
 )
@@ -18,7 +18,7 @@ import (
 type launchers struct {
 	now    func() time.Duration
 	exits  []string
-	onExit func(*standin.Pod, bool)
+	onExit func(*fakekit.Pod, bool)
 	// The field "missing" makes Find fail, "started" records the calls to Started, and "ended"
 	// names a launcher that is no longer running.
 	missing bool
@@ -26,7 +26,7 @@ type launchers struct {
 	ended   string
 }
 
-func (l *launchers) OnExit(f func(*standin.Pod, bool)) { l.onExit = f }
+func (l *launchers) OnExit(f func(*fakekit.Pod, bool)) { l.onExit = f }
 func (l *launchers) Exit(pod string, succeeded bool) {
 	l.exits = append(l.exits, fmt.Sprintf("%s %s %v", l.now(), pod, succeeded))
 }
@@ -90,7 +90,7 @@ func startHandlerWith(t *testing.T, o virthandler.Options, documents string) *ha
 }
 
 // launcherPod returns a launcher pod of the VM.
-func launcherPod(t *testing.T, name, node string) *standin.Pod {
+func launcherPod(t *testing.T, name, node string) *fakekit.Pod {
 	t.Helper()
 	s := clustertest.New(t, facts.Kinds())
 	s.Load(fmt.Sprintf(`
@@ -99,7 +99,7 @@ kind: Pod
 metadata: {name: %[1]s, namespace: default, uid: %[1]s, labels: {vm.kubevirt.io/name: vm}}
 spec: {restartPolicy: Never, nodeName: %[2]s, containers: [{name: compute, image: launcher}]}
 `, name, node))
-	return standin.ReadPod(s.API.List(standin.KindPod, "default")[0])
+	return fakekit.ReadPod(s.API.List(fakekit.KindPod, "default")[0])
 }
 
 func TestMigration(t *testing.T) {
@@ -188,15 +188,15 @@ func TestMigration(t *testing.T) {
 				t.Error("want the same trace twice")
 			}
 			vmi := r.Object(facts.KindVMI, "default/vm")
-			if got := standin.String(vmi, "status", "nodeName"); got != c.node {
+			if got := fakekit.String(vmi, "status", "nodeName"); got != c.node {
 				t.Errorf("want node name %q, found %q", c.node, got)
 			}
-			if got := standin.String(vmi, "status", "phase"); vmi != nil && got != phaseOr(c.phase) {
+			if got := fakekit.String(vmi, "status", "phase"); vmi != nil && got != phaseOr(c.phase) {
 				t.Errorf("want phase %q, found %q", phaseOr(c.phase), got)
 			}
 			found := map[string]any{}
 			for _, field := range []string{"completed", "failed", "failureReason", "abortStatus", "abortRequested"} {
-				if v := standin.Field(vmi, "status", "migrationState", field); v != nil {
+				if v := fakekit.Field(vmi, "status", "migrationState", field); v != nil {
 					found[field] = v
 				}
 			}
@@ -235,13 +235,13 @@ func TestFields(t *testing.T) {
 		"endTimestamp":                   "2030-01-01T00:00:10Z",
 		"completed":                      true,
 	}
-	if diff := cmp.Diff(want, standin.Map(vmi, "status", "migrationState")); diff != "" {
+	if diff := cmp.Diff(want, fakekit.Map(vmi, "status", "migrationState")); diff != "" {
 		t.Errorf("state (-want +found):\n%s", diff)
 	}
-	if diff := cmp.Diff(map[string]any{"kubevirt.io/nodeName": "node-b"}, standin.Map(vmi, "metadata", "labels")); diff != "" {
+	if diff := cmp.Diff(map[string]any{"kubevirt.io/nodeName": "node-b"}, fakekit.Map(vmi, "metadata", "labels")); diff != "" {
 		t.Errorf("labels (-want +found):\n%s", diff)
 	}
-	if got := standin.String(vmi, "status", "evacuationNodeName"); got != "" {
+	if got := fakekit.String(vmi, "status", "evacuationNodeName"); got != "" {
 		t.Errorf("want evacuationNodeName cleared, found %q", got)
 	}
 }
@@ -255,7 +255,7 @@ func TestConflict(t *testing.T) {
 	if got := r.Deeds("update", "Conflict"); len(got) != 1 {
 		t.Errorf("want one conflict, found %v", got)
 	}
-	if got := standin.String(r.Object(facts.KindVMI, "default/vm"), "status", "nodeName"); got != "node-b" {
+	if got := fakekit.String(r.Object(facts.KindVMI, "default/vm"), "status", "nodeName"); got != "node-b" {
 		t.Errorf("want the machine on node-b, found %q", got)
 	}
 }
@@ -267,7 +267,7 @@ func TestNodeLabel(t *testing.T) {
 	r.Engine.Advance(time.Second)
 	found := map[string]string{}
 	for _, n := range []string{"node-a", "node-b"} {
-		found[n] = standin.String(r.Object(standin.KindNode, n), "metadata", "labels", facts.LabelSchedulable)
+		found[n] = fakekit.String(r.Object(fakekit.KindNode, n), "metadata", "labels", facts.LabelSchedulable)
 	}
 	if diff := cmp.Diff(map[string]string{"node-a": "false", "node-b": "true"}, found); diff != "" {
 		t.Errorf("labels (-want +found):\n%s", diff)

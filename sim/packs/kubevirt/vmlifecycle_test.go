@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -90,7 +90,7 @@ func TestLifecycle(t *testing.T) {
 			check: func(t *testing.T, w *world) {
 				w.gone(t, facts.KindVM, "default/vm")
 				w.gone(t, facts.KindVMI, "default/vm")
-				equal(t, "pods", 0, len(w.API.List(standin.KindPod, "default")))
+				equal(t, "pods", 0, len(w.API.List(fakekit.KindPod, "default")))
 			}},
 		{name: "deleted while nothing runs", machine: virtualMachine("Manual", ""), do: func(w *world) {
 			w.At(10*time.Second, "delete", func() { w.Delete(facts.KindVM, "default/vm") })
@@ -109,7 +109,7 @@ func TestPodScheduledSurvives(t *testing.T) {
 		w.At(5*time.Second, "delete", func() { w.Delete(facts.KindVMI, "default/vm") })
 	}), check: func(t *testing.T, w *world) {
 		vm := w.Object(facts.KindVM, "default/vm")
-		scheduled, ready := standin.Condition(vm, "PodScheduled"), standin.Condition(vm, "Ready")
+		scheduled, ready := fakekit.Condition(vm, "PodScheduled"), fakekit.Condition(vm, "Ready")
 		equal(t, "status and conditions", []string{"Stopped", "False", "Unschedulable", "False", "VMINotExists"}, []string{
 			field(vm, "status", "printableStatus"), field(scheduled, "status"), field(scheduled, "reason"), field(ready, "status"), field(ready, "reason")})
 	}}})
@@ -123,7 +123,7 @@ func TestStatusFields(t *testing.T) {
 			w.At(at, "look", func() {
 				found := map[string]any{}
 				for _, name := range []string{"created", "ready", "runStrategy", "desiredGeneration", "observedGeneration"} {
-					if v := standin.Field(w.Object(facts.KindVM, "default/vm"), "status", name); v != nil {
+					if v := fakekit.Field(w.Object(facts.KindVM, "default/vm"), "status", name); v != nil {
 						found[name] = v
 					}
 				}

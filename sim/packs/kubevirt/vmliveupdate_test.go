@@ -4,13 +4,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
 // zones puts node-b in the zone "here". No node is in the zone "nowhere".
 func zones(w *world) {
-	w.Patch(standin.KindNode, "node-b", "", "metadata: {labels: {zone: here}}")
+	w.Patch(fakekit.KindNode, "node-b", "", "metadata: {labels: {zone: here}}")
 }
 
 // TestPlacementChange changes a VM's placement to an existing zone in each phase of its VMI. The
@@ -48,7 +48,7 @@ func TestPlacementChange(t *testing.T) {
 			}, check: func(t *testing.T, w *world) {
 				vm, vmi := w.Object(facts.KindVM, "default/vm"), w.Object(facts.KindVMI, "default/vm")
 				found := []string{field(w.launcher(), "spec", "nodeSelector", "zone"), field(vm, "status", "printableStatus"),
-					standin.String(vmi, "status", "nodeName"), standin.String(standin.Condition(vmi, "NodePlacementNotMatched"), "status")}
+					fakekit.String(vmi, "status", "nodeName"), fakekit.String(fakekit.Condition(vmi, "NodePlacementNotMatched"), "status")}
 				equal(t, "zone of the pod, status, node, NodePlacementNotMatched", []string{c.pod, c.status, c.node, c.placement}, found)
 			}}})
 		})
@@ -63,8 +63,8 @@ func TestOldPlacementMatches(t *testing.T) {
 		w.At(5*time.Second, "change", func() {
 			w.Patch(facts.KindVM, "default/vm", "", "spec: {template: {spec: {nodeSelector: {zone: here}}}}")
 		})
-		w.At(20*time.Second, "a label that does not matter", func() { w.Patch(standin.KindNode, "node-a", "", "metadata: {labels: {rack: one}}") })
-		w.At(30*time.Second, "the old zone appears", func() { w.Patch(standin.KindNode, "node-a", "", "metadata: {labels: {zone: nowhere}}") })
+		w.At(20*time.Second, "a label that does not matter", func() { w.Patch(fakekit.KindNode, "node-a", "", "metadata: {labels: {rack: one}}") })
+		w.At(30*time.Second, "the old zone appears", func() { w.Patch(fakekit.KindNode, "node-a", "", "metadata: {labels: {zone: nowhere}}") })
 	}, statuses: []string{"1.029s Starting", "1.08s ErrorUnschedulable", "30.034s Starting", "33.042s Running"},
 		check: func(t *testing.T, w *world) {
 			equal(t, "scheduling attempts", []string{

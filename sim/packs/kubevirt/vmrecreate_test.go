@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -46,17 +46,17 @@ func TestRecreation(t *testing.T) {
 		status   string // final printable status
 		phase    string // final phase of the VMI; "-" if it is gone
 	}{
-		{facts.RunAlways, standin.KindPod, "Running", "Running"},
+		{facts.RunAlways, fakekit.KindPod, "Running", "Running"},
 		{facts.RunAlways, facts.KindVMI, "Running", "Running"},
-		{facts.RunRerunOnFailure, standin.KindPod, "Running", "Running"},
+		{facts.RunRerunOnFailure, fakekit.KindPod, "Running", "Running"},
 		// The VM is not restarted. The VMI counts as a failed start, so the status is
 		// CrashLoopBackOff, which takes precedence over Stopped.
 		{facts.RunRerunOnFailure, facts.KindVMI, "CrashLoopBackOff", "-"},
-		{facts.RunManual, standin.KindPod, "ErrorUnschedulable", "Failed"},
+		{facts.RunManual, fakekit.KindPod, "ErrorUnschedulable", "Failed"},
 		{facts.RunManual, facts.KindVMI, "Stopped", "-"},
-		{facts.RunOnce, standin.KindPod, "ErrorUnschedulable", "Failed"},
+		{facts.RunOnce, fakekit.KindPod, "ErrorUnschedulable", "Failed"},
 		{facts.RunOnce, facts.KindVMI, "Running", "Running"},
-		{facts.RunHalted, standin.KindPod, "Stopped", "-"},
+		{facts.RunHalted, fakekit.KindPod, "Stopped", "-"},
 		{facts.RunHalted, facts.KindVMI, "Stopped", "-"},
 	} {
 		t.Run(c.strategy+", "+c.delete+" deleted", func(t *testing.T) {
@@ -67,8 +67,8 @@ func TestRecreation(t *testing.T) {
 					w.place()
 					switch {
 					case c.strategy == facts.RunHalted: // halting already deletes the VMI
-					case c.delete == standin.KindPod:
-						w.Delete(standin.KindPod, w.launcherKey())
+					case c.delete == fakekit.KindPod:
+						w.Delete(fakekit.KindPod, w.launcherKey())
 					default:
 						w.Delete(facts.KindVMI, "default/vm")
 					}
@@ -81,7 +81,7 @@ func TestRecreation(t *testing.T) {
 			if c.status != "Running" {
 				return
 			}
-			if selector := standin.Map(w.launcher(), "spec", "nodeSelector"); selector["zone"] != nil {
+			if selector := fakekit.Map(w.launcher(), "spec", "nodeSelector"); selector["zone"] != nil {
 				t.Errorf("want a pod with the new placement, found %v", selector)
 			}
 		})
@@ -93,7 +93,7 @@ func TestRecreation(t *testing.T) {
 func TestSecondPod(t *testing.T) {
 	runVMScenarios(t, []vmScenario{{name: "run", machine: virtualMachine("Always", "zone: nowhere"), do: func(w *world) {
 		w.At(1055500*time.Microsecond, "touch", func() { w.Patch(facts.KindVMI, "default/vm", "", "metadata: {labels: {a: b}}") })
-		w.At(1057*time.Millisecond, "delete", func() { w.Delete(standin.KindPod, w.launcherKey()) })
+		w.At(1057*time.Millisecond, "delete", func() { w.Delete(fakekit.KindPod, w.launcherKey()) })
 	}, phases: []string{"1.028s Pending", "1.069s Scheduling"}, check: func(t *testing.T, w *world) {
 		equal(t, "pods that were created", 2, len(w.Deeds("create Pod default/virt-launcher-vm- ")))
 		w.want(t, facts.KindVM, "default/vm", nil, "status", "startFailure")
@@ -103,7 +103,7 @@ func TestSecondPod(t *testing.T) {
 // TestRecreationInstants checks the timing under Always: the VMI fails and is deleted, and a new
 // one is created after a back-off of 10 to 15 s.
 func TestRecreationInstants(t *testing.T) {
-	deletePod := func(w *world) { w.Delete(standin.KindPod, w.launcherKey()) }
+	deletePod := func(w *world) { w.Delete(fakekit.KindPod, w.launcherKey()) }
 	runVMScenarios(t, []vmScenario{
 		{name: "Always, pod deleted: back-off", machine: virtualMachine("Always", "zone: nowhere"),
 			do: func(w *world) { w.At(5*time.Second, "delete", func() { deletePod(w) }) },

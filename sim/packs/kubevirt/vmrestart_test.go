@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -18,8 +18,8 @@ func otherModel(at time.Duration) func(w *world) {
 }
 
 func restartRequired(w *world) string {
-	c := standin.Condition(w.Object(facts.KindVM, "default/vm"), "RestartRequired")
-	return standin.String(c, "status") + " " + standin.String(c, "message")
+	c := fakekit.Condition(w.Object(facts.KindVM, "default/vm"), "RestartRequired")
+	return fakekit.String(c, "status") + " " + fakekit.String(c, "message")
 }
 
 const nonLive = "True a non-live-updatable field was changed in the template spec"
@@ -88,7 +88,7 @@ func TestRestartRequired(t *testing.T) {
 			}},
 		{name: "a restart clears it", machine: virtualMachine("Manual", ""),
 			do: manual(otherModel(10*time.Second), func(w *world) {
-				w.Patch(standin.KindNode, "node-b", "", `metadata: {labels: {cpu-model.node.kubevirt.io/Skylake: "true"}}`)
+				w.Patch(fakekit.KindNode, "node-b", "", `metadata: {labels: {cpu-model.node.kubevirt.io/Skylake: "true"}}`)
 				w.At(20*time.Second, "restart", func() {
 					w.request("{action: Stop, uid: " + w.uid(facts.KindVMI, "default/vm") + "}, {action: Start}")
 				})

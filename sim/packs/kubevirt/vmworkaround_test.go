@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -19,9 +19,9 @@ const podProtection = "virtualization.deckhouse.io/pod-protection"
 // (deckhouse.md#recreation-of-a-pod). It adds a finalizer to launcher pods, requests a restart when
 // a VMI ends, and removes the finalizer from terminated pods.
 func (w *world) startDeckhouse() {
-	d := standin.New(w.Host(), "virtualization-controller")
+	d := fakekit.New(w.Host(), "virtualization-controller")
 	merge := func(o change, patch map[string]any, subresource string) {
-		d.Run([]standin.Write{d.PatchMerge(o.Ref, patch, subresource)}, nil)
+		d.Run([]fakekit.Write{d.PatchMerge(o.Ref, patch, subresource)}, nil)
 	}
 	w.API.Observe(func(c change) {
 		if c.After == nil {
@@ -29,20 +29,20 @@ func (w *world) startDeckhouse() {
 		}
 		content, phaseBefore := c.After.Content(), ""
 		if c.Before != nil {
-			phaseBefore = standin.String(c.Before.Content(), "status", "phase")
+			phaseBefore = fakekit.String(c.Before.Content(), "status", "phase")
 		}
-		finalizers, _ := standin.Field(content, "metadata", "finalizers").([]any)
+		finalizers, _ := fakekit.Field(content, "metadata", "finalizers").([]any)
 		protected := slices.Contains(finalizers, podProtection)
-		ended := facts.Final(standin.String(content, "status", "phase"))
+		ended := facts.Final(fakekit.String(content, "status", "phase"))
 		switch {
-		case c.Ref.Kind == standin.KindPod && c.Before == nil:
+		case c.Ref.Kind == fakekit.KindPod && c.Before == nil:
 			merge(c, map[string]any{"metadata": map[string]any{"finalizers": []any{podProtection}}}, "")
-		case c.Ref.Kind == standin.KindPod && protected && ended:
+		case c.Ref.Kind == fakekit.KindPod && protected && ended:
 			merge(c, map[string]any{"metadata": map[string]any{"finalizers": nil}}, "")
 		case c.Ref.Kind == facts.KindVMI && ended && !facts.Final(phaseBefore):
-			requests := []any{map[string]any{"action": "Stop", "uid": standin.String(content, "metadata", "uid")}, map[string]any{"action": "Start"}}
+			requests := []any{map[string]any{"action": "Stop", "uid": fakekit.String(content, "metadata", "uid")}, map[string]any{"action": "Start"}}
 			c.Ref.Kind = facts.KindVM
-			merge(c, map[string]any{"status": map[string]any{"stateChangeRequests": requests}}, standin.Status)
+			merge(c, map[string]any{"status": map[string]any{"stateChangeRequests": requests}}, fakekit.Status)
 		}
 	})
 }
@@ -59,7 +59,7 @@ func TestWorkaround(t *testing.T) {
 		started(w, "Manual")
 		w.At(5*time.Second, "correct", func() {
 			w.place()
-			w.Delete(standin.KindPod, w.launcherKey())
+			w.Delete(fakekit.KindPod, w.launcherKey())
 		})
 		w.Engine.Advance(time.Minute)
 		return w, changes.lines
@@ -111,7 +111,7 @@ func TestWorkaroundWaits(t *testing.T) {
 				started(w, "Manual")
 				w.At(5*time.Second, "correct", func() {
 					w.place()
-					w.Delete(standin.KindPod, w.launcherKey())
+					w.Delete(fakekit.KindPod, w.launcherKey())
 				})
 			}
 			_, statuses, phases := s.run(t)

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -46,9 +46,9 @@ func newVMWorld(t testing.TB, settings map[string]string, schedule ...engine.Fau
 // launcher returns the newest launcher pod, or nil.
 func (w *world) launcher() map[string]any {
 	var newest map[string]any
-	for _, o := range w.API.List(standin.KindPod, "default") {
+	for _, o := range w.API.List(fakekit.KindPod, "default") {
 		c := o.Content()
-		if newest == nil || standin.Time(c, "metadata", "creationTimestamp").After(standin.Time(newest, "metadata", "creationTimestamp")) {
+		if newest == nil || fakekit.Time(c, "metadata", "creationTimestamp").After(fakekit.Time(newest, "metadata", "creationTimestamp")) {
 			newest = c
 		}
 	}
@@ -62,13 +62,13 @@ func (w *world) launcherKey() string {
 	if pod == nil {
 		w.T.Fatal("want a launcher pod, found none")
 	}
-	return "default/" + standin.String(pod, "metadata", "name")
+	return "default/" + fakekit.String(pod, "metadata", "name")
 }
 
 // request replaces the VM's state change requests, as a client would.
 func (w *world) request(requests string) {
 	w.T.Helper()
-	w.Patch(facts.KindVM, "default/vm", standin.Status, "status: {stateChangeRequests: ["+requests+"]}")
+	w.Patch(facts.KindVM, "default/vm", fakekit.Status, "status: {stateChangeRequests: ["+requests+"]}")
 }
 
 // place removes the zone from the VM's node selector, so that any node matches.
@@ -79,7 +79,7 @@ func (w *world) place() {
 
 // uid returns an object's UID, or "" if the object does not exist.
 func (w *world) uid(kind, key string) string {
-	return standin.String(w.Object(kind, key), "metadata", "uid")
+	return fakekit.String(w.Object(kind, key), "metadata", "uid")
 }
 
 // A vmScenario is one run of a VM that is created at 1 s.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
@@ -78,7 +78,7 @@ const (
 var kinds = append(facts.Kinds(), northbound.Resource())
 
 // startAll starts all fake components of a cluster with KubeVirt and OVN.
-func startAll(host standin.Host, settings map[string]string) (*cluster.Cluster, error) {
+func startAll(host fakekit.Host, settings map[string]string) (*cluster.Cluster, error) {
 	all := slices.Concat(cluster.StandIns(), kubevirt.Pack().StandIns, ovn.Pack().StandIns)
 	return cluster.New(host, all, cluster.Names(all), settings)
 }
@@ -112,8 +112,8 @@ func (w *world) create(at time.Duration, doc string) {
 
 // target returns the migration's target pod, or nil.
 func (w *world) target() *apiserver.Object {
-	for _, o := range w.API.List(standin.KindPod, "default") {
-		if standin.String(o.Content(), "metadata", "annotations", facts.AnnotationMigrationName) != "" {
+	for _, o := range w.API.List(fakekit.KindPod, "default") {
+		if fakekit.String(o.Content(), "metadata", "annotations", facts.AnnotationMigrationName) != "" {
 			return o
 		}
 	}
@@ -121,19 +121,19 @@ func (w *world) target() *apiserver.Object {
 }
 
 func (w *world) phase() string {
-	return standin.String(w.Object(facts.KindMigration, theMigration), "status", "phase")
+	return fakekit.String(w.Object(facts.KindMigration, theMigration), "status", "phase")
 }
 
 // kubeOVN is a scripted network controller that behaves correctly and retries on errors.
 type kubeOVN struct {
 	w *world
-	*standin.StandIn
+	*fakekit.StandIn
 }
 
 func (w *world) startKubeOVN() {
-	k := &kubeOVN{w: w, StandIn: standin.New(w.Host(), "kube-ovn-controller")}
-	queue := k.NewQueue(standin.QueueOptions{Kind: facts.KindMigration}, k.handle)
-	_, err := standin.Watch(k.StandIn, facts.KindMigration, apiserver.WatchOptions{}, facts.ReadMigration, func(ev standin.Event[facts.Migration]) {
+	k := &kubeOVN{w: w, StandIn: fakekit.New(w.Host(), "kube-ovn-controller")}
+	queue := k.NewQueue(fakekit.QueueOptions{Kind: facts.KindMigration}, k.handle)
+	_, err := fakekit.Watch(k.StandIn, facts.KindMigration, apiserver.WatchOptions{}, facts.ReadMigration, func(ev fakekit.Event[facts.Migration]) {
 		queue.Add(ev.Key)
 	})
 	if err != nil {
@@ -141,26 +141,26 @@ func (w *world) startKubeOVN() {
 	}
 }
 
-func (k *kubeOVN) handle(string) standin.Plan {
-	state := standin.Map(k.w.Object(facts.KindVMI, theVMI), "status", "migrationState")
+func (k *kubeOVN) handle(string) fakekit.Plan {
+	state := fakekit.Map(k.w.Object(facts.KindVMI, theVMI), "status", "migrationState")
 	switch k.w.phase() {
 	case facts.PhaseScheduling:
 		target := k.w.target()
-		if target == nil || standin.String(target.Content(), "spec", "nodeName") == "" {
-			return standin.Plan{Err: errors.New("target node is not known yet")}
+		if target == nil || fakekit.String(target.Content(), "spec", "nodeName") == "" {
+			return fakekit.Plan{Err: errors.New("target node is not known yet")}
 		}
-		return k.call(northbound.OpSetMigrateOptions, thePort, "node-a", standin.String(target.Content(), "spec", "nodeName"))
+		return k.call(northbound.OpSetMigrateOptions, thePort, "node-a", fakekit.String(target.Content(), "spec", "nodeName"))
 	case facts.PhaseSucceeded:
-		return k.call(northbound.OpResetMigrateOptions, thePort, standin.String(state, "targetNode"))
+		return k.call(northbound.OpResetMigrateOptions, thePort, fakekit.String(state, "targetNode"))
 	case facts.PhaseFailed:
 		return k.call(northbound.OpResetMigrateOptions, thePort, "node-a")
 	}
-	return standin.Plan{}
+	return fakekit.Plan{}
 }
 
-func (k *kubeOVN) call(op string, args ...string) standin.Plan {
+func (k *kubeOVN) call(op string, args ...string) fakekit.Plan {
 	_, err := northbound.NewDB(k.w.API).Call(op, args)
-	return standin.Plan{Err: err}
+	return fakekit.Plan{Err: err}
 }
 
 // port returns the VM's port as OpList reports it.

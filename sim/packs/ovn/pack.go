@@ -14,9 +14,9 @@ import (
 
 	"k8s.io/client-go/util/workqueue"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/codec"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/codec"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncni"
@@ -37,18 +37,18 @@ func Pack() simulator.Pack {
 		Name:     "ovn",
 		Kinds:    northbound.Resources(),
 		Funcs:    map[string]string{northbound.Kind: "port"},
-		StandIns: []standin.Definition{northbound.StandIn, ovncni.StandIn},
+		StandIns: []fakekit.Definition{northbound.StandIn, ovncni.StandIn},
 		Agents:   []string{ovncni.Name},
 		Systems: []simulator.System{{
 			Name:   northbound.System,
 			IsRead: northbound.IsRead,
-			Call: func(api standin.API, op string, args []string) ([]byte, error) {
+			Call: func(api fakekit.API, op string, args []string) ([]byte, error) {
 				return northbound.NewDB(api).Call(op, args)
 			},
 		}, {
 			Name:   ovsdbstore.System,
 			IsRead: ovsdbstore.IsRead,
-			Start: func(api standin.API) func(op string, args []string) ([]byte, error) {
+			Start: func(api fakekit.API) func(op string, args []string) ([]byte, error) {
 				return ovsdbstore.New(api).Call
 			},
 		}},

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubenode"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/kubenode"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 

@@ -3,8 +3,8 @@ package event
 import (
 	"fmt"
 
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubenode"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/kubenode"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -109,7 +109,7 @@ func withoutFakes(g story.Given) story.Given {
 		return !reflect.DeepEqual(p, story.Pods{Match: p.Match, Image: p.Image, StartWithout: p.StartWithout, Pos: p.Pos})
 	})}
 	g.StandIns = slices.DeleteFunc(slices.Clone(g.StandIns), func(name string) bool {
-		return !slices.ContainsFunc(cluster.StandIns(), func(d standin.Definition) bool { return d.Name == name })
+		return !slices.ContainsFunc(cluster.StandIns(), func(d fakekit.Definition) bool { return d.Name == name })
 	})
 	return g
 }

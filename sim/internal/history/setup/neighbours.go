@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/statusfakes"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
@@ -13,7 +14,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/neighbours"
 )
 
 // neighboursKeyword is the field of a scenario's given section that lists its neighbours: the simulated controllers
@@ -58,7 +58,7 @@ func (s *OperatorUnderTest) neighbourGuess(entry map[string]any) Guess {
 	}
 	g.Used = func(r *run.Result) bool {
 		return slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool {
-			return step.Point.Process == neighbours.Process && slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
+			return step.Point.Process == statusfakes.Process && slices.ContainsFunc(step.Changes, func(c engine.Change) bool {
 				content := c.Before.Content()
 				metadata, _ := content["metadata"].(map[string]any)
 				return content["kind"] == kind.Kind && (metadata["deletionTimestamp"] != nil) == deleting

@@ -6,9 +6,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubenode"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/workloads"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/kubenode"
 )
 
 // prerequisites derives the objects that the samples and the installation name but do not bring along. For

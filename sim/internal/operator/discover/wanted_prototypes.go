@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubenode"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/repository"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/kubenode"
 )
 
 // firstSuppliedNode numbers the addresses of supplied nodes, beyond those of any other node.

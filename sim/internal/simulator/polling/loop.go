@@ -3,7 +3,7 @@ package polling
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 )
@@ -117,7 +117,7 @@ func (l *pollingLoop) countWrite(step *engine.Step, from time.Duration) {
 func (l *pollingLoop) noteLease(step *engine.Step) {
 	for _, c := range step.Changes {
 		if c.Ref.Kind == "Lease" && c.After != nil {
-			seconds, _ := standin.Int(c.After.Content(), "spec", "leaseDurationSeconds")
+			seconds, _ := fakekit.Int(c.After.Content(), "spec", "leaseDurationSeconds")
 			l.renewBy = step.At + time.Duration(seconds)*time.Second/2
 		}
 	}

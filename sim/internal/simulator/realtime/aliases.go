@@ -3,7 +3,7 @@ package realtime
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
@@ -22,7 +22,7 @@ func (o origins) next(c engine.Change) (_ Lineage, ok bool) {
 		return Lineage{}, false
 	}
 	prefix := c.Ref
-	prefix.Name = standin.String(c.After.Content(), "metadata", "generateName")
+	prefix.Name = fakekit.String(c.After.Content(), "metadata", "generateName")
 	o[prefix]++
 	return Lineage{prefix, o[prefix]}, prefix.Name != ""
 }

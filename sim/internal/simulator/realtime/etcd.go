@@ -11,8 +11,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/apifault"
 )
@@ -127,11 +127,11 @@ func contentOf(ev *clientv3.Event) map[string]any {
 	}
 	content := map[string]any{}
 	// The server renews its own address every ten seconds, in values that look like Endpoints without a name.
-	if utiljson.Unmarshal(value, &content) != nil || standin.String(content, "metadata", "name") == "" {
+	if utiljson.Unmarshal(value, &content) != nil || fakekit.String(content, "metadata", "name") == "" {
 		return nil
 	}
-	if content["kind"] == standin.KindClaim && standin.String(content, "status", "phase") == "" {
-		standin.Set(content, "Pending", "status", "phase") // etcd stores a new claim without a phase; the server defaults it on read
+	if content["kind"] == fakekit.KindClaim && fakekit.String(content, "status", "phase") == "" {
+		fakekit.Set(content, "Pending", "status", "phase") // etcd stores a new claim without a phase; the server defaults it on read
 	}
 	return content
 }

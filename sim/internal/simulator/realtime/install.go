@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
@@ -45,7 +45,7 @@ func (a *ServerAPI) Load(content map[string]any) (*apiserver.Object, error) {
 	if err != nil {
 		return nil, err
 	}
-	if conversion, ok := standin.Field(content, "spec", "conversion", "webhook", "clientConfig").(map[string]any); ok {
+	if conversion, ok := fakekit.Field(content, "spec", "conversion", "webhook", "clientConfig").(map[string]any); ok {
 		a.trustPods(conversion)
 	}
 	if kind := content["kind"]; kind == "MutatingWebhookConfiguration" || kind == "ValidatingWebhookConfiguration" {
@@ -58,7 +58,7 @@ func (a *ServerAPI) Load(content map[string]any) (*apiserver.Object, error) {
 // InstallWebhooks creates the webhook configurations that Load has put off, without the named webhooks.
 func (a *ServerAPI) InstallWebhooks(without []string) error {
 	for _, content := range a.webhooks {
-		hooks := slices.DeleteFunc(standin.Items(content, "webhooks"), func(hook map[string]any) bool { return slices.Contains(without, standin.String(hook, "name")) })
+		hooks := slices.DeleteFunc(fakekit.Items(content, "webhooks"), func(hook map[string]any) bool { return slices.Contains(without, fakekit.String(hook, "name")) })
 		for _, hook := range hooks {
 			if client, ok := hook["clientConfig"].(map[string]any); ok {
 				a.trustPods(client)
@@ -74,7 +74,7 @@ func (a *ServerAPI) InstallWebhooks(without []string) error {
 
 // trustPods adds the certificate of the pods to a webhook's authorities, as cert-manager would.
 func (a *ServerAPI) trustPods(clientConfig map[string]any) {
-	own, _ := base64.StdEncoding.DecodeString(standin.String(clientConfig, "caBundle")) // a placeholder counts as no authority
+	own, _ := base64.StdEncoding.DecodeString(fakekit.String(clientConfig, "caBundle")) // a placeholder counts as no authority
 	clientConfig["caBundle"] = base64.StdEncoding.EncodeToString(slices.Concat(own, []byte("\n"), a.Plane.PodCertificate))
 }
 
@@ -100,8 +100,8 @@ func (a *ServerAPI) Apply(content map[string]any) (*apiserver.Object, error) {
 	u.SetResourceVersion("")
 	if old := a.objects[ref]; old != nil {
 		method, path = http.MethodPut, a.Kinds.pathIn(version, ref, "")
-		u.SetResourceVersion(standin.String(old.Content(), "metadata", "resourceVersion"))
-		if ref.Kind == standin.KindClaim { // replacing the claim would unbind its volume
+		u.SetResourceVersion(fakekit.String(old.Content(), "metadata", "resourceVersion"))
+		if ref.Kind == fakekit.KindClaim { // replacing the claim would unbind its volume
 			method = http.MethodPatch
 		}
 	}
@@ -118,7 +118,7 @@ func (a *ServerAPI) Apply(content map[string]any) (*apiserver.Object, error) {
 		return nil, err
 	}
 	ref = a.Kinds.RefOf(stored)
-	if err := a.noteUID(givenUID, standin.String(stored, "metadata", "uid")); err != nil {
+	if err := a.noteUID(givenUID, fakekit.String(stored, "metadata", "uid")); err != nil {
 		return nil, err
 	}
 	if status, _ := content["status"].(map[string]any); len(status) > 0 && a.Kinds[ref.Kind].Status && ref.Kind != crdKind {

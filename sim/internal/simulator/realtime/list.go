@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
@@ -56,14 +56,14 @@ func (p *Plane) listAsEvents(ctx context.Context, path string) (_ io.Reader, ver
 	var events bytes.Buffer
 	add := func(eventType string, object map[string]any) {
 		if object["kind"] == nil { // only the items of a custom kind name their type
-			object["apiVersion"], object["kind"] = list["apiVersion"], strings.TrimSuffix(standin.String(list, "kind"), "List")
+			object["apiVersion"], object["kind"] = list["apiVersion"], strings.TrimSuffix(fakekit.String(list, "kind"), "List")
 		}
 		_ = json.NewEncoder(&events).Encode(map[string]any{"type": eventType, "object": object}) // a decoded value can be encoded
 	}
-	for _, item := range standin.Items(list, "items") {
+	for _, item := range fakekit.Items(list, "items") {
 		add(engine.Added, item)
 	}
-	version = standin.String(list, "metadata", "resourceVersion")
+	version = fakekit.String(list, "metadata", "resourceVersion")
 	add(engine.Bookmark, map[string]any{"metadata": map[string]any{"resourceVersion": version, "annotations": map[string]any{metav1.InitialEventsAnnotationKey: "true"}}})
 	return &events, version, nil
 }

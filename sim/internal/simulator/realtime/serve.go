@@ -11,8 +11,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver/builtin"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/builtin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/util/protobuf"
 )
@@ -73,10 +73,10 @@ func (a *ServerAPI) Serve(r *engine.Request) *engine.Response {
 		out.Version = seen{content: content}.Version()
 	}
 	if out.Status >= http.StatusBadRequest {
-		out.Reason = standin.String(content, "reason")
+		out.Reason = fakekit.String(content, "reason")
 	}
 	if out.Status == http.StatusForbidden {
-		out.Denial = a.denial(r, standin.String(content, "message"))
+		out.Denial = a.denial(r, fakekit.String(content, "message"))
 	}
 	return out
 }

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
@@ -45,7 +45,7 @@ func (a *ServerAPI) noteUID(given, issued string) error {
 	}
 	a.uids[given] = issued
 	for o := range a.All() {
-		owners, err := json.Marshal(map[string]any{"metadata": map[string]any{"ownerReferences": standin.Field(o.Content(), "metadata", "ownerReferences")}})
+		owners, err := json.Marshal(map[string]any{"metadata": map[string]any{"ownerReferences": fakekit.Field(o.Content(), "metadata", "ownerReferences")}})
 		if corrected := a.uids.inPatch(owners); err == nil && string(corrected) != string(owners) {
 			_, err = a.exchange(http.MethodPatch, a.Kinds.Path(o.Ref(), ""), string(types.MergePatchType), corrected)
 		}

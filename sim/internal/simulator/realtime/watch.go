@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/apifault"
 )
@@ -139,7 +139,7 @@ type seen struct {
 func (s seen) Ref() engine.Ref { return s.ref }
 
 func (s seen) Version() uint64 {
-	version, _ := strconv.ParseUint(standin.String(s.content, "metadata", "resourceVersion"), 10, 64) // 0 for a Status or a review
+	version, _ := strconv.ParseUint(fakekit.String(s.content, "metadata", "resourceVersion"), 10, 64) // 0 for a Status or a review
 	return version
 }
 

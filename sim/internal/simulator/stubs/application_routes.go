@@ -10,8 +10,8 @@ import (
 
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -119,7 +119,7 @@ func (a *applications) groupOf(in *instance) (instanceGroup, error) {
 		return g, nil
 	}
 	owner := a.stubs.systems.topOwner(in.pod)
-	for _, pod := range a.stubs.state.List(standin.KindPod, in.pod.Ref().Namespace) {
+	for _, pod := range a.stubs.state.List(fakekit.KindPod, in.pod.Ref().Namespace) {
 		if !selects(in.app.Match, pod.Content()) {
 			continue
 		}
@@ -224,7 +224,7 @@ func (a *applications) exec(content map[string]any, command []string) map[string
 		if app.Match == "" || !selects(app.Match, content) {
 			continue
 		}
-		pod, err := a.stubs.state.Get(engine.Ref{Kind: standin.KindPod, Namespace: standin.String(content, "metadata", "namespace"), Name: standin.String(content, "metadata", "name")})
+		pod, err := a.stubs.state.Get(engine.Ref{Kind: fakekit.KindPod, Namespace: fakekit.String(content, "metadata", "namespace"), Name: fakekit.String(content, "metadata", "name")})
 		if err != nil {
 			return nil
 		}

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
@@ -26,7 +26,7 @@ type replacedFunctions struct {
 func newReplacedFunctions(all *ScenarioStubs) *replacedFunctions {
 	f := &replacedFunctions{stubs: all}
 	all.api.Observe(func(c engine.Change) {
-		if c.Ref.Kind == standin.KindPod {
+		if c.Ref.Kind == fakekit.KindPod {
 			f.pods = nil
 		}
 	})
@@ -59,7 +59,7 @@ func (f *replacedFunctions) serve(r *engine.Request) *engine.Response {
 func (f *replacedFunctions) listPods() []byte {
 	if f.pods == nil {
 		var all [][]byte
-		for _, pod := range f.stubs.state.List(standin.KindPod, "") {
+		for _, pod := range f.stubs.state.List(fakekit.KindPod, "") {
 			all = append(all, pod.JSON())
 		}
 		f.pods = slices.Concat([]byte("["), bytes.Join(all, []byte(",")), []byte("]"))

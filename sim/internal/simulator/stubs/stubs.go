@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -35,7 +35,7 @@ type ScenarioStubs struct {
 
 // WritableAPI is the API server, which stores the records of stubbed REST collections.
 type WritableAPI interface {
-	standin.API
+	fakekit.API
 	Observe(func(engine.Change))
 }
 

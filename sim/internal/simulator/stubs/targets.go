@@ -12,9 +12,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
@@ -43,11 +43,11 @@ func (s *systemStubs) resolve(r *engine.Request) *destination {
 	}
 	d := &destination{host: r.Host, byIP: net.ParseIP(name) != nil}
 	d.port, _ = strconv.Atoi(cmp.Or(port, "80")) // 0 matches no port
-	pods, services := s.stubs.state.List(standin.KindPod, ""), s.stubs.state.List("Service", "")
+	pods, services := s.stubs.state.List(fakekit.KindPod, ""), s.stubs.state.List("Service", "")
 	if !d.byIP {
 		d.findName(name, pods, services)
 	} else if !d.findAddress(name, pods, services) {
-		d.gone = d.findAddress(name, s.deleted[standin.KindPod], s.deleted["Service"])
+		d.gone = d.findAddress(name, s.deleted[fakekit.KindPod], s.deleted["Service"])
 	}
 	return d
 }

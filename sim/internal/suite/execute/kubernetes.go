@@ -6,10 +6,10 @@ import (
 	"os"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
-	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
-	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/emulation"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -40,7 +40,7 @@ func (d *driver) recordKubernetes(choice kubeversion.VersionChoice) {
 
 // programOf returns the program of a fake, which runs with the feature gates of its cluster. With newer gates, a controller
 // would keep writing a field that the API server drops, such as a Deployment's terminatingReplicas.
-func (d *driver) programOf(fake standin.Definition) agent.Program {
+func (d *driver) programOf(fake fakekit.Definition) agent.Program {
 	return func(ctx context.Context, env *agent.Env) error {
 		release, _ := d.releases.Load(env.Process())
 		defer release.(emulation.Release).Enter(ctx)()

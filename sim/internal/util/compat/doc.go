@@ -6,7 +6,7 @@
 // # Moving to a newer Kubernetes
 //
 // The server has the code of Kubernetes 1.37. The values 1.34 to 1.37 are released for --kubernetes, for kubernetes in
-// vmreplay.yaml, and in saved races, so each must stay valid. Raising newestMinor in run/kubeversion is therefore not
+// vmreplay.yaml, and in saved races, so each must stay valid. Raising newestMinor in cluster/apiserver/kubeversion is therefore not
 // enough:
 //
 //   - oldestMinor is newestMinor - 3. With the code of 1.38, Parse would refuse 1.34, and with it every race that was saved
@@ -19,11 +19,11 @@
 // Move in this order. Steps 1 and 2 change no behaviour, so do them while the code is still that of 1.37.
 //
 //  1. Fix the oldest version. Make oldestMinor the constant 34, and add a test that Parse accepts each released value.
-//     Kubernetes allows only three earlier versions, but EffectiveVersion.Validate enforces that, and run/emulation does not
+//     Kubernetes allows only three earlier versions, but EffectiveVersion.Validate enforces that, and cluster/apiserver/emulation does not
 //     call it. The gates accept any version.
 //  2. Separate the default from the newest. Scenarios, try, serve and a suite that names no version stay on 1.37, and enter
-//     that emulation.Release as suites do. The constants in apiserver/internal/catalog, sim/apiserver/openapi and
-//     simulator/kubenode follow the release, and 1.37 keeps reporting v1.37.2. A race file without a version already means
+//     that emulation.Release as suites do. The constants in apiserver/internal/catalog, sim/internal/cluster/apiserver/openapi and
+//     cluster/kubenode follow the release, and 1.37 keeps reporting v1.37.2. A race file without a version already means
 //     1.37, through minorOfUnversionedFiles.
 //  3. Update the modules, in the root and in hack/envtest, and raise newestMinor. Kubernetes 1.38 needs Go 1.27, so go.mod
 //     does too. That does not change which Go can build a user's code.
@@ -31,7 +31,7 @@
 //     after it has locked the gate. For 1.34 on the code of 1.38, these are gates that 1.35 has locked. Compare the gates of
 //     both releases, and their kinds: servedIn hides later kinds, and cannot bring back a deleted one.
 //  5. Compare with real servers. Run the conformance tests against 1.38, and sim/conformance/emulation_test.go against 1.34
-//     and 1.37. Restore each old behaviour that a saved finding depends on, in sim/apiserver and by
+//     and 1.37. Restore each old behaviour that a saved finding depends on, in sim/internal/cluster/apiserver and by
 //     emulation.Current(). Add each other difference to "What emulation cannot undo" in docs/reference/cluster.md.
 //  6. Run the tests of this package, and those of the built-in scenarios, without changing what they expect.
 //

@@ -8,7 +8,7 @@ import (
 
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -17,12 +17,12 @@ import (
 // the strategy of a VMI that sets none.
 func Denial(state simulator.State, pod map[string]any, clusterDefault kubevirtv1.EvictionStrategy) string {
 	vmi := instanceOf(state, pod)
-	if vmi == nil || facts.Final(standin.String(pod, "status", "phase")) || !isProtected(vmi, clusterDefault) {
+	if vmi == nil || facts.Final(fakekit.String(pod, "status", "phase")) || !isProtected(vmi, clusterDefault) {
 		return ""
 	}
 	const denies = "KubeVirt's pod-eviction-admitter denies it: "
-	name := "Pod " + standin.String(pod, "metadata", "namespace") + "/" + standin.String(pod, "metadata", "name")
-	if vmi.NodeName != "" && vmi.NodeName == standin.String(pod, "spec", "nodeName") {
+	name := "Pod " + fakekit.String(pod, "metadata", "namespace") + "/" + fakekit.String(pod, "metadata", "name")
+	if vmi.NodeName != "" && vmi.NodeName == fakekit.String(pod, "spec", "nodeName") {
 		return fmt.Sprintf(denies+"the machine %s runs in %s; migrate it instead", vmi.Key(), name)
 	}
 	return fmt.Sprintf(denies+"the eviction strategy of the machine %s also protects %s", vmi.Key(), name)
@@ -30,11 +30,11 @@ func Denial(state simulator.State, pod map[string]any, clusterDefault kubevirtv1
 
 // instanceOf returns the VMI that a launcher was created for, or nil.
 func instanceOf(state simulator.State, pod map[string]any) *facts.VMI {
-	uid := standin.String(pod, "metadata", "labels", facts.LabelCreatedBy)
+	uid := fakekit.String(pod, "metadata", "labels", facts.LabelCreatedBy)
 	if uid == "" {
 		return nil
 	}
-	for _, vmi := range state.List(facts.KindVMI, standin.String(pod, "metadata", "namespace")) {
+	for _, vmi := range state.List(facts.KindVMI, fakekit.String(pod, "metadata", "namespace")) {
 		if vmi.UID() == uid {
 			return facts.ReadVMI(vmi)
 		}
@@ -44,7 +44,7 @@ func instanceOf(state simulator.State, pod map[string]any) *facts.VMI {
 
 // isProtected reports whether the strategy of a VMI keeps its launchers from being evicted.
 func isProtected(vmi *facts.VMI, clusterDefault kubevirtv1.EvictionStrategy) bool {
-	own := kubevirtv1.EvictionStrategy(standin.String(vmi.Content(), "spec", "evictionStrategy"))
+	own := kubevirtv1.EvictionStrategy(fakekit.String(vmi.Content(), "spec", "evictionStrategy"))
 	switch cmp.Or(own, clusterDefault) {
 	case kubevirtv1.EvictionStrategyLiveMigrate, kubevirtv1.EvictionStrategyExternal:
 		return true

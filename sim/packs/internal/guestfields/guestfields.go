@@ -2,7 +2,7 @@
 // and virt-handler both act on them.
 package guestfields
 
-import "github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+import "github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 
 // Volumes holds the volumes that depend on no storage of the cluster, and hot-plugged claims. The fields of a DataVolume are
 // examined one by one, so that a scenario which allows the DataVolume's name does not also allow hot-plugging.

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -22,21 +22,21 @@ func (v VolumeClaims) Has(volume string) bool { return v[volume] != "" }
 // InSpec returns the hot-plugged volumes in the spec of a VMI, or in that of a VM's template.
 func InSpec(spec map[string]any) VolumeClaims {
 	volumes := VolumeClaims{}
-	for _, volume := range standin.Items(spec, "volumes") {
-		if source := standin.Map(volume, "persistentVolumeClaim"); standin.Bool(source, "hotpluggable") {
-			volumes[standin.String(volume, "name")] = standin.String(source, "claimName")
+	for _, volume := range fakekit.Items(spec, "volumes") {
+		if source := fakekit.Map(volume, "persistentVolumeClaim"); fakekit.Bool(source, "hotpluggable") {
+			volumes[fakekit.String(volume, "name")] = fakekit.String(source, "claimName")
 		}
 	}
 	return volumes
 }
 
 // Wanted returns the hot-plugged volumes that a VMI asks for.
-func Wanted(vmi *facts.VMI) VolumeClaims { return InSpec(standin.Map(vmi.Content(), "spec")) }
+func Wanted(vmi *facts.VMI) VolumeClaims { return InSpec(fakekit.Map(vmi.Content(), "spec")) }
 
 // IsUsedBy reports whether a VMI has a hot-plugged volume. A removed volume counts until it has left the status.
 func IsUsedBy(vmi *facts.VMI) bool {
 	isHotplugged := func(status map[string]any) bool { return status["hotplugVolume"] != nil }
-	return len(Wanted(vmi)) > 0 || slices.ContainsFunc(standin.Items(vmi.Content(), "status", "volumeStatus"), isHotplugged)
+	return len(Wanted(vmi)) > 0 || slices.ContainsFunc(fakekit.Items(vmi.Content(), "status", "volumeStatus"), isHotplugged)
 }
 
 // IsMounted reports whether the launcher has access to a volume.
@@ -52,7 +52,7 @@ func Enter(status *kubevirtv1.VolumeStatus, phase kubevirtv1.VolumePhase, reason
 
 // Statuses returns a copy of a VMI's status.volumeStatus.
 func Statuses(vmi *facts.VMI) []kubevirtv1.VolumeStatus {
-	items := standin.Items(vmi.Content(), "status", "volumeStatus")
+	items := fakekit.Items(vmi.Content(), "status", "volumeStatus")
 	statuses := make([]kubevirtv1.VolumeStatus, len(items))
 	for i, item := range items {
 		_ = runtime.DefaultUnstructuredConverter.FromUnstructured(item, &statuses[i]) // the API server has validated the item
@@ -69,5 +69,5 @@ func SetStatuses(content map[string]any, vmi *facts.VMI, statuses []kubevirtv1.V
 	for i := range statuses {
 		list[i], _ = runtime.DefaultUnstructuredConverter.ToUnstructured(&statuses[i]) // an API type can always be converted
 	}
-	standin.Set(content, list, "status", "volumeStatus")
+	fakekit.Set(content, list, "status", "volumeStatus")
 }

@@ -4,8 +4,8 @@ package launcherpods
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/kubelet"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/kubelet"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -19,7 +19,7 @@ const (
 // LauncherPods implements virthandler.Launchers on top of the fake kubelet.
 type LauncherPods struct {
 	*kubelet.Kubelet
-	exited func(pod *standin.Pod, succeeded bool)
+	exited func(pod *fakekit.Pod, succeeded bool)
 }
 
 // On returns the launchers that k runs.
@@ -27,14 +27,14 @@ func On(k *kubelet.Kubelet) *LauncherPods { return &LauncherPods{Kubelet: k} }
 
 // OnExit implements virthandler.Launchers. Launchers start waiting for their domains only after this call,
 // because without a virt-handler no domain would ever start.
-func (p *LauncherPods) OnExit(f func(pod *standin.Pod, succeeded bool)) {
+func (p *LauncherPods) OnExit(f func(pod *fakekit.Pod, succeeded bool)) {
 	p.exited = f
 	p.Tell(programs{p})
 }
 
 // Find implements virthandler.Launchers.
 func (p *LauncherPods) Find(vmi, node string) string {
-	return p.Kubelet.Find(node, func(pod *standin.Pod) bool { return facts.InstanceUID(pod) == vmi })
+	return p.Kubelet.Find(node, func(pod *fakekit.Pod) bool { return facts.InstanceUID(pod) == vmi })
 }
 
 // Started implements virthandler.Launchers. The launcher stops waiting for its domain.
@@ -43,9 +43,9 @@ func (p *LauncherPods) Started(pod string) { p.EndWait(pod) }
 // programs receives the kubelet's notifications that a launcher started or exited.
 type programs struct{ *LauncherPods }
 
-func (p programs) Exited(pod *standin.Pod, succeeded bool) { p.exited(pod, succeeded) }
+func (p programs) Exited(pod *fakekit.Pod, succeeded bool) { p.exited(pod, succeeded) }
 
-func (p programs) Started(pod *standin.Pod) {
+func (p programs) Started(pod *fakekit.Pod) {
 	if pod.Label(facts.LabelApp) != facts.Launcher {
 		return
 	}

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/ipam"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/ipam"
 )
 
 // The CNI server reads the pod's annotations 20 times, and sleeps for a second after each attempt.
@@ -20,12 +20,12 @@ const (
 )
 
 // annotatedAddresses finds the addresses of a pod in the annotations that the controller writes.
-type annotatedAddresses struct{ api standin.API }
+type annotatedAddresses struct{ api fakekit.API }
 
 // AddressesOf implements ipam.AddressSource. A pod waits for all of its interfaces, but reports only the addresses of
 // the primary one.
 func (a annotatedAddresses) AddressesOf(revision engine.Revision) ([]string, *ipam.AddressWait) {
-	pod := standin.ReadPod(revision)
+	pod := fakekit.ReadPod(revision)
 	nics, err := nicsOf(a.api, pod)
 	if err != nil {
 		return nil, &ipam.AddressWait{Log: []string{fmt.Sprintf("pod %s: %v", pod.Key(), err)}}
@@ -44,7 +44,7 @@ func (a annotatedAddresses) AddressesOf(revision engine.Revision) ([]string, *ip
 
 // A nic is an interface of a pod whose address comes from Kube-OVN.
 type nic struct {
-	pod      *standin.Pod
+	pod      *fakekit.Pod
 	name     string
 	provider string
 }
@@ -63,7 +63,7 @@ func (n nic) failureLog() []string {
 }
 
 func (n nic) annotation(provider, key string) string {
-	return standin.String(n.pod.Content(), "metadata", "annotations", provider+".kubernetes.io/"+key)
+	return fakekit.String(n.pod.Content(), "metadata", "annotations", provider+".kubernetes.io/"+key)
 }
 
 // allocation returns a value that the controller has allocated. If a pod has several interfaces on one network, the

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
@@ -24,7 +24,7 @@ const (
 type attachment struct{ Namespace, Name, Interface string }
 
 // nicsOf returns the interfaces for which Kube-OVN's plug-in is called, directly or by Multus.
-func nicsOf(api standin.API, pod *standin.Pod) ([]nic, error) {
+func nicsOf(api fakekit.API, pod *fakekit.Pod) ([]nic, error) {
 	primary, err := attachmentsIn(pod, defaultNetworkAnnotation)
 	if err != nil {
 		return nil, err
@@ -52,8 +52,8 @@ func nicsOf(api standin.API, pod *standin.Pod) ([]nic, error) {
 }
 
 // attachmentsIn parses an annotation that is a JSON list, or a text such as "side, infra/storage@net2".
-func attachmentsIn(pod *standin.Pod, annotation string) (all []attachment, _ error) {
-	text := strings.TrimSpace(standin.String(pod.Content(), "metadata", "annotations", annotation))
+func attachmentsIn(pod *fakekit.Pod, annotation string) (all []attachment, _ error) {
+	text := strings.TrimSpace(fakekit.String(pod.Content(), "metadata", "annotations", annotation))
 	if text == "" {
 		return nil, nil
 	}
@@ -83,13 +83,13 @@ type pluginConfig struct {
 	Plugins  []pluginConfig
 }
 
-func configOf(api standin.API, ref engine.Ref) (config pluginConfig, _ error) {
+func configOf(api fakekit.API, ref engine.Ref) (config pluginConfig, _ error) {
 	definition, err := api.Get(ref)
 	if err != nil {
 		return config, fmt.Errorf("expected the %s %s: %w", ref.Kind, ref.Key(), err)
 	}
 	// A definition without a configuration refers to a file on the node, and the controller allocates nothing for it.
-	text := cmp.Or(standin.String(definition.Content(), "spec", "config"), "{}")
+	text := cmp.Or(fakekit.String(definition.Content(), "spec", "config"), "{}")
 	if err := json.Unmarshal([]byte(text), &config); err != nil {
 		return config, fmt.Errorf("expected JSON in spec.config of the %s %s: %w", ref.Kind, ref.Key(), err)
 	}

@@ -11,11 +11,11 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/ipam"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/ipam"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -30,8 +30,8 @@ const (
 )
 
 // StandIn defines the fake for use in scenarios.
-var StandIn = standin.Define(standin.Definition{
-	Name: Name, Process: Name, Stage: standin.Network,
+var StandIn = fakekit.Define(fakekit.Definition{
+	Name: Name, Process: Name, Stage: fakekit.Network,
 	Logs: slices.Concat(noAddressLog("default/pod", defaultProvider), noRouteLog("default/pod", defaultProvider)),
 }, struct{}{}, start)
 
@@ -44,29 +44,29 @@ type address struct {
 
 func readAddress(r engine.Revision) *address {
 	c := r.Content()
-	return &address{r.Ref(), standin.String(c, "metadata", "uid"), standin.String(c, "spec", "namespace") + "/" + standin.String(c, "spec", "podName")}
+	return &address{r.Ref(), fakekit.String(c, "metadata", "uid"), fakekit.String(c, "spec", "namespace") + "/" + fakekit.String(c, "spec", "podName")}
 }
 
-func workloadOf(p *standin.Pod) string {
+func workloadOf(p *fakekit.Pod) string {
 	return p.Sibling(cmp.Or(p.Label(facts.LabelVMName), p.Ref.Name))
 }
 
 type servers struct {
-	*standin.StandIn
-	pods      *standin.View[standin.Pod]
-	addresses *standin.View[address]
+	*fakekit.StandIn
+	pods      *fakekit.View[fakekit.Pod]
+	addresses *fakekit.View[address]
 	done      map[[2]string]bool // by the UIDs of the pod and the IP, because a pod is set up once
 }
 
-func start(site *standin.Site, _ struct{}) (_ standin.Process, err error) {
-	s := &servers{StandIn: standin.New(site.Host, Name), done: map[[2]string]bool{}}
-	s.addresses, err = standin.Watch(s.StandIn, ipKind, apiserver.WatchOptions{}, readAddress, func(ev standin.Event[address]) {
+func start(site *fakekit.Site, _ struct{}) (_ fakekit.Process, err error) {
+	s := &servers{StandIn: fakekit.New(site.Host, Name), done: map[[2]string]bool{}}
+	s.addresses, err = fakekit.Watch(s.StandIn, ipKind, apiserver.WatchOptions{}, readAddress, func(ev fakekit.Event[address]) {
 		s.setUp(cmp.Or(ev.New, ev.Old).workload)
 	})
 	if err != nil {
 		return s, nil //nolint:nilerr // without the kind IP, no controller allocates addresses
 	}
-	s.pods, err = standin.Watch(s.StandIn, standin.KindPod, apiserver.WatchOptions{}, standin.ReadPod, func(ev standin.Event[standin.Pod]) {
+	s.pods, err = fakekit.Watch(s.StandIn, fakekit.KindPod, apiserver.WatchOptions{}, fakekit.ReadPod, func(ev fakekit.Event[fakekit.Pod]) {
 		s.setUp(workloadOf(cmp.Or(ev.New, ev.Old)))
 	})
 	if err != nil {
@@ -86,19 +86,19 @@ func (s *servers) setUp(workload string) {
 		for _, a := range s.addresses.By(byWorkload, workload) {
 			if key := [2]string{pod.UID, a.uid}; !s.done[key] {
 				s.done[key] = true
-				s.Run([]standin.Write{s.setNode(a, pod.NodeName)}, nil)
+				s.Run([]fakekit.Write{s.setNode(a, pod.NodeName)}, nil)
 			}
 		}
 	}
 }
 
-func (s *servers) setNode(a *address, node string) standin.Write {
+func (s *servers) setNode(a *address, node string) fakekit.Write {
 	return s.PatchLive(a.ref, a.uid, "", func(content map[string]any) bool {
-		if standin.String(content, "spec", "nodeName") == node {
+		if fakekit.String(content, "spec", "nodeName") == node {
 			return false
 		}
-		standin.Set(content, node, "spec", "nodeName")
-		standin.Set(content, node, "metadata", "labels", nodeLabel)
+		fakekit.Set(content, node, "spec", "nodeName")
+		fakekit.Set(content, node, "metadata", "labels", nodeLabel)
 		return true
 	})
 }

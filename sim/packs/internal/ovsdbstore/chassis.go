@@ -3,7 +3,7 @@ package ovsdbstore
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
 // chassisAnnotation names the chassis of a node. Kube-OVN deletes a chassis that no node names.
@@ -16,7 +16,7 @@ const chassisTable = "Chassis"
 // The Store cannot call the server, so a node that joins is registered with the next transaction. One always follows,
 // because the controller creates a port for the node.
 func (s *Store) registerChassis() (added []Row, _ error) {
-	for _, node := range s.api.List(standin.KindNode, "") {
+	for _, node := range s.api.List(fakekit.KindNode, "") {
 		name := node.Ref().Name
 		earlier, known := s.chassis[name]
 		if !known {
@@ -27,11 +27,11 @@ func (s *Store) registerChassis() (added []Row, _ error) {
 			row := s.newRow(southboundName, chassisTable, map[string]any{"name": name, "hostname": name, "encaps": []string{"uuid", encap.UUID}})
 			s.chassis[name], added = chassis{row.UUID, earlier.address}, append(added, encap, row)
 		}
-		if known && standin.String(node.Content(), "metadata", "annotations", chassisAnnotation) != "" {
+		if known && fakekit.String(node.Content(), "metadata", "annotations", chassisAnnotation) != "" {
 			continue
 		}
-		content := standin.Edit(node.Content())
-		standin.Set(content, name, "metadata", "annotations", chassisAnnotation)
+		content := fakekit.Edit(node.Content())
+		fakekit.Set(content, name, "metadata", "annotations", chassisAnnotation)
 		if _, err := s.api.Update(content, ""); err != nil {
 			return nil, fmt.Errorf("registering the chassis of the node %s: %w", name, err)
 		}

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
@@ -51,7 +51,7 @@ func convertGiven(crds, objects []map[string]any, newUUID func() string) *conver
 	}
 	c.add(implied, globalKind, singleName, map[string]any{})
 	for i, object := range objects {
-		c.add(i, standin.String(object, "kind"), standin.String(object, "metadata", "name"), maps.Clone(object))
+		c.add(i, fakekit.String(object, "kind"), fakekit.String(object, "metadata", "name"), maps.Clone(object))
 	}
 	for _, r := range c.rows {
 		c.checkFields(r)
@@ -112,7 +112,7 @@ func (c *conversion) completePorts() {
 	for _, name := range c.names(northbound.Kind) {
 		port := c.byName[northbound.Kind][name]
 		ids := map[string]any{"ls": cmp.Or(switchOf[name], defaultSwitch), "vendor": "kube-ovn"}
-		maps.Copy(ids, standin.Map(port.fields, "externalIDs"))
+		maps.Copy(ids, fakekit.Map(port.fields, "externalIDs"))
 		port.fields["externalIDs"] = ids
 		port.fields["name"] = name
 		if port.fields["options"] == nil {
@@ -148,7 +148,7 @@ func (c *conversion) completeName(r *givenRow) {
 	case r.table.rows == rowsSingle:
 		derived = singleName
 	case r.table.defaultOf("name") != nil:
-		name := cmp.Or(standin.String(r.fields, "name"), r.name)
+		name := cmp.Or(fakekit.String(r.fields, "name"), r.name)
 		r.fields["name"] = name
 		derived = objectName(name)
 	}

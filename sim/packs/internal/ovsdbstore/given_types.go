@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
 
@@ -16,7 +16,7 @@ func (c *conversion) checkFields(r *givenRow) {
 		return
 	}
 	for _, field := range slices.Sorted(maps.Keys(r.fields)) {
-		schema := standin.Map(r.table.fields, field)
+		schema := fakekit.Map(r.table.fields, field)
 		switch {
 		case field == "apiVersion" || field == "kind" || field == "metadata":
 		case schema == nil:
@@ -28,7 +28,7 @@ func (c *conversion) checkFields(r *givenRow) {
 }
 
 func (c *conversion) checkType(r *givenRow, field string, schema map[string]any, value any) {
-	expected := standin.String(schema, "type")
+	expected := fakekit.String(schema, "type")
 	if !hasType(value, expected) {
 		c.reportf(r.index, field, "%s: expected a value of the type %s, found %#v", field, expected, value)
 		return
@@ -36,11 +36,11 @@ func (c *conversion) checkType(r *givenRow, field string, schema map[string]any,
 	switch value := value.(type) {
 	case []any:
 		for _, item := range value {
-			c.checkType(r, field, standin.Map(schema, "items"), item)
+			c.checkType(r, field, fakekit.Map(schema, "items"), item)
 		}
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(value)) {
-			c.checkType(r, field, standin.Map(schema, "additionalProperties"), value[key])
+			c.checkType(r, field, fakekit.Map(schema, "additionalProperties"), value[key])
 		}
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
@@ -26,7 +26,7 @@ func (s *Store) addInitialRows() error {
 	var crds, objects []map[string]any
 	kinds := []string{northbound.Kind}
 	for _, crd := range s.api.List(crdKind, "") {
-		if standin.String(crd.Content(), "spec", "group") != groupVersion.Group {
+		if fakekit.String(crd.Content(), "spec", "group") != groupVersion.Group {
 			continue
 		}
 		crds = append(crds, crd.Content())

@@ -10,7 +10,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
@@ -18,7 +18,7 @@ import (
 
 // A mirror keeps an object in the API server for each row. Checks, oracles and fakes read those objects.
 type mirror struct {
-	api     standin.API
+	api     fakekit.API
 	tables  map[string]*table // by kind; nil for a table without a CRD
 	records map[reference]*record
 	written map[engine.Ref]map[string]any // the fields of each object, as last written

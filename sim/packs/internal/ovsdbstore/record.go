@@ -9,7 +9,7 @@ import (
 
 	kjson "k8s.io/apimachinery/pkg/util/json"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
 // A table is what the CRD of a table says.
@@ -22,15 +22,15 @@ type table struct {
 
 func tableOf(crd map[string]any) *table {
 	return &table{
-		kind:   standin.String(crd, "spec", "names", "kind"),
-		rows:   standin.String(crd, "metadata", "annotations", rowsAnnotation),
-		fields: standin.Map(standin.Items(crd, "spec", "versions")[0], "schema", "openAPIV3Schema", "properties"),
-		layout: standin.String(crd, "metadata", "annotations", layoutAnnotation),
+		kind:   fakekit.String(crd, "spec", "names", "kind"),
+		rows:   fakekit.String(crd, "metadata", "annotations", rowsAnnotation),
+		fields: fakekit.Map(fakekit.Items(crd, "spec", "versions")[0], "schema", "openAPIV3Schema", "properties"),
+		layout: fakekit.String(crd, "metadata", "annotations", layoutAnnotation),
 	}
 }
 
 // defaultOf returns the value of an empty column, or nil for an optional one.
-func (t *table) defaultOf(field string) any { return standin.Field(t.fields, field, "default") }
+func (t *table) defaultOf(field string) any { return fakekit.Field(t.fields, field, "default") }
 
 // A reference is the UUID of another row.
 type reference string
@@ -73,7 +73,7 @@ func (r *record) decodeColumn(column string, text json.RawMessage) error {
 	if tag == "map" || tag == "set" {
 		items, _ = inner.([]any)
 	}
-	switch shape := standin.String(r.fields, field, "type"); {
+	switch shape := fakekit.String(r.fields, field, "type"); {
 	case len(items) == 0:
 	case shape == "object" && tag != "map":
 		return fmt.Errorf("expected a map in the column %s, found %s", column, text)

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
 // System is the name by which an OVSDB server in a controller's process addresses the Store in Env.Call.
@@ -39,7 +39,7 @@ type Row struct {
 // A Store is the disk of the OVSDB server that runs beside the real controller, for one run. It copies the rows to the
 // API server. Only the objects with which a scenario starts are copied back.
 type Store struct {
-	api     standin.API
+	api     fakekit.API
 	mirror  mirror
 	rows    map[string]Row     // by UUID
 	replies map[string][]Row   // by the ID of the transaction
@@ -48,7 +48,7 @@ type Store struct {
 }
 
 // New returns an empty store.
-func New(api standin.API) *Store {
+func New(api fakekit.API) *Store {
 	return &Store{
 		api: api, mirror: mirror{api: api, tables: map[string]*table{}, given: map[reference]string{}},
 		rows: map[string]Row{}, replies: map[string][]Row{}, chassis: map[string]chassis{},

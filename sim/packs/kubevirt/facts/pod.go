@@ -5,13 +5,13 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A Pod holds the pod fields that KubeVirt's components read.
 type Pod struct {
-	standin.Pod
+	fakekit.Pod
 	// Ready is true if KubeVirt considers the launcher ready (kubevirt.md#launcher-pods): it is in
 	// phase Running and not being deleted, the compute container is running, and all other
 	// containers are ready. The pod's own Ready condition, which depends on the readiness gate, is
@@ -23,16 +23,16 @@ type Pod struct {
 
 // ReadPod extracts a Pod from a revision.
 func ReadPod(r engine.Revision) *Pod {
-	p := &Pod{Pod: *standin.ReadPod(r)}
+	p := &Pod{Pod: *fakekit.ReadPod(r)}
 	running := false
 	others := true
-	for _, s := range standin.Items(r.Content(), "status", "containerStatuses") {
-		if !IsCompute(standin.String(s, "name")) {
-			others = others && standin.Bool(s, "ready")
+	for _, s := range fakekit.Items(r.Content(), "status", "containerStatuses") {
+		if !IsCompute(fakekit.String(s, "name")) {
+			others = others && fakekit.Bool(s, "ready")
 			continue
 		}
-		running = standin.Map(s, "state", "running") != nil
-		p.ComputeEnded = standin.Map(s, "state", "terminated") != nil
+		running = fakekit.Map(s, "state", "running") != nil
+		p.ComputeEnded = fakekit.Map(s, "state", "terminated") != nil
 	}
 	p.Ready = p.Phase == corev1.PodRunning && !p.Deleting && running && others
 	return p
@@ -42,7 +42,7 @@ func ReadPod(r engine.Revision) *Pod {
 func IsCompute(container string) bool { return container == Compute || container == ForkCompute }
 
 // InstanceUID returns the UID of the VMI that owns the pod, or "" if there is none.
-func InstanceUID(p *standin.Pod) string { return cmp.Or(p.OwnerUID, p.Label(LabelCreatedBy)) }
+func InstanceUID(p *fakekit.Pod) string { return cmp.Or(p.OwnerUID, p.Label(LabelCreatedBy)) }
 
 // Down reports whether the pod or its compute container has terminated.
 func (p *Pod) Down() bool { return p.Final() || p.ComputeEnded }

@@ -4,16 +4,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
 // A VMI holds the VirtualMachineInstance fields that the fake components read.
 type VMI struct {
-	standin.Meta
+	fakekit.Meta
 	Phase    string // empty until KubeVirt first writes it
 	NodeName string
-	Owner    standin.Owner // the VM that owns this VMI
+	Owner    fakekit.Owner // the VM that owns this VMI
 	// State is status.migrationState; nil if there is none.
 	State *MigrationState
 }
@@ -34,11 +34,11 @@ type MigrationState struct {
 func ReadVMI(r engine.Revision) *VMI {
 	c := r.Content()
 	return &VMI{
-		Meta:     standin.MetaOf(r),
-		Phase:    standin.String(c, "status", "phase"),
-		NodeName: standin.String(c, "status", "nodeName"),
-		Owner:    standin.OwnerOf(c),
-		State:    readState(standin.Map(c, "status", "migrationState")),
+		Meta:     fakekit.MetaOf(r),
+		Phase:    fakekit.String(c, "status", "phase"),
+		NodeName: fakekit.String(c, "status", "nodeName"),
+		Owner:    fakekit.OwnerOf(c),
+		State:    readState(fakekit.Map(c, "status", "migrationState")),
 	}
 }
 
@@ -47,17 +47,17 @@ func readState(m map[string]any) *MigrationState {
 		return nil
 	}
 	return &MigrationState{
-		UID:            standin.String(m, "migrationUid"),
-		TargetNode:     standin.String(m, "targetNode"),
-		SourcePod:      standin.String(m, "sourcePod"),
-		TargetPod:      standin.String(m, "targetPod"),
-		TargetAddress:  standin.String(m, "targetNodeAddress"),
-		Started:        standin.String(m, "startTimestamp") != "",
-		Ended:          standin.String(m, "endTimestamp") != "",
-		TargetReady:    standin.String(m, "targetNodeDomainReadyTimestamp") != "",
-		Completed:      standin.Bool(m, "completed"),
-		Failed:         standin.Bool(m, "failed"),
-		AbortRequested: standin.Bool(m, "abortRequested"),
+		UID:            fakekit.String(m, "migrationUid"),
+		TargetNode:     fakekit.String(m, "targetNode"),
+		SourcePod:      fakekit.String(m, "sourcePod"),
+		TargetPod:      fakekit.String(m, "targetPod"),
+		TargetAddress:  fakekit.String(m, "targetNodeAddress"),
+		Started:        fakekit.String(m, "startTimestamp") != "",
+		Ended:          fakekit.String(m, "endTimestamp") != "",
+		TargetReady:    fakekit.String(m, "targetNodeDomainReadyTimestamp") != "",
+		Completed:      fakekit.Bool(m, "completed"),
+		Failed:         fakekit.Bool(m, "failed"),
+		AbortRequested: fakekit.Bool(m, "abortRequested"),
 	}
 }
 
@@ -76,29 +76,29 @@ const defaultGrace = 30
 
 // GracePeriod returns how many seconds the guest has to shut down.
 func (v *VMI) GracePeriod() int64 {
-	if grace, ok := standin.Int(v.Content(), "spec", "terminationGracePeriodSeconds"); ok {
+	if grace, ok := fakekit.Int(v.Content(), "spec", "terminationGracePeriodSeconds"); ok {
 		return grace
 	}
 	return defaultGrace
 }
 
 // Condition returns the VMI's condition of the given type, or nil.
-func (v *VMI) Condition(kind string) map[string]any { return standin.Condition(v.Content(), kind) }
+func (v *VMI) Condition(kind string) map[string]any { return fakekit.Condition(v.Content(), kind) }
 
 // Has reports whether the VMI has a condition of the given type and status.
 func (v *VMI) Has(kind, status string) bool {
-	return standin.String(v.Condition(kind), "status") == status
+	return fakekit.String(v.Condition(kind), "status") == status
 }
 
 // EnterPhase sets the phase of a VMI or migration and records the time of the transition.
 func EnterPhase(content map[string]any, phase string, now time.Time) {
-	if standin.String(content, "status", "phase") == phase {
+	if fakekit.String(content, "status", "phase") == phase {
 		return
 	}
-	list, _ := standin.Field(content, "status", "phaseTransitionTimestamps").([]any)
-	entered := map[string]any{"phase": phase, "phaseTransitionTimestamp": standin.Timestamp(now)}
-	standin.Set(content, append(slices.Clone(list), entered), "status", "phaseTransitionTimestamps")
-	standin.Set(content, phase, "status", "phase")
+	list, _ := fakekit.Field(content, "status", "phaseTransitionTimestamps").([]any)
+	entered := map[string]any{"phase": phase, "phaseTransitionTimestamp": fakekit.Timestamp(now)}
+	fakekit.Set(content, append(slices.Clone(list), entered), "status", "phaseTransitionTimestamps")
+	fakekit.Set(content, phase, "status", "phase")
 }
 
 // StateOf returns the migration state if it belongs to the migration with the given UID, and nil
@@ -112,7 +112,7 @@ func (v *VMI) StateOf(uid string) *MigrationState {
 
 // A Migration holds the VirtualMachineInstanceMigration fields that the fake components read.
 type Migration struct {
-	standin.Meta
+	fakekit.Meta
 	Phase   string // empty until the migration is accepted
 	VMIName string
 }
@@ -121,9 +121,9 @@ type Migration struct {
 func ReadMigration(r engine.Revision) *Migration {
 	c := r.Content()
 	return &Migration{
-		Meta:    standin.MetaOf(r),
-		Phase:   standin.String(c, "status", "phase"),
-		VMIName: standin.String(c, "spec", "vmiName"),
+		Meta:    fakekit.MetaOf(r),
+		Phase:   fakekit.String(c, "status", "phase"),
+		VMIName: fakekit.String(c, "spec", "vmiName"),
 	}
 }
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/cache"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/instance"
@@ -34,35 +34,35 @@ type Options = cache.Options
 // A Controller is one running virt-controller.
 type Controller struct {
 	*cache.Cache
-	queue     *standin.Queue // work queue of migration keys
+	queue     *fakekit.Queue // work queue of migration keys
 	machines  *machine.Controller
 	instances *instance.Controller
 	// creations tracks the expected target pod creations, by migration key.
-	creations standin.Expectations
+	creations fakekit.Expectations
 	// handedOff holds the UIDs of migrations handed to virt-handler, to cover the time until the
 	// cached VMI shows the hand-off. It is lost on restart.
 	handedOff map[string]bool
 }
 
 // New starts a controller.
-func New(h standin.Host, o Options) (*Controller, error) {
+func New(h fakekit.Host, o Options) (*Controller, error) {
 	c := &Controller{
-		Cache:     &cache.Cache{StandIn: standin.New(h, ProcessName), Options: o},
-		creations: standin.Expectations{}, handedOff: map[string]bool{},
+		Cache:     &cache.Cache{StandIn: fakekit.New(h, ProcessName), Options: o},
+		creations: fakekit.Expectations{}, handedOff: map[string]bool{},
 	}
-	c.queue = c.NewQueue(standin.QueueOptions{Kind: facts.KindMigration, Latency: o.Latency, Workers: migrationWorkers}, c.reconcile)
+	c.queue = c.NewQueue(fakekit.QueueOptions{Kind: facts.KindMigration, Latency: o.Latency, Workers: migrationWorkers}, c.reconcile)
 	c.instances = instance.New(c.Cache)
 	c.machines = machine.New(c.Cache)
 	return c, c.Open(cache.Handlers{
 		VM:        c.machines.VMChanged,
 		VMI:       c.instanceChanged,
 		Pod:       c.podChanged,
-		Migration: func(ev standin.Event[facts.Migration]) { c.queue.Add(ev.Key) },
+		Migration: func(ev fakekit.Event[facts.Migration]) { c.queue.Add(ev.Key) },
 		Node:      c.instances.NodeChanged,
 	})
 }
 
-func (c *Controller) instanceChanged(ev standin.Event[facts.VMI]) {
+func (c *Controller) instanceChanged(ev fakekit.Event[facts.VMI]) {
 	c.instances.VMIChanged(ev)
 	c.machines.VMIChanged(ev)
 	for _, m := range c.MigrationsOf(ev.Key) {
@@ -70,7 +70,7 @@ func (c *Controller) instanceChanged(ev standin.Event[facts.VMI]) {
 	}
 }
 
-func (c *Controller) podChanged(ev standin.Event[facts.Pod]) {
+func (c *Controller) podChanged(ev fakekit.Event[facts.Pod]) {
 	pod := ev.New
 	if pod == nil {
 		pod = ev.Old
@@ -86,9 +86,9 @@ func (c *Controller) podChanged(ev standin.Event[facts.Pod]) {
 }
 
 // StandIn defines the fake virt-controller for use in scenarios.
-var StandIn = standin.Define(standin.Definition{Name: "virt-controller", Process: ProcessName, Stage: standin.ControlPlane},
+var StandIn = fakekit.Define(fakekit.Definition{Name: "virt-controller", Process: ProcessName, Stage: fakekit.ControlPlane},
 	Options{Latency: DefaultLatency, PerCluster: DefaultPerCluster, PerNode: DefaultPerNode},
-	func(s *standin.Site, o Options) (standin.Process, error) { return New(s.Host, o) },
+	func(s *fakekit.Site, o Options) (fakekit.Process, error) { return New(s.Host, o) },
 )
 
 // A reconciliation holds the state of one reconcile of a migration, starting with the objects read
@@ -101,17 +101,17 @@ type reconciliation struct {
 	// target is the target pod as it was in the cache before the reconcile acted, or nil
 	// (kubevirt.md#migration-phases).
 	target *facts.Pod
-	writes []standin.Write
+	writes []fakekit.Write
 }
 
-func (c *Controller) reconcile(key string) standin.Plan {
+func (c *Controller) reconcile(key string) fakekit.Plan {
 	m := c.Migrations.Get(key)
 	if m == nil {
 		delete(c.creations, key)
-		return standin.Plan{}
+		return fakekit.Plan{}
 	}
 	if w, ok := c.admit(m); ok {
-		return standin.Plan{Writes: []standin.Write{w}}
+		return fakekit.Plan{Writes: []fakekit.Write{w}}
 	}
 	p := &reconciliation{Controller: c, key: key, m: m, vmi: c.VMIs.Get(cache.InstanceKey(m))}
 	if p.vmi == nil {
@@ -123,41 +123,41 @@ func (c *Controller) reconcile(key string) standin.Plan {
 		err = p.sync()
 	} else {
 		// Without this requeue, a lost event would stall the migration until another event arrives.
-		c.queue.AddAfter(key, standin.ExpectationTimeout, "expectations expire after "+standin.ExpectationTimeout.String())
+		c.queue.AddAfter(key, fakekit.ExpectationTimeout, "expectations expire after "+fakekit.ExpectationTimeout.String())
 	}
 	p.updateStatus()
 	if err == nil && !m.Deleting {
 		p.collectGarbage()
 	}
-	return standin.Plan{Writes: p.writes, Err: err}
+	return fakekit.Plan{Writes: p.writes, Err: err}
 }
 
 // admit returns the write that initializes a migration, if one is needed. It sets the annotation
 // that the first reconcile adds. It also sets the label and finalizer that KubeVirt's webhooks add
 // (kubevirt.md#admission-of-migrations), which in a real cluster are present before any client sees
 // the object.
-func (c *Controller) admit(m *facts.Migration) (standin.Write, bool) {
+func (c *Controller) admit(m *facts.Migration) (fakekit.Write, bool) {
 	finalizer := m.Final() || m.Deleting || m.HasFinalizer(facts.FinalizerMigration)
 	if m.Annotation(facts.AnnotationObservedVersion) == facts.ObservedVersion && m.Label(facts.LabelVMIName) != "" && finalizer {
-		return standin.Write{}, false
+		return fakekit.Write{}, false
 	}
-	content := standin.Edit(m.Content())
-	standin.Set(content, facts.ObservedVersion, "metadata", "annotations", facts.AnnotationObservedVersion)
-	standin.Set(content, m.VMIName, "metadata", "labels", facts.LabelVMIName)
+	content := fakekit.Edit(m.Content())
+	fakekit.Set(content, facts.ObservedVersion, "metadata", "annotations", facts.AnnotationObservedVersion)
+	fakekit.Set(content, m.VMIName, "metadata", "labels", facts.LabelVMIName)
 	if !finalizer {
-		list, _ := standin.Field(content, "metadata", "finalizers").([]any)
-		standin.Set(content, append(slices.Clone(list), facts.FinalizerMigration), "metadata", "finalizers")
+		list, _ := fakekit.Field(content, "metadata", "finalizers").([]any)
+		fakekit.Set(content, append(slices.Clone(list), facts.FinalizerMigration), "metadata", "finalizers")
 	}
 	return c.Update(m.Ref, content, ""), true
 }
 
 // withoutInstance deletes a migration whose VMI is gone. If the migration is already being deleted,
 // it does nothing, and the finalizer remains.
-func (p *reconciliation) withoutInstance() standin.Plan {
+func (p *reconciliation) withoutInstance() fakekit.Plan {
 	if p.m.Deleting {
-		return standin.Plan{}
+		return fakekit.Plan{}
 	}
-	return standin.Plan{Writes: []standin.Write{p.Delete(p.m.Ref, p.m.UID, nil)}}
+	return fakekit.Plan{Writes: []fakekit.Write{p.Delete(p.m.Ref, p.m.UID, nil)}}
 }
 
 // isHandedOff reports whether the migration has been handed to virt-handler.

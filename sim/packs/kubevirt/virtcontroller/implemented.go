@@ -3,9 +3,9 @@ package virtcontroller
 import (
 	"maps"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented/placement"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented/placement"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/guestfields"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
@@ -28,9 +28,9 @@ var _ = implemented.ByFake(StandIn.Name,
 // that VMI alone, but KubeVirt with the feature gate DeclarativeHotplugVolumes does not.
 func declarativeHotplug(before, after map[string]any) []implemented.FieldGap {
 	volumesOf := func(vm map[string]any) hotplug.VolumeClaims {
-		return hotplug.InSpec(standin.Map(vm, "spec", "template", "spec"))
+		return hotplug.InSpec(fakekit.Map(vm, "spec", "template", "spec"))
 	}
-	if !standin.Bool(before, "status", "created") || maps.Equal(volumesOf(before), volumesOf(after)) {
+	if !fakekit.Bool(before, "status", "created") || maps.Equal(volumesOf(before), volumesOf(after)) {
 		return nil
 	}
 	const path = "spec.template.spec.volumes"

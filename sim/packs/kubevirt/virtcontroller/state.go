@@ -3,7 +3,7 @@ package virtcontroller
 import (
 	"maps"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/cache"
 )
@@ -37,7 +37,7 @@ func (p *reconciliation) handOff() error {
 		state["targetAttachmentPodUID"] = pod.UID
 	}
 	labels := map[string]any{}
-	maps.Copy(labels, standin.Map(p.vmi.Content(), "metadata", "labels"))
+	maps.Copy(labels, fakekit.Map(p.vmi.Content(), "metadata", "labels"))
 	labels[facts.LabelTargetNodeName] = p.target.NodeName
 	uid := p.m.UID
 	p.handedOff[uid] = true
@@ -53,25 +53,25 @@ func (p *reconciliation) handOff() error {
 // patchState changes fields of the VMI's migrationState.
 func (p *reconciliation) patchState(change func(state map[string]any), then func(error)) {
 	state := map[string]any{}
-	maps.Copy(state, standin.Map(p.vmi.Content(), "status", "migrationState"))
+	maps.Copy(state, fakekit.Map(p.vmi.Content(), "status", "migrationState"))
 	change(state)
 	p.patchInstance(p.replaceState(state), then)
 }
 
 // patchInstance applies a JSON patch to the VMI. The patch tests the values it replaces, so it
 // fails only if another writer changed the same fields (kubevirt.md#writes).
-func (p *reconciliation) patchInstance(ops []standin.Op, then func(error)) {
+func (p *reconciliation) patchInstance(ops []fakekit.Op, then func(error)) {
 	w := p.PatchJSON(p.vmi.Ref, ops, "")
 	w.Then = then
 	p.do(w)
 }
 
-func (p *reconciliation) replaceState(state map[string]any) []standin.Op {
-	return standin.Replace("/status/migrationState", standin.Field(p.vmi.Content(), "status", "migrationState"), state)
+func (p *reconciliation) replaceState(state map[string]any) []fakekit.Op {
+	return fakekit.Replace("/status/migrationState", fakekit.Field(p.vmi.Content(), "status", "migrationState"), state)
 }
 
-func (p *reconciliation) replaceLabels(labels map[string]any) []standin.Op {
-	return standin.Replace("/metadata/labels", standin.Field(p.vmi.Content(), "metadata", "labels"), labels)
+func (p *reconciliation) replaceLabels(labels map[string]any) []fakekit.Op {
+	return fakekit.Replace("/metadata/labels", fakekit.Field(p.vmi.Content(), "metadata", "labels"), labels)
 }
 
 // keepFinal is how many finished migrations are kept per VMI.
@@ -81,25 +81,25 @@ const keepFinal = 5
 // if that belongs to this migration, and removes the finalizer (kubevirt.md#migration-state).
 func (p *reconciliation) finalize() {
 	delete(p.handedOff, p.m.UID)
-	content := standin.Edit(p.m.Content())
+	content := fakekit.Edit(p.m.Content())
 	if p.vmi.StateOf(p.m.UID) != nil && p.copyState(content) {
 		p.writes = append(p.writes, p.writeStatus(content))
 	}
 	if p.m.HasFinalizer(facts.FinalizerMigration) {
 		// This update uses the resourceVersion from before the status write, so it conflicts and
 		// causes another reconcile.
-		released := standin.Edit(p.m.Content())
-		standin.DropFinalizer(released, facts.FinalizerMigration)
+		released := fakekit.Edit(p.m.Content())
+		fakekit.DropFinalizer(released, facts.FinalizerMigration)
 		p.writes = append(p.writes, p.Update(p.m.Ref, released, ""))
 	}
 }
 
 func (p *reconciliation) copyState(content map[string]any) bool {
-	state := standin.Map(p.vmi.Content(), "status", "migrationState")
-	if standin.Equal(state, standin.Field(content, "status", "migrationState")) {
+	state := fakekit.Map(p.vmi.Content(), "status", "migrationState")
+	if fakekit.Equal(state, fakekit.Field(content, "status", "migrationState")) {
 		return false
 	}
-	standin.Set(content, state, "status", "migrationState")
+	fakekit.Set(content, state, "status", "migrationState")
 	return true
 }
 
@@ -125,11 +125,11 @@ func (p *reconciliation) collectGarbage() {
 
 // leftBehind returns the name of the pod that a finished migration left unused, or "".
 func leftBehind(m *facts.Migration) string {
-	switch state := standin.Map(m.Content(), "status", "migrationState"); {
+	switch state := fakekit.Map(m.Content(), "status", "migrationState"); {
 	case state["failed"] == true:
-		return standin.String(state, "targetPod")
+		return fakekit.String(state, "targetPod")
 	case state["completed"] == true:
-		return standin.String(state, "sourcePod")
+		return fakekit.String(state, "sourcePod")
 	}
 	return ""
 }

@@ -1,7 +1,7 @@
 package virtcontroller
 
 import (
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -16,9 +16,9 @@ func (p *reconciliation) updateStatus() {
 		p.finalize()
 		return
 	}
-	content := standin.Edit(p.m.Content())
+	content := fakekit.Edit(p.m.Content())
 	next := p.m.Phase
-	aborted := p.m.Deleting && standin.Condition(content, conditionAbort) == nil
+	aborted := p.m.Deleting && fakekit.Condition(content, conditionAbort) == nil
 	switch {
 	case p.failed():
 		next = facts.PhaseFailed
@@ -30,7 +30,7 @@ func (p *reconciliation) updateStatus() {
 	}
 	changed := next != p.m.Phase
 	if aborted {
-		standin.SetCondition(content, p.Gate.Wall(), conditionAbort, "True", "", "")
+		fakekit.SetCondition(content, p.Gate.Wall(), conditionAbort, "True", "", "")
 		changed = true
 	}
 	if p.setSourcePod(content, next) {
@@ -44,8 +44,8 @@ func (p *reconciliation) updateStatus() {
 }
 
 // writeStatus writes a migration's status.
-func (p *reconciliation) writeStatus(content map[string]any) standin.Write {
-	return p.Update(p.m.Ref, content, standin.Status)
+func (p *reconciliation) writeStatus(content map[string]any) fakekit.Write {
+	return p.Update(p.m.Ref, content, fakekit.Status)
 }
 
 // setSourcePod records the source pod, if it is cached, in every write that leaves the migration in
@@ -56,10 +56,10 @@ func (p *reconciliation) setSourcePod(content map[string]any, next string) bool 
 	if next != facts.PhasePending || source == nil {
 		return false
 	}
-	if standin.String(content, "status", "migrationState", "sourcePod") == source.Ref.Name {
+	if fakekit.String(content, "status", "migrationState", "sourcePod") == source.Ref.Name {
 		return false
 	}
-	standin.Set(content, source.Ref.Name, "status", "migrationState", "sourcePod")
+	fakekit.Set(content, source.Ref.Name, "status", "migrationState", "sourcePod")
 	return true
 }
 
@@ -122,7 +122,7 @@ func (p *reconciliation) markTargetReady(s *facts.MigrationState) {
 	if !s.TargetReady || p.target.Annotation(facts.AnnotationTargetReady) != "" {
 		return
 	}
-	at := standin.String(p.vmi.Content(), "status", "migrationState", "targetNodeDomainReadyTimestamp")
+	at := fakekit.String(p.vmi.Content(), "status", "migrationState", "targetNodeDomainReadyTimestamp")
 	patch := map[string]any{"metadata": map[string]any{"annotations": map[string]any{facts.AnnotationTargetReady: at}}}
 	p.do(p.PatchMerge(p.target.Ref, patch, ""))
 }
@@ -131,8 +131,8 @@ func (p *reconciliation) markTargetReady(s *facts.MigrationState) {
 // outstanding. The migration does not succeed until those are done.
 func (p *reconciliation) changesOutstanding() bool {
 	for _, kind := range []string{"HotVCPUChange", "HotMemoryChange", "MigrationRequired"} {
-		c := standin.Condition(p.vmi.Content(), kind)
-		if c != nil && (kind == "HotVCPUChange" || standin.String(c, "status") == "True") {
+		c := fakekit.Condition(p.vmi.Content(), kind)
+		if c != nil && (kind == "HotVCPUChange" || fakekit.String(c, "status") == "True") {
 			return true
 		}
 	}

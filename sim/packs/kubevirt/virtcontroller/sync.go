@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -39,7 +39,7 @@ func (p *reconciliation) sync() error {
 
 // do adds a write. If the write fails, the status is still updated from the objects read at the
 // beginning of the reconcile.
-func (p *reconciliation) do(w standin.Write) {
+func (p *reconciliation) do(w fakekit.Write) {
 	w.Continue = true
 	p.writes = append(p.writes, w)
 }
@@ -102,7 +102,7 @@ func (p *reconciliation) failLostTarget(s *facts.MigrationState) {
 		state["failed"], state["completed"] = true, true
 		for _, at := range []string{"startTimestamp", "endTimestamp"} {
 			if _, known := state[at]; !known {
-				state[at] = standin.Timestamp(p.Gate.Wall())
+				state[at] = fakekit.Timestamp(p.Gate.Wall())
 			}
 		}
 		state["failureReason"] = "the target pod is gone before the migration started"

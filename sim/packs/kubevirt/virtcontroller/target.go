@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/cache"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/launcher"
@@ -108,8 +108,8 @@ func (p *reconciliation) backoffLeft() time.Duration {
 }
 
 func automatic(m *facts.Migration) bool {
-	return standin.Field(m.Content(), "metadata", "annotations", facts.AnnotationEvacuation) != nil ||
-		standin.Field(m.Content(), "metadata", "annotations", facts.AnnotationWorkloadUpdate) != nil
+	return fakekit.Field(m.Content(), "metadata", "annotations", facts.AnnotationEvacuation) != nil ||
+		fakekit.Field(m.Content(), "metadata", "annotations", facts.AnnotationWorkloadUpdate) != nil
 }
 
 // newestFirst returns the VMI's other automatic migrations, newest first.
@@ -133,16 +133,16 @@ func sortByAge(list []*facts.Migration) {
 }
 
 func failedAt(m *facts.Migration) time.Time {
-	for _, t := range standin.Items(m.Content(), "status", "phaseTransitionTimestamps") {
-		if standin.String(t, "phase") == facts.PhaseFailed {
-			return standin.Time(t, "phaseTransitionTimestamp")
+	for _, t := range fakekit.Items(m.Content(), "status", "phaseTransitionTimestamps") {
+		if fakekit.String(t, "phase") == facts.PhaseFailed {
+			return fakekit.Time(t, "phaseTransitionTimestamp")
 		}
 	}
 	return m.Created
 }
 
 // createPod adds a write that creates a pod of the migration, and expects the pod's event.
-func (p *reconciliation) createPod(w standin.Write) {
+func (p *reconciliation) createPod(w fakekit.Write) {
 	key := p.key
 	p.creations.ExpectCreations(key, 1, p.Gate.Elapsed())
 	w.Then = func(err error) {
@@ -157,16 +157,16 @@ func (p *reconciliation) createPod(w standin.Write) {
 // VMI's node selector takes precedence over the migration's addedNodeSelector.
 func (p *reconciliation) targetPod(source *facts.Pod) *launcher.Template {
 	container, image := facts.Compute, ""
-	for _, c := range standin.Items(source.Content(), "spec", "containers") {
-		if name := standin.String(c, "name"); facts.IsCompute(name) {
-			container, image = name, standin.String(c, "image")
+	for _, c := range fakekit.Items(source.Content(), "spec", "containers") {
+		if name := fakekit.String(c, "name"); facts.IsCompute(name) {
+			container, image = name, fakekit.String(c, "image")
 		}
 	}
 	t := launcher.Render(p.vmi, container, image)
 	t.Labels[facts.LabelMigrationUID] = p.m.UID
 	t.Annotations[facts.AnnotationMigrationName] = p.m.Ref.Name
-	selector := standin.Map(t.Spec, "nodeSelector")
-	for key, value := range standin.Map(p.m.Content(), "spec", "addedNodeSelector") {
+	selector := fakekit.Map(t.Spec, "nodeSelector")
+	for key, value := range fakekit.Map(p.m.Content(), "spec", "addedNodeSelector") {
 		if _, taken := selector[key]; !taken {
 			selector[key] = value
 		}

@@ -3,7 +3,7 @@ package virthandler
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -59,12 +59,12 @@ func (v *Handler) domainOf(vmi *facts.VMI) *domain {
 
 // start takes over a VMI from virt-controller. The hand-off consists only of the node label and the
 // phase Scheduled (kubevirt.md#phases-of-a-vmi).
-func (v *Handler) start(vmi *facts.VMI) standin.Plan {
+func (v *Handler) start(vmi *facts.VMI) fakekit.Plan {
 	d := v.domainOf(vmi)
 	switch {
 	case vmi.NodeName == "" || vmi.Label(facts.LabelNodeName) != vmi.NodeName:
 	case d.running:
-		return standin.Plan{Writes: []standin.Write{v.write(vmi, func(content map[string]any) {
+		return fakekit.Plan{Writes: []fakekit.Write{v.write(vmi, func(content map[string]any) {
 			v.becomeRunning(content)
 			v.syncMigratable(content, vmi)
 		})}}
@@ -73,7 +73,7 @@ func (v *Handler) start(vmi *facts.VMI) standin.Plan {
 	default:
 		v.define(vmi, d)
 	}
-	return standin.Plan{}
+	return fakekit.Plan{}
 }
 
 // define starts the domain in its launcher. It waits for an unresponsive launcher until the
@@ -104,15 +104,15 @@ func (v *Handler) becomeRunning(content map[string]any) {
 	facts.EnterPhase(content, facts.PhaseRunning, now)
 	reportSELinuxContext(content)
 	reportInterfaces(content)
-	standin.SetCondition(content, now, conditionMigratable, "True", "", "")
-	standin.SetCondition(content, now, "StorageLiveMigratable", "True", "", "")
+	fakekit.SetCondition(content, now, conditionMigratable, "True", "", "")
+	fakekit.SetCondition(content, now, "StorageLiveMigratable", "True", "", "")
 }
 
 // reportSELinuxContext says that the node has no SELinux. Until then, virt-controller creates neither the target pod of a
 // migration nor an attachment pod.
 func reportSELinuxContext(vmi map[string]any) {
-	if standin.String(vmi, "status", "selinuxContext") == "" {
-		standin.Set(vmi, "none", "status", "selinuxContext")
+	if fakekit.String(vmi, "status", "selinuxContext") == "" {
+		fakekit.Set(vmi, "none", "status", "selinuxContext")
 	}
 }
 
@@ -167,14 +167,14 @@ func (v *Handler) ended(vmi *facts.VMI, clean bool) {
 
 // domainLost writes the final phase of a VMI whose domain is gone, and fails any migration in
 // progress.
-func (v *Handler) domainLost(vmi *facts.VMI, phase string) standin.Plan {
-	return standin.Plan{Writes: []standin.Write{v.write(vmi, func(content map[string]any) {
+func (v *Handler) domainLost(vmi *facts.VMI, phase string) fakekit.Plan {
+	return fakekit.Plan{Writes: []fakekit.Write{v.write(vmi, func(content map[string]any) {
 		facts.EnterPhase(content, phase, v.Gate.Wall())
 		if s := vmi.State; s != nil && !s.Completed {
-			standin.Set(content, true, "status", "migrationState", "failed")
-			standin.Set(content, true, "status", "migrationState", "completed")
-			standin.Set(content, v.now(), "status", "migrationState", "endTimestamp")
-			standin.Set(content, "the source domain was lost", "status", "migrationState", "failureReason")
+			fakekit.Set(content, true, "status", "migrationState", "failed")
+			fakekit.Set(content, true, "status", "migrationState", "completed")
+			fakekit.Set(content, v.now(), "status", "migrationState", "endTimestamp")
+			fakekit.Set(content, "the source domain was lost", "status", "migrationState", "failureReason")
 		}
 	})}}
 }

@@ -6,8 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -27,7 +27,7 @@ const (
 // Launchers is the nodes' view of the pods that domains run in.
 type Launchers interface {
 	// OnExit registers a function to call when a launcher is stopped.
-	OnExit(func(pod *standin.Pod, succeeded bool))
+	OnExit(func(pod *fakekit.Pod, succeeded bool))
 	// Exit ends the launcher of a pod, given as "namespace/name".
 	Exit(pod string, succeeded bool)
 	// Find returns the pod that runs the launcher for the VMI with the given UID on node, or "" if
@@ -54,11 +54,11 @@ type Options struct {
 
 // A Handler simulates the virt-handlers of all nodes.
 type Handler struct {
-	*standin.StandIn
+	*fakekit.StandIn
 	o     Options
-	vmis  *standin.View[facts.VMI]
-	nodes *standin.View[corev1.Node]
-	queue *standin.Queue
+	vmis  *fakekit.View[facts.VMI]
+	nodes *fakekit.View[corev1.Node]
+	queue *fakekit.Queue
 	jobs  map[string]*job // the state of each VMI's migration, by VMI key
 	// domains holds the domains that were started or are being stopped, by VMI key.
 	domains map[string]*domain
@@ -67,18 +67,18 @@ type Handler struct {
 }
 
 // New starts the virt-handlers.
-func New(h standin.Host, o Options) (*Handler, error) {
-	v := &Handler{StandIn: standin.New(h, ProcessName), o: o, jobs: map[string]*job{}, domains: map[string]*domain{}, finalPhases: map[string]string{}}
-	v.queue = v.NewQueue(standin.QueueOptions{Kind: facts.KindVMI, Latency: o.Latency}, v.reconcile)
+func New(h fakekit.Host, o Options) (*Handler, error) {
+	v := &Handler{StandIn: fakekit.New(h, ProcessName), o: o, jobs: map[string]*job{}, domains: map[string]*domain{}, finalPhases: map[string]string{}}
+	v.queue = v.NewQueue(fakekit.QueueOptions{Kind: facts.KindVMI, Latency: o.Latency}, v.reconcile)
 	if o.Launchers != nil {
 		o.Launchers.OnExit(v.launcherExited)
 	}
 	var err error
-	v.nodes, err = standin.Watch(v.StandIn, standin.KindNode, apiserver.WatchOptions{}, apiserver.As[corev1.Node], v.nodeChanged)
+	v.nodes, err = fakekit.Watch(v.StandIn, fakekit.KindNode, apiserver.WatchOptions{}, apiserver.As[corev1.Node], v.nodeChanged)
 	if err != nil {
 		return nil, err
 	}
-	v.vmis, err = standin.Watch(v.StandIn, facts.KindVMI, apiserver.WatchOptions{}, facts.ReadVMI, func(ev standin.Event[facts.VMI]) {
+	v.vmis, err = fakekit.Watch(v.StandIn, facts.KindVMI, apiserver.WatchOptions{}, facts.ReadVMI, func(ev fakekit.Event[facts.VMI]) {
 		if ev.New == nil {
 			v.forget(ev.Key)
 			return
@@ -97,7 +97,7 @@ var devices = map[string]any{"devices.kubevirt.io/kvm": "1k", "devices.kubevirt.
 // nodeChanged advertises the devices of a new node and labels it as able to run VMs, which launcher
 // pods select on (kubevirt.md#launcher-pods). A node that already has the label is left as the
 // scenario defined it.
-func (v *Handler) nodeChanged(ev standin.Event[corev1.Node]) {
+func (v *Handler) nodeChanged(ev fakekit.Event[corev1.Node]) {
 	if ev.Old != nil || ev.New == nil {
 		return
 	}
@@ -105,9 +105,9 @@ func (v *Handler) nodeChanged(ev standin.Event[corev1.Node]) {
 		return
 	}
 	patch := map[string]any{"metadata": map[string]any{"labels": map[string]any{facts.LabelSchedulable: "true", facts.LabelMachineType: "true"}}}
-	node := engine.Ref{Kind: standin.KindNode, Name: ev.Key}
+	node := engine.Ref{Kind: fakekit.KindNode, Name: ev.Key}
 	offered := map[string]any{"status": map[string]any{"capacity": devices, "allocatable": devices}}
-	v.Run([]standin.Write{v.PatchMerge(node, patch, ""), v.PatchMerge(node, offered, standin.Status)}, nil)
+	v.Run([]fakekit.Write{v.PatchMerge(node, patch, ""), v.PatchMerge(node, offered, fakekit.Status)}, nil)
 }
 
 // address returns the address at which a node receives migrations.
@@ -135,7 +135,7 @@ func (v *Handler) forget(key string) {
 }
 
 // launcherExited handles the exit of a launcher, which also ends its domain.
-func (v *Handler) launcherExited(pod *standin.Pod, succeeded bool) {
+func (v *Handler) launcherExited(pod *fakekit.Pod, succeeded bool) {
 	key := pod.Sibling(pod.Label(facts.LabelVMName))
 	vmi := v.vmis.Get(key)
 	if vmi == nil {

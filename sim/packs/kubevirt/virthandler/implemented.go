@@ -1,7 +1,7 @@
 package virthandler
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/guestfields"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
 // infoSourceDomain marks the status of an interface that the domain has.
@@ -18,15 +18,15 @@ const annotationAddress = "cni.cilium.io/ipAddress"
 // what others have reported about them, such as the name of the pod's interface.
 func reportInterfaces(vmi map[string]any) {
 	known := map[string]map[string]any{}
-	for _, status := range standin.Items(vmi, "status", "interfaces") {
-		known[standin.String(status, "name")] = status
+	for _, status := range fakekit.Items(vmi, "status", "interfaces") {
+		known[fakekit.String(status, "name")] = status
 	}
 	var statuses []any
-	for _, wanted := range standin.Items(vmi, "spec", "domain", "devices", "interfaces") {
+	for _, wanted := range fakekit.Items(vmi, "spec", "domain", "devices", "interfaces") {
 		if wanted["state"] == "absent" {
 			continue
 		}
-		name := standin.String(wanted, "name")
+		name := fakekit.String(wanted, "name")
 		status := interfaceStatus(wanted, known[name])
 		if address := requestedAddress(vmi, name); address != "" {
 			status["ipAddress"] = address
@@ -35,15 +35,15 @@ func reportInterfaces(vmi map[string]any) {
 		statuses = append(statuses, status)
 	}
 	if len(statuses) > 0 {
-		standin.Set(vmi, statuses, "status", "interfaces")
+		fakekit.Set(vmi, statuses, "status", "interfaces")
 	}
 }
 
 // requestedAddress returns the address that a VMI asks for on a network, or "". Only the pod network has one.
 func requestedAddress(vmi map[string]any, name string) string {
-	for _, network := range standin.Items(vmi, "spec", "networks") {
+	for _, network := range fakekit.Items(vmi, "spec", "networks") {
 		if network["name"] == name && network["pod"] != nil {
-			return standin.String(vmi, "metadata", "annotations", annotationAddress)
+			return fakekit.String(vmi, "metadata", "annotations", annotationAddress)
 		}
 	}
 	return ""
@@ -52,7 +52,7 @@ func requestedAddress(vmi map[string]any, name string) string {
 func interfaceStatus(wanted, known map[string]any) map[string]any {
 	status := map[string]any{"name": wanted["name"], "infoSource": infoSourceDomain}
 	maps.Copy(status, known)
-	if sources := standin.String(status, "infoSource"); !slices.Contains(strings.Split(sources, ", "), infoSourceDomain) {
+	if sources := fakekit.String(status, "infoSource"); !slices.Contains(strings.Split(sources, ", "), infoSourceDomain) {
 		status["infoSource"] = infoSourceDomain + ", " + sources
 	}
 	if address, chosen := wanted["macAddress"]; chosen {

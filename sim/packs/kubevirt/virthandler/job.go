@@ -6,7 +6,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -92,9 +92,9 @@ func (v *Handler) transfer(vmi *facts.VMI, j *job) {
 // completionTimeout returns 150 s per 10⁹ bytes of guest memory, rounded up, so a 1 GiB guest
 // gets 300 s.
 func completionTimeout(vmi *facts.VMI) time.Duration {
-	memory := standin.String(vmi.Content(), "spec", "domain", "memory", "guest")
+	memory := fakekit.String(vmi.Content(), "spec", "domain", "memory", "guest")
 	if memory == "" {
-		memory = standin.String(vmi.Content(), "spec", "domain", "resources", "requests", "memory")
+		memory = fakekit.String(vmi.Content(), "spec", "domain", "resources", "requests", "memory")
 	}
 	units := int64(1)
 	if q, err := resource.ParseQuantity(memory); err == nil {

@@ -1,7 +1,7 @@
 package virthandler
 
 import (
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"maps"
 )
@@ -12,12 +12,12 @@ const migrationPort = "49152"
 
 // reconcile takes the next step in starting, stopping or migrating a VMI. Each step is one update
 // of the whole object, which conflicts if the VMI has changed since it was read.
-func (v *Handler) reconcile(key string) standin.Plan {
+func (v *Handler) reconcile(key string) fakekit.Plan {
 	vmi := v.vmis.Get(key)
 	switch {
 	case vmi == nil || vmi.Final():
 		v.forget(key)
-		return standin.Plan{}
+		return fakekit.Plan{}
 	case v.finalPhases[key] != "":
 		return v.domainLost(vmi, v.finalPhases[key])
 	case vmi.Deleting || guestActs(vmi):
@@ -32,7 +32,7 @@ func (v *Handler) reconcile(key string) standin.Plan {
 	}
 	switch {
 	case vmi.State == nil || vmi.Phase != facts.PhaseRunning:
-		return standin.Plan{}
+		return fakekit.Plan{}
 	case vmi.State.Completed:
 		return v.cleanUp(vmi)
 	}
@@ -41,7 +41,7 @@ func (v *Handler) reconcile(key string) standin.Plan {
 
 // migrate takes the next step of a migration. Other controllers observe the steps in this order
 // (kubevirt.md#transfer-of-the-domain).
-func (v *Handler) migrate(vmi *facts.VMI, j *job) standin.Plan {
+func (v *Handler) migrate(vmi *facts.VMI, j *job) fakekit.Plan {
 	s := vmi.State
 	if s.AbortRequested {
 		j.fail("Live migration aborted by request")
@@ -50,7 +50,7 @@ func (v *Handler) migrate(vmi *facts.VMI, j *job) standin.Plan {
 	case j.failure != "":
 		return v.failed(vmi, j)
 	case vmi.Label(facts.LabelTargetNodeName) != s.TargetNode || s.TargetNode == "":
-		return standin.Plan{} // the migration has not been handed to a target node yet
+		return fakekit.Plan{} // the migration has not been handed to a target node yet
 	case s.TargetAddress == "" && !j.prepared:
 		v.prepare(vmi, j)
 	case s.TargetAddress == "":
@@ -71,14 +71,14 @@ func (v *Handler) migrate(vmi *facts.VMI, j *job) standin.Plan {
 	default:
 		return v.complete(vmi)
 	}
-	return standin.Plan{}
+	return fakekit.Plan{}
 }
 
-func (v *Handler) now() string { return standin.Timestamp(v.Gate.Wall()) }
+func (v *Handler) now() string { return fakekit.Timestamp(v.Gate.Wall()) }
 
 // write updates the whole VMI, which has no status subresource.
-func (v *Handler) write(vmi *facts.VMI, change func(content map[string]any)) standin.Write {
-	content := standin.Edit(vmi.Content())
+func (v *Handler) write(vmi *facts.VMI, change func(content map[string]any)) fakekit.Write {
+	content := fakekit.Edit(vmi.Content())
 	change(content)
 	addProbeTimes(content)
 	return v.Update(vmi.Ref, content, "")
@@ -88,7 +88,7 @@ func (v *Handler) write(vmi *facts.VMI, change func(content map[string]any)) sta
 // virt-handler's Go type serializes conditions that way, and virt-controller compares them byte for
 // byte.
 func addProbeTimes(content map[string]any) {
-	all := standin.Items(content, "status", "conditions")
+	all := fakekit.Items(content, "status", "conditions")
 	list := make([]any, len(all))
 	for i, c := range all {
 		c = maps.Clone(c)
@@ -98,24 +98,24 @@ func addProbeTimes(content map[string]any) {
 		list[i] = c
 	}
 	if len(list) > 0 {
-		standin.Set(content, list, "status", "conditions")
+		fakekit.Set(content, list, "status", "conditions")
 	}
 }
 
 // set writes fields of status.migrationState.
-func (v *Handler) set(vmi *facts.VMI, fields map[string]any) standin.Plan {
-	return standin.Plan{Writes: []standin.Write{v.setState(vmi, fields)}}
+func (v *Handler) set(vmi *facts.VMI, fields map[string]any) fakekit.Plan {
+	return fakekit.Plan{Writes: []fakekit.Write{v.setState(vmi, fields)}}
 }
 
-func (v *Handler) setState(vmi *facts.VMI, fields map[string]any) standin.Write {
+func (v *Handler) setState(vmi *facts.VMI, fields map[string]any) fakekit.Write {
 	return v.write(vmi, func(content map[string]any) {
 		for name, value := range fields {
-			standin.Set(content, value, "status", "migrationState", name)
+			fakekit.Set(content, value, "status", "migrationState", name)
 		}
 	})
 }
 
-func (v *Handler) prepared(vmi *facts.VMI) standin.Plan {
+func (v *Handler) prepared(vmi *facts.VMI) fakekit.Plan {
 	return v.set(vmi, map[string]any{
 		"targetNodeAddress":              v.address(vmi.State.TargetNode),
 		"targetDirectMigrationNodePorts": map[string]any{migrationPort: int64(0)},
@@ -124,32 +124,32 @@ func (v *Handler) prepared(vmi *facts.VMI) standin.Plan {
 
 // switchNode moves the VMI to its new node before the migration is marked completed, as KubeVirt's
 // ackMigrationCompletion does.
-func (v *Handler) switchNode(vmi *facts.VMI) standin.Plan {
+func (v *Handler) switchNode(vmi *facts.VMI) fakekit.Plan {
 	node := vmi.State.TargetNode
-	return standin.Plan{Writes: []standin.Write{v.write(vmi, func(content map[string]any) {
-		standin.Set(content, node, "status", "nodeName")
-		standin.Remove(content, "status", "evacuationNodeName")
-		standin.Set(content, node, "metadata", "labels", facts.LabelNodeName)
+	return fakekit.Plan{Writes: []fakekit.Write{v.write(vmi, func(content map[string]any) {
+		fakekit.Set(content, node, "status", "nodeName")
+		fakekit.Remove(content, "status", "evacuationNodeName")
+		fakekit.Set(content, node, "metadata", "labels", facts.LabelNodeName)
 		reportInterfaces(content)
 	})}}
 }
 
 // complete marks a successful migration as completed. The source launcher then exits.
-func (v *Handler) complete(vmi *facts.VMI) standin.Plan {
+func (v *Handler) complete(vmi *facts.VMI) fakekit.Plan {
 	w := v.setState(vmi, map[string]any{"completed": true, "endTimestamp": v.now()})
 	w.Then = v.exitAfter(vmi.Sibling(vmi.State.SourcePod), true)
-	return standin.Plan{Writes: []standin.Write{w}}
+	return fakekit.Plan{Writes: []fakekit.Write{w}}
 }
 
 // failed marks a migration as failed. The target launcher then exits.
-func (v *Handler) failed(vmi *facts.VMI, j *job) standin.Plan {
+func (v *Handler) failed(vmi *facts.VMI, j *job) fakekit.Plan {
 	fields := map[string]any{"failed": true, "completed": true, "endTimestamp": v.now(), "failureReason": j.failure}
 	if vmi.State.AbortRequested {
 		fields["abortStatus"] = "Succeeded"
 	}
 	w := v.setState(vmi, fields)
 	w.Then = v.exitAfter(vmi.Sibling(vmi.State.TargetPod), false)
-	return standin.Plan{Writes: []standin.Write{w}}
+	return fakekit.Plan{Writes: []fakekit.Write{w}}
 }
 
 func (v *Handler) exitAfter(pod string, succeeded bool) func(error) {
@@ -161,15 +161,15 @@ func (v *Handler) exitAfter(pod string, succeeded bool) func(error) {
 }
 
 // cleanUp removes the target node label after the migration has finished.
-func (v *Handler) cleanUp(vmi *facts.VMI) standin.Plan {
+func (v *Handler) cleanUp(vmi *facts.VMI) fakekit.Plan {
 	if j := v.jobs[vmi.Key()]; j != nil {
 		j.stop()
 		delete(v.jobs, vmi.Key())
 	}
 	if vmi.Label(facts.LabelTargetNodeName) == "" {
-		return standin.Plan{}
+		return fakekit.Plan{}
 	}
-	return standin.Plan{Writes: []standin.Write{v.write(vmi, func(content map[string]any) {
-		standin.Remove(content, "metadata", "labels", facts.LabelTargetNodeName)
+	return fakekit.Plan{Writes: []fakekit.Write{v.write(vmi, func(content map[string]any) {
+		fakekit.Remove(content, "metadata", "labels", facts.LabelTargetNodeName)
 	})}}
 }

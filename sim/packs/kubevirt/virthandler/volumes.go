@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -15,26 +15,26 @@ const conditionMigratable = "LiveMigratable"
 
 // syncVolumes takes the next step for each hot-plugged volume (kubevirt.md#hot-plugged-volumes). The plan is empty if no
 // step is due.
-func (v *Handler) syncVolumes(vmi *facts.VMI) standin.Plan {
+func (v *Handler) syncVolumes(vmi *facts.VMI) fakekit.Plan {
 	isOnNode := vmi.Phase == facts.PhaseScheduled || vmi.Phase == facts.PhaseRunning
 	isMoving := vmi.State != nil && !vmi.State.Completed
 	if !isOnNode || isMoving {
-		return standin.Plan{}
+		return fakekit.Plan{}
 	}
 	d := v.domainOf(vmi)
 	d.hadVolumes = d.hadVolumes || hotplug.IsUsedBy(vmi)
 	if !d.hadVolumes {
-		return standin.Plan{}
+		return fakekit.Plan{}
 	}
-	content := standin.Edit(vmi.Content())
+	content := fakekit.Edit(vmi.Content())
 	hotplug.SetStatuses(content, vmi, nextStatuses(vmi))
 	v.syncMigratable(content, vmi)
 	reportSELinuxContext(content)
-	if standin.Equal(content, vmi.Content()) {
-		return standin.Plan{}
+	if fakekit.Equal(content, vmi.Content()) {
+		return fakekit.Plan{}
 	}
 	addProbeTimes(content)
-	return standin.Plan{Writes: []standin.Write{v.Update(vmi.Ref, content, "")}}
+	return fakekit.Plan{Writes: []fakekit.Write{v.Update(vmi.Ref, content, "")}}
 }
 
 func nextStatuses(vmi *facts.VMI) []kubevirtv1.VolumeStatus {
@@ -60,7 +60,7 @@ func nextStatuses(vmi *facts.VMI) []kubevirtv1.VolumeStatus {
 }
 
 func hasVolume(vmi *facts.VMI, name string) bool {
-	return slices.ContainsFunc(standin.Items(vmi.Content(), "spec", "volumes"), func(volume map[string]any) bool { return volume["name"] == name })
+	return slices.ContainsFunc(fakekit.Items(vmi.Content(), "spec", "volumes"), func(volume map[string]any) bool { return volume["name"] == name })
 }
 
 // freeDevice returns the first of sda, ..., sdz, sdaa and so on that no volume has.
@@ -93,9 +93,9 @@ func (v *Handler) syncMigratable(content map[string]any, vmi *facts.VMI) {
 	const reason = kubevirtv1.VirtualMachineInstanceReasonDisksNotMigratable
 	switch {
 	case !allVolumes(vmi, isShared):
-		standin.SetCondition(content, v.Gate.Wall(), conditionMigratable, "False", reason, "the claim of a hot-plugged volume is missing or is not ReadWriteMany")
-	case standin.String(standin.Condition(content, conditionMigratable), "reason") == reason:
-		standin.SetCondition(content, v.Gate.Wall(), conditionMigratable, "True", "", "")
+		fakekit.SetCondition(content, v.Gate.Wall(), conditionMigratable, "False", reason, "the claim of a hot-plugged volume is missing or is not ReadWriteMany")
+	case fakekit.String(fakekit.Condition(content, conditionMigratable), "reason") == reason:
+		fakekit.SetCondition(content, v.Gate.Wall(), conditionMigratable, "True", "", "")
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/rest"
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
 )
 
 // TestWaitsForTheCRD checks that the controller polls discovery every 10 s and handles existing

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -20,21 +20,21 @@ const ProcessName = "ovn-controller"
 // set, the current chassis keeps the port while the interface stays plugged there, and other
 // chassis wait.
 type Chassis struct {
-	*standin.StandIn
-	ports   *standin.View[Port]
+	*fakekit.StandIn
+	ports   *fakekit.View[Port]
 	plugged map[string][]string // port name -> chassis, in the order they were plugged
 	claims  map[string]bool     // ports for which a write of the claiming chassis is in flight
 	changed []func()
 }
 
 // NewChassis starts the ovn-controllers.
-func NewChassis(h standin.Host) (*Chassis, error) {
+func NewChassis(h fakekit.Host) (*Chassis, error) {
 	c := &Chassis{
-		StandIn: standin.New(h, ProcessName),
+		StandIn: fakekit.New(h, ProcessName),
 		plugged: map[string][]string{}, claims: map[string]bool{},
 	}
 	var err error
-	c.ports, err = standin.Watch(c.StandIn, Kind, apiserver.WatchOptions{}, readPort, c.portChanged)
+	c.ports, err = fakekit.Watch(c.StandIn, Kind, apiserver.WatchOptions{}, readPort, c.portChanged)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func (c *Chassis) Installed(port, chassis string) bool {
 	return p.allows(chassis)
 }
 
-func (c *Chassis) portChanged(ev standin.Event[Port]) {
+func (c *Chassis) portChanged(ev fakekit.Event[Port]) {
 	if ev.Old == nil && ev.New.Chassis != "" {
 		// A port that is already claimed when first seen counts as plugged on that chassis, even if
 		// Plug was never called for it.
@@ -108,15 +108,15 @@ func (c *Chassis) claim(port string) {
 	}
 	c.claims[port] = true
 	ref := engine.Ref{Kind: Kind, Name: port}
-	write := c.PatchLive(ref, standin.String(p.Revision.Content(), "metadata", "uid"), "", func(content map[string]any) bool {
-		if standin.String(content, "chassis") == owner {
+	write := c.PatchLive(ref, fakekit.String(p.Revision.Content(), "metadata", "uid"), "", func(content map[string]any) bool {
+		if fakekit.String(content, "chassis") == owner {
 			return false
 		}
-		standin.Set(content, owner, "chassis")
+		fakekit.Set(content, owner, "chassis")
 		return true
 	})
 	write.Detail = "chassis"
-	c.Run([]standin.Write{write}, func(error) { delete(c.claims, port) })
+	c.Run([]fakekit.Write{write}, func(error) { delete(c.claims, port) })
 }
 
 // owner returns the chassis that should hold the port. During a migration, when two chassis are
@@ -145,10 +145,10 @@ type options struct {
 }
 
 // StandIn defines the fake ovn-controllers for use in scenarios.
-var StandIn = standin.Define(
-	standin.Definition{Name: "ovn", Process: ProcessName, Stage: standin.Network, Logs: network{}.TimeoutLog("default/pod", "port", time.Minute)},
+var StandIn = fakekit.Define(
+	fakekit.Definition{Name: "ovn", Process: ProcessName, Stage: fakekit.Network, Logs: network{}.TimeoutLog("default/pod", "port", time.Minute)},
 	options{GatesReadiness: true},
-	func(s *standin.Site, o options) (standin.Process, error) {
+	func(s *fakekit.Site, o options) (fakekit.Process, error) {
 		chassis, err := NewChassis(s.Host)
 		if o.GatesReadiness {
 			s.Offer(network{chassis})
@@ -162,7 +162,7 @@ type network struct{ *Chassis }
 
 // PortsOf returns the port names of a pod. A VM's ports are named after the VM, so the source and
 // target pods of a migration share them (kubevirt.md#launcher-pods).
-func (n network) PortsOf(pod *standin.Pod) []string {
+func (n network) PortsOf(pod *fakekit.Pod) []string {
 	return n.Chassis.PortsOf(pod.Sibling(cmp.Or(pod.Label(facts.LabelVMName), pod.Ref.Name)))
 }
 

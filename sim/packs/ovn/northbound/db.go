@@ -10,8 +10,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
@@ -51,10 +51,10 @@ type Row struct {
 }
 
 // A DB serves calls to the database. Each call is one transaction and takes effect immediately.
-type DB struct{ api standin.API }
+type DB struct{ api fakekit.API }
 
 // NewDB returns a database that stores its rows in api.
-func NewDB(api standin.API) *DB { return &DB{api} }
+func NewDB(api fakekit.API) *DB { return &DB{api} }
 
 // An operation describes a call that writes to the database.
 type operation struct {
@@ -112,9 +112,9 @@ func rowOf(r engine.Revision) Row {
 	c := r.Content()
 	return Row{
 		Name:        r.Ref().Name,
-		ExternalIDs: stringMap(standin.Map(c, "externalIDs")),
-		Options:     stringMap(standin.Map(c, "options")),
-		Chassis:     standin.String(c, "chassis"),
+		ExternalIDs: stringMap(fakekit.Map(c, "externalIDs")),
+		Options:     stringMap(fakekit.Map(c, "options")),
+		Chassis:     fakekit.String(c, "chassis"),
 	}
 }
 
@@ -147,7 +147,7 @@ func setMigrateOptions(d *DB, args []string) error {
 
 func resetMigrateOptions(d *DB, args []string) error {
 	o, err := d.row(args[0])
-	if err != nil || standin.String(o.Content(), "options", OptionRequestedChassis) == "" {
+	if err != nil || fakekit.String(o.Content(), "options", OptionRequestedChassis) == "" {
 		return err
 	}
 	return d.change(args[0], map[string]string{OptionRequestedChassis: args[1], OptionActivation: ""})
@@ -183,17 +183,17 @@ func (d *DB) change(port string, options map[string]string) error {
 	if err != nil {
 		return err
 	}
-	content, changed := standin.Edit(o.Content()), false
+	content, changed := fakekit.Edit(o.Content()), false
 	for _, key := range []string{OptionRequestedChassis, OptionActivation} {
 		value, ok := options[key]
-		if !ok || value == standin.String(content, "options", key) {
+		if !ok || value == fakekit.String(content, "options", key) {
 			continue
 		}
 		changed = true
 		if value == "" {
-			standin.Remove(content, "options", key)
+			fakekit.Remove(content, "options", key)
 		} else {
-			standin.Set(content, value, "options", key)
+			fakekit.Set(content, value, "options", key)
 		}
 	}
 	if !changed {

@@ -1,6 +1,6 @@
 package northbound
 
-import "github.com/vmreplay/vmreplay/sim/internal/simulator/implemented"
+import "github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 
 // rowName is the column that repeats the name of a row's object.
 var rowName = []string{"name"}

@@ -9,8 +9,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
@@ -95,7 +95,7 @@ func (t setTable) set(d *DB, name, member string, in bool) error {
 		members = append(members, member)
 	}
 	slices.Sort(members)
-	content := standin.Edit(o.Content())
+	content := fakekit.Edit(o.Content())
 	if err := unstructured.SetNestedStringSlice(content, members, t.column); err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/envtest"
 )
 
 const fakeBinaryName = "fake-envtest-binary"

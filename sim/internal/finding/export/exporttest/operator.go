@@ -21,7 +21,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/util/workqueue"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 )
 
@@ -126,7 +126,7 @@ func (op *operator) reconcile(ctx context.Context, name cache.ObjectName) error 
 	spec, isDeleted := jsonobj.Map(site.Object, "spec"), site.GetDeletionTimestamp() != nil
 	switch has := slices.Contains(site.GetFinalizers(), finalizer); {
 	case isDeleted && has && !op.has("keeps-finalizer"):
-		standin.DropFinalizer(site.Object, finalizer)
+		fakekit.DropFinalizer(site.Object, finalizer)
 	case isDeleted && !op.has("recreates"):
 		return nil
 	case !isDeleted && !has && spec["finalized"] == true:
@@ -213,8 +213,8 @@ func (op *operator) claim(ctx context.Context, site *unstructured.Unstructured, 
 	if size != nil {
 		_, err = op.ensure(ctx, site, "PersistentVolumeClaim", site.GetName(), func(c object, fresh bool) {
 			if fresh || !op.has("creates-only") {
-				standin.Set(c, []any{"ReadWriteOnce"}, "spec", "accessModes")
-				standin.Set(c, size, "spec", "resources", "requests", "storage")
+				fakekit.Set(c, []any{"ReadWriteOnce"}, "spec", "accessModes")
+				fakekit.Set(c, size, "spec", "resources", "requests", "storage")
 			}
 		})
 	}

@@ -6,10 +6,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/statusfakes"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/neighbours"
 )
 
 func kindOfRevision(r engine.Revision) schema.GroupVersionKind {
@@ -25,7 +25,7 @@ func Unattended(o *discover.Operator, s *discover.Sample, run *engine.Trace) (al
 			return
 		}
 		kind := kindOfRevision(c.After)
-		exposed[kind] = exposed[kind] || slices.Contains(processes, process) && neighbours.IsLoadBalancer(c.After.Content())
+		exposed[kind] = exposed[kind] || slices.Contains(processes, process) && statusfakes.IsLoadBalancer(c.After.Content())
 		if c.Before != nil {
 			attended[kind] = attended[kind] || !jsonobj.Equal(c.Before.Content()["status"], c.After.Content()["status"])
 		} else if slices.Contains(processes, process) && !slices.Contains(all, kind) {

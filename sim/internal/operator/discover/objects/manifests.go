@@ -17,7 +17,7 @@ import (
 	utilyaml "k8s.io/apimachinery/pkg/util/yaml"
 	"sigs.k8s.io/yaml"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver/manifest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/manifest"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/placeholders"
 	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 )

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/apiserver/crd"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
 )
 
 // ValidateCustom returns an error if the API server would reject a custom resource or prune any of

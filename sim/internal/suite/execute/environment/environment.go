@@ -8,16 +8,16 @@ import (
 	"sync"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/latency"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/emulation"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/envtest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
-	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/recorder"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -119,7 +119,7 @@ func New(s *wire.Server, kubernetes kubeversion.VersionChoice, in RunSetting, no
 	}
 	fakes := Definitions(in.Fakes)
 	simulator.LimitRequests(e.engine, fakes)
-	_, err = cluster.New(standin.Host{Gate: gate, API: e.server.api}, fakes, in.Fakes.Names, latency.Complete(nil))
+	_, err = cluster.New(fakekit.Host{Gate: gate, API: e.server.api}, fakes, in.Fakes.Names, latency.Complete(nil))
 	return e, err
 }
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
@@ -17,7 +17,7 @@ func ParseFakes(list []string) (suite.Fakes, error) {
 	all := cluster.StandIns()
 	for _, entry := range list {
 		name, removes := strings.CutPrefix(entry, "-")
-		switch i := slices.IndexFunc(all, func(d standin.Definition) bool { return d.Name == name }); {
+		switch i := slices.IndexFunc(all, func(d fakekit.Definition) bool { return d.Name == name }); {
 		case entry == run.WholeCluster:
 			f.Names = append(f.Names, WorkingCluster().Names...)
 			f.HasObjects = true
@@ -41,6 +41,6 @@ func WorkingCluster() suite.Fakes {
 }
 
 // Definitions returns the components that some fakes name.
-func Definitions(f suite.Fakes) []standin.Definition {
-	return slices.DeleteFunc(cluster.StandIns(), func(d standin.Definition) bool { return !slices.Contains(f.Names, d.Name) })
+func Definitions(f suite.Fakes) []fakekit.Definition {
+	return slices.DeleteFunc(cluster.StandIns(), func(d fakekit.Definition) bool { return !slices.Contains(f.Names, d.Name) })
 }

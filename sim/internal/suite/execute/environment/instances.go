@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
-	"github.com/vmreplay/vmreplay/sim/internal/run/emulation"
-	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/envtest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/emulation"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
 

@@ -8,11 +8,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/vmreplay/vmreplay/sim/cluster"
-	"github.com/vmreplay/vmreplay/sim/cluster/garbage"
-	"github.com/vmreplay/vmreplay/sim/cluster/latency"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
-	"github.com/vmreplay/vmreplay/sim/cluster/volumes"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/garbage"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/latency"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/volumes"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 )
@@ -41,7 +41,7 @@ func (e *SimulatedEnvironment) probeStep(p engine.Point, do func() error, done f
 func (e *SimulatedEnvironment) StartCollectors(done func(error)) {
 	names := []string{garbage.StandIn.Name, volumes.Protection.Name}
 	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(e.Fakes.Names, name) })
-	host := standin.Host{Gate: followingGate{Gate: e.engine, ahead: e.ClockAhead}, API: e.server.api}
+	host := fakekit.Host{Gate: followingGate{Gate: e.engine, ahead: e.ClockAhead}, API: e.server.api}
 	start := func() error {
 		_, err := cluster.New(host, cluster.StandIns(), names, latency.Complete(nil))
 		return err
@@ -70,13 +70,13 @@ func (e *SimulatedEnvironment) Delete(ref engine.Ref, done func(error)) {
 // Create creates an object, and then gives it a status unless that is nil.
 func (e *SimulatedEnvironment) Create(ref engine.Ref, content map[string]any, status any, done func(error)) {
 	create := func() error {
-		_, err := e.server.api.Create(standin.Edit(content))
+		_, err := e.server.api.Create(fakekit.Edit(content))
 		return err
 	}
 	setStatus := func() error {
 		patch, err := json.Marshal(map[string]any{"status": status})
 		if err == nil {
-			_, err = e.server.api.Patch(ref, types.MergePatchType, patch, standin.Status)
+			_, err = e.server.api.Patch(ref, types.MergePatchType, patch, fakekit.Status)
 		}
 		return err
 	}
@@ -85,6 +85,6 @@ func (e *SimulatedEnvironment) Create(ref engine.Ref, content map[string]any, st
 			done(err)
 			return
 		}
-		e.probeStep(engine.Point{Verb: "patch", Kind: ref.Kind, Object: ref.Key(), Detail: standin.Status}, setStatus, done)
+		e.probeStep(engine.Point{Verb: "patch", Kind: ref.Kind, Object: ref.Key(), Detail: fakekit.Status}, setStatus, done)
 	})
 }

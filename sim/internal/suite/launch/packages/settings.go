@@ -1,7 +1,7 @@
 package packages
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/run/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"

@@ -10,8 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
@@ -37,23 +37,23 @@ func (o Options) Fork() bool { return !o.Stock }
 
 // A Cache holds what virt-controller's controllers share: the informer caches and the options.
 type Cache struct {
-	*standin.StandIn
+	*fakekit.StandIn
 	Options
-	VMs        *standin.View[facts.VM]
-	VMIs       *standin.View[facts.VMI]
-	Pods       *standin.View[facts.Pod]
-	Migrations *standin.View[facts.Migration]
-	Revisions  *standin.View[facts.Revision]
-	Nodes      *standin.View[corev1.Node]
+	VMs        *fakekit.View[facts.VM]
+	VMIs       *fakekit.View[facts.VMI]
+	Pods       *fakekit.View[facts.Pod]
+	Migrations *fakekit.View[facts.Migration]
+	Revisions  *fakekit.View[facts.Revision]
+	Nodes      *fakekit.View[corev1.Node]
 }
 
 // Handlers are the callbacks that run after the cache changes.
 type Handlers struct {
-	VM        func(standin.Event[facts.VM])
-	VMI       func(standin.Event[facts.VMI])
-	Pod       func(standin.Event[facts.Pod])
-	Migration func(standin.Event[facts.Migration])
-	Node      func(standin.Event[corev1.Node])
+	VM        func(fakekit.Event[facts.VM])
+	VMI       func(fakekit.Event[facts.VMI])
+	Pod       func(fakekit.Event[facts.Pod])
+	Migration func(fakekit.Event[facts.Migration])
+	Node      func(fakekit.Event[corev1.Node])
 }
 
 const (
@@ -68,10 +68,10 @@ func (c *Cache) Open(h Handlers) (err error) {
 	watch(s, &err, &c.Migrations, facts.KindMigration, "", facts.ReadMigration, h.Migration)
 	watch(s, &err, &c.VMIs, facts.KindVMI, "", facts.ReadVMI, h.VMI)
 	// The pod informer watches only pods with this label.
-	watch(s, &err, &c.Pods, standin.KindPod, facts.LabelApp, facts.ReadPod, h.Pod)
+	watch(s, &err, &c.Pods, fakekit.KindPod, facts.LabelApp, facts.ReadPod, h.Pod)
 	watch(s, &err, &c.VMs, facts.KindVM, "", facts.ReadVM, h.VM)
 	watch(s, &err, &c.Revisions, facts.KindRevision, "", facts.ReadRevision, nil)
-	watch(s, &err, &c.Nodes, standin.KindNode, "", apiserver.As[corev1.Node], h.Node)
+	watch(s, &err, &c.Nodes, fakekit.KindNode, "", apiserver.As[corev1.Node], h.Node)
 	if err != nil {
 		return err
 	}
@@ -84,10 +84,10 @@ func (c *Cache) Open(h Handlers) (err error) {
 }
 
 // watch starts the informer cache of one kind. It does nothing if *err is already set.
-func watch[T any](s *standin.StandIn, err *error, view **standin.View[T], kind, label string,
-	read func(engine.Revision) *T, handle func(standin.Event[T])) {
+func watch[T any](s *fakekit.StandIn, err *error, view **fakekit.View[T], kind, label string,
+	read func(engine.Revision) *T, handle func(fakekit.Event[T])) {
 	if *err == nil {
-		*view, *err = standin.Watch(s, kind, apiserver.WatchOptions{LabelSelector: label}, read, handle)
+		*view, *err = fakekit.Watch(s, kind, apiserver.WatchOptions{LabelSelector: label}, read, handle)
 	}
 }
 

@@ -8,15 +8,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
 // syncAttachments gives a ready launcher one attachment pod with all hot-plugged volumes (kubevirt.md#hot-plugged-volumes).
 // The volumes of a pod cannot change, so each change of the volumes needs a new pod.
-func (p *reconciliation) syncAttachments() standin.Plan {
+func (p *reconciliation) syncAttachments() fakekit.Plan {
 	wanted := hotplug.Wanted(p.vmi)
 	current, old := p.attachments()
 	lacksPod := current == nil && len(wanted) > 0
@@ -32,7 +32,7 @@ func (p *reconciliation) syncAttachments() standin.Plan {
 		return p.deleteAttachments(obsolete, p.finish)
 	}
 	p.pods.ExpectCreations(p.key, 1, p.Gate.Elapsed())
-	return standin.Then(hotplug.CreatePod(p.StandIn, p.pod, wanted, nil), func(_ *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Then(hotplug.CreatePod(p.StandIn, p.pod, wanted, nil), func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			p.pods.CreationObserved(p.key)
 			return p.finish(&syncError{failedCreatePod, fmt.Errorf("creating an attachment pod: %w", failed)})
@@ -97,7 +97,7 @@ func (p *reconciliation) orphanedAttachments() []*facts.Pod {
 }
 
 // deleteAttachments deletes the pods without a grace period, up to the first failure, and continues with next.
-func (p *reconciliation) deleteAttachments(pods []*facts.Pod, next func(*syncError) standin.Plan) standin.Plan {
+func (p *reconciliation) deleteAttachments(pods []*facts.Pod, next func(*syncError) fakekit.Plan) fakekit.Plan {
 	if len(pods) == 0 {
 		return next(nil)
 	}
@@ -109,7 +109,7 @@ func (p *reconciliation) deleteAttachments(pods []*facts.Pod, next func(*syncErr
 	var noGrace int64
 	w := p.Delete(pod.Ref, "", &noGrace)
 	w.Ignore = nil
-	return standin.Then(w, func(_ *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Then(w, func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			p.pods.DeletionObserved(p.key, pod.Key())
 			return next(&syncError{failedDeletePod, fmt.Errorf("deleting the attachment pod %s: %w", pod.Key(), failed)})

@@ -7,8 +7,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -18,10 +18,10 @@ func (c *Controller) watchClaims(vmi *facts.VMI) {
 	if c.claims != nil || vmi == nil || !hotplug.IsUsedBy(vmi) {
 		return
 	}
-	c.claims, c.claimsErr = standin.Watch(c.StandIn, standin.KindClaim, apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolumeClaim], c.claimChanged)
+	c.claims, c.claimsErr = fakekit.Watch(c.StandIn, fakekit.KindClaim, apiserver.WatchOptions{}, apiserver.As[corev1.PersistentVolumeClaim], c.claimChanged)
 }
 
-func (c *Controller) claimChanged(ev standin.Event[corev1.PersistentVolumeClaim]) {
+func (c *Controller) claimChanged(ev fakekit.Event[corev1.PersistentVolumeClaim]) {
 	if ev.New == nil || ev.New.DeletionTimestamp != nil {
 		return
 	}

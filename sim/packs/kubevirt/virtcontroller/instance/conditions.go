@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/launcher"
 )
@@ -22,7 +22,7 @@ const (
 // syncReady derives the VMI's Ready condition from its pod (kubevirt.md#conditions).
 func (p *reconciliation) syncReady(content map[string]any) {
 	set := func(reason, message string) {
-		standin.UpdateCondition(content, standin.NewCondition(p.now(), conditionReady, "False", reason, message))
+		fakekit.UpdateCondition(content, fakekit.NewCondition(p.now(), conditionReady, "False", reason, message))
 	}
 	switch {
 	case p.pod == nil:
@@ -32,43 +32,43 @@ func (p *reconciliation) syncReady(content map[string]any) {
 	case p.vmi.Phase != facts.PhaseRunning:
 		set("GuestNotRunning", "Guest VM is not reported as running")
 	default:
-		ready := standin.Condition(p.pod.Content(), conditionReady)
+		ready := fakekit.Condition(p.pod.Content(), conditionReady)
 		if ready == nil {
 			set("PodConditionMissing", "virt-launcher pod is missing the Ready condition")
 			return
 		}
 		ready = maps.Clone(ready)
 		delete(ready, "observedGeneration") // a VMI's conditions have no such field
-		standin.UpdateCondition(content, ready)
+		fakekit.UpdateCondition(content, ready)
 	}
 }
 
 // syncPodScheduled copies the pod's PodScheduled condition to the VMI while it is False. An
 // existing copy is not refreshed, and is removed once the pod is scheduled.
 func (p *reconciliation) syncPodScheduled(content map[string]any) {
-	scheduled := standin.Condition(p.pod.Content(), conditionPodScheduled)
-	if standin.String(scheduled, "status") != "False" {
-		standin.RemoveCondition(content, conditionPodScheduled)
+	scheduled := fakekit.Condition(p.pod.Content(), conditionPodScheduled)
+	if fakekit.String(scheduled, "status") != "False" {
+		fakekit.RemoveCondition(content, conditionPodScheduled)
 		return
 	}
-	if standin.Condition(content, conditionPodScheduled) == nil {
+	if fakekit.Condition(content, conditionPodScheduled) == nil {
 		c := maps.Clone(scheduled)
 		delete(c, "observedGeneration") // VMI conditions do not have this field
-		standin.UpdateCondition(content, c)
+		fakekit.UpdateCondition(content, c)
 	}
 }
 
 // syncSynchronized reports a sync failure in the Synchronized condition. It leaves the condition
 // unchanged while the reason stays the same.
 func (p *reconciliation) syncSynchronized(content map[string]any, failure *syncError) {
-	old := standin.Condition(content, conditionSynchronized)
-	isFalse := standin.String(old, "status") == "False"
+	old := fakekit.Condition(content, conditionSynchronized)
+	isFalse := fakekit.String(old, "status") == "False"
 	switch {
 	case failure == nil && isFalse:
-		standin.RemoveCondition(content, conditionSynchronized)
-	case failure != nil && !(isFalse && standin.String(old, "reason") == failure.reason):
-		standin.RemoveCondition(content, conditionSynchronized)
-		standin.UpdateCondition(content, standin.NewCondition(p.now(), conditionSynchronized, "False", failure.reason, failure.Error()))
+		fakekit.RemoveCondition(content, conditionSynchronized)
+	case failure != nil && !(isFalse && fakekit.String(old, "reason") == failure.reason):
+		fakekit.RemoveCondition(content, conditionSynchronized)
+		fakekit.UpdateCondition(content, fakekit.NewCondition(p.now(), conditionSynchronized, "False", failure.reason, failure.Error()))
 	}
 }
 
@@ -77,16 +77,16 @@ func gateClosed(p *facts.Pod) bool {
 	if p.Final() || p.Deleting {
 		return false
 	}
-	for _, gate := range standin.Items(p.Content(), "spec", "readinessGates") {
-		if standin.String(gate, "conditionType") == facts.GateUnpaused {
-			return standin.String(standin.Condition(p.Content(), facts.GateUnpaused), "status") != "True"
+	for _, gate := range fakekit.Items(p.Content(), "spec", "readinessGates") {
+		if fakekit.String(gate, "conditionType") == facts.GateUnpaused {
+			return fakekit.String(fakekit.Condition(p.Content(), facts.GateUnpaused), "status") != "True"
 		}
 	}
 	return false
 }
 
 func (p *reconciliation) openGate(content map[string]any) bool {
-	return standin.SetCondition(content, p.now(), facts.GateUnpaused, "True", "NotPaused", "the virtual machine is not paused")
+	return fakekit.SetCondition(content, p.now(), facts.GateUnpaused, "True", "NotPaused", "the virtual machine is not paused")
 }
 
 const conditionPlacement = "NodePlacementNotMatched"
@@ -99,13 +99,13 @@ func (p *reconciliation) syncPlacement(content map[string]any) {
 	if p.placementChanged() && !p.nodeMatches() {
 		status = "True"
 	}
-	standin.UpdateCondition(content, standin.NewCondition(p.now(), conditionPlacement, status, "", ""))
+	fakekit.UpdateCondition(content, fakekit.NewCondition(p.now(), conditionPlacement, status, "", ""))
 }
 
 func (p *reconciliation) placementChanged() bool {
 	pod := p.pod.Content()
-	return !standin.Equal(launcher.NodeSelector(p.vmi), standin.Map(pod, "spec", "nodeSelector")) ||
-		!standin.Equal(standin.Field(p.vmi.Content(), "spec", "affinity", "nodeAffinity"), standin.Field(pod, "spec", "affinity", "nodeAffinity"))
+	return !fakekit.Equal(launcher.NodeSelector(p.vmi), fakekit.Map(pod, "spec", "nodeSelector")) ||
+		!fakekit.Equal(fakekit.Field(p.vmi.Content(), "spec", "affinity", "nodeAffinity"), fakekit.Field(pod, "spec", "affinity", "nodeAffinity"))
 }
 
 // nodeMatches reports whether the VMI's node satisfies its current placement rules. It returns
@@ -116,7 +116,7 @@ func (p *reconciliation) nodeMatches() bool {
 		return false
 	}
 	spec := map[string]any{"nodeSelector": launcher.NodeSelector(p.vmi)}
-	if affinity := standin.Map(p.vmi.Content(), "spec", "affinity"); affinity != nil {
+	if affinity := fakekit.Map(p.vmi.Content(), "spec", "affinity"); affinity != nil {
 		spec["affinity"] = affinity
 	}
 	var pod corev1.Pod

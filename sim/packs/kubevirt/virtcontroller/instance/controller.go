@@ -5,8 +5,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/cache"
 )
@@ -17,13 +17,13 @@ const workers = 10
 // A Controller reconciles VMIs.
 type Controller struct {
 	*cache.Cache
-	queue *standin.Queue
+	queue *fakekit.Queue
 	// The field "pods" tracks expected pod creations and deletions. The field "own" tracks the VMI
 	// events expected after the controller's own writes.
-	pods, own standin.Expectations
+	pods, own fakekit.Expectations
 	lost      map[string]*lostNode
 	// claims is nil until a VMI has a hot-plugged volume. claimsErr says why the informer could not start.
-	claims    *standin.View[corev1.PersistentVolumeClaim]
+	claims    *fakekit.View[corev1.PersistentVolumeClaim]
 	claimsErr error
 }
 
@@ -31,22 +31,22 @@ type Controller struct {
 // Changed.
 func New(c *cache.Cache) *Controller {
 	i := &Controller{
-		Cache: c, pods: standin.Expectations{}, own: standin.Expectations{}, lost: map[string]*lostNode{},
+		Cache: c, pods: fakekit.Expectations{}, own: fakekit.Expectations{}, lost: map[string]*lostNode{},
 	}
-	i.queue = c.NewQueue(standin.QueueOptions{Kind: facts.KindVMI, Latency: c.Latency, Workers: workers}, i.reconcile)
+	i.queue = c.NewQueue(fakekit.QueueOptions{Kind: facts.KindVMI, Latency: c.Latency, Workers: workers}, i.reconcile)
 	return i
 }
 
 // VMIChanged handles a VMI event. Any event satisfies the expectation set by the controller's own
 // write.
-func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
+func (c *Controller) VMIChanged(ev fakekit.Event[facts.VMI]) {
 	delete(c.own, ev.Key)
 	c.watchClaims(ev.New)
 	c.queue.Add(ev.Key)
 }
 
 // PodChanged handles a pod event. A pod with a deletionTimestamp counts as deleted.
-func (c *Controller) PodChanged(ev standin.Event[facts.Pod]) {
+func (c *Controller) PodChanged(ev fakekit.Event[facts.Pod]) {
 	pod := ev.New
 	if pod == nil {
 		pod = ev.Old
@@ -67,7 +67,7 @@ func (c *Controller) PodChanged(ev standin.Event[facts.Pod]) {
 }
 
 // NodeChanged handles a node event.
-func (c *Controller) NodeChanged(ev standin.Event[corev1.Node]) { c.watchNode(ev) }
+func (c *Controller) NodeChanged(ev fakekit.Event[corev1.Node]) { c.watchNode(ev) }
 
 // A reconciliation holds the state of one reconcile of a VMI, starting with the objects read at its
 // beginning.
@@ -85,32 +85,32 @@ type syncError struct {
 	error
 }
 
-func (c *Controller) reconcile(key string) standin.Plan {
+func (c *Controller) reconcile(key string) fakekit.Plan {
 	vmi := c.VMIs.Get(key)
 	if vmi == nil {
 		delete(c.pods, key)
 		delete(c.own, key)
-		return standin.Plan{}
+		return fakekit.Plan{}
 	}
 	p := &reconciliation{Controller: c, key: key, vmi: vmi}
 	if vmi.Annotation(facts.AnnotationObservedVersion) != facts.ObservedVersion {
-		content := standin.Edit(vmi.Content())
-		standin.Set(content, facts.ObservedVersion, "metadata", "annotations", facts.AnnotationObservedVersion)
-		return standin.Plan{Writes: []standin.Write{p.update(content)}}
+		content := fakekit.Edit(vmi.Content())
+		fakekit.Set(content, facts.ObservedVersion, "metadata", "annotations", facts.AnnotationObservedVersion)
+		return fakekit.Plan{Writes: []fakekit.Write{p.update(content)}}
 	}
 	now := c.Gate.Elapsed()
 	if !c.pods.Satisfied(key, now) || !c.own.Satisfied(key, now) {
 		if c.Head {
-			c.queue.AddAfter(key, standin.ExpectationTimeout, "expectations expire after "+standin.ExpectationTimeout.String())
+			c.queue.AddAfter(key, fakekit.ExpectationTimeout, "expectations expire after "+fakekit.ExpectationTimeout.String())
 		}
-		return standin.Plan{}
+		return fakekit.Plan{}
 	}
 	p.pod = c.CurrentPod(vmi)
 	return p.sync()
 }
 
 // update writes the whole VMI and sets an expectation for the resulting event.
-func (p *reconciliation) update(content map[string]any) standin.Write {
+func (p *reconciliation) update(content map[string]any) fakekit.Write {
 	w := p.Update(p.vmi.Ref, content, "")
 	p.own.ExpectCreations(p.key, 1, p.Gate.Elapsed())
 	w.Then = func(err error) {
@@ -122,17 +122,17 @@ func (p *reconciliation) update(content map[string]any) standin.Write {
 }
 
 // finish ends the reconcile. It writes the status, and requeues the key if the sync failed.
-func (p *reconciliation) finish(failure *syncError) standin.Plan {
-	plan := standin.Plan{}
+func (p *reconciliation) finish(failure *syncError) fakekit.Plan {
+	plan := fakekit.Plan{}
 	if p.pod != nil && gateClosed(p.pod) {
-		plan.Writes = append(plan.Writes, p.PatchLive(p.pod.Ref, p.pod.UID, standin.Status, p.openGate))
+		plan.Writes = append(plan.Writes, p.PatchLive(p.pod.Ref, p.pod.UID, fakekit.Status, p.openGate))
 	}
 	if w, ok := p.labelPod(); ok {
 		plan.Writes = append(plan.Writes, w)
 	}
-	plan.Next = func(_ *apiserver.Object, failed error) standin.Plan {
+	plan.Next = func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
-			return standin.Plan{Err: failed}
+			return fakekit.Plan{Err: failed}
 		}
 		return p.writeStatus(failure)
 	}

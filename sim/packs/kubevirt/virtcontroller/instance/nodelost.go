@@ -5,7 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -26,7 +26,7 @@ type lostNode struct {
 
 // watchNode tracks nodes that stop being ready. Heartbeats of ready nodes have no effect, so they
 // are not simulated.
-func (c *Controller) watchNode(ev standin.Event[corev1.Node]) {
+func (c *Controller) watchNode(ev fakekit.Event[corev1.Node]) {
 	lost := c.lost[ev.Key]
 	switch {
 	case ev.New != nil && ready(ev.New) && lost != nil:
@@ -52,7 +52,7 @@ func (c *Controller) scheduleNodeCheck(node string) {
 	if silent >= nodeTimeout {
 		wait = nodeRecheck - silent%nodeRecheck
 	}
-	lost.cancel = c.Timer(engine.Ref{Kind: standin.KindNode, Name: node}, "node unresponsive for "+nodeTimeout.String(), wait, func() {
+	lost.cancel = c.Timer(engine.Ref{Kind: fakekit.KindNode, Name: node}, "node unresponsive for "+nodeTimeout.String(), wait, func() {
 		lost.cancel = nil
 		c.failStuck(node)
 	})
@@ -70,13 +70,13 @@ func ready(node *corev1.Node) bool {
 
 // failStuck fails the VMIs on a lost node that have no live pod there.
 func (c *Controller) failStuck(node string) {
-	var writes []standin.Write
+	var writes []fakekit.Write
 	for _, vmi := range c.VMIs.List() {
 		if vmi.NodeName != node || vmi.Final() || c.hasLivePod(vmi) {
 			continue
 		}
-		ops := append(standin.Replace("/status/phase", vmi.Phase, facts.PhaseFailed),
-			standin.Replace("/status/reason", standin.Field(vmi.Content(), "status", "reason"), "NodeUnresponsive")...)
+		ops := append(fakekit.Replace("/status/phase", vmi.Phase, facts.PhaseFailed),
+			fakekit.Replace("/status/reason", fakekit.Field(vmi.Content(), "status", "reason"), "NodeUnresponsive")...)
 		w := c.PatchJSON(vmi.Ref, ops, "")
 		w.Continue = true
 		writes = append(writes, w)

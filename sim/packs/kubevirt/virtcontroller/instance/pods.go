@@ -8,8 +8,8 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/launcher"
@@ -25,7 +25,7 @@ const (
 const keepFailed = 3
 
 // sync creates or deletes the VMI's pods. The status is written afterwards.
-func (p *reconciliation) sync() standin.Plan {
+func (p *reconciliation) sync() fakekit.Plan {
 	switch {
 	case p.vmi.Deleting:
 		return p.deletePods(p.deletable())
@@ -33,7 +33,7 @@ func (p *reconciliation) sync() standin.Plan {
 		return p.deleteAttachments(hotplug.PodsOf(p.Pods, p.pod), p.finish)
 	}
 	// As in KubeVirt, an orphan that cannot be deleted does not fail the reconcile.
-	return p.deleteAttachments(p.orphanedAttachments(), func(*syncError) standin.Plan { return p.deleteFailed(p.surplus()) })
+	return p.deleteAttachments(p.orphanedAttachments(), func(*syncError) fakekit.Plan { return p.deleteFailed(p.surplus()) })
 }
 
 // deletable returns the pods that a VMI being deleted still has to delete. It skips pods that are
@@ -44,7 +44,7 @@ func (p *reconciliation) deletable() []*facts.Pod {
 
 // deletePods deletes the pods one by one. Each expectation overwrites the previous one, so the
 // controller waits only for the last deletion (kubevirt.md#expectations).
-func (p *reconciliation) deletePods(pods []*facts.Pod) standin.Plan {
+func (p *reconciliation) deletePods(pods []*facts.Pod) fakekit.Plan {
 	if len(pods) == 0 {
 		return p.finish(nil)
 	}
@@ -52,7 +52,7 @@ func (p *reconciliation) deletePods(pods []*facts.Pod) standin.Plan {
 	p.Controller.pods.ExpectDeletion(p.key, pod.Key(), p.Gate.Elapsed())
 	w := p.Delete(pod.Ref, "", nil)
 	w.Ignore = nil
-	return standin.Then(w, func(_ *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Then(w, func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			p.Controller.pods.DeletionObserved(p.key, pod.Key())
 		}
@@ -77,14 +77,14 @@ func (p *reconciliation) surplus() []*facts.Pod {
 	return failed[keepFailed:]
 }
 
-func (p *reconciliation) deleteFailed(pods []*facts.Pod) standin.Plan {
+func (p *reconciliation) deleteFailed(pods []*facts.Pod) fakekit.Plan {
 	if len(pods) == 0 {
 		return p.syncLauncher()
 	}
 	var now int64
 	w := p.Delete(pods[0].Ref, "", &now)
 	w.Ignore = nil
-	return standin.Then(w, func(_ *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Then(w, func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			return p.finish(&syncError{failedDeletePod, fmt.Errorf("failed to delete error pods: %w", failed)})
 		}
@@ -92,7 +92,7 @@ func (p *reconciliation) deleteFailed(pods []*facts.Pod) standin.Plan {
 	})
 }
 
-func (p *reconciliation) syncLauncher() standin.Plan {
+func (p *reconciliation) syncLauncher() fakekit.Plan {
 	if p.pod != nil && p.pod.Ready {
 		return p.syncAttachments()
 	}
@@ -103,7 +103,7 @@ var errMigrating = errors.New("active migration exists")
 
 // createPod creates the launcher pod if there is none and the phase shows that there never was one.
 // A launcher is never recreated (kubevirt.md#unschedulable-vms).
-func (p *reconciliation) createPod() standin.Plan {
+func (p *reconciliation) createPod() fakekit.Plan {
 	if p.pod != nil || !p.vmi.Unprocessed() || p.vmi.Annotation(facts.AnnotationReceiver) == "true" {
 		return p.finish(nil)
 	}
@@ -114,7 +114,7 @@ func (p *reconciliation) createPod() standin.Plan {
 	}
 	p.Controller.pods.ExpectCreations(p.key, 1, p.Gate.Elapsed())
 	w := launcher.Render(p.vmi, p.container(), "").Create(p.StandIn)
-	return standin.Then(w, func(created *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Then(w, func(created *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			p.Controller.pods.CreationObserved(p.key)
 			return p.finish(&syncError{failedCreatePod, fmt.Errorf("failed to create virtual machine pod: %w", failed)})
@@ -132,16 +132,16 @@ func (p *reconciliation) container() string {
 }
 
 // labelPod returns the write that copies the VMI's node label to its pod, if one is needed.
-func (p *reconciliation) labelPod() (standin.Write, bool) {
+func (p *reconciliation) labelPod() (fakekit.Write, bool) {
 	if p.pod == nil || p.pod.Label(facts.LabelNodeName) == p.vmi.Label(facts.LabelNodeName) {
-		return standin.Write{}, false
+		return fakekit.Write{}, false
 	}
 	labels := map[string]any{}
-	maps.Copy(labels, standin.Map(p.pod.Content(), "metadata", "labels"))
+	maps.Copy(labels, fakekit.Map(p.pod.Content(), "metadata", "labels"))
 	if node := p.vmi.Label(facts.LabelNodeName); node != "" {
 		labels[facts.LabelNodeName] = node
 	} else {
 		delete(labels, facts.LabelNodeName)
 	}
-	return p.PatchJSON(p.pod.Ref, standin.Replace("/metadata/labels", standin.Field(p.pod.Content(), "metadata", "labels"), labels), ""), true
+	return p.PatchJSON(p.pod.Ref, fakekit.Replace("/metadata/labels", fakekit.Field(p.pod.Content(), "metadata", "labels"), labels), ""), true
 }

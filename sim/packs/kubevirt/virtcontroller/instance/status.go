@@ -1,15 +1,15 @@
 package instance
 
 import (
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
 // writeStatus derives the VMI's status from its pod and writes it. It updates the whole object
 // while the controller owns the VMI, and patches single fields while virt-handler does
 // (kubevirt.md#writes).
-func (p *reconciliation) writeStatus(failure *syncError) standin.Plan {
-	content := standin.Edit(p.vmi.Content())
+func (p *reconciliation) writeStatus(failure *syncError) fakekit.Plan {
+	content := fakekit.Edit(p.vmi.Content())
 	p.setActivePods(content)
 	p.syncReady(content)
 	handled := p.vmi.Phase == facts.PhaseScheduled || p.vmi.Phase == facts.PhaseRunning
@@ -25,19 +25,19 @@ func (p *reconciliation) writeStatus(failure *syncError) standin.Plan {
 	case handled:
 		p.handedOff(content)
 	}
-	plan := standin.Plan{}
+	plan := fakekit.Plan{}
 	if failure != nil {
 		plan.Err = failure
 	}
 	if handled {
 		if ops := p.changes(content); len(ops) > 0 {
-			plan.Writes = []standin.Write{p.PatchJSON(p.vmi.Ref, ops, "")}
+			plan.Writes = []fakekit.Write{p.PatchJSON(p.vmi.Ref, ops, "")}
 		}
 		return plan
 	}
 	p.syncSynchronized(content, failure)
-	if !standin.Equal(content, p.vmi.Content()) {
-		plan.Writes = []standin.Write{p.update(content)}
+	if !fakekit.Equal(content, p.vmi.Content()) {
+		plan.Writes = []fakekit.Write{p.update(content)}
 	}
 	return plan
 }
@@ -71,9 +71,9 @@ func (p *reconciliation) scheduling(content map[string]any) {
 	case p.pod.Ready && !p.vmi.Deleting:
 		p.enter(content, facts.PhaseScheduled)
 		p.syncVolumeStatus(content)
-		standin.Set(content, p.pod.NodeName, "status", "nodeName")
-		standin.Set(content, "Unix", "status", "migrationTransport")
-		standin.Set(content, p.pod.NodeName, "metadata", "labels", facts.LabelNodeName)
+		fakekit.Set(content, p.pod.NodeName, "status", "nodeName")
+		fakekit.Set(content, "Unix", "status", "migrationTransport")
+		fakekit.Set(content, p.pod.NodeName, "metadata", "labels", facts.LabelNodeName)
 	case p.pod.Down() || p.pod.Deleting:
 		p.enter(content, facts.PhaseFailed)
 	}
@@ -82,7 +82,7 @@ func (p *reconciliation) scheduling(content map[string]any) {
 // dropOwnFinalizer removes the VMI controller's finalizer under both of its names (kubevirt.md#finalizers).
 func dropOwnFinalizer(vmi map[string]any) {
 	for _, name := range []string{facts.FinalizerVMI, "foregroundDeleteVirtualMachine"} {
-		standin.DropFinalizer(vmi, name)
+		fakekit.DropFinalizer(vmi, name)
 	}
 }
 
@@ -93,7 +93,7 @@ func (p *reconciliation) final(content map[string]any) {
 		dropOwnFinalizer(content)
 	}
 	if p.OwnerVM(p.vmi) == nil {
-		standin.DropFinalizer(content, facts.FinalizerVM)
+		fakekit.DropFinalizer(content, facts.FinalizerVM)
 	}
 }
 
@@ -104,7 +104,7 @@ func (p *reconciliation) waitingForSync(content map[string]any) {
 	case p.vmi.Deleting:
 		dropOwnFinalizer(content)
 		if p.OwnerVM(p.vmi) == nil {
-			standin.DropFinalizer(content, facts.FinalizerVM)
+			fakekit.DropFinalizer(content, facts.FinalizerVM)
 		}
 	case p.pod != nil:
 		p.enter(content, facts.PhaseScheduling)
@@ -115,7 +115,7 @@ func (p *reconciliation) waitingForSync(content map[string]any) {
 // virt-handler owns the VMI. A pod that has terminated but still exists is left to virt-handler.
 func (p *reconciliation) handedOff(content map[string]any) {
 	if p.pod == nil {
-		standin.Set(content, facts.PhaseFailed, "status", "phase")
+		fakekit.Set(content, facts.PhaseFailed, "status", "phase")
 		return
 	}
 	p.syncVolumeStatus(content)
@@ -126,12 +126,12 @@ func (p *reconciliation) handedOff(content map[string]any) {
 
 // changes returns the JSON patch from the VMI as read to content. The patch tests each value that
 // it replaces.
-func (p *reconciliation) changes(content map[string]any) []standin.Op {
-	var ops []standin.Op
+func (p *reconciliation) changes(content map[string]any) []fakekit.Op {
+	var ops []fakekit.Op
 	for _, field := range []string{"conditions", "activePods", "phase", "volumeStatus"} {
-		was, is := standin.Field(p.vmi.Content(), "status", field), standin.Field(content, "status", field)
-		if !standin.Equal(was, is) {
-			ops = append(ops, standin.Replace("/status/"+field, was, is)...)
+		was, is := fakekit.Field(p.vmi.Content(), "status", field), fakekit.Field(content, "status", field)
+		if !fakekit.Equal(was, is) {
+			ops = append(ops, fakekit.Replace("/status/"+field, was, is)...)
 		}
 	}
 	return ops
@@ -143,9 +143,9 @@ func (p *reconciliation) setActivePods(content map[string]any) {
 	for _, pod := range p.PodsOf(p.vmi) {
 		active[pod.UID] = pod.NodeName
 	}
-	was := standin.Field(content, "status", "activePods")
-	if len(active) == 0 && was == nil || standin.Equal(active, was) {
+	was := fakekit.Field(content, "status", "activePods")
+	if len(active) == 0 && was == nil || fakekit.Equal(active, was) {
 		return
 	}
-	standin.Set(content, active, "status", "activePods")
+	fakekit.Set(content, active, "status", "activePods")
 }

@@ -12,7 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -33,7 +33,7 @@ type Template struct {
 // container that runs the VM; an empty image means DefaultImage.
 func Render(vmi *facts.VMI, container, image string) *Template {
 	t := &Template{vmi: vmi, Labels: map[string]any{}, Annotations: map[string]any{}}
-	for name, value := range standin.Map(vmi.Content(), "metadata", "labels") {
+	for name, value := range fakekit.Map(vmi.Content(), "metadata", "labels") {
 		if name != facts.LabelNodeName && name != facts.LabelTargetNodeName {
 			t.Labels[name] = value
 		}
@@ -52,7 +52,7 @@ func Render(vmi *facts.VMI, container, image string) *Template {
 		"containers":                    []any{compute(vmi, container, cmp.Or(image, DefaultImage))},
 	}
 	for _, field := range []string{"affinity", "tolerations", "topologySpreadConstraints", "priorityClassName", "schedulerName"} {
-		if value := standin.Field(vmi.Content(), "spec", field); value != nil {
+		if value := fakekit.Field(vmi.Content(), "spec", field); value != nil {
 			t.Spec[field] = value
 		}
 	}
@@ -63,16 +63,16 @@ func Render(vmi *facts.VMI, container, image string) *Template {
 func Prefix(vmi *facts.VMI) string { return "virt-launcher-" + vmi.Ref.Name + "-" }
 
 // Create returns the write that creates the pod.
-func (t *Template) Create(s *standin.StandIn) standin.Write {
+func (t *Template) Create(s *fakekit.StandIn) fakekit.Write {
 	prefix := Prefix(t.vmi)
-	return s.Create(engine.Ref{Kind: standin.KindPod, Namespace: t.vmi.Ref.Namespace, Name: prefix}, map[string]any{
-		"apiVersion": "v1", "kind": standin.KindPod,
+	return s.Create(engine.Ref{Kind: fakekit.KindPod, Namespace: t.vmi.Ref.Namespace, Name: prefix}, map[string]any{
+		"apiVersion": "v1", "kind": fakekit.KindPod,
 		"metadata": map[string]any{
 			"generateName":    prefix,
 			"namespace":       t.vmi.Ref.Namespace,
 			"labels":          t.Labels,
 			"annotations":     t.Annotations,
-			"ownerReferences": []any{standin.ControllerRef("kubevirt.io/v1", &t.vmi.Meta)},
+			"ownerReferences": []any{fakekit.ControllerRef("kubevirt.io/v1", &t.vmi.Meta)},
 		},
 		"spec": t.Spec,
 	})
@@ -82,12 +82,12 @@ func (t *Template) Create(s *standin.StandIn) standin.Write {
 // a migration target requires.
 func (t *Template) Avoid() {
 	affinity := map[string]any{}
-	maps.Copy(affinity, standin.Map(t.Spec, "affinity"))
+	maps.Copy(affinity, fakekit.Map(t.Spec, "affinity"))
 	anti := map[string]any{}
-	maps.Copy(anti, standin.Map(affinity, "podAntiAffinity"))
+	maps.Copy(anti, fakekit.Map(affinity, "podAntiAffinity"))
 	const required = "requiredDuringSchedulingIgnoredDuringExecution"
 	terms := []any{}
-	for _, term := range standin.Items(anti, required) {
+	for _, term := range fakekit.Items(anti, required) {
 		terms = append(terms, term)
 	}
 	anti[required] = append(terms, map[string]any{
@@ -102,15 +102,15 @@ func (t *Template) Avoid() {
 // label of nodes that can run VMs (kubevirt.md#launcher-pods).
 func NodeSelector(vmi *facts.VMI) map[string]any {
 	selector := map[string]any{}
-	maps.Copy(selector, standin.Map(vmi.Content(), "spec", "nodeSelector"))
+	maps.Copy(selector, fakekit.Map(vmi.Content(), "spec", "nodeSelector"))
 	selector[facts.LabelSchedulable] = "true"
-	cpu := standin.Map(vmi.Content(), "spec", "domain", "cpu")
-	if model := standin.String(cpu, "model"); model != "" && !strings.HasPrefix(model, "host-") {
+	cpu := fakekit.Map(vmi.Content(), "spec", "domain", "cpu")
+	if model := fakekit.String(cpu, "model"); model != "" && !strings.HasPrefix(model, "host-") {
 		selector[facts.LabelCPUModelPrefix+model] = "true"
 	}
-	for _, f := range standin.Items(cpu, "features") {
-		if policy := standin.String(f, "policy"); policy == "" || policy == "require" {
-			selector[facts.LabelCPUFeaturePrefix+standin.String(f, "name")] = "true"
+	for _, f := range fakekit.Items(cpu, "features") {
+		if policy := fakekit.String(f, "policy"); policy == "" || policy == "require" {
+			selector[facts.LabelCPUFeaturePrefix+fakekit.String(f, "name")] = "true"
 		}
 	}
 	return selector
@@ -119,13 +119,13 @@ func NodeSelector(vmi *facts.VMI) map[string]any {
 // compute returns the container that runs the VM. Its requests are the VMI's, which default to 100
 // millicores per virtual CPU and the guest's memory, plus the launcher's own memory overhead.
 func compute(vmi *facts.VMI, name, image string) map[string]any {
-	domain := standin.Map(vmi.Content(), "spec", "domain")
+	domain := fakekit.Map(vmi.Content(), "spec", "domain")
 	requests := map[string]any{"cpu": CPURequest(domain)}
-	if memory := standin.String(domain, "memory", "guest"); memory != "" {
+	if memory := fakekit.String(domain, "memory", "guest"); memory != "" {
 		requests["memory"] = memory
 	}
-	maps.Copy(requests, standin.Map(domain, "resources", "requests"))
-	if memory, err := resource.ParseQuantity(standin.String(requests, "memory")); err == nil {
+	maps.Copy(requests, fakekit.Map(domain, "resources", "requests"))
+	if memory, err := resource.ParseQuantity(fakekit.String(requests, "memory")); err == nil {
 		memory.Add(overhead(domain, memory))
 		requests["memory"] = memory.String()
 	}
@@ -151,7 +151,7 @@ func CPURequest(domain map[string]any) string {
 func VCPUs(domain map[string]any) int64 {
 	cpus := int64(1)
 	for _, part := range []string{"cores", "sockets", "threads"} {
-		if n, ok := standin.Int(domain, "cpu", part); ok && n > 0 {
+		if n, ok := fakekit.Int(domain, "cpu", part); ok && n > 0 {
 			cpus *= n
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
 // The annotations by which a pod asks Multus for networks.
@@ -19,17 +19,17 @@ const (
 // so it is the same in the source and the target pod of a migration.
 func (t *Template) addNetworks() {
 	var attachments []map[string]string
-	for _, network := range standin.Items(t.vmi.Content(), "spec", "networks") {
-		switch definition := standin.String(network, "multus", "networkName"); {
+	for _, network := range fakekit.Items(t.vmi.Content(), "spec", "networks") {
+		switch definition := fakekit.String(network, "multus", "networkName"); {
 		case definition == "":
-		case standin.Field(network, "multus", "default") == true:
+		case fakekit.Field(network, "multus", "default") == true:
 			t.Annotations[annotationDefaultNetwork] = definition
 		default:
 			namespace, name, qualified := strings.Cut(definition, "/")
 			if !qualified {
 				namespace, name = t.vmi.Ref.Namespace, definition
 			}
-			digest := fmt.Sprintf("%x", sha256.Sum256([]byte(standin.String(network, "name"))))
+			digest := fmt.Sprintf("%x", sha256.Sum256([]byte(fakekit.String(network, "name"))))
 			attachments = append(attachments, map[string]string{"name": name, "namespace": namespace, "interface": "pod" + digest[:11]})
 		}
 	}

@@ -3,8 +3,8 @@ package machine
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/cache"
 )
@@ -15,9 +15,9 @@ const workers = 3
 // A Controller reconciles virtual machines.
 type Controller struct {
 	*cache.Cache
-	queue *standin.Queue
+	queue *fakekit.Queue
 	// expected tracks the expected creations and deletions of VMIs.
-	expected standin.Expectations
+	expected fakekit.Expectations
 	// started holds the keys of the VMs whose start request a new VMI has fulfilled since their last reconcile.
 	started map[string]bool
 }
@@ -25,23 +25,23 @@ type Controller struct {
 // New creates the controller. The cache's owner must pass events to the methods whose names end in
 // Changed.
 func New(c *cache.Cache) *Controller {
-	m := &Controller{Cache: c, expected: standin.Expectations{}, started: map[string]bool{}}
-	m.queue = c.NewQueue(standin.QueueOptions{Kind: facts.KindVM, Latency: c.Latency, Workers: workers}, m.reconcile)
+	m := &Controller{Cache: c, expected: fakekit.Expectations{}, started: map[string]bool{}}
+	m.queue = c.NewQueue(fakekit.QueueOptions{Kind: facts.KindVM, Latency: c.Latency, Workers: workers}, m.reconcile)
 	return m
 }
 
 // VMChanged handles a VM event.
-func (c *Controller) VMChanged(ev standin.Event[facts.VM]) { c.queue.Add(ev.Key) }
+func (c *Controller) VMChanged(ev fakekit.Event[facts.VM]) { c.queue.Add(ev.Key) }
 
 // VMIChanged handles a VMI event. A VMI with a deletionTimestamp counts as deleted
 // (kubevirt.md#expectations). A VMI whose VM is not in the cache enqueues nothing, because the VM's
 // own event will.
-func (c *Controller) VMIChanged(ev standin.Event[facts.VMI]) {
+func (c *Controller) VMIChanged(ev fakekit.Event[facts.VMI]) {
 	vmi := ev.New
 	if vmi == nil {
 		vmi = ev.Old
 	}
-	if vmi.Owner == (standin.Owner{}) && ev.New != nil {
+	if vmi.Owner == (fakekit.Owner{}) && ev.New != nil {
 		if c.VMs.Get(ev.Key) != nil && ev.Old == nil {
 			c.queue.Add(ev.Key) // enqueue the VM of the same name, so that it adopts the ownerless VMI
 		}
@@ -96,35 +96,35 @@ const (
 	volumeHotplugError = "HotPlugVolumeError"
 )
 
-func (c *Controller) reconcile(key string) standin.Plan {
+func (c *Controller) reconcile(key string) fakekit.Plan {
 	wasStarted := c.started[key]
 	delete(c.started, key)
 	vm := c.VMs.Get(key)
 	if vm == nil {
 		delete(c.expected, key)
-		return standin.Plan{}
+		return fakekit.Plan{}
 	}
-	p := &reconciliation{Controller: c, key: key, vm: vm, content: standin.Edit(vm.Content()), wasStarted: wasStarted}
+	p := &reconciliation{Controller: c, key: key, vm: vm, content: fakekit.Edit(vm.Content()), wasStarted: wasStarted}
 	if vm.Annotation(facts.AnnotationObservedVersion) != facts.ObservedVersion {
-		standin.Set(p.content, facts.ObservedVersion, "metadata", "annotations", facts.AnnotationObservedVersion)
-		return standin.Plan{Writes: []standin.Write{p.Update(vm.Ref, p.content, "")}}
+		fakekit.Set(p.content, facts.ObservedVersion, "metadata", "annotations", facts.AnnotationObservedVersion)
+		return fakekit.Plan{Writes: []fakekit.Write{p.Update(vm.Ref, p.content, "")}}
 	}
 	return p.claim()
 }
 
 // claim finds the VM's VMI. It adopts a VMI of the same name that has no owner, and ignores one
 // that has a different owner.
-func (p *reconciliation) claim() standin.Plan {
+func (p *reconciliation) claim() fakekit.Plan {
 	vmi := p.VMIs.Get(p.key)
 	switch {
 	case vmi == nil || vmi.Owner.UID == p.vm.UID:
 		p.vmi = vmi
-	case vmi.Owner == (standin.Owner{}) && !vmi.Deleting && !p.vm.Deleting:
-		refs := map[string]any{"ownerReferences": []any{standin.ControllerRef("kubevirt.io/v1", &p.vm.Meta)}, "uid": vmi.UID}
+	case vmi.Owner == (fakekit.Owner{}) && !vmi.Deleting && !p.vm.Deleting:
+		refs := map[string]any{"ownerReferences": []any{fakekit.ControllerRef("kubevirt.io/v1", &p.vm.Meta)}, "uid": vmi.UID}
 		adopt := p.PatchMerge(vmi.Ref, map[string]any{"metadata": refs}, "")
-		return standin.Then(adopt, func(_ *apiserver.Object, failed error) standin.Plan {
+		return fakekit.Then(adopt, func(_ *apiserver.Object, failed error) fakekit.Plan {
 			if failed != nil {
-				return standin.Plan{Err: failed}
+				return fakekit.Plan{Err: failed}
 			}
 			p.vmi = vmi
 			return p.sync()
@@ -140,12 +140,12 @@ func (p *reconciliation) satisfied() bool {
 		return true
 	}
 	if p.Head {
-		p.queue.AddAfter(p.key, standin.ExpectationTimeout, "expectations expire after "+standin.ExpectationTimeout.String())
+		p.queue.AddAfter(p.key, fakekit.ExpectationTimeout, "expectations expire after "+fakekit.ExpectationTimeout.String())
 	}
 	return false
 }
 
-func (p *reconciliation) sync() standin.Plan {
+func (p *reconciliation) sync() fakekit.Plan {
 	p.trimFulfilledStart()
 	if !p.satisfied() {
 		return p.updateStatus(nil)
@@ -160,17 +160,17 @@ func (p *reconciliation) sync() standin.Plan {
 }
 
 // delete removes the VM's finalizer once its VMI is gone (kubevirt.md#finalizers).
-func (p *reconciliation) delete() standin.Plan {
+func (p *reconciliation) delete() fakekit.Plan {
 	if p.vmi != nil {
-		return p.stop(func(failure *syncError) standin.Plan { return p.updateStatus(failure) })
+		return p.stop(func(failure *syncError) fakekit.Plan { return p.updateStatus(failure) })
 	}
 	if !p.vm.HasFinalizer(facts.FinalizerVM) {
 		return p.updateStatus(nil)
 	}
-	return p.patchFinalizers(p.vm.WithoutFinalizer(facts.FinalizerVM), func() standin.Plan { return p.updateStatus(nil) })
+	return p.patchFinalizers(p.vm.WithoutFinalizer(facts.FinalizerVM), func() fakekit.Plan { return p.updateStatus(nil) })
 }
 
-func (p *reconciliation) addFinalizer() standin.Plan {
+func (p *reconciliation) addFinalizer() fakekit.Plan {
 	if p.vm.HasFinalizer(facts.FinalizerVM) {
 		return p.bumpGeneration()
 	}
@@ -181,37 +181,37 @@ func (p *reconciliation) addFinalizer() standin.Plan {
 
 // patchFinalizers writes the finalizers and continues with the VM that the API server returns. A
 // failure ends the reconcile without writing the status.
-func (p *reconciliation) patchFinalizers(list []any, next func() standin.Plan) standin.Plan {
-	was := standin.Field(p.vm.Content(), "metadata", "finalizers")
-	w := p.PatchJSON(p.vm.Ref, standin.Replace("/metadata/finalizers", was, list), "")
-	return standin.Then(w, func(patched *apiserver.Object, failed error) standin.Plan {
+func (p *reconciliation) patchFinalizers(list []any, next func() fakekit.Plan) fakekit.Plan {
+	was := fakekit.Field(p.vm.Content(), "metadata", "finalizers")
+	w := p.PatchJSON(p.vm.Ref, fakekit.Replace("/metadata/finalizers", was, list), "")
+	return fakekit.Then(w, func(patched *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
-			return standin.Plan{Err: failed}
+			return fakekit.Plan{Err: failed}
 		}
-		p.content = standin.Edit(patched.Content())
+		p.content = fakekit.Edit(patched.Content())
 		return next()
 	})
 }
 
 // runStrategy runs after the finalizer and generation steps. If the VM sets both running and
 // runStrategy, the reconcile ends here without writing the status.
-func (p *reconciliation) runStrategy() standin.Plan {
+func (p *reconciliation) runStrategy() fakekit.Plan {
 	strategy, err := facts.RunStrategy(p.content)
 	if err != nil {
-		return standin.Plan{Err: fmt.Errorf("fetching the run strategy: %w", err)}
+		return fakekit.Plan{Err: fmt.Errorf("fetching the run strategy: %w", err)}
 	}
 	return p.syncRunStrategy(strategy)
 }
 
 // afterRunStrategy is the second half of the sync. It proceeds only if the cache already reflects
 // any VMI that was just created or deleted.
-func (p *reconciliation) afterRunStrategy() standin.Plan {
+func (p *reconciliation) afterRunStrategy() fakekit.Plan {
 	required := p.compareWithStart()
 	if !p.satisfied() {
 		return p.updateStatus(nil)
 	}
-	return p.handleVolumeRequests(func() standin.Plan {
-		if p.Stage || required || standin.Condition(p.content, conditionRestartRequired) != nil {
+	return p.handleVolumeRequests(func() fakekit.Plan {
+		if p.Stage || required || fakekit.Condition(p.content, conditionRestartRequired) != nil {
 			return p.restartUnscheduled()
 		}
 		return p.liveUpdate(liveUpdates)

@@ -3,7 +3,7 @@ package machine
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/clustertest"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/clustertest"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller/launcher"
 )
 
@@ -30,13 +30,13 @@ func (p *reconciliation) migratable() bool {
 
 // updateCPU hot-plugs additional sockets, up to maxSockets (kubevirt.md#live-updates). Any other
 // socket change requires a restart.
-func (p *reconciliation) updateCPU() ([]standin.Write, error) {
-	template, own := standin.Map(p.content, "spec", "template", "spec", "domain"), standin.Map(p.vmi.Content(), "spec", "domain")
-	want, _ := standin.Int(template, "cpu", "sockets")
-	have, _ := standin.Int(own, "cpu", "sockets")
-	limit, _ := standin.Int(own, "cpu", "maxSockets")
+func (p *reconciliation) updateCPU() ([]fakekit.Write, error) {
+	template, own := fakekit.Map(p.content, "spec", "template", "spec", "domain"), fakekit.Map(p.vmi.Content(), "spec", "domain")
+	want, _ := fakekit.Int(template, "cpu", "sockets")
+	have, _ := fakekit.Int(own, "cpu", "sockets")
+	limit, _ := fakekit.Int(own, "cpu", "maxSockets")
 	switch {
-	case standin.Map(template, "cpu") == nil || standin.Map(own, "cpu") == nil || want == have:
+	case fakekit.Map(template, "cpu") == nil || fakekit.Map(own, "cpu") == nil || want == have:
 		return nil, nil
 	case p.vmi.Has(conditionVCPUChange, "True"):
 		return nil, errCPUBusy
@@ -49,25 +49,25 @@ func (p *reconciliation) updateCPU() ([]standin.Write, error) {
 	case want < have:
 		p.requireRestart("Reduction of CPU socket count requires a restart")
 	default:
-		ops := standin.Replace("/spec/domain/cpu/sockets", standin.Field(own, "cpu", "sockets"), want)
+		ops := fakekit.Replace("/spec/domain/cpu/sockets", fakekit.Field(own, "cpu", "sockets"), want)
 		more := launcher.VCPUs(template) - launcher.VCPUs(own)
 		delta := resource.NewMilliQuantity(more*1000/launcher.AllocationRatio, resource.DecimalSI)
 		for _, part := range []string{"requests", "limits"} {
-			if standin.String(template, "resources", part, "cpu") != "" {
+			if fakekit.String(template, "resources", part, "cpu") != "" {
 				ops = append(ops, addTo(own, part, "cpu", *delta)...)
 			}
 		}
-		return []standin.Write{p.PatchJSON(p.vmi.Ref, ops, "")}, nil
+		return []fakekit.Write{p.PatchJSON(p.vmi.Ref, ops, "")}, nil
 	}
 	return nil, nil
 }
 
 // addTo returns the patch that adds delta to a domain's request or limit for a resource.
-func addTo(domain map[string]any, part, name string, delta resource.Quantity) []standin.Op {
-	was := standin.Field(domain, "resources", part, name)
+func addTo(domain map[string]any, part, name string, delta resource.Quantity) []fakekit.Op {
+	was := fakekit.Field(domain, "resources", part, name)
 	sum := quantity(was)
 	sum.Add(delta)
-	return standin.Replace("/spec/domain/resources/"+part+"/"+name, was, sum.String())
+	return fakekit.Replace("/spec/domain/resources/"+part+"/"+name, was, sum.String())
 }
 
 // quantity parses a resource quantity. A missing or invalid value is zero.
@@ -82,33 +82,33 @@ func quantity(value any) resource.Quantity {
 
 // updateMemory hot-plugs memory, between the amount at boot and maxGuest
 // (kubevirt.md#live-updates).
-func (p *reconciliation) updateMemory() ([]standin.Write, error) {
-	template, own := standin.Map(p.content, "spec", "template", "spec", "domain"), p.vmi.Content()
-	for _, value := range []any{standin.Field(template, "memory", "guest"),
-		standin.Field(own, "spec", "domain", "memory", "guest"), standin.Field(own, "status", "memory", "guestCurrent")} {
+func (p *reconciliation) updateMemory() ([]fakekit.Write, error) {
+	template, own := fakekit.Map(p.content, "spec", "template", "spec", "domain"), p.vmi.Content()
+	for _, value := range []any{fakekit.Field(template, "memory", "guest"),
+		fakekit.Field(own, "spec", "domain", "memory", "guest"), fakekit.Field(own, "status", "memory", "guestCurrent")} {
 		if value == nil {
 			return nil, nil
 		}
 	}
-	want, have := quantity(standin.Field(template, "memory", "guest")), quantity(standin.Field(own, "spec", "domain", "memory", "guest"))
+	want, have := quantity(fakekit.Field(template, "memory", "guest")), quantity(fakekit.Field(own, "spec", "domain", "memory", "guest"))
 	switch {
 	case p.vmi.Has(conditionMemoryChange, "False"):
 		p.requireRestart("memory updated in template spec. Memory-hotplug failed and is not available for this VM configuration")
 	case want.Equal(have):
 	case !p.migratable():
 		p.requireRestart("memory updated in template spec. Memory-hotplug is only available for migratable VMs")
-	case standin.Field(own, "spec", "domain", "memory", "maxGuest") == nil:
+	case fakekit.Field(own, "spec", "domain", "memory", "maxGuest") == nil:
 		p.requireRestart("memory updated in template spec. Memory-hotplug is not available for this VM configuration")
 	case p.vmi.Has(conditionMemoryChange, "True"):
 		return nil, errMemoryBusy
 	case p.vmi.Migrating():
 		return nil, errMemoryMigrating
-	case less(want, standin.Field(own, "status", "memory", "guestAtBoot")):
+	case less(want, fakekit.Field(own, "status", "memory", "guestAtBoot")):
 		p.requireRestart("memory updated in template spec to a value lower than what the VM started with")
-	case more(want, standin.Field(own, "spec", "domain", "memory", "maxGuest")):
+	case more(want, fakekit.Field(own, "spec", "domain", "memory", "maxGuest")):
 		p.requireRestart("memory updated in template spec to a value higher than what's available")
 	default:
-		return []standin.Write{p.PatchJSON(p.vmi.Ref, p.plugMemory(want), "")}, nil
+		return []fakekit.Write{p.PatchJSON(p.vmi.Ref, p.plugMemory(want), "")}, nil
 	}
 	return nil, nil
 }
@@ -125,22 +125,22 @@ func more(q resource.Quantity, than any) bool {
 
 // plugMemory returns the patch that raises the guest's memory, and the memory request for the
 // target pod of a later migration. The request is never less than the guest's memory.
-func (p *reconciliation) plugMemory(want resource.Quantity) []standin.Op {
-	own := standin.Map(p.vmi.Content(), "spec", "domain")
-	current := quantity(standin.Field(p.vmi.Content(), "status", "memory", "guestCurrent"))
+func (p *reconciliation) plugMemory(want resource.Quantity) []fakekit.Op {
+	own := fakekit.Map(p.vmi.Content(), "spec", "domain")
+	current := quantity(fakekit.Field(p.vmi.Content(), "status", "memory", "guestCurrent"))
 	delta := want.DeepCopy()
 	delta.Sub(current)
-	was := standin.Field(own, "resources", "requests", "memory")
+	was := fakekit.Field(own, "resources", "requests", "memory")
 	request := quantity(was)
 	request.Add(delta)
 	if request.Cmp(want) < 0 {
 		request = want
 	}
-	ops := standin.Replace("/spec/domain/memory/guest", standin.Field(own, "memory", "guest"), want.String())
+	ops := fakekit.Replace("/spec/domain/memory/guest", fakekit.Field(own, "memory", "guest"), want.String())
 	if was != nil {
-		ops = append(ops, standin.Replace("/spec/domain/resources/requests/memory", was, request.String())...)
+		ops = append(ops, fakekit.Replace("/spec/domain/resources/requests/memory", was, request.String())...)
 	}
-	if standin.String(own, "resources", "limits", "memory") != "" {
+	if fakekit.String(own, "resources", "limits", "memory") != "" {
 		ops = append(ops, addTo(own, "limits", "memory", delta)...)
 	}
 	return ops

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 )
 
 // A liveUpdate applies one part of the VM's template to the VMI. If it fails, the later ones are
@@ -14,7 +14,7 @@ type liveUpdate struct {
 	reason string // reason for the Failure condition
 	what   string
 	// plan returns the patches for the VMI's spec, or an error if the update is not possible yet.
-	plan func(*reconciliation) ([]standin.Write, error)
+	plan func(*reconciliation) ([]fakekit.Write, error)
 }
 
 // liveUpdates are tried in this order, in every phase of the VMI (kubevirt.md#live-updates).
@@ -25,12 +25,12 @@ var liveUpdates = []liveUpdate{
 	{memoryHotplugFail, "memory", (*reconciliation).updateMemory},
 }
 
-func (p *reconciliation) liveUpdate(rest []liveUpdate) standin.Plan {
+func (p *reconciliation) liveUpdate(rest []liveUpdate) fakekit.Plan {
 	if len(rest) == 0 || p.vmi == nil || p.vmi.Deleting {
 		return p.restartUnscheduled()
 	}
 	u := rest[0]
-	failed := func(err error) standin.Plan {
+	failed := func(err error) fakekit.Plan {
 		return p.updateStatus(&syncError{u.reason, fmt.Errorf("handling %s change request: %w", u.what, err)})
 	}
 	writes, err := u.plan(p)
@@ -40,7 +40,7 @@ func (p *reconciliation) liveUpdate(rest []liveUpdate) standin.Plan {
 	if len(writes) == 0 {
 		return p.liveUpdate(rest[1:])
 	}
-	return standin.Plan{Writes: writes, Next: func(_ *apiserver.Object, err error) standin.Plan {
+	return fakekit.Plan{Writes: writes, Next: func(_ *apiserver.Object, err error) fakekit.Plan {
 		if err != nil {
 			return failed(err)
 		}
@@ -55,7 +55,7 @@ var (
 
 // updateAffinity patches affinity and nodeSelector separately, so the VMI briefly has a new value
 // for one and the old value for the other.
-func (p *reconciliation) updateAffinity() ([]standin.Write, error) {
+func (p *reconciliation) updateAffinity() ([]fakekit.Write, error) {
 	writes := append(p.copyField("affinity", false), p.copyField("nodeSelector", true)...)
 	if len(writes) > 0 && p.vmi.Migrating() {
 		return nil, errAffinityMigrating
@@ -63,7 +63,7 @@ func (p *reconciliation) updateAffinity() ([]standin.Write, error) {
 	return writes, nil
 }
 
-func (p *reconciliation) updateTolerations() ([]standin.Write, error) {
+func (p *reconciliation) updateTolerations() ([]fakekit.Write, error) {
 	writes := p.copyField("tolerations", true)
 	if len(writes) > 0 && p.vmi.Migrating() {
 		return nil, errTolerationsMigrating
@@ -74,14 +74,14 @@ func (p *reconciliation) updateTolerations() ([]standin.Write, error) {
 // copyField returns the patch that copies a field from the template to the VMI's spec, if the two
 // differ. If emptyIsNone is true, an empty value equals an absent one. A patch that removes the
 // field has no test operation.
-func (p *reconciliation) copyField(field string, emptyIsNone bool) []standin.Write {
-	want, have := standin.Field(p.content, "spec", "template", "spec", field), standin.Field(p.vmi.Content(), "spec", field)
-	if standin.Equal(want, have) || emptyIsNone && empty(want) && empty(have) {
+func (p *reconciliation) copyField(field string, emptyIsNone bool) []fakekit.Write {
+	want, have := fakekit.Field(p.content, "spec", "template", "spec", field), fakekit.Field(p.vmi.Content(), "spec", field)
+	if fakekit.Equal(want, have) || emptyIsNone && empty(want) && empty(have) {
 		return nil
 	}
-	ops := []standin.Op{{Op: "remove", Path: "/spec/" + field}}
+	ops := []fakekit.Op{{Op: "remove", Path: "/spec/" + field}}
 	if want != nil {
-		ops = standin.Replace("/spec/"+field, have, want)
+		ops = fakekit.Replace("/spec/"+field, have, want)
 	}
-	return []standin.Write{p.PatchJSON(p.vmi.Ref, ops, "")}
+	return []fakekit.Write{p.PatchJSON(p.vmi.Ref, ops, "")}
 }

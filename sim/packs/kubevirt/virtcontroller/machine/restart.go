@@ -3,7 +3,7 @@ package machine
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
@@ -18,14 +18,14 @@ func (p *reconciliation) compareWithStart() (required bool) {
 	if p.specAtStart == nil {
 		return false
 	}
-	before, now := standin.Map(p.specAtStart, "template", "spec"), standin.Map(p.content, "spec", "template", "spec")
+	before, now := fakekit.Map(p.specAtStart, "template", "spec"), fakekit.Map(p.content, "spec", "template", "spec")
 	if !p.Stage {
 		now = withoutHotplugged(now)
 		before = withLiveUpdates(withoutHotplugged(before), now)
 	}
-	if standin.Equal(withoutEmpty(before), withoutEmpty(now)) {
+	if fakekit.Equal(withoutEmpty(before), withoutEmpty(now)) {
 		if p.Head {
-			standin.RemoveCondition(p.content, conditionRestartRequired)
+			fakekit.RemoveCondition(p.content, conditionRestartRequired)
 		}
 		return false
 	}
@@ -34,7 +34,7 @@ func (p *reconciliation) compareWithStart() (required bool) {
 }
 
 func (p *reconciliation) requireRestart(message string) {
-	standin.UpdateCondition(p.content, standin.NewCondition(p.Gate.Wall(), conditionRestartRequired, "True", "", message))
+	fakekit.UpdateCondition(p.content, fakekit.NewCondition(p.Gate.Wall(), conditionRestartRequired, "True", "", message))
 }
 
 // liveFields are the modelled fields, besides CPU and memory, that can be updated live
@@ -44,21 +44,21 @@ var liveFields = []string{"nodeSelector", "affinity", "tolerations"}
 // withLiveUpdates returns the old spec ("before") with its live-updatable fields taken from the
 // current spec ("now").
 func withLiveUpdates(before, now map[string]any) map[string]any {
-	merged := standin.Edit(before)
+	merged := fakekit.Edit(before)
 	take := func(path ...string) {
-		if value := standin.Field(now, path...); value != nil {
-			standin.Set(merged, value, path...)
+		if value := fakekit.Field(now, path...); value != nil {
+			fakekit.Set(merged, value, path...)
 		} else {
-			standin.Remove(merged, path...)
+			fakekit.Remove(merged, path...)
 		}
 	}
 	for _, field := range liveFields {
 		take(field)
 	}
-	if standin.Map(before, "domain", "cpu") != nil && standin.Map(now, "domain", "cpu") != nil {
+	if fakekit.Map(before, "domain", "cpu") != nil && fakekit.Map(now, "domain", "cpu") != nil {
 		take("domain", "cpu", "sockets")
 	}
-	if standin.Field(now, "domain", "memory", "guest") != nil {
+	if fakekit.Field(now, "domain", "memory", "guest") != nil {
 		take("domain", "memory", "guest")
 	}
 	return merged
@@ -93,10 +93,10 @@ func empty(value any) bool {
 // restart and whose VMI is not scheduled yet restarts immediately (kubevirt.md#deckhouses-fork). It
 // writes a start request and then deletes the VMI. A reconcile that sees the request but not the
 // deletion may drop the request.
-func (p *reconciliation) restartUnscheduled() standin.Plan {
-	condition := standin.Condition(p.content, conditionRestartRequired)
+func (p *reconciliation) restartUnscheduled() fakekit.Plan {
+	condition := fakekit.Condition(p.content, conditionRestartRequired)
 	unscheduled := p.vmi != nil && (p.vmi.Unprocessed() || p.vmi.Phase == facts.PhaseScheduling)
-	if !p.Fork() || !unscheduled || standin.String(condition, "status") != "True" {
+	if !p.Fork() || !unscheduled || fakekit.String(condition, "status") != "True" {
 		return p.updateStatus(nil)
 	}
 	if endsWithStart(facts.StateChanges(p.content)) {
@@ -110,11 +110,11 @@ func endsWithStart(requests []facts.StateChange) bool {
 	return len(requests) > 0 && requests[len(requests)-1].Action == facts.ActionStart
 }
 
-func (p *reconciliation) stopUnscheduled(failed error) standin.Plan {
+func (p *reconciliation) stopUnscheduled(failed error) fakekit.Plan {
 	if failed != nil {
 		return p.updateStatus(&syncError{failedUpdate, fmt.Errorf("adding a start request: %w", failed)})
 	}
-	return p.stop(func(failure *syncError) standin.Plan {
+	return p.stop(func(failure *syncError) fakekit.Plan {
 		if failure != nil {
 			failure.reason = failedUpdate
 		}

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
@@ -30,7 +30,7 @@ func (p *reconciliation) startRevisions() []*facts.Revision {
 
 // revise returns the writes that store the VM's spec for a start, and the name of the revision. It
 // deletes older revisions and creates one for the current generation unless the cache has it.
-func (p *reconciliation) revise() (writes []standin.Write, name string) {
+func (p *reconciliation) revise() (writes []fakekit.Write, name string) {
 	generation := generationOf(p.content)
 	name = startPrefix(p.vm) + "-" + strconv.FormatInt(generation, 10)
 	if !p.Head {
@@ -52,22 +52,22 @@ func (p *reconciliation) revise() (writes []standin.Write, name string) {
 		"apiVersion": "apps/v1", "kind": facts.KindRevision,
 		"metadata": map[string]any{
 			"name": name, "namespace": p.vm.Ref.Namespace,
-			"ownerReferences": []any{standin.ControllerRef("kubevirt.io/v1", &p.vm.Meta)},
+			"ownerReferences": []any{fakekit.ControllerRef("kubevirt.io/v1", &p.vm.Meta)},
 		},
-		"data":     map[string]any{"spec": standin.Field(p.content, "spec")},
+		"data":     map[string]any{"spec": fakekit.Field(p.content, "spec")},
 		"revision": generation,
 	})), name
 }
 
-func (p *reconciliation) dropRevisions() []standin.Write {
-	var writes []standin.Write
+func (p *reconciliation) dropRevisions() []fakekit.Write {
+	var writes []fakekit.Write
 	for _, r := range p.startRevisions() {
 		writes = append(writes, p.dropRevision(r))
 	}
 	return writes
 }
 
-func (p *reconciliation) dropRevision(r *facts.Revision) standin.Write {
+func (p *reconciliation) dropRevision(r *facts.Revision) fakekit.Write {
 	w := p.Delete(r.Ref, "", nil)
 	w.Ignore = nil
 	return w
@@ -89,19 +89,19 @@ func (p *reconciliation) startSpec() map[string]any {
 
 // bumpGeneration updates the VMI's generation annotation if the VM has a new generation but the
 // same template that the VMI started with.
-func (p *reconciliation) bumpGeneration() standin.Plan {
+func (p *reconciliation) bumpGeneration() fakekit.Plan {
 	generation := strconv.FormatInt(generationOf(p.content), 10)
 	if p.vmi == nil || p.vmi.Annotation(facts.AnnotationGeneration) == generation || !p.startedWithTemplate() {
 		return p.runStrategy()
 	}
-	was := standin.Map(p.vmi.Content(), "metadata", "annotations")
+	was := fakekit.Map(p.vmi.Content(), "metadata", "annotations")
 	annotations := map[string]any{}
 	maps.Copy(annotations, was)
 	annotations[facts.AnnotationGeneration] = generation
-	ops := []standin.Op{{Op: "test", Path: "/metadata/annotations", Value: was}, {Op: "replace", Path: "/metadata/annotations", Value: annotations}}
-	return standin.Then(p.PatchJSON(p.vmi.Ref, ops, ""), func(patched *apiserver.Object, failed error) standin.Plan {
+	ops := []fakekit.Op{{Op: "test", Path: "/metadata/annotations", Value: was}, {Op: "replace", Path: "/metadata/annotations", Value: annotations}}
+	return fakekit.Then(p.PatchJSON(p.vmi.Ref, ops, ""), func(patched *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
-			return standin.Plan{Err: fmt.Errorf("generation of the instance: %w", failed)}
+			return fakekit.Plan{Err: fmt.Errorf("generation of the instance: %w", failed)}
 		}
 		p.vmi = facts.ReadVMI(patched)
 		return p.runStrategy()
@@ -110,7 +110,7 @@ func (p *reconciliation) bumpGeneration() standin.Plan {
 
 // startedWithTemplate reports whether the VMI's revision has the VM's current template.
 func (p *reconciliation) startedWithTemplate() bool {
-	name := standin.String(p.vmi.Content(), "status", "virtualMachineRevisionName")
+	name := fakekit.String(p.vmi.Content(), "status", "virtualMachineRevisionName")
 	r := p.Revisions.Get(p.vmi.Sibling(name))
-	return r != nil && standin.Equal(standin.Map(r.Spec, "template"), standin.Map(p.content, "spec", "template"))
+	return r != nil && fakekit.Equal(fakekit.Map(r.Spec, "template"), fakekit.Map(p.content, "spec", "template"))
 }

@@ -4,14 +4,14 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
 // syncRunStrategy starts or stops the VMI (kubevirt.md#run-strategies).
-func (p *reconciliation) syncRunStrategy(strategy string) standin.Plan {
-	switch decide(strategy, standin.String(p.content, "status", "runStrategy"), p.vmi, p.next()) {
+func (p *reconciliation) syncRunStrategy(strategy string) fakekit.Plan {
+	switch decide(strategy, fakekit.String(p.content, "status", "runStrategy"), p.vmi, p.next()) {
 	case start:
 		return p.start(strategy)
 	case startGated:
@@ -43,7 +43,7 @@ func (p *reconciliation) next() *facts.StateChange {
 	return &requests[0]
 }
 
-func (p *reconciliation) afterStop(failure *syncError) standin.Plan {
+func (p *reconciliation) afterStop(failure *syncError) fakekit.Plan {
 	if failure != nil {
 		return p.updateStatus(failure)
 	}
@@ -51,11 +51,11 @@ func (p *reconciliation) afterStop(failure *syncError) standin.Plan {
 }
 
 // requestStart requests the next start of a VM under RerunOnFailure.
-func (p *reconciliation) requestStart(failure *syncError) standin.Plan {
+func (p *reconciliation) requestStart(failure *syncError) fakekit.Plan {
 	if failure != nil {
 		return p.updateStatus(failure)
 	}
-	return p.addStartRequest(func(err error) standin.Plan {
+	return p.addStartRequest(func(err error) fakekit.Plan {
 		if err != nil {
 			return p.updateStatus(&syncError{failedDelete, fmt.Errorf("failed to patch VM with start action: %w", err)})
 		}
@@ -66,15 +66,15 @@ func (p *reconciliation) requestStart(failure *syncError) standin.Plan {
 // addStartRequest appends a start request with a patch that has no test operation. Only the status
 // is taken from the response, so the working copy keeps its old resourceVersion and any status
 // write later in this reconcile conflicts.
-func (p *reconciliation) addStartRequest(next func(error) standin.Plan) standin.Plan {
-	list, _ := standin.Field(p.content, "status", "stateChangeRequests").([]any)
+func (p *reconciliation) addStartRequest(next func(error) fakekit.Plan) fakekit.Plan {
+	list, _ := fakekit.Field(p.content, "status", "stateChangeRequests").([]any)
 	list = append(append([]any{}, list...), map[string]any{"action": facts.ActionStart})
-	ops := []standin.Op{{Op: "add", Path: "/status/stateChangeRequests", Value: list}}
-	return standin.Then(p.PatchJSON(p.vm.Ref, ops, standin.Status), func(patched *apiserver.Object, failed error) standin.Plan {
+	ops := []fakekit.Op{{Op: "add", Path: "/status/stateChangeRequests", Value: list}}
+	return fakekit.Then(p.PatchJSON(p.vm.Ref, ops, fakekit.Status), func(patched *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			return next(failed)
 		}
-		p.content["status"] = standin.Field(patched.Content(), "status")
+		p.content["status"] = fakekit.Field(patched.Content(), "status")
 		return next(nil)
 	})
 }
@@ -82,14 +82,14 @@ func (p *reconciliation) addStartRequest(next func(error) standin.Plan) standin.
 // unhalt changes a halted VM's strategy to Always, which is what a start request means in the old
 // API. As in KubeVirt, the reconcile fails even if the write succeeds; the write's event or the
 // retry continues the work.
-func (p *reconciliation) unhalt() standin.Plan {
-	content := standin.Edit(p.content)
-	if standin.String(content, "spec", "runStrategy") != "" {
-		standin.Set(content, facts.RunAlways, "spec", "runStrategy")
+func (p *reconciliation) unhalt() fakekit.Plan {
+	content := fakekit.Edit(p.content)
+	if fakekit.String(content, "spec", "runStrategy") != "" {
+		fakekit.Set(content, facts.RunAlways, "spec", "runStrategy")
 	} else {
-		standin.Set(content, true, "spec", "running")
+		fakekit.Set(content, true, "spec", "running")
 	}
-	return standin.Then(p.Update(p.vm.Ref, content, ""), func(_ *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Then(p.Update(p.vm.Ref, content, ""), func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed == nil {
 			failed = errUnhalted
 		}

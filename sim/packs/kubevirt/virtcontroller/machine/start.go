@@ -9,18 +9,18 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
 // start clears RestartRequired, stores the working copy's template in a ControllerRevision, and
 // creates the VMI from that template.
-func (p *reconciliation) start(strategy string) standin.Plan {
-	standin.RemoveCondition(p.content, conditionRestartRequired)
+func (p *reconciliation) start(strategy string) fakekit.Plan {
+	fakekit.RemoveCondition(p.content, conditionRestartRequired)
 	writes, revision := p.revise()
-	return standin.Plan{Writes: writes, Next: func(_ *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Plan{Writes: writes, Next: func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			return p.updateStatus(&syncError{failedCreate, fmt.Errorf("failure while starting VMI: %w", failed)})
 		}
@@ -28,10 +28,10 @@ func (p *reconciliation) start(strategy string) standin.Plan {
 	}}
 }
 
-func (p *reconciliation) createInstance(strategy, revision string) standin.Plan {
+func (p *reconciliation) createInstance(strategy, revision string) fakekit.Plan {
 	p.expected.ExpectCreations(p.key, 1, p.Gate.Elapsed())
 	ref := engine.Ref{Kind: facts.KindVMI, Namespace: p.vm.Ref.Namespace, Name: p.vm.Ref.Name}
-	return standin.Then(p.Create(ref, p.instance(strategy, revision)), func(_ *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Then(p.Create(ref, p.instance(strategy, revision)), func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			p.expected.CreationObserved(p.key)
 			return p.updateStatus(&syncError{failedCreate, fmt.Errorf("failure while starting VMI: %w", failed)})
@@ -43,24 +43,24 @@ func (p *reconciliation) createInstance(strategy, revision string) standin.Plan 
 // instance returns the VMI to create, including what KubeVirt's webhooks would add: their
 // finalizer, the phase Pending and the hotplug limits.
 func (p *reconciliation) instance(strategy, revision string) map[string]any {
-	template := standin.Map(p.content, "spec", "template")
+	template := fakekit.Map(p.content, "spec", "template")
 	meta := map[string]any{}
-	maps.Copy(meta, standin.Map(template, "metadata"))
+	maps.Copy(meta, fakekit.Map(template, "metadata"))
 	delete(meta, "generateName")
 	delete(meta, "creationTimestamp")
 	annotations := map[string]any{}
-	maps.Copy(annotations, standin.Map(meta, "annotations"))
+	maps.Copy(annotations, fakekit.Map(meta, "annotations"))
 	annotations[facts.AnnotationGeneration] = strconv.FormatInt(generationOf(p.content), 10)
 	if strategy == facts.RunWaitAsReceiver {
 		annotations[facts.AnnotationReceiver] = "true"
 	}
 	meta["name"], meta["namespace"] = p.vm.Ref.Name, p.vm.Ref.Namespace
 	meta["annotations"] = annotations
-	meta["ownerReferences"] = []any{standin.ControllerRef("kubevirt.io/v1", &p.vm.Meta)}
+	meta["ownerReferences"] = []any{fakekit.ControllerRef("kubevirt.io/v1", &p.vm.Meta)}
 	meta["finalizers"] = []any{facts.FinalizerVM, facts.FinalizerVMI}
 	content := map[string]any{
 		"apiVersion": "kubevirt.io/v1", "kind": facts.KindVMI, "metadata": meta,
-		"spec":   maps.Clone(standin.Map(template, "spec")),
+		"spec":   maps.Clone(fakekit.Map(template, "spec")),
 		"status": map[string]any{"virtualMachineRevisionName": revision},
 	}
 	facts.EnterPhase(content, facts.PhasePending, p.Gate.Wall())
@@ -70,13 +70,13 @@ func (p *reconciliation) instance(strategy, revision string) map[string]any {
 
 // generationOf returns a VM's metadata.generation.
 func generationOf(content map[string]any) int64 {
-	n, _ := standin.Int(content, "metadata", "generation")
+	n, _ := fakekit.Int(content, "metadata", "generation")
 	return n
 }
 
 // stop deletes the VMI, unless it is already being deleted, and clears RestartRequired. v1.6.2 also
 // deletes the start revision and ignores any error from that.
-func (p *reconciliation) stop(next func(*syncError) standin.Plan) standin.Plan {
+func (p *reconciliation) stop(next func(*syncError) fakekit.Plan) fakekit.Plan {
 	if p.vmi.Deleting {
 		return next(nil)
 	}
@@ -84,17 +84,17 @@ func (p *reconciliation) stop(next func(*syncError) standin.Plan) standin.Plan {
 	p.expected.ExpectDeletion(p.key, key, p.Gate.Elapsed())
 	w := p.Delete(p.vmi.Ref, "", nil)
 	w.Ignore = nil
-	return standin.Then(w, func(_ *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Then(w, func(_ *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			p.expected.DeletionObserved(p.key, key)
 			return next(&syncError{failedDelete, fmt.Errorf("failure attempting to delete VMI: %w", failed)})
 		}
-		standin.RemoveCondition(p.content, conditionRestartRequired)
-		var drop []standin.Write
+		fakekit.RemoveCondition(p.content, conditionRestartRequired)
+		var drop []fakekit.Write
 		if !p.Head {
 			drop = p.dropRevisions()
 		}
-		return standin.Plan{Writes: drop, Next: func(*apiserver.Object, error) standin.Plan { return next(nil) }}
+		return fakekit.Plan{Writes: drop, Next: func(*apiserver.Object, error) fakekit.Plan { return next(nil) }}
 	})
 }
 
@@ -104,23 +104,23 @@ const hotplugRatio = 4
 // setLimits sets the fields that KubeVirt's webhook computes for a new VMI: the CPU and memory
 // hotplug limits, the memory request, and the guest's memory status.
 func setLimits(vmi map[string]any, plug bool) {
-	domain := standin.Map(vmi, "spec", "domain")
-	if sockets, ok := standin.Int(domain, "cpu", "sockets"); ok && plug && standin.Field(domain, "cpu", "maxSockets") == nil {
-		standin.Set(vmi, sockets*hotplugRatio, "spec", "domain", "cpu", "maxSockets")
+	domain := fakekit.Map(vmi, "spec", "domain")
+	if sockets, ok := fakekit.Int(domain, "cpu", "sockets"); ok && plug && fakekit.Field(domain, "cpu", "maxSockets") == nil {
+		fakekit.Set(vmi, sockets*hotplugRatio, "spec", "domain", "cpu", "maxSockets")
 	}
-	guest := standin.String(domain, "memory", "guest")
+	guest := fakekit.String(domain, "memory", "guest")
 	if guest == "" {
 		return
 	}
-	if plug && standin.Field(domain, "memory", "maxGuest") == nil {
+	if plug && fakekit.Field(domain, "memory", "maxGuest") == nil {
 		q := quantity(guest)
 		limit := resource.NewQuantity(q.Value()*hotplugRatio, q.Format)
-		standin.Set(vmi, limit.String(), "spec", "domain", "memory", "maxGuest")
+		fakekit.Set(vmi, limit.String(), "spec", "domain", "memory", "maxGuest")
 	}
-	if standin.String(domain, "resources", "requests", "memory") == "" {
-		standin.Set(vmi, guest, "spec", "domain", "resources", "requests", "memory")
+	if fakekit.String(domain, "resources", "requests", "memory") == "" {
+		fakekit.Set(vmi, guest, "spec", "domain", "resources", "requests", "memory")
 	}
-	standin.Set(vmi, map[string]any{"guestAtBoot": guest, "guestCurrent": guest, "guestRequested": guest}, "status", "memory")
+	fakekit.Set(vmi, map[string]any{"guestAtBoot": guest, "guestCurrent": guest, "guestRequested": guest}, "status", "memory")
 }
 
 // The start back-off is base·n² whole seconds plus a jitter of up to half of that, limited to the
@@ -139,7 +139,7 @@ func startBackoff(n int, random *rand.Rand) int {
 // startBackoffLeft returns how much longer a start must wait. The result is in whole seconds, like
 // the timestamps it is computed from.
 func startBackoffLeft(vm map[string]any, now time.Time) time.Duration {
-	retry := standin.Time(vm, "status", "startFailure", "retryAfterTimestamp")
+	retry := fakekit.Time(vm, "status", "startFailure", "retryAfterTimestamp")
 	if retry.IsZero() {
 		return 0
 	}
@@ -152,19 +152,19 @@ func (p *reconciliation) syncStartFailure() {
 	strategy, _ := facts.RunStrategy(p.content) // an invalid strategy would have ended the reconcile earlier
 	switch {
 	case everRan(p.vmi) || !retries(strategy):
-		standin.Remove(p.content, "status", "startFailure")
+		fakekit.Remove(p.content, "status", "startFailure")
 		return
 	case p.vmi == nil || !p.vmi.Final():
 		return
-	case standin.String(p.content, "status", "startFailure", "lastFailedVMIUID") == p.vmi.UID:
+	case fakekit.String(p.content, "status", "startFailure", "lastFailedVMIUID") == p.vmi.UID:
 		return
 	}
-	count, _ := standin.Int(p.content, "status", "startFailure", "consecutiveFailCount")
+	count, _ := fakekit.Int(p.content, "status", "startFailure", "consecutiveFailCount")
 	delay := startBackoff(int(count)+1, p.Gate.Rand())
-	standin.Set(p.content, map[string]any{
+	fakekit.Set(p.content, map[string]any{
 		"consecutiveFailCount": count + 1,
 		"lastFailedVMIUID":     p.vmi.UID,
-		"retryAfterTimestamp":  standin.Timestamp(p.Gate.Wall().Add(time.Duration(delay) * time.Second)),
+		"retryAfterTimestamp":  fakekit.Timestamp(p.Gate.Wall().Add(time.Duration(delay) * time.Second)),
 	}, "status", "startFailure")
 }
 
@@ -179,8 +179,8 @@ func everRan(vmi *facts.VMI) bool {
 	if vmi == nil {
 		return false
 	}
-	for _, t := range standin.Items(vmi.Content(), "status", "phaseTransitionTimestamps") {
-		if standin.String(t, "phase") == facts.PhaseRunning {
+	for _, t := range fakekit.Items(vmi.Content(), "status", "phaseTransitionTimestamps") {
+		if fakekit.String(t, "phase") == facts.PhaseRunning {
 			return true
 		}
 	}

@@ -4,14 +4,14 @@ import (
 	"maps"
 	"strconv"
 
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 )
 
 // updateStatus ends every reconcile that does not fail early. It derives the status from the VMI
 // that was read at the beginning, and removes the VM controller's finalizer from a VMI that has
 // ended.
-func (p *reconciliation) updateStatus(failure *syncError) standin.Plan {
+func (p *reconciliation) updateStatus(failure *syncError) fakekit.Plan {
 	p.setPresence()
 	if next := p.next(); next != nil && trims(*next, p.vmi) {
 		p.trim()
@@ -20,15 +20,15 @@ func (p *reconciliation) updateStatus(failure *syncError) standin.Plan {
 	p.syncStartFailure()
 	p.syncConditions(failure)
 	p.set(p.printableStatus(), "printableStatus")
-	plan := standin.Plan{}
+	plan := fakekit.Plan{}
 	if failure != nil {
 		plan.Err = failure
 	}
-	if !standin.Equal(standin.Map(p.content, "status"), standin.Map(p.vm.Content(), "status")) {
-		plan.Writes = append(plan.Writes, p.Update(p.vm.Ref, p.content, standin.Status))
+	if !fakekit.Equal(fakekit.Map(p.content, "status"), fakekit.Map(p.vm.Content(), "status")) {
+		plan.Writes = append(plan.Writes, p.Update(p.vm.Ref, p.content, fakekit.Status))
 	}
 	if p.vmi != nil && released(p.vmi) && p.vmi.HasFinalizer(facts.FinalizerVM) {
-		ops := standin.Replace("/metadata/finalizers", p.vmi.Finalizers(), p.vmi.WithoutFinalizer(facts.FinalizerVM))
+		ops := fakekit.Replace("/metadata/finalizers", p.vmi.Finalizers(), p.vmi.WithoutFinalizer(facts.FinalizerVM))
 		plan.Writes = append(plan.Writes, p.PatchJSON(p.vmi.Ref, ops, ""))
 	}
 	return plan
@@ -44,9 +44,9 @@ func released(vmi *facts.VMI) bool {
 func (p *reconciliation) set(value any, field string) {
 	switch value {
 	case false, "", int64(0):
-		standin.Remove(p.content, "status", field)
+		fakekit.Remove(p.content, "status", field)
 	default:
-		standin.Set(p.content, value, "status", field)
+		fakekit.Set(p.content, value, "status", field)
 	}
 }
 
@@ -61,7 +61,7 @@ func (p *reconciliation) setPresence() {
 			p.set(generationOf(p.content), "desiredGeneration")
 		}
 	}
-	if p.vmi != nil || standin.String(p.content, "status", "runStrategy") != "" {
+	if p.vmi != nil || fakekit.String(p.content, "status", "runStrategy") != "" {
 		strategy, _ := facts.RunStrategy(p.vm.Content()) // an invalid strategy would have ended the reconcile earlier
 		p.set(strategy, "runStrategy")
 	}
@@ -80,12 +80,12 @@ func trims(next facts.StateChange, vmi *facts.VMI) bool {
 // trim removes only the VM's first state change request, because the later ones have not been
 // examined.
 func (p *reconciliation) trim() {
-	list, _ := standin.Field(p.content, "status", "stateChangeRequests").([]any)
+	list, _ := fakekit.Field(p.content, "status", "stateChangeRequests").([]any)
 	if len(list) == 1 {
-		standin.Remove(p.content, "status", "stateChangeRequests")
+		fakekit.Remove(p.content, "status", "stateChangeRequests")
 		return
 	}
-	standin.Set(p.content, list[1:], "status", "stateChangeRequests")
+	fakekit.Set(p.content, list[1:], "status", "stateChangeRequests")
 }
 
 const (
@@ -105,36 +105,36 @@ func (p *reconciliation) syncConditions(failure *syncError) {
 		return
 	}
 	mirrored := map[string]bool{}
-	for _, c := range standin.Items(p.vmi.Content(), "status", "conditions") {
-		if kind := standin.String(c, "type"); !ownConditions[kind] {
+	for _, c := range fakekit.Items(p.vmi.Content(), "status", "conditions") {
+		if kind := fakekit.String(c, "type"); !ownConditions[kind] {
 			mirrored[kind] = true
-			standin.UpdateCondition(p.content, c)
+			fakekit.UpdateCondition(p.content, c)
 		}
 	}
-	for _, c := range standin.Items(p.content, "status", "conditions") {
-		if kind := standin.String(c, "type"); !ownConditions[kind] && !mirrored[kind] {
-			standin.RemoveCondition(p.content, kind)
+	for _, c := range fakekit.Items(p.content, "status", "conditions") {
+		if kind := fakekit.String(c, "type"); !ownConditions[kind] && !mirrored[kind] {
+			fakekit.RemoveCondition(p.content, kind)
 		}
 	}
 }
 
 func (p *reconciliation) syncReady() {
-	c := standin.NewCondition(p.Gate.Wall(), conditionReady, "False", "VMINotExists", "VMI does not exist")
+	c := fakekit.NewCondition(p.Gate.Wall(), conditionReady, "False", "VMINotExists", "VMI does not exist")
 	if p.vmi != nil {
 		c["reason"], c["message"] = "VMIConditionMissing", "VMI is missing the Ready condition"
 		if ready := p.vmi.Condition(conditionReady); ready != nil {
 			c = maps.Clone(ready)
 		}
 	}
-	standin.UpdateCondition(p.content, c)
+	fakekit.UpdateCondition(p.content, c)
 }
 
 func (p *reconciliation) syncFailure(failure *syncError) {
 	if failure == nil {
-		standin.RemoveCondition(p.content, conditionFailure)
+		fakekit.RemoveCondition(p.content, conditionFailure)
 		return
 	}
-	standin.UpdateCondition(p.content, standin.NewCondition(p.Gate.Wall(), conditionFailure, "True", failure.reason, failure.Error()))
+	fakekit.UpdateCondition(p.content, fakekit.NewCondition(p.Gate.Wall(), conditionFailure, "True", failure.reason, failure.Error()))
 }
 
 // A view holds the inputs from which a VM's status.printableStatus is computed.
@@ -148,7 +148,7 @@ type view struct {
 
 func (p *reconciliation) printableStatus() string {
 	strategy, _ := facts.RunStrategy(p.content) // an invalid strategy would have ended the reconcile earlier
-	failures, _ := standin.Int(p.content, "status", "startFailure", "consecutiveFailCount")
+	failures, _ := fakekit.Int(p.content, "status", "startFailure", "consecutiveFailCount")
 	return printable(&view{
 		deleting: p.vm.Deleting, strategy: strategy, vmi: p.vmi, failures: failures,
 		creating: p.expected.Creating(p.key), stopping: p.expected.Deleting(p.key),
@@ -202,5 +202,5 @@ func (v *view) unsynchronized(reason string) bool { return v.isFalse("Synchroniz
 // isFalse reports whether the VMI has a condition of the given type that is False for the given
 // reason.
 func (v *view) isFalse(kind, reason string) bool {
-	return v.vmi != nil && v.vmi.Has(kind, "False") && standin.String(v.vmi.Condition(kind), "reason") == reason
+	return v.vmi != nil && v.vmi.Has(kind, "False") && fakekit.String(v.vmi.Condition(kind), "reason") == reason
 }

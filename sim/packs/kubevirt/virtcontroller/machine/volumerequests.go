@@ -6,8 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/apiserver"
-	"github.com/vmreplay/vmreplay/sim/cluster/standin"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/hotplug"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
@@ -23,27 +23,27 @@ var errNotRunning = errors.New("the VMI is not running")
 
 // handleVolumeRequests applies status.volumeRequests to the VMI and then to the template, and continues with next
 // (kubevirt.md#hot-plugged-volumes).
-func (p *reconciliation) handleVolumeRequests(next func() standin.Plan) standin.Plan {
-	requests := standin.Items(p.content, "status", "volumeRequests")
+func (p *reconciliation) handleVolumeRequests(next func() fakekit.Plan) fakekit.Plan {
+	requests := fakekit.Items(p.content, "status", "volumeRequests")
 	if len(requests) == 0 {
 		return next()
 	}
-	fail := func(err error) standin.Plan {
+	fail := func(err error) fakekit.Plan {
 		return p.updateStatus(&syncError{volumeHotplugError, fmt.Errorf("handling volume requests: %w", err)})
 	}
 	writes, err := p.plugIntoInstance(requests)
 	if err != nil {
 		return fail(err)
 	}
-	edited := standin.Edit(p.content)
-	standin.Set(edited, withRequests(standin.Map(p.content, "spec", "template", "spec"), requests...), "spec", "template", "spec")
+	edited := fakekit.Edit(p.content)
+	fakekit.Set(edited, withRequests(fakekit.Map(p.content, "spec", "template", "spec"), requests...), "spec", "template", "spec")
 	writes = append(writes, p.Update(p.vm.Ref, edited, ""))
-	return standin.Plan{Writes: writes, Next: func(updated *apiserver.Object, failed error) standin.Plan {
+	return fakekit.Plan{Writes: writes, Next: func(updated *apiserver.Object, failed error) fakekit.Plan {
 		if failed != nil {
 			return fail(failed)
 		}
 		status := p.content["status"] // this reconcile may have set a condition, which the update has not stored
-		p.content = standin.Edit(updated.Content())
+		p.content = fakekit.Edit(updated.Content())
 		p.content["status"] = status
 		return next()
 	}}
@@ -51,31 +51,31 @@ func (p *reconciliation) handleVolumeRequests(next func() standin.Plan) standin.
 
 // plugIntoInstance returns the patch that applies the requests to the VMI, if one is needed. In a real cluster, virt-api
 // sends that patch on behalf of virt-controller.
-func (p *reconciliation) plugIntoInstance(requests []map[string]any) ([]standin.Write, error) {
+func (p *reconciliation) plugIntoInstance(requests []map[string]any) ([]fakekit.Write, error) {
 	if p.vmi == nil || p.vmi.Deleting {
 		return nil, nil
 	}
-	before := standin.Map(p.vmi.Content(), "spec")
+	before := fakekit.Map(p.vmi.Content(), "spec")
 	after := withRequests(before, requests...)
-	if standin.Equal(before, after) {
+	if fakekit.Equal(before, after) {
 		return nil, nil
 	}
 	if p.vmi.Phase != facts.PhaseRunning {
 		return nil, errNotRunning
 	}
-	return []standin.Write{p.PatchJSON(p.vmi.Ref, standin.Replace("/spec", before, after), "")}, nil
+	return []fakekit.Write{p.PatchJSON(p.vmi.Ref, fakekit.Replace("/spec", before, after), "")}, nil
 }
 
 // trimVolumeRequests removes the requests that the template already fulfils.
 func (p *reconciliation) trimVolumeRequests() {
-	spec := standin.Map(p.content, "spec", "template", "spec")
+	spec := fakekit.Map(p.content, "spec", "template", "spec")
 	var open []any
-	for _, request := range standin.Items(p.content, "status", "volumeRequests") {
-		if !standin.Equal(spec, withRequests(spec, request)) {
+	for _, request := range fakekit.Items(p.content, "status", "volumeRequests") {
+		if !fakekit.Equal(spec, withRequests(spec, request)) {
 			open = append(open, request)
 		}
 	}
-	standin.SetList(p.content, open, "status", "volumeRequests")
+	fakekit.SetList(p.content, open, "status", "volumeRequests")
 }
 
 // withRequests returns a copy of a VMI's spec in which the requested volumes are added or removed.
@@ -83,39 +83,39 @@ func withRequests(spec map[string]any, requests ...map[string]any) map[string]an
 	edited := map[string]any{}
 	maps.Copy(edited, spec)
 	for _, request := range requests {
-		if options := standin.Map(request, "addVolumeOptions"); options != nil {
+		if options := fakekit.Map(request, "addVolumeOptions"); options != nil {
 			addVolume(edited, options)
 		} else {
-			removeVolume(edited, standin.String(request, "removeVolumeOptions", "name"))
+			removeVolume(edited, fakekit.String(request, "removeVolumeOptions", "name"))
 		}
 	}
 	return edited
 }
 
 func addVolume(spec, options map[string]any) {
-	name := standin.String(options, "name")
+	name := fakekit.String(options, "name")
 	if slices.ContainsFunc(jsonobj.List(spec, volumesPath...), hasName(name)) {
 		return
 	}
 	volume := map[string]any{"name": name}
-	for kind, source := range standin.Map(options, "volumeSource") {
+	for kind, source := range fakekit.Map(options, "volumeSource") {
 		volume[kind] = source
-		standin.Set(volume, true, kind, "hotpluggable")
+		fakekit.Set(volume, true, kind, "hotpluggable")
 	}
 	appendItem(spec, volume, volumesPath)
-	if disk := maps.Clone(standin.Map(options, "disk")); disk != nil {
+	if disk := maps.Clone(fakekit.Map(options, "disk")); disk != nil {
 		disk["name"] = name
 		appendItem(spec, disk, disksPath)
 	}
 }
 
 func appendItem(spec, item map[string]any, path []string) {
-	standin.Set(spec, append(slices.Clone(jsonobj.List(spec, path...)), item), path...)
+	fakekit.Set(spec, append(slices.Clone(jsonobj.List(spec, path...)), item), path...)
 }
 
 func removeVolume(spec map[string]any, name string) {
 	for _, path := range [][]string{volumesPath, disksPath} {
-		standin.SetList(spec, slices.DeleteFunc(slices.Clone(jsonobj.List(spec, path...)), hasName(name)), path...)
+		fakekit.SetList(spec, slices.DeleteFunc(slices.Clone(jsonobj.List(spec, path...)), hasName(name)), path...)
 	}
 }
 
@@ -128,7 +128,7 @@ func hasName(name string) func(item any) bool {
 
 // withoutHotplugged returns a copy of a VMI's spec without the hot-plugged volumes and their disks.
 func withoutHotplugged(spec map[string]any) map[string]any {
-	edited := standin.Edit(spec)
+	edited := fakekit.Edit(spec)
 	for name := range hotplug.InSpec(spec) {
 		removeVolume(edited, name)
 	}
