@@ -9,13 +9,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 )
 
 // withOrdinaryModFile returns a plan whose simulated runs are those of p, and whose ordinary program is built with
 // another go.mod. Each of the two builds can then use the client-go that other tests have compiled for its runtime.
-func withOrdinaryModFile(t *testing.T, p *scenario.Plan, trees scenario.Trees, modFile string) *scenario.Plan {
+func withOrdinaryModFile(t *testing.T, p *scenariofiles.Plan, trees scenariofiles.Trees, modFile string) *scenariofiles.Plan {
 	t.Helper()
 	trees.ModFile = modFile
 	subject, err := trees.OpenAlone(trees.Dir, nil)
@@ -23,7 +23,7 @@ func withOrdinaryModFile(t *testing.T, p *scenario.Plan, trees scenario.Trees, m
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { subject.Close() })
-	return &scenario.Plan{Cases: p.Cases, Subject: subject}
+	return &scenariofiles.Plan{Cases: p.Cases, Subject: subject}
 }
 
 // TestConfirm is a quick sample of hack/bats/confirm.bats: each scenario is confirmed with its mistake, and not without.
@@ -44,7 +44,7 @@ func TestConfirm(t *testing.T) {
 		{"missing-verb", "missing-verb", confirm.Confirmed, "lacks the RBAC permission to deletecollection configmaps"},
 	} {
 		t.Run(c.scenario+"/"+c.tree, func(t *testing.T) {
-			s := scenario.Selection{DefaultVariant: true}
+			s := scenariofiles.Selection{DefaultVariant: true}
 			s.Trees.File, s.Trees.Dir = "../../fixtures/examples/webapp/test/trees.yaml", c.tree
 			p, err := s.Plan([]string{"../../fixtures/examples/webapp/scenarios/" + c.scenario + ".yaml"})
 			if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 )
 
@@ -31,7 +31,7 @@ the latest ones, so keep an important finding with --save.`,
   vmreplay cache --format json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return scenario.UnknownValue("cache", "command", args[0], []string{"trim"})
+				return scenariofiles.UnknownValue("cache", "command", args[0], []string{"trim"})
 			}
 			write, err := cli.Writer(format, cli.Formats[*diskcache.Usage]{"table": cacheTable, "json": indentedJSON[*diskcache.Usage]})
 			if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -29,17 +29,17 @@ const (
 
 // scenariosOf returns the scenarios that a command runs: paths, or else the project's, or else those that a pack has
 // for the checkout. The caller must close the result.
-func scenariosOf(a *cli.App, c *cobra.Command, s *scenario.Selection, paths []string, use scenarioUse) (*checkout.Checkout, error) {
+func scenariosOf(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, paths []string, use scenarioUse) (*checkout.Checkout, error) {
 	if len(paths) == 0 {
-		p, err := scenario.Project(".")
+		p, err := scenariofiles.Project(".")
 		if err != nil {
 			return nil, err
 		}
 		if root := checkout.Repository(); root != "" && s != nil {
-			s.ImpliedFolders = []string{userfile.Relative(filepath.Join(root, scenario.DefaultScenarios))}
+			s.ImpliedFolders = []string{userfile.Relative(filepath.Join(root, scenariofiles.DefaultScenarios))}
 		}
 		if use != runScenarios {
-			paths = scenario.SavedFindings(p)
+			paths = scenariofiles.SavedFindings(p)
 		}
 		if use == runWithFindings {
 			paths = append(paths, unlistedFindings(p, s)...)
@@ -64,7 +64,7 @@ func scenariosOf(a *cli.App, c *cobra.Command, s *scenario.Selection, paths []st
 }
 
 // unlistedFindings is checkout.AddUnlistedFindings, unless the user has asked for built-in scenarios.
-func unlistedFindings(p *project.File, s *scenario.Selection) []string {
+func unlistedFindings(p *project.File, s *scenariofiles.Selection) []string {
 	if s == nil {
 		return nil
 	}
@@ -76,7 +76,7 @@ func unlistedFindings(p *project.File, s *scenario.Selection) []string {
 
 // takesScenarios makes a command run the scenarios of scenariosOf. s is nil if a pack's scenarios do not apply. rule says
 // whether the command also takes the ID of a finding.
-func takesScenarios(a *cli.App, c *cobra.Command, s *scenario.Selection, use scenarioUse, rule saved.ArgumentRule) {
+func takesScenarios(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, use scenarioUse, rule saved.ArgumentRule) {
 	validate, run := c.Args, c.RunE
 	c.Args = cobra.ArbitraryArgs // validated below, once the defaults are filled in
 	c.RunE = func(c *cobra.Command, paths []string) error {

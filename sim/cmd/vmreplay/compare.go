@@ -6,12 +6,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func compareCommand(a *cli.App) *cobra.Command {
-	var s scenario.Selection
+	var s scenariofiles.Selection
 	r := newRunner(a)
 	c := &cobra.Command{
 		Use:   "compare [PATH...]",
@@ -49,7 +49,7 @@ hung or was nondeterministic.`,
 		},
 	}
 	a.SelectionFlags(c.Flags(), &s, &r.Seed)
-	a.AllTreesFlags(c, &s, scenario.All)
+	a.AllTreesFlags(c, &s, scenariofiles.All)
 	a.VerbosityFlags(c.Flags(), "print only the runs that differ", "")
 	cmdline.CompleteSelection(c)
 	takesScenarios(a, c, nil, runScenarios, saved.Scenarios)

@@ -18,7 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
@@ -41,7 +41,7 @@ See docs/start/findings.md#confirming-a-finding-on-real-servers.`
 
 func confirmCommand(a *cli.App) *cobra.Command {
 	var (
-		s              scenario.Selection
+		s              scenariofiles.Selection
 		samples, steps bool
 		argument       string
 	)
@@ -124,7 +124,7 @@ func checkConfirmFlags(c *cobra.Command, o *confirm.Options, samples bool, ofSam
 	return nil
 }
 
-func confirmFinding(a *cli.App, o *confirm.Options, s *scenario.Selection, argument string, steps bool) error {
+func confirmFinding(a *cli.App, o *confirm.Options, s *scenariofiles.Selection, argument string, steps bool) error {
 	p, err := planFindings(a, s, []string{argument})
 	if err != nil {
 		return err

@@ -22,8 +22,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -93,7 +93,7 @@ func diffCommand(a *cli.App) *cobra.Command {
 	f.BoolVar(&o.required.SameObjects, "fail-on-behaviour", false, "exit with 1 if any input gives other objects than on the base")
 	f.BoolVar(&o.required.SameBehaviour, "fail-on-difference", false, "exit with 1 for any difference from the base, also in requeues, calls, events or crashes")
 	percentFlag(f, "min-changed-lines", "exit with 1 unless this `percent` of the changed lines ran", func(percent float64) { o.required.MinChangedLines = percent })
-	f.StringVar(&o.save, "save", "", "write each difference into this `folder`, as a scenario that is green here and red on the base; without a folder, use "+scenario.DefaultScenarios+" and keep the findings too")
+	f.StringVar(&o.save, "save", "", "write each difference into this `folder`, as a scenario that is green here and red on the base; without a folder, use "+scenariofiles.DefaultScenarios+" and keep the findings too")
 	f.StringArrayVar(&o.scenarios, "scenarios", nil, "a scenario file or folder to run on both revisions, instead of the project's scenarios and the search; may be repeated")
 	f.StringArrayVar(&o.prove, "prove", nil, "the file, folder or name of a `scenario`, or the ID or file of a finding, that must be red on the base and green here; may be repeated")
 	f.StringSliceVar(&o.suites, "suites", nil, "the only `packages` whose tests run, without a budget, such as ./internal/...; or none (default: those near the change)")
@@ -213,7 +213,7 @@ func (o *diffOptions) boundTree() (*project.Tree, error) {
 	if trees.Dir == "" && trees.Binding != "" {
 		trees.Dir = cmp.Or(o.Dir, ".")
 	}
-	p, err := scenario.Project(".")
+	p, err := scenariofiles.Project(".")
 	if err != nil {
 		return nil, err
 	}

@@ -8,13 +8,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 func explainCommand(a *cli.App) *cobra.Command {
 	var all bool
-	var source scenario.CodeSource
+	var source scenariofiles.CodeSource
 	c := &cobra.Command{
 		Use:   "explain [KEYWORD]",
 		Short: "explain a keyword of the scenario language: a check, an event, a fault, a kind",

@@ -12,13 +12,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/export"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 )
 
 func exportCommand(a *cli.App) *cobra.Command {
-	var s scenario.Selection
+	var s scenariofiles.Selection
 	var seed uint64
 	var format, output string
 	var clusterScoped bool
@@ -92,7 +92,7 @@ func exportFormat(a *cli.App, format, output string, scope export.ScriptScope) (
 	case format == "script":
 		return func(p *export.ExportPlan) (string, error) { return p.Script(scope) }, nil
 	case format != "ginkgo":
-		return nil, scenario.UnknownValue("--format", "format", format, []string{"ginkgo", "script"})
+		return nil, scenariofiles.UnknownValue("--format", "format", format, []string{"ginkgo", "script"})
 	case output == "":
 	case !strings.HasSuffix(output, "_test.go"):
 		return nil, fmt.Errorf("--out: expected a name that ends in _test.go, found %q", output)

@@ -10,12 +10,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // scenarioFiles is saved.ScenarioFiles, and prints its warning.
-func scenarioFiles(a *cli.App, s *scenario.Selection, args []string) ([]string, error) {
+func scenarioFiles(a *cli.App, s *scenariofiles.Selection, args []string) ([]string, error) {
 	paths, warning, err := saved.ScenarioFiles(s, args)
 	if warning != "" {
 		fmt.Fprintln(a.Err, "warning:", render.OnOneLine(warning))
@@ -25,7 +25,7 @@ func scenarioFiles(a *cli.App, s *scenario.Selection, args []string) ([]string, 
 
 // printSavedFinding prints the finding that a saved scenario describes at its top.
 func printSavedFinding(a *cli.App, path string) error {
-	text, err := scenario.FindingHeading(path)
+	text, err := scenariofiles.FindingHeading(path)
 	if text != "" {
 		_, err = fmt.Fprintf(a.Out, "\n%s\n", report.Printable(text))
 	}
@@ -33,7 +33,7 @@ func printSavedFinding(a *cli.App, path string) error {
 }
 
 // planFindings is like Selection.Plan, but also accepts the ID of a finding.
-func planFindings(a *cli.App, s *scenario.Selection, args []string) (*scenario.Plan, error) {
+func planFindings(a *cli.App, s *scenariofiles.Selection, args []string) (*scenariofiles.Plan, error) {
 	paths, err := scenarioFiles(a, s, args)
 	if err != nil {
 		return nil, err

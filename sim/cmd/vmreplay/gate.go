@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -39,7 +39,7 @@ Exit codes: 0 the gate passes, 1 it fails, 2 bad input (also a patch that does n
 or a tree that does not compile), 3 a run hung or was nondeterministic.`
 
 func gateCommand(a *cli.App) *cobra.Command {
-	var s scenario.Selection
+	var s scenariofiles.Selection
 	var g replay.Gate
 	var format, output string
 	r := newRunner(a)
@@ -109,7 +109,7 @@ func gateWriter(a *cli.App, format, output string) (func(*replay.GateResult) err
 	}, nil
 }
 
-func gatePatches(a *cli.App, c *cobra.Command, s *scenario.Selection, r *replay.PlanRunner, g *replay.Gate, write func(*replay.GateResult) error) error {
+func gatePatches(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, r *replay.PlanRunner, g *replay.Gate, write func(*replay.GateResult) error) error {
 	if c.Flags().Changed("patches") && s.Trees.Patches == "" { // as with a variable that the CI job does not set
 		return errors.New("--patches: expected the patches to check, found an empty value: pass a glob such as 'patches/*.diff', or leave out the flag")
 	}

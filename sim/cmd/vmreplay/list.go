@@ -10,13 +10,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func listCommand(a *cli.App) *cobra.Command {
-	s := scenario.Selection{Variant: scenario.All}
+	s := scenariofiles.Selection{Variant: scenariofiles.All}
 	var variants bool
 	c := &cobra.Command{
 		Use:   "list [PATH...]",
@@ -51,7 +51,7 @@ func listCommand(a *cli.App) *cobra.Command {
 	return c
 }
 
-func variantList(s *scenario.Selection) [][]string {
+func variantList(s *scenariofiles.Selection) [][]string {
 	rows := [][]string{{"CONTROLLER", "VARIANT", "DESCRIPTION"}}
 	for _, subject := range packs.Simulator().Subjects() {
 		for _, v := range subject.Variants {

@@ -9,12 +9,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 func matrixCommand(a *cli.App) *cobra.Command {
-	s := scenario.Selection{Variant: scenario.All, EverySet: true}
+	s := scenariofiles.Selection{Variant: scenariofiles.All, EverySet: true}
 	var format, value string
 	r := newRunner(a)
 	c := &cobra.Command{

@@ -18,7 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/gotest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"

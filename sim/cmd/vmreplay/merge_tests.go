@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
 )

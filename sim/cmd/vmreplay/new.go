@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -34,7 +34,7 @@ func newCommand(a *cli.App) *cobra.Command {
 			if len(args) == 0 {
 				return c.Help()
 			}
-			return scenario.UnknownValue("new", "thing", args[0], []string{"scenario"})
+			return scenariofiles.UnknownValue("new", "thing", args[0], []string{"scenario"})
 		},
 	}
 	var controller, process, kind string
@@ -76,9 +76,9 @@ NAME may be a path. An existing file is never overwritten.`,
 	s.Flags().StringVar(&kind, "kind", "", "the kind whose sample the scenario creates (default: the first that the operator reads)")
 	s.Flags().StringVar(&o.Choice.Main, "main", "", "the folder of the operator's main package, if the guess is wrong")
 	s.Flags().StringVar(&o.Choice.Installation, "installation", "", "the kustomization, chart, OLM bundle or manifest that installs the operator, if the guess is wrong")
-	s.Flags().StringVar(&controller, "controller", "", "the type of controller: "+strings.Join(scenario.ControllerTypes(), ", ")+", or "+run.TypeTree+" for one in its own source tree; none by default")
+	s.Flags().StringVar(&controller, "controller", "", "the type of controller: "+strings.Join(scenariofiles.ControllerTypes(), ", ")+", or "+run.TypeTree+" for one in its own source tree; none by default")
 	s.Flags().StringVar(&process, "process", "", "the name of the controller's process; for a source tree, a name that its binding serves")
-	cmdline.CompleteWords(s, "controller", append(scenario.ControllerTypes(), run.TypeTree)...)
+	cmdline.CompleteWords(s, "controller", append(scenariofiles.ControllerTypes(), run.TypeTree)...)
 	c.AddCommand(s)
 	return c
 }
@@ -110,7 +110,7 @@ func newStarter(a *cli.App, o *pipeline.Options, file, kind string) error {
 func newSkeleton(a *cli.App, path, name, controller, process string) error {
 	variants, known := packs.Simulator().Catalog().Controllers[controller]
 	if !known && controller != "" {
-		return scenario.UnknownValue("--controller", "type of controller", controller, append(scenario.ControllerTypes(), run.TypeTree))
+		return scenariofiles.UnknownValue("--controller", "type of controller", controller, append(scenariofiles.ControllerTypes(), run.TypeTree))
 	}
 	howToRun := "vmreplay run " + shellword.Quote(path)
 	if controller == run.TypeTree {

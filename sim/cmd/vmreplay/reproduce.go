@@ -22,10 +22,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/flake"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -128,7 +128,7 @@ func commandLine(c *cobra.Command, args []string) string {
 			words = append(words, "--"+f.Name+"="+value)
 		}
 	})
-	return c.CommandPath() + scenario.ShellArgs(append(words, after...))
+	return c.CommandPath() + scenariofiles.ShellArgs(append(words, after...))
 }
 
 func reproduceInput(a *cli.App, c *cobra.Command, o *reproduceOptions, files []string) error {
@@ -224,7 +224,7 @@ func startsOf(a *cli.App, c *cobra.Command, o *reproduceOptions) (*checkout.Chec
 // chooseScenarios decides between written scenarios and the samples. A project whose trees all have bindings has
 // only the former.
 func (o *reproduceOptions) chooseScenarios(c *cobra.Command) error {
-	p, err := scenario.Project(".")
+	p, err := scenariofiles.Project(".")
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/flake"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"

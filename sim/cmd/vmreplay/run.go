@@ -16,15 +16,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 func runCommand(a *cli.App) *cobra.Command {
-	var s scenario.Selection
+	var s scenariofiles.Selection
 	var format string
 	r := newRunner(a)
 	checkFlags := func() (write func(io.Writer, []report.Result) error, err error) {
@@ -101,17 +101,17 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 
 // checkTested fails if only built-in models would run, because the user's repository has no scenario. A pass would say
 // nothing about the operator.
-func checkTested(c *cobra.Command, s *scenario.Selection, paths []string) error {
+func checkTested(c *cobra.Command, s *scenariofiles.Selection, paths []string) error {
 	runsRealCode := c.Flags().Changed("tree") || s.Trees.RealChoice().IsAny()
 	if len(paths) > 0 || namesBuiltIns(s) || runsRealCode || checkout.Repository() == "" {
 		return nil
 	}
 	return fmt.Errorf("expected a scenario in %s, found none: write one with vmreplay new scenario NAME, or list yours under scenarios in vmreplay.yaml; "+
-		"--label or --controller selects built-in scenarios", filepath.Join(checkout.Repository(), scenario.DefaultScenarios))
+		"--label or --controller selects built-in scenarios", filepath.Join(checkout.Repository(), scenariofiles.DefaultScenarios))
 }
 
 // namesBuiltIns reports whether the flags choose among the built-in scenarios, if the repository has none of its own.
-func namesBuiltIns(s *scenario.Selection) bool {
+func namesBuiltIns(s *scenariofiles.Selection) bool {
 	namesModel := s.Controller != "" && s.Controller != run.TypeTree
 	return namesModel || s.Label != ""
 }
@@ -128,7 +128,7 @@ func newRunner(a *cli.App) *replay.PlanRunner {
 }
 
 // replayCases runs the selected cases and prints their results with write.
-func replayCases(a *cli.App, r *replay.PlanRunner, s *scenario.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
+func replayCases(a *cli.App, r *replay.PlanRunner, s *scenariofiles.Selection, paths []string, write func(io.Writer, []report.Result) error) error {
 	ctx, stop := a.UntilSignal()
 	defer stop()
 	s.Trees.Context = ctx

@@ -15,9 +15,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 )
 
 const runSearchHelp = `With --for or --budget, run searches each scenario for the delays, errors and crashes that
@@ -36,7 +36,7 @@ var (
 )
 
 // takesSearch makes run search instead if --for or --budget is given. The other arguments hold the values of run's flags.
-func takesSearch(a *cli.App, c *cobra.Command, selection *scenario.Selection, r *replay.PlanRunner, format *string) {
+func takesSearch(a *cli.App, c *cobra.Command, selection *scenariofiles.Selection, r *replay.PlanRunner, format *string) {
 	s := &explore.Session{T: a.T, Meter: a.Meter(true), Bound: finding.DefaultBound, AwaitsRetries: true}
 	s.Options.Depth = finding.DefaultDepth
 	s.Options.Shard, s.Options.Shards = 1, 1
@@ -82,7 +82,7 @@ func checkRunFlags(f *pflag.FlagSet, searches bool, limit time.Duration) error {
 
 // searchScenarios searches the scenarios that args name, or else those of the project.
 func searchScenarios(a *cli.App, c *cobra.Command, s *explore.Session, args []string, format string) error {
-	if i := slices.IndexFunc(args, scenario.NamesFinding); i >= 0 {
+	if i := slices.IndexFunc(args, scenariofiles.NamesFinding); i >= 0 {
 		return fmt.Errorf("%s: expected a scenario to search, found the ID of a finding: leave out --for and --budget to replay it", args[i])
 	}
 	if _, err := saved.Scenarios.ResolveAll(args); err != nil {

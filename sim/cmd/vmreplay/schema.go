@@ -9,7 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -46,7 +46,7 @@ The others describe --format json of the command with that name; "explore" also 
 			}
 			schema, known := schemas[name]
 			if !known {
-				return scenario.UnknownValue("schema", "schema", name, names)
+				return scenariofiles.UnknownValue("schema", "schema", name, names)
 			}
 			_, err := a.Out.Write(schema())
 			return err

@@ -10,8 +10,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/report"
@@ -41,7 +41,7 @@ const showExamples = `  vmreplay show 3f9a12c4
   vmreplay show scenarios/ovn/target-pod-not-created.yaml --variant none --object Pod --at 5s`
 
 func showCommand(a *cli.App) *cobra.Command {
-	var s scenario.Selection
+	var s scenariofiles.Selection
 	var brief, points, code, steps bool
 	var objects revisions.ObjectQuery
 	r := newRunner(a)
@@ -75,7 +75,7 @@ func showCommand(a *cli.App) *cobra.Command {
 				fmt.Fprintln(a.Out)
 				err = report.Table(a.Out, results, a.TableOptions(true))
 			}
-			if err == nil && !a.Quiet && scenario.NamesFinding(paths[0]) {
+			if err == nil && !a.Quiet && scenariofiles.NamesFinding(paths[0]) {
 				err = printSavedFinding(a, p.Cases[0].Scenario.Pos.File)
 			}
 			if err != nil {

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 )
 
 func TestListenLocal(t *testing.T) {
@@ -34,7 +34,7 @@ func TestListenLocal(t *testing.T) {
 // The skeleton for each type of controller, and for none, is a scenario that passes.
 func TestSkeletonsRun(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, controller := range append(scenario.ControllerTypes(), "") {
+	for _, controller := range append(scenariofiles.ControllerTypes(), "") {
 		if code, _, err := call(t, "new", "scenario", "a"+controller, "--controller", controller); code != exitOK {
 			t.Fatal(err)
 		}

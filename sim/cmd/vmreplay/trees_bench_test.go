@@ -6,7 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 )
 
 // BenchmarkTwoTrees alternates between one scenario with the controllers of two trees, and the same
@@ -14,7 +14,7 @@ import (
 func BenchmarkTwoTrees(b *testing.B) {
 	b.Chdir("testdata/lines")
 	limitMemory()
-	chosen, err := (&scenario.Selection{Variant: scenario.All}).Plan([]string{"moved-and-noted.yaml"})
+	chosen, err := (&scenariofiles.Selection{Variant: scenariofiles.All}).Plan([]string{"moved-and-noted.yaml"})
 	if err != nil {
 		b.Fatal(err)
 	}

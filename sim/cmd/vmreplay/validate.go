@@ -14,12 +14,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 )
 
 func validateCommand(a *cli.App) *cobra.Command {
-	var s scenario.Selection
+	var s scenariofiles.Selection
 	source := &s.CodeSource
 	c := &cobra.Command{
 		Use:   "validate PATH...",

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 )
 
 func watchCommand(a *cli.App) *cobra.Command {

@@ -26,7 +26,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
@@ -85,9 +85,9 @@ func setupOf(p *pipeline.Pipeline, baseline string) *InitSetup {
 	module := source.ModuleOf(filepath.Join(dir, p.Subject.Operator.Programs[0].Dir))
 	s := suitesSetup(p.Scope.Context(), dir, module)
 	s.Run = "vmreplay run --strict --report github"
-	s.Diff = "vmreplay diff" + scenario.ShellArgs(args) + " --fail-on " + consequence.Regression.String() +
+	s.Diff = "vmreplay diff" + scenariofiles.ShellArgs(args) + " --fail-on " + consequence.Regression.String() +
 		` --report github --format summary >> "$GITHUB_STEP_SUMMARY"`
-	s.Search = "vmreplay try" + scenario.ShellArgs(args)
+	s.Search = "vmreplay try" + scenariofiles.ShellArgs(args)
 	s.Scenarios = shellword.Quote(run.SeenFrom(dir, workspace.ScenariosIn(p.Folders.Keep)))
 	return s
 }
@@ -117,18 +117,18 @@ func testCommand(folder string, selections [][]string) string {
 	command := "vmreplay test"
 	inFolder := ""
 	if folder != "." {
-		inFolder = scenario.ShellArgs([]string{"-C", folder})
+		inFolder = scenariofiles.ShellArgs([]string{"-C", folder})
 	}
 	switch len(selections) {
 	case 0: // --strict would always fail
 		return command + inFolder + " --suites ./..."
 	case 1:
-		return command + inFolder + " --suites --strict" + scenario.ShellArgs(selections[0])
+		return command + inFolder + " --suites --strict" + scenariofiles.ShellArgs(selections[0])
 	}
 	// One vmreplay test sees all builds, and so knows whether any of them has replayed a saved finding.
 	var steps []string
 	for _, args := range selections {
-		steps = append(steps, "go test"+inFolder+scenario.ShellArgs(args))
+		steps = append(steps, "go test"+inFolder+scenariofiles.ShellArgs(args))
 	}
 	return command + " --suites --strict -- sh -c " + shellword.Quote(strings.Join(steps, "; "))
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -38,7 +38,7 @@ func WriteStarter(ctx context.Context, o *pipeline.Options, file, kind string) (
 		return "", err
 	}
 	if filepath.Base(file) == file {
-		file = filepath.Join(scenario.ScenarioFolder(p.Subject.Project, p.Subject.Operator.Dir), file)
+		file = filepath.Join(scenariofiles.ScenarioFolder(p.Subject.Project, p.Subject.Operator.Dir), file)
 	}
 	if err := cmp.Or(checkChoice(p, file, kind), checkFlags(ctx, p)); err != nil {
 		p.Close()
@@ -72,7 +72,7 @@ func WriteStarter(ctx context.Context, o *pipeline.Options, file, kind string) (
 // warnIfUnlisted says how to make file one of the project's scenarios, unless it is one.
 func warnIfUnlisted(p *pipeline.Pipeline, file string) {
 	own, dir := p.Subject.Project, p.Subject.Operator.Dir
-	if scenario.Includes(slices.Concat(scenario.ScenariosOf(own, dir), scenario.SavedFindings(own)), file) {
+	if scenariofiles.Includes(slices.Concat(scenariofiles.ScenariosOf(own, dir), scenariofiles.SavedFindings(own)), file) {
 		return
 	}
 	path := cmp.Or(own.Path, userfile.Relative(filepath.Join(dir, project.Name)))
@@ -120,7 +120,7 @@ func checkChoice(p *pipeline.Pipeline, file, kind string) error {
 		return fmt.Errorf("%s already exists: choose another name, or delete the file", file)
 	}
 	if kind != "" && p.Setups().Spelling(kind) == "" {
-		return scenario.UnknownValue("--kind", "kind", kind, p.Setups().Kinds())
+		return scenariofiles.UnknownValue("--kind", "kind", kind, p.Setups().Kinds())
 	}
 	return nil
 }

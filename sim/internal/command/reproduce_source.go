@@ -6,15 +6,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // sourceOf returns the source in which to look for a report's lines: that of the tree which runs a scenario, if one does.
-func sourceOf(s *scenario.Selection, start *explore.Seed, report *bugreport.BugReport) (directed.CodeUnderTest, error) {
+func sourceOf(s *scenariofiles.Selection, start *explore.Seed, report *bugreport.BugReport) (directed.CodeUnderTest, error) {
 	switch {
 	case start.Tree == nil:
 		return directed.CodeUnderTest{}, nil
@@ -30,8 +30,8 @@ func sourceOf(s *scenario.Selection, start *explore.Seed, report *bugreport.BugR
 
 // realSourceOf returns the source of the only tree of --real that logs lines of a report. If the lines come from a model or from
 // several trees, it returns no source, and the search follows them by their words.
-func realSourceOf(s *scenario.Selection, report *bugreport.BugReport) (directed.CodeUnderTest, error) {
-	trees, err := scenario.RealTrees(s)
+func realSourceOf(s *scenariofiles.Selection, report *bugreport.BugReport) (directed.CodeUnderTest, error) {
+	trees, err := scenariofiles.RealTrees(s)
 	if err != nil {
 		return directed.CodeUnderTest{}, err
 	}
@@ -56,6 +56,6 @@ func moduleOf(t tree.Tree) string {
 }
 
 func readCode(module string, t tree.Tree) (directed.CodeUnderTest, error) {
-	files, err := scenario.ReadSources(module, t)
+	files, err := scenariofiles.ReadSources(module, t)
 	return directed.CodeUnderTest{Dir: module, Module: module, Program: coverage.Load(files)}, err
 }

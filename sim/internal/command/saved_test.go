@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 )
 
@@ -44,7 +44,7 @@ func savedThings(t *testing.T) {
 		}
 	}
 	here, _ := os.Getwd()
-	if err := scenario.AddRecord(scenario.FindingRecord{ID: scenarioID, Repository: here, Scenario: filepath.Join(here, scenarioFile), Variant: "none"}); err != nil {
+	if err := scenariofiles.AddRecord(scenariofiles.FindingRecord{ID: scenarioID, Repository: here, Scenario: filepath.Join(here, scenarioFile), Variant: "none"}); err != nil {
 		t.Fatal(err)
 	}
 	if err := (&plainrun.TracedCommand{Trace: traceID}).Remember(); err != nil {
@@ -110,7 +110,7 @@ func TestARefusalNamesTheCommandsThatTakeTheArgument(t *testing.T) {
 
 func TestTheIDOfAScenarioBringsTheSettingsOfItsSearch(t *testing.T) {
 	savedThings(t)
-	var s scenario.Selection
+	var s scenariofiles.Selection
 	paths, _, err := saved.ScenarioFiles(&s, []string{scenarioID})
 	if err != nil || len(paths) != 1 || !strings.HasSuffix(paths[0], scenarioFile) || s.Variant != "none" {
 		t.Errorf("got %q, the variant %q and %v", paths, s.Variant, err)

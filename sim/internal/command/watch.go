@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
@@ -19,7 +19,7 @@ const pollInterval = 300 * time.Millisecond
 
 // A ScenarioWatcher replays scenarios whenever their files change, and serves the report over HTTP on a loopback address.
 type ScenarioWatcher struct {
-	Selection scenario.Selection
+	Selection scenariofiles.Selection
 	Paths     []string
 	Runner    replay.PlanRunner
 	// Versions are shown at the bottom of the page.
@@ -105,7 +105,7 @@ func (w *ScenarioWatcher) replay(ctx context.Context) error {
 		sc := cases[0].Scenario
 		scenarios = append(scenarios, sc)
 		now := cachedRuns{fingerprint: fingerprint(sc)}
-		if slices.ContainsFunc(cases, func(c scenario.PlannedRun) bool { return c.Runner != nil }) {
+		if slices.ContainsFunc(cases, func(c scenariofiles.PlannedRun) bool { return c.Runner != nil }) {
 			now.fingerprint += p.SourceKey() + patches
 		}
 		if old, ok := w.cache[sc.Pos.File]; ok && old.fingerprint == now.fingerprint {

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
@@ -21,7 +21,7 @@ import (
 // source trees and patches that they use.
 func (w *ScenarioWatcher) files() []string {
 	all := slices.Concat(w.Paths, w.Selection.CRDs)
-	if p, err := scenario.Project("."); err == nil && p.Path != "" {
+	if p, err := scenariofiles.Project("."); err == nil && p.Path != "" {
 		all = append(append(all, p.Path), p.CRDs...)
 	}
 	all = append(all, w.sources...)
@@ -48,7 +48,7 @@ func (w *ScenarioWatcher) patches() (files []string) {
 	if t, err := w.Selection.Trees.Config(); err == nil {
 		patterns = append(patterns, t.Patches)
 	}
-	if p, err := scenario.Project("."); err == nil {
+	if p, err := scenariofiles.Project("."); err == nil {
 		for _, t := range p.Trees {
 			patterns = append(patterns, t.Patches)
 		}

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 )
 
 // costOf returns the cost of a result.

@@ -20,7 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -46,16 +46,16 @@ func (c *Checkout) Close() {
 
 // Open makes s run the program of the checkout that contains the working directory, or that --tree names. args are the
 // user's paths, or names of the scenarios of the project or of a pack; none means all of those. o holds the settings of try.
-func Open(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string) (*Checkout, error) {
+func Open(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selection, args []string) (*Checkout, error) {
 	return open(ctx, o, s, args, false)
 }
 
 // Inspect is Open for a command that loads the scenarios, and does not run them.
-func Inspect(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string) (*Checkout, error) {
+func Inspect(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selection, args []string) (*Checkout, error) {
 	return open(ctx, o, s, args, true)
 }
 
-func open(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string, onlyLoads bool) (*Checkout, error) {
+func open(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selection, args []string, onlyLoads bool) (*Checkout, error) {
 	args, err := Resolve(args)
 	if err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func open(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args 
 	return c, nil
 }
 
-func openResolved(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string, onlyLoads bool) (*Checkout, error) {
+func openResolved(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selection, args []string, onlyLoads bool) (*Checkout, error) {
 	if s.WithPack {
 		if err := checkWithPack(s, args); err != nil {
 			return nil, err
@@ -88,7 +88,7 @@ func openResolved(ctx context.Context, o *pipeline.Options, s *scenario.Selectio
 	if err != nil {
 		return nil, err
 	}
-	if p, err := scenario.Project("."); err == nil && len(args) == 0 { // the command reports the error
+	if p, err := scenariofiles.Project("."); err == nil && len(args) == 0 { // the command reports the error
 		c.Paths = append(c.Paths, Scenarios(p)...)
 	}
 	if err := c.prepare(ctx, o, s, onlyLoads); err != nil {
@@ -99,7 +99,7 @@ func openResolved(ctx context.Context, o *pipeline.Options, s *scenario.Selectio
 }
 
 // openPack changes nothing if no pack knows the checkout, if the user has described a tree, or if args need none.
-func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, args []string) (*Checkout, error) {
+func openPack(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selection, args []string) (*Checkout, error) {
 	c := &Checkout{Paths: args}
 	dir, known := find(s)
 	if known == nil {
@@ -133,7 +133,7 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 		c.Close()
 		return nil, err
 	}
-	s.Trees.Dir, s.Trees.File = scenario.OperatorTree, filepath.Join(folder, setup.TreesFile)
+	s.Trees.Dir, s.Trees.File = scenariofiles.OperatorTree, filepath.Join(folder, setup.TreesFile)
 	c.Paths = nil
 	if usesPack && !withVerdicts {
 		c.Unrated = workspace.ScenariosIn(folder)
@@ -148,7 +148,7 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 	}
 	if wantsAll {
 		c.Paths = slices.Insert(c.Paths, 0, workspace.ScenariosIn(folder))
-		if len(s.CRDs) == 0 && len(scenario.ScenariosOf(&project.File{}, dir)) > 0 {
+		if len(s.CRDs) == 0 && len(scenariofiles.ScenariosOf(&project.File{}, dir)) > 0 {
 			s.CRDs = []string{filepath.Join(folder, history.CRDFile)}
 		}
 	}
@@ -156,13 +156,13 @@ func openPack(ctx context.Context, o *pipeline.Options, s *scenario.Selection, a
 }
 
 // find returns the checkout and its profile, or nil if the flags or a project file say what to run.
-func find(s *scenario.Selection) (dir string, _ *operator.Profile) {
+func find(s *scenariofiles.Selection) (dir string, _ *operator.Profile) {
 	t := &s.Trees
 	selectsModel := s.Controller != "" && s.Controller != run.TypeTree
 	if t.File+t.Binding+t.Package != "" || len(t.RealChoice().Names()) > 0 || selectsModel {
 		return "", nil
 	}
-	if p, err := scenario.Project("."); err != nil || len(p.Trees) > 0 { // the command reports the error
+	if p, err := scenariofiles.Project("."); err != nil || len(p.Trees) > 0 { // the command reports the error
 		return "", nil
 	}
 	if t.Dir != "" {
@@ -178,7 +178,7 @@ func OfPack() (dir string, _ *operator.Profile) {
 
 // needsTree reports whether a path has a scenario that runs a source tree. A saved finding comes with its own.
 func needsTree(path string) bool {
-	for file, root := range scenario.Documents([]string{path}) {
+	for file, root := range scenariofiles.Documents([]string{path}) {
 		if runsOperator(root) && !ids.IsSaved(strings.TrimSuffix(filepath.Base(file), ".yaml")) {
 			return true
 		}

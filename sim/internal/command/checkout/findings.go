@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
@@ -13,7 +13,7 @@ import (
 // FindingsFolder returns the folder in which --save keeps the findings of written scenarios, so that vmreplay run replays them.
 // It is the project's folder of findings, or else the folder of scenarios that needs no project file.
 func FindingsFolder() (string, error) {
-	p, err := scenario.Project(".")
+	p, err := scenariofiles.Project(".")
 	if err != nil {
 		return "", err
 	}
@@ -25,7 +25,7 @@ func FindingsFolder() (string, error) {
 
 // AddUnlistedFindings returns the findings that try --save has kept in a repository whose project file names no folder for
 // them. Unless the user has described the operator, it makes t start the operator as that search did.
-func AddUnlistedFindings(p *project.File, t *scenario.Trees) (files []string) {
+func AddUnlistedFindings(p *project.File, t *scenariofiles.Trees) (files []string) {
 	dir := Repository()
 	if dir == "" || p.Findings != "" {
 		return nil
@@ -41,5 +41,5 @@ func AddUnlistedFindings(p *project.File, t *scenario.Trees) (files []string) {
 // ScenariosFolder returns the usual folder for the scenarios of the operator in dir, or of the one around the working directory
 // if dir is "".
 func ScenariosFolder(dir string) string {
-	return userfile.Relative(filepath.Join(cmp.Or(dir, Repository(), "."), scenario.DefaultScenarios))
+	return userfile.Relative(filepath.Join(cmp.Or(dir, Repository(), "."), scenariofiles.DefaultScenarios))
 }

@@ -11,18 +11,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/neighbour"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/realprogram"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 )
 
 // writePackScenarios replaces the names of those scenarios of packs that openPack does not know with files in the cache: the
 // scenarios of the checkout's pack after init has written a project, and those of the real neighbours' packs.
-func (c *Checkout) writePackScenarios(s *scenario.Selection, args []string) ([]string, error) {
+func (c *Checkout) writePackScenarios(s *scenariofiles.Selection, args []string) ([]string, error) {
 	args = slices.Clone(args)
 	for i, arg := range args {
-		if userfile.Exists(arg) || filepath.Base(arg) != arg || scenario.NamesFinding(arg) {
+		if userfile.Exists(arg) || filepath.Base(arg) != arg || scenariofiles.NamesFinding(arg) {
 			continue
 		}
 		path, err := c.writeOwnScenario(s, arg)
@@ -40,7 +40,7 @@ func (c *Checkout) writePackScenarios(s *scenario.Selection, args []string) ([]s
 }
 
 // writeOwnScenario returns the argument for a scenario of the checkout's own pack, or "" if the pack has none of that name.
-func (c *Checkout) writeOwnScenario(s *scenario.Selection, name string) (string, error) {
+func (c *Checkout) writeOwnScenario(s *scenariofiles.Selection, name string) (string, error) {
 	if _, known := find(s); known != nil {
 		if scenarioOf(known, name) == nil {
 			return "", nil
@@ -55,7 +55,7 @@ func (c *Checkout) writeOwnScenario(s *scenario.Selection, name string) (string,
 }
 
 // ofSelectedTree returns the folder and the profile of the project's tree under test, if that tree runs the program of a pack.
-func ofSelectedTree(t *scenario.Trees) (dir string, _ *operator.Profile) {
+func ofSelectedTree(t *scenariofiles.Trees) (dir string, _ *operator.Profile) {
 	tree, err := t.Config()
 	if err != nil || tree.Main == nil {
 		return "", nil
@@ -67,7 +67,7 @@ func ofSelectedTree(t *scenario.Trees) (dir string, _ *operator.Profile) {
 }
 
 // OpenNeighbourScenario returns the scenario with a name in the pack of a real neighbour, or nil. The caller must close it.
-func OpenNeighbourScenario(t *scenario.Trees, name string) (*Checkout, error) {
+func OpenNeighbourScenario(t *scenariofiles.Trees, name string) (*Checkout, error) {
 	c := &Checkout{}
 	path, err := c.writeNeighbourScenario(t, name)
 	if path == "" || err != nil {
@@ -80,7 +80,7 @@ func OpenNeighbourScenario(t *scenario.Trees, name string) (*Checkout, error) {
 
 // writeNeighbourScenario returns the file of a scenario in the pack of a real neighbour, or "". The checkout around the
 // working directory becomes a real neighbour too, because the scenario has a fake in its place.
-func (c *Checkout) writeNeighbourScenario(t *scenario.Trees, name string) (string, error) {
+func (c *Checkout) writeNeighbourScenario(t *scenariofiles.Trees, name string) (string, error) {
 	folders := t.RealChoice().Folders()
 	for _, other := range slices.Sorted(maps.Keys(folders)) {
 		sc := scenarioOf(operator.ProfileOf(folders[other]), name)
@@ -140,7 +140,7 @@ func writeInstallation(folder, dir string, root *yaml.Node) error {
 	if !slices.ContainsFunc(yamledit.Items(yamledit.Field(root, "given"), "fixtures"), isInstallation) {
 		return nil
 	}
-	checkout, err := neighbour.Open(context.Background(), operator.ProfileOf(dir).Neighbour.Name, dir)
+	checkout, err := realprogram.Open(context.Background(), operator.ProfileOf(dir).Neighbour.Name, dir)
 	if err != nil {
 		return err
 	}

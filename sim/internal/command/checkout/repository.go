@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -40,7 +40,7 @@ func Repository() string {
 		if !has(dir, "go.mod", ".git") {
 			continue
 		}
-		if has(dir, setup.GuessesFile, scenario.DefaultScenarios) && !has(dir, "vmreplay/go.mod") || module == "" && has(dir, "*/go.mod", "*/*/go.mod") {
+		if has(dir, setup.GuessesFile, scenariofiles.DefaultScenarios) && !has(dir, "vmreplay/go.mod") || module == "" && has(dir, "*/go.mod", "*/*/go.mod") {
 			return dir
 		}
 		if has(dir, ".git") {
@@ -53,24 +53,24 @@ func Repository() string {
 // Scenarios returns the files and folders with the project's scenarios.
 func Scenarios(p *project.File) []string {
 	if dir := Repository(); dir != "" {
-		return scenario.ScenariosOf(p, dir)
+		return scenariofiles.ScenariosOf(p, dir)
 	}
 	return p.Scenarios
 }
 
 // CoversProject reports whether the cases include every scenario of the project. If the project lists none, the scenarios
 // beside those of the cases count.
-func CoversProject(cases []scenario.PlannedRun) bool {
-	p, err := scenario.Project(".")
+func CoversProject(cases []scenariofiles.PlannedRun) bool {
+	p, err := scenariofiles.Project(".")
 	if err != nil {
 		return false
 	}
-	paths := slices.Concat(Scenarios(p), scenario.SavedFindings(p))
+	paths := slices.Concat(Scenarios(p), scenariofiles.SavedFindings(p))
 	if len(paths) == 0 {
 		paths = filesBeside(cases)
 	}
-	for file, root := range scenario.Documents(paths) {
-		if yamledit.Text(root, "kind") == story.KindScenario && !slices.ContainsFunc(cases, func(c scenario.PlannedRun) bool {
+	for file, root := range scenariofiles.Documents(paths) {
+		if yamledit.Text(root, "kind") == story.KindScenario && !slices.ContainsFunc(cases, func(c scenariofiles.PlannedRun) bool {
 			return userfile.Absolute(c.Scenario.Pos.File) == userfile.Absolute(file)
 		}) {
 			return false
@@ -80,7 +80,7 @@ func CoversProject(cases []scenario.PlannedRun) bool {
 }
 
 // filesBeside returns the YAML files in the folders of the cases' scenarios.
-func filesBeside(cases []scenario.PlannedRun) (files []string) {
+func filesBeside(cases []scenariofiles.PlannedRun) (files []string) {
 	folders := map[string]bool{}
 	for _, c := range cases {
 		folders[filepath.Dir(c.Scenario.Pos.File)] = true
@@ -97,7 +97,7 @@ func filesBeside(cases []scenario.PlannedRun) (files []string) {
 // Resolve replaces each name of one of the project's scenarios with the path of its file.
 func Resolve(args []string) ([]string, error) {
 	return ResolveAmong(args, func() ([]string, error) {
-		p, err := scenario.Project(".")
+		p, err := scenariofiles.Project(".")
 		if err != nil {
 			return nil, err
 		}

@@ -8,14 +8,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 )
 
 // UseCurrentRoles gives the project's generated scenarios and saved findings the roles that the installation has today.
 // After an error, the cases can still run with their copies of the roles.
-func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *scenario.Trees, cases []scenario.PlannedRun) error {
-	file, err := scenario.Project(".")
+func UseCurrentRoles(ctx context.Context, o *pipeline.Options, trees *scenariofiles.Trees, cases []scenariofiles.PlannedRun) error {
+	file, err := scenariofiles.Project(".")
 	if err != nil || len(file.Trees) == 0 {
 		return err
 	}

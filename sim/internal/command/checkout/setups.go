@@ -18,15 +18,15 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/ask"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // prepare completes s for the scenarios that have given.operator. With onlyLoads, it builds the operator only if the
 // scenarios do not load otherwise.
-func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *scenario.Selection, onlyLoads bool) error {
-	kinds, needed := scenario.OperatorKinds(c.Paths)
+func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selection, onlyLoads bool) error {
+	kinds, needed := scenariofiles.OperatorKinds(c.Paths)
 	t := &s.Trees
 	if !needed && !c.lacksTree(t) {
 		return nil
@@ -69,14 +69,14 @@ func (c *Checkout) prepare(ctx context.Context, o *pipeline.Options, s *scenario
 }
 
 // lacksTree reports whether a scenario runs a source tree that nothing describes, in a repository with its own scenarios.
-func (c *Checkout) lacksTree(t *scenario.Trees) bool {
-	p, err := scenario.Project(".")
+func (c *Checkout) lacksTree(t *scenariofiles.Trees) bool {
+	p, err := scenariofiles.Project(".")
 	return err == nil && t.Dir+t.File+t.Binding+t.Package == "" && len(p.Trees) == 0 && len(Scenarios(p)) > 0 && slices.ContainsFunc(c.Paths, needsTree)
 }
 
 // AddKinds adds the CRDs of the operator around the working directory to s, if there is one. It builds nothing, so the
 // CRDs of dependencies are those that earlier runs have needed. The caller must close the result.
-func AddKinds(ctx context.Context, o *pipeline.Options, s *scenario.CodeSource) *Checkout {
+func AddKinds(ctx context.Context, o *pipeline.Options, s *scenariofiles.CodeSource) *Checkout {
 	c := &Checkout{}
 	if o.Dir = Repository(); o.Dir == "" {
 		return c
@@ -104,15 +104,15 @@ func AddKinds(ctx context.Context, o *pipeline.Options, s *scenario.CodeSource) 
 }
 
 // checkModels explains the scenarios that use the kinds of a pack's checkout, but run the pack's model of the controller.
-func checkModels(ctx context.Context, o *pipeline.Options, s *scenario.Selection, paths []string) error {
-	loads := func(from scenario.CodeSource, path string) bool {
+func checkModels(ctx context.Context, o *pipeline.Options, s *scenariofiles.Selection, paths []string) error {
+	loads := func(from scenariofiles.CodeSource, path string) bool {
 		_, err := from.Load([]string{path})
 		return err == nil
 	}
 	var problems story.Errors
-	for path, root := range scenario.Documents(paths) {
+	for path, root := range scenariofiles.Documents(paths) {
 		kind := controllerType(root)
-		if kind == nil || !slices.Contains(scenario.ControllerTypes(), kind.Value) || loads(s.CodeSource, path) {
+		if kind == nil || !slices.Contains(scenariofiles.ControllerTypes(), kind.Value) || loads(s.CodeSource, path) {
 			continue
 		}
 		with := s.CodeSource
@@ -135,7 +135,7 @@ func runsOperator(root *yaml.Node) bool {
 	if len(all) == 0 {
 		return false
 	}
-	return yamledit.Text(all[0], "type") == run.TypeTree || yamledit.Text(all[0], "tree") == scenario.OperatorTree
+	return yamledit.Text(all[0], "type") == run.TypeTree || yamledit.Text(all[0], "tree") == scenariofiles.OperatorTree
 }
 
 // controllerType returns the type of a scenario's first controller, or nil.

@@ -4,15 +4,15 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // checkWithPack checks that a pack has scenarios for the checkout, and that a table can tell those from the user's own in
 // paths. No paths mean the project's scenarios.
-func checkWithPack(s *scenario.Selection, paths []string) error {
-	p, err := scenario.Project(".")
+func checkWithPack(s *scenariofiles.Selection, paths []string) error {
+	p, err := scenariofiles.Project(".")
 	if err != nil {
 		return err
 	}
@@ -28,7 +28,7 @@ func checkWithPack(s *scenario.Selection, paths []string) error {
 	for _, sc := range known.Scenarios() {
 		taken[sc.Name] = true
 	}
-	for file, root := range scenario.Documents(paths) {
+	for file, root := range scenariofiles.Documents(paths) {
 		name := yamledit.Text(yamledit.Field(root, "metadata"), "name")
 		if taken[name] && yamledit.Text(root, "kind") == story.KindScenario {
 			return fmt.Errorf("%s: expected a name that no scenario of the pack for %s has, found %q: rename your scenario", file, known.Product, name)

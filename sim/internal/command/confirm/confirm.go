@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/tree"
@@ -46,7 +46,7 @@ type untriableError struct{ error }
 
 // Finding replays the only case of a plan on real servers. The error is about the input or the machine, not about the
 // finding.
-func Finding(ctx context.Context, o *Options, p *scenario.Plan) (*Confirmation, error) {
+func Finding(ctx context.Context, o *Options, p *scenariofiles.Plan) (*Confirmation, error) {
 	c := &p.Cases[0]
 	if why := whyUnsupported(c.Scenario.Scenario); why != "" {
 		return untried(why), nil
@@ -84,7 +84,7 @@ func whyUnconfirmable(r *run.Result) string {
 }
 
 // onRealServers builds the programs of a simulated run, and calls use with the means to repeat that run.
-func (o *Options) onRealServers(ctx context.Context, p *scenario.Plan, simulated *run.Result, use func(*replayer) error) error {
+func (o *Options) onRealServers(ctx context.Context, p *scenariofiles.Plan, simulated *run.Result, use func(*replayer) error) error {
 	r := &replayer{Options: o, simulated: simulated}
 	config := realtime.Config{Assets: o.Assets, Story: simulated.Story, Kinds: kindsOf(simulated), Started: r.started, Stepped: r.stepped}
 	var points []string
@@ -124,7 +124,7 @@ func (o *Options) onRealServers(ctx context.Context, p *scenario.Plan, simulated
 }
 
 // build builds the operators of a plan as ordinary programs.
-func build(p *scenario.Plan) (map[string]*realtime.RealProgram, error) {
+func build(p *scenariofiles.Plan) (map[string]*realtime.RealProgram, error) {
 	c, programs, replicas := &p.Cases[0], map[string]*realtime.RealProgram{}, map[string]int{}
 	if p.Subject == nil || p.Cast != nil {
 		return nil, untriableError{fmt.Errorf("%w, found a built-in model", tree.ErrNoMain)}

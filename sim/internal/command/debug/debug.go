@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
@@ -19,7 +19,7 @@ import (
 type Options struct {
 	// T is needed only to create synctest bubbles.
 	T         *testing.T
-	Selection scenario.Selection
+	Selection scenariofiles.Selection
 	Path      string // the scenario's file
 	Seed      uint64
 	// At is a step's number, from 1, or the name of its decision point. If it is empty, the run stops at
@@ -42,7 +42,7 @@ type Replay struct {
 
 	options        Options
 	delve          *delve
-	normal, traced *scenario.Plan
+	normal, traced *scenariofiles.Plan
 	watched        map[string]bool // the functions whose entries are visits
 	visits         []visit         // of the rehearsal
 	output         output
@@ -98,7 +98,7 @@ func Prepare(o Options) (_ *Replay, err error) {
 }
 
 // plan builds the source trees of the scenario's only run.
-func (r *Replay) plan(s scenario.Selection) (*scenario.Plan, error) {
+func (r *Replay) plan(s scenariofiles.Selection) (*scenariofiles.Plan, error) {
 	path := r.options.Path
 	p, err := s.Plan([]string{path})
 	if _, broken := errors.AsType[*tree.BuildError](err); broken {
@@ -107,7 +107,7 @@ func (r *Replay) plan(s scenario.Selection) (*scenario.Plan, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case !slices.ContainsFunc(p.Cases, func(c scenario.PlannedRun) bool { return c.Runner != nil }):
+	case !slices.ContainsFunc(p.Cases, func(c scenariofiles.PlannedRun) bool { return c.Runner != nil }):
 		err = fmt.Errorf("%s: expected a controller from a source tree, found only built-in models, which run inside vmreplay: read their steps and source lines with vmreplay show --code, or debug the real controller with --real or --tree", path)
 	case len(p.Cases) != 1:
 		err = fmt.Errorf("%s: debug takes one scenario and one variant, found %d runs: name a file, and a variant with --variant", path, len(p.Cases))
@@ -181,7 +181,7 @@ func (r *Replay) Close() {
 		r.release()
 		os.RemoveAll(r.dir)
 	}
-	for _, p := range []*scenario.Plan{r.normal, r.traced} {
+	for _, p := range []*scenariofiles.Plan{r.normal, r.traced} {
 		if p != nil {
 			p.Close()
 		}

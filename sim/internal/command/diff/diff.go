@@ -22,7 +22,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -56,12 +56,12 @@ func (c *WorkingChange) ProjectScenarios() (files []string, _ error) {
 	if c.Tree == nil {
 		dir = cmp.Or(c.Dir, dir)
 	}
-	p, err := scenario.Project(dir)
+	p, err := scenariofiles.Project(dir)
 	if err != nil {
 		return nil, err
 	}
 	repository := cmp.Or(c.Dir, checkout.Repository(), dir)
-	for _, path := range scenario.ScenariosOf(p, repository) {
+	for _, path := range scenariofiles.ScenariosOf(p, repository) {
 		if entries, err := os.ReadDir(path); err == nil && !slices.ContainsFunc(entries, isVisible) {
 			continue
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
@@ -23,9 +23,9 @@ func NamesForeignTree(p *project.File, args []string) bool {
 	}
 	paths, _ := checkout.Resolve(args) // the command reports every error
 	for i, arg := range paths {
-		paths[i], _, _ = scenario.ResolveFinding(new(scenario.Selection), arg)
+		paths[i], _, _ = scenariofiles.ResolveFinding(new(scenariofiles.Selection), arg)
 	}
-	for _, root := range scenario.Documents(paths) {
+	for _, root := range scenariofiles.Documents(paths) {
 		if slices.ContainsFunc(yamledit.Items(root, "controllers"), isForeign) {
 			return true
 		}

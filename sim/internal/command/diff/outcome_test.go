@@ -6,7 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -24,8 +24,8 @@ func TestAFaultThatNothingReplacesProvesNoFix(t *testing.T) {
 		head := runWith()
 		head.Story.Schedule = []story.Fault{{Fault: engine.Fault{Point: point}, Optional: optional}}
 		both := replays{
-			base: nearby.ScenarioReplay{Run: runWith(check.Result{Name: "ready"})},
-			head: nearby.ScenarioReplay{Run: head, Attempts: &nearby.Attempts{Unapplied: []string{point}}},
+			base: similar.ScenarioReplay{Run: runWith(check.Result{Name: "ready"})},
+			head: similar.ScenarioReplay{Run: head, Attempts: &similar.Attempts{Unapplied: []string{point}}},
 		}
 		if got := both.outcome(); got != want {
 			t.Errorf("optional: %v: want %s, got %s", optional, want, got)

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -110,7 +110,7 @@ func (p *pair) build(ctx context.Context, c *WorkingChange, args []string) error
 		}
 	}
 	for _, sc := range loaded {
-		if !slices.ContainsFunc(p.head.cases, func(k scenario.PlannedRun) bool { return k.Scenario.Pos.File == sc.Pos.File }) {
+		if !slices.ContainsFunc(p.head.cases, func(k scenariofiles.PlannedRun) bool { return k.Scenario.Pos.File == sc.Pos.File }) {
 			p.leftOut = append(p.leftOut, sc.Pos.File)
 		}
 	}
@@ -147,7 +147,7 @@ func (p *pair) plan(s *side, paths []string) error {
 		return err
 	}
 	p.closers = append(p.closers, planned.Close)
-	s.cases = slices.DeleteFunc(planned.Cases, func(c scenario.PlannedRun) bool { return c.Runner == nil })
+	s.cases = slices.DeleteFunc(planned.Cases, func(c scenariofiles.PlannedRun) bool { return c.Runner == nil })
 	return nil
 }
 
@@ -202,11 +202,11 @@ func (p *pair) packFile(c *WorkingChange, name string) (string, error) {
 	if len(names) == 0 {
 		return name, nil // it may be the folder of the built-in scenarios
 	}
-	return "", scenario.UnknownValue("expected a file, a folder or a name", "scenario", name, names)
+	return "", scenariofiles.UnknownValue("expected a file, a folder or a name", "scenario", name, names)
 }
 
 // path returns the argument by which other commands find the scenario of a case.
-func (p *pair) path(c *scenario.PlannedRun) string {
+func (p *pair) path(c *scenariofiles.PlannedRun) string {
 	if name, ofPack := p.packNames[c.Scenario.Pos.File]; ofPack {
 		return name
 	}
@@ -214,7 +214,7 @@ func (p *pair) path(c *scenario.PlannedRun) string {
 }
 
 // showCommand returns the command that prints the run of a case on the working tree.
-func (p *pair) showCommand(c *scenario.PlannedRun) string {
+func (p *pair) showCommand(c *scenariofiles.PlannedRun) string {
 	command := "vmreplay show " + shellword.Quote(p.path(c))
 	if p.head.operator == nil { // otherwise the flags name temporary files
 		command += " --variant " + c.Variant + c.Flags

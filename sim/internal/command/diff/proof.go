@@ -10,9 +10,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -49,7 +49,7 @@ type ScenarioPair struct {
 	Remarks []string         `json:"remarks,omitempty"`
 	Replay  string           `json:"replay,omitempty"`
 	// Nearby counts the similar schedules that ran on the working tree.
-	Nearby *nearby.Attempts `json:"nearby,omitempty"`
+	Nearby *similar.Attempts `json:"nearby,omitempty"`
 
 	remarksComeFirst bool
 }
@@ -98,7 +98,7 @@ func (c *WorkingChange) Prove(ctx context.Context, args []string) (*Proof, error
 
 // sortArguments returns the files, folders and names of the scenarios among args, and the findings of suites. It gives
 // trees the real neighbours with which a finding was made.
-func sortArguments(args []string, trees *scenario.Trees) (scenarios []string, suiteFindings []saved.Argument, _ error) {
+func sortArguments(args []string, trees *scenariofiles.Trees) (scenarios []string, suiteFindings []saved.Argument, _ error) {
 	all, err := saved.AnyFinding.ResolveAll(args)
 	if err != nil {
 		return nil, nil, err
@@ -108,7 +108,7 @@ func sortArguments(args []string, trees *scenario.Trees) (scenarios []string, su
 		case saved.SuiteFinding:
 			suiteFindings = append(suiteFindings, arg)
 		case saved.ScenarioFinding: // the other settings of its search are not used, because they describe only one revision
-			var search scenario.Selection
+			var search scenariofiles.Selection
 			paths, _, err := saved.ScenarioFiles(&search, []string{arg.Text})
 			if err != nil {
 				return nil, nil, err

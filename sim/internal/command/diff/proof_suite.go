@@ -6,7 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
@@ -56,10 +56,10 @@ func (c *WorkingChange) proveSuiteFinding(ctx context.Context, proof *Proof, arg
 		Replay: "vmreplay show " + shellword.Quote(arg.Text), Nearby: &here.Attempts,
 	}
 	t.Message = suiteExplanations[t.Outcome]
-	if base.Outcome == nearby.FailsNearby {
+	if base.Outcome == similar.FailsNearby {
 		t.Remarks = append(t.Remarks, "on the base, "+findings.DescribeNearby(base))
 	}
-	if base.Outcome == nearby.Inconclusive {
+	if base.Outcome == similar.Inconclusive {
 		t.Remarks = append(t.Remarks, "on the base, the run gets stuck or the suite's set-up fails: to see why, check the base out and run "+
 			findings.ReplayCommand(arg.Text))
 	}
@@ -87,7 +87,7 @@ func (c *WorkingChange) replayHere(ctx context.Context, f *racefile.RaceFile) (*
 
 func (c *WorkingChange) replayOnBase(ctx context.Context, f *racefile.RaceFile) (replay.Replayed, error) {
 	if !userfile.Exists(f.Dir) {
-		return replay.Replayed{Outcome: nearby.Absent}, nil
+		return replay.Replayed{Outcome: similar.Absent}, nil
 	}
 	if err := c.files.PrepareForTests(ctx); err != nil {
 		return replay.Replayed{}, err
@@ -103,22 +103,22 @@ func (c *WorkingChange) replayOnBase(ctx context.Context, f *racefile.RaceFile) 
 }
 
 // judgeReplays returns what the replays of a suite's finding on the base and on the working tree say about a fix.
-func judgeReplays(base, here nearby.ReplayStatus) outcome {
-	result := here.Result(nearby.ReplayPolicy{Strict: true})
+func judgeReplays(base, here similar.ReplayStatus) outcome {
+	result := here.Result(similar.ReplayPolicy{Strict: true})
 	switch {
-	case !result.HasRun() || base == nearby.Inconclusive:
+	case !result.HasRun() || base == similar.Inconclusive:
 		return noVerdict
-	case base == nearby.Passes && result == verdict.Passed:
+	case base == similar.Passes && result == verdict.Passed:
 		return greenOnBoth
-	case base == nearby.Passes && here != nearby.Untested:
+	case base == similar.Passes && here != similar.Untested:
 		return inverted
-	case base != nearby.Fails && base != nearby.FailsNearby:
+	case base != similar.Fails && base != similar.FailsNearby:
 		return notExercised
 	case result == verdict.Passed:
 		return proven
-	case here == nearby.FailsNearby:
+	case here == similar.FailsNearby:
 		return redNearby
-	case here == nearby.Untested:
+	case here == similar.Untested:
 		return notExercisedHere
 	}
 	return redOnBoth

@@ -3,27 +3,27 @@ package diff
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 )
 
 func TestOnlyARaceThatEndsProvesTheFixOfASuite(t *testing.T) {
-	type both struct{ base, here nearby.ReplayStatus }
+	type both struct{ base, here similar.ReplayStatus }
 	want := map[both]outcome{
-		{nearby.Fails, nearby.Passes}:        proven,
-		{nearby.FailsNearby, nearby.Passes}:  proven,
-		{nearby.Fails, nearby.FailsNearby}:   redNearby,
-		{nearby.Fails, nearby.Fails}:         redOnBoth,
-		{nearby.Fails, nearby.FailsAnyway}:   redOnBoth,
-		{nearby.Fails, nearby.Untested}:      notExercisedHere,
-		{nearby.Fails, nearby.Inconclusive}:  noVerdict,
-		{nearby.Inconclusive, nearby.Passes}: noVerdict,
-		{nearby.Passes, nearby.Passes}:       greenOnBoth,
-		{nearby.Passes, nearby.Fails}:        inverted,
-		{nearby.Absent, nearby.Passes}:       notExercised,
-		{nearby.FailsAnyway, nearby.Passes}:  notExercised,
+		{similar.Fails, similar.Passes}:        proven,
+		{similar.FailsNearby, similar.Passes}:  proven,
+		{similar.Fails, similar.FailsNearby}:   redNearby,
+		{similar.Fails, similar.Fails}:         redOnBoth,
+		{similar.Fails, similar.FailsAnyway}:   redOnBoth,
+		{similar.Fails, similar.Untested}:      notExercisedHere,
+		{similar.Fails, similar.Inconclusive}:  noVerdict,
+		{similar.Inconclusive, similar.Passes}: noVerdict,
+		{similar.Passes, similar.Passes}:       greenOnBoth,
+		{similar.Passes, similar.Fails}:        inverted,
+		{similar.Absent, similar.Passes}:       notExercised,
+		{similar.FailsAnyway, similar.Passes}:  notExercised,
 	}
-	for base := range nearby.Passes + 1 {
-		for here := range nearby.Passes + 1 {
+	for base := range similar.Passes + 1 {
+		for here := range similar.Passes + 1 {
 			got := judgeReplays(base, here)
 			listed, isListed := want[both{base, here}]
 			if isListed && got != listed {

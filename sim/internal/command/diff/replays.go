@@ -5,19 +5,19 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 )
 
 // replays holds the verdicts of one scenario on both revisions. base.Run is nil if the base rejects the scenario.
 type replays struct {
-	base, head nearby.ScenarioReplay
+	base, head similar.ScenarioReplay
 }
 
 // searchNearby tries similar schedules on each revision that passes the scenario with the index i. before and after are the
 // runs as written, and before is nil if the base rejects the scenario.
 func (p *pair) searchNearby(i int, before, after *run.Result) replays {
 	var r replays
-	var bug *nearby.KnownBug
+	var bug *similar.KnownBug
 	if before != nil {
 		r.base = p.base.searchNearby(i, before, nil)
 		bug = bugIn(r.base.Run)
@@ -27,16 +27,16 @@ func (p *pair) searchNearby(i int, before, after *run.Result) replays {
 }
 
 // bugIn returns nil if no check of a run objects to the operator.
-func bugIn(r *run.Result) *nearby.KnownBug {
+func bugIn(r *run.Result) *similar.KnownBug {
 	checks := slices.DeleteFunc(r.Failed(), cause.IsAboutScenario)
 	if len(checks) == 0 {
 		return nil
 	}
-	return &nearby.KnownBug{Checks: checks, Unapplied: r.Unapplied}
+	return &similar.KnownBug{Checks: checks, Unapplied: r.Unapplied}
 }
 
-func (s *side) searchNearby(i int, asWritten *run.Result, bug *nearby.KnownBug) nearby.ScenarioReplay {
-	return nearby.Search(asWritten, bug, func(sc *run.Story) *run.Result { return s.judge(i, sc, asWritten.Seed) })
+func (s *side) searchNearby(i int, asWritten *run.Result, bug *similar.KnownBug) similar.ScenarioReplay {
+	return similar.Search(asWritten, bug, func(sc *run.Story) *run.Result { return s.judge(i, sc, asWritten.Seed) })
 }
 
 // outcome says what the replays show about a fix.
@@ -46,9 +46,9 @@ func (r replays) outcome() outcome {
 	}
 	found := judge(r.base.Run, r.head.Run)
 	switch here := r.head.Status(); {
-	case found == redOnBoth && here == nearby.FailsNearby:
+	case found == redOnBoth && here == similar.FailsNearby:
 		return redNearby
-	case found == proven && here == nearby.Untested:
+	case found == proven && here == similar.Untested:
 		return notExercisedHere
 	}
 	return found

@@ -16,11 +16,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
@@ -106,7 +106,7 @@ func (c *comparison) compare(t *loop.T, i int) error {
 }
 
 // addVerdict records whether the change breaks or fixes a scenario.
-func (c *comparison) addVerdict(of *scenario.PlannedRun, both replays) {
+func (c *comparison) addVerdict(of *scenariofiles.PlannedRun, both replays) {
 	before := both.base.Run
 	after := both.head.Run
 	c.warnings = append(c.warnings, replay.WarningsOf(both.head)...)
@@ -152,7 +152,7 @@ func (c *comparison) addVerdict(of *scenario.PlannedRun, both replays) {
 }
 
 // report records a check that fails on the working tree. Its rank does not matter, because the project has chosen the check.
-func (c *comparison) report(about *finding.Report, of *scenario.PlannedRun, head nearby.ScenarioReplay, failed *check.Result, title string) {
+func (c *comparison) report(about *finding.Report, of *scenariofiles.PlannedRun, head similar.ScenarioReplay, failed *check.Result, title string) {
 	trigger := []string{"the scenario runs as it is written"}
 	if head.FailsNearby() {
 		trigger = head.Remarks()

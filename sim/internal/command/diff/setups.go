@@ -10,12 +10,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 )
 
 // writeSetups gets the operator of each revision running, if some scenario in paths has given.operator.
 func (p *pair) writeSetups(ctx context.Context, c *WorkingChange, paths []string) error {
-	kinds, needed := scenario.OperatorKinds(paths)
+	kinds, needed := scenariofiles.OperatorKinds(paths)
 	if !needed {
 		return nil
 	}

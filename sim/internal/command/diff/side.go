@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -28,8 +28,8 @@ import (
 // working tree, so that both revisions get the same test. The program, the CRDs and the installation are the side's own.
 type side struct {
 	session   *explore.Session
-	selection scenario.Selection
-	cases     []scenario.PlannedRun
+	selection scenariofiles.Selection
+	cases     []scenariofiles.PlannedRun
 	// files is nil for the working tree.
 	files *revision.Copy
 	// setups is the folder in which this revision is prepared for given.operator, or "".

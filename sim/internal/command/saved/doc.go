@@ -21,5 +21,5 @@
 //  2. The saved schedule runs. If it passes, nearby.Try goes on with similar schedules, longer delays included, because a
 //     sleep can outlast the saved delay. For a suite, races/replay/sleeps.go then holds the late operation until after each
 //     longer pause. A probe has no similar schedules: probes/symptom.go looks for its symptom.
-//  3. ReplayStatus.Result in search/nearby turns the outcome into a result for the record.
+//  3. ReplayStatus.Result in search/similar turns the outcome into a result for the record.
 package saved

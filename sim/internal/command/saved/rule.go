@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -90,15 +90,15 @@ func (a Argument) remedy() string {
 
 // ScenarioFiles returns the files, folders or names that arguments mean to a command that runs scenarios. For the ID of a
 // finding, which must come alone, it completes s with the settings of the search. The warning may be empty.
-func ScenarioFiles(s *scenario.Selection, texts []string) (paths []string, warning string, _ error) {
+func ScenarioFiles(s *scenariofiles.Selection, texts []string) (paths []string, warning string, _ error) {
 	if _, err := ScenariosOrFinding.ResolveAll(texts); err != nil {
 		return nil, "", err
 	}
 	if len(texts) == 1 {
-		path, record, err := scenario.ResolveFinding(s, texts[0])
+		path, record, err := scenariofiles.ResolveFinding(s, texts[0])
 		return []string{path}, record.Warning(), err
 	}
-	if i := slices.IndexFunc(texts, scenario.NamesFinding); i >= 0 {
+	if i := slices.IndexFunc(texts, scenariofiles.NamesFinding); i >= 0 {
 		return nil, "", fmt.Errorf("%s: expected the ID of a finding alone, found %d arguments: replay one finding at a time", texts[i], len(texts))
 	}
 	return texts, "", nil

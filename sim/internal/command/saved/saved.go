@@ -1,7 +1,7 @@
 package saved
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 )
@@ -48,7 +48,7 @@ func Resolve(text string) (Argument, error) {
 	if traced != nil {
 		return Argument{Text: text, Kind: Trace, Traced: traced}, nil
 	}
-	if scenario.KnowsFinding(text) {
+	if scenariofiles.KnowsFinding(text) {
 		return Argument{Text: text, Kind: ScenarioFinding}, nil
 	}
 	return Argument{Text: text, Kind: Path}, rejectNearMiss(text)

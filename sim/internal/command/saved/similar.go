@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
@@ -25,7 +25,7 @@ func rejectNearMiss(text string) error {
 	if len(text) < minPrefix || !almostID.MatchString(text) || userfile.Exists(text) {
 		return nil
 	}
-	known := slices.Concat(scenario.FindingIDs(), racefile.SavedIDs(), plainrun.Traces())
+	known := slices.Concat(scenariofiles.FindingIDs(), racefile.SavedIDs(), plainrun.Traces())
 	if slices.Contains(known, text) { // its files are damaged or gone, which the command reports
 		return nil
 	}

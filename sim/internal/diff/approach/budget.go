@@ -2,8 +2,8 @@ package approach
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 )
 
 // Costs are counted in steps, each of which takes an ordinary operator about a millisecond.

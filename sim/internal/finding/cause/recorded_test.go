@@ -33,7 +33,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
@@ -118,7 +118,7 @@ func TestMistakesWithOneSymptomHaveTwoIDs(t *testing.T) {
 
 // The run of "forgets" lacks a retry. If its queue shows a requeue, the retry is only late.
 func TestARequeuedErrorIsNotDropped(t *testing.T) {
-	loaded, err := new(scenario.CodeSource).Load([]string{filepath.Join(recordedDir, "forgets.yaml")})
+	loaded, err := new(scenariofiles.CodeSource).Load([]string{filepath.Join(recordedDir, "forgets.yaml")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -142,7 +142,7 @@ func TestRecordedMistakes(t *testing.T) {
 	for _, m := range plantedMistakes {
 		paths = append(paths, filepath.Join(recordedDir, m.scenarioName()+".yaml"))
 	}
-	loaded, err := new(scenario.CodeSource).Load(slices.Compact(paths))
+	loaded, err := new(scenariofiles.CodeSource).Load(slices.Compact(paths))
 	if err != nil {
 		t.Fatal(err)
 	}

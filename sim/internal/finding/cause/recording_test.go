@@ -23,7 +23,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/story/check"
@@ -66,8 +66,8 @@ func recordRuns(t *testing.T, m plantedMistake) {
 		project, fixture, args = pairsProject, filepath.Join(root, "fixtures", "examples", "pairs"), strconv.Quote("-mistake="+m.name+","+m.beside)
 	}
 	dir := testfiles.New(t, map[string]string{"trees.yaml": fmt.Sprintf(project, fixture, args)})
-	selection := scenario.Selection{CodeSource: scenario.CodeSource{Trees: scenario.Trees{File: filepath.Join(dir, "trees.yaml"), Dir: "operator"}}}
-	caseOf := func(name string) *scenario.PlannedRun {
+	selection := scenariofiles.Selection{CodeSource: scenariofiles.CodeSource{Trees: scenariofiles.Trees{File: filepath.Join(dir, "trees.yaml"), Dir: "operator"}}}
+	caseOf := func(name string) *scenariofiles.PlannedRun {
 		p, err := selection.Plan([]string{filepath.Join(recordedDir, name+".yaml")})
 		if err != nil {
 			t.Fatal(err)
@@ -108,14 +108,14 @@ func recordRuns(t *testing.T, m plantedMistake) {
 	}
 }
 
-func withCallStacks(c *scenario.PlannedRun) sim.Options {
+func withCallStacks(c *scenariofiles.PlannedRun) sim.Options {
 	o := c.Options(*c.Scenario.Seed)
 	o.Exchanges = true
 	return o
 }
 
 // runCase runs a scenario as it is written, and then without one fault at a time until it passes.
-func runCase(t *testing.T, c *scenario.PlannedRun) *runs {
+func runCase(t *testing.T, c *scenariofiles.PlannedRun) *runs {
 	o := withCallStacks(c)
 	r := &runs{failing: sim.Judge(t, c.Scenario, c.Variant, o)}
 	if r.failing.Status != run.Judged || !r.failing.Red() {

@@ -2,8 +2,8 @@ package campaign
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 )
 
 // A Division deals the searches for faults to the shards. It deals whole scenarios, because every shard that

@@ -10,10 +10,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -81,7 +81,7 @@ func (pf *ProjectFiles) Search(t *loop.T) {
 // projectScenarios returns the project's scenario files, except those that this search has just
 // generated.
 func (pf *ProjectFiles) projectScenarios() (paths []string) {
-	for _, dir := range scenario.ScenariosOf(pf.Subject.Project, pf.Subject.Operator.Dir) {
+	for _, dir := range scenariofiles.ScenariosOf(pf.Subject.Project, pf.Subject.Operator.Dir) {
 		sources, err := packs.Simulator().Sources(dir)
 		if err != nil {
 			pf.Triage.Unusable(dir, err)
@@ -98,7 +98,7 @@ func (pf *ProjectFiles) projectScenarios() (paths []string) {
 }
 
 // runOwn runs one of the project's files as it is written.
-func (pf *ProjectFiles) runOwn(t *loop.T, selection scenario.Selection, path string) error {
+func (pf *ProjectFiles) runOwn(t *loop.T, selection scenariofiles.Selection, path string) error {
 	l, err := pf.Runner.Load(selection, path)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func (pf *ProjectFiles) runOwn(t *loop.T, selection scenario.Selection, path str
 		world.Story = sc
 		return t.One(loop.Case{World: &world, Seed: 1, Confirm: true, Stacks: true}).Result
 	}
-	replayed := nearby.Search(judge(l.Story), nil, judge)
+	replayed := similar.Search(judge(l.Story), nil, judge)
 	r := replayed.Run
 	if r.Status != run.Aborted {
 		for _, remark := range replayed.Remarks() {

@@ -12,10 +12,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/generate"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 	"github.com/vmreplay/vmreplay/sim/report/page"
@@ -264,7 +264,7 @@ func (one *faultSearch) report(running *faults.Search, f *finding.Finding) error
 }
 
 // searchFile searches the scenario at path.
-func (s *Searcher) searchFile(t *loop.T, selection scenario.Selection, path string, one *faultSearch) error {
+func (s *Searcher) searchFile(t *loop.T, selection scenariofiles.Selection, path string, one *faultSearch) error {
 	one.searcher, one.task, s.Session.Selection = s, t, selection
 	if one.scenario == nil {
 		s.Coverage.Own = true
@@ -310,7 +310,7 @@ func (s *Searcher) recall(p *faults.Player, workers faults.WorkerSet) (all fault
 	if err != nil {
 		return workers
 	}
-	outer := scenario.HashOfOuterInputs(p.Story)
+	outer := scenariofiles.HashOfOuterInputs(p.Story)
 	for _, play := range workers {
 		all = append(all, func(schedule fault.Schedule) (*faults.ScheduleOutcome, error) {
 			key := shard.KeyOf([]byte("schedule"), files[:], outer, []byte(p.Identify(schedule)))

@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -87,7 +87,7 @@ func shareProject(p *Pipeline, files *revision.Copy) {
 			_ = setup.CopyFile(named, to) // it is no folder; loading the project reports what is still missing
 		}
 	}
-	if _, err := scenario.Project(filepath.Dir(path)); err != nil {
+	if _, err := scenariofiles.Project(filepath.Dir(path)); err != nil {
 		_ = os.Remove(path)
 		p.Log.Notify(render.Warning, fmt.Sprintf("%s runs without the settings of %s, which do not fit it:", files.Revision, project.Name), files.Relative(err.Error()))
 	}

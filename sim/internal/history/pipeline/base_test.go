@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 )
 

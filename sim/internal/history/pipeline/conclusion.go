@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 )
 
 // A Conclusion gathers the findings of a pipeline's search, and says how far the user can trust their absence.

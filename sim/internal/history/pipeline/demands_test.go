@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 )
 
 func TestNamedWorkMustRun(t *testing.T) {

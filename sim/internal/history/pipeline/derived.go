@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/story"
 )
@@ -47,7 +47,7 @@ func (d *Derivation) Load(name string, text []byte) (*explore.Seed, error) {
 	if err := history.WriteFile(d.Dir, file, text); err != nil {
 		return nil, err
 	}
-	loaded, err := scenario.LoadAsPlanned(&d.session.Selection, filepath.Join(d.Dir, file))
+	loaded, err := scenariofiles.LoadAsPlanned(&d.session.Selection, filepath.Join(d.Dir, file))
 	if err != nil {
 		return nil, unloadableError{err}
 	}
@@ -128,7 +128,7 @@ func (d *Derivation) relocate(r *report.Result) {
 // Variations for the file's folder, because a copy has relative paths.
 func (d *Derivation) Keep(entry *finding.Finding, file string, render func(history.Variations) ([]byte, error)) string {
 	record := d.session.RecordOf(d.original)
-	explore.Cache(entry, record.Repository, func(dir string) (scenario.FindingRecord, error) {
+	explore.Cache(entry, record.Repository, func(dir string) (scenariofiles.FindingRecord, error) {
 		there := d.Variations
 		there.Dir, record.Scenario = dir, filepath.Join(dir, file)
 		text, err := render(there)

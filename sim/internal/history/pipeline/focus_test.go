@@ -8,7 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 )
 
 const focusFixture = "../../../../fixtures/examples/webapp"

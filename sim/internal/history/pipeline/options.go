@@ -11,8 +11,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -84,20 +84,20 @@ func (o *Options) command() triage.Command {
 		if value == usual {
 			return ""
 		}
-		return scenario.ShellArgs([]string{name, value})
+		return scenariofiles.ShellArgs([]string{name, value})
 	}
 	c := triage.Command{Start: "vmreplay try", DefaultBudget: campaign.DefaultBudget}
 	if dir := userfile.Relative(o.Dir); o.Dir != "" && dir != "." && !filepath.IsAbs(dir) {
-		c.Start += scenario.ShellArgs([]string{dir})
+		c.Start += scenariofiles.ShellArgs([]string{dir})
 	}
-	c.Start += scenario.ShellArgs(o.ChoiceArgs()) + flag("--scenario", strings.Join(o.Scenarios, ","), "") +
+	c.Start += scenariofiles.ShellArgs(o.ChoiceArgs()) + flag("--scenario", strings.Join(o.Scenarios, ","), "") +
 		flag("--seed", strconv.FormatUint(max(o.Search.Seed, 1), 10), "1")
 	if budget := o.Search.Options.Budget; budget == explore.Unlimited {
 		c.LeastBudget = campaign.QuickBudget
 	} else {
 		c.Start += flag("--budget", strconv.Itoa(budget), strconv.Itoa(campaign.DefaultBudget))
 	}
-	c.End = flag("--histories", strconv.Itoa(o.Search.Histories), strconv.Itoa(campaign.HistoriesByBudget)) + scenario.ShellArgs(o.OperatorArgs())
+	c.End = flag("--histories", strconv.Itoa(o.Search.Histories), strconv.Itoa(campaign.HistoriesByBudget)) + scenariofiles.ShellArgs(o.OperatorArgs())
 	return c
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 )
 
 // A dependency that Open forgets would otherwise show only as a panic, in the rare search that needs it.

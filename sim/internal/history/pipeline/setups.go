@@ -9,8 +9,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 )
 
@@ -88,7 +88,7 @@ func SketchSetups(ctx context.Context, o *Options, kinds []string, dir string) (
 // prepareProjectFiles writes the setups that the project's scenarios need. Another pipeline does that, so that the scenarios
 // get none of the objects that this search has guessed.
 func (p *Pipeline) prepareProjectFiles() error {
-	kinds, needed := scenario.OperatorKinds(scenario.ScenariosOf(p.Subject.Project, p.Subject.Operator.Dir))
+	kinds, needed := scenariofiles.OperatorKinds(scenariofiles.ScenariosOf(p.Subject.Project, p.Subject.Operator.Dir))
 	if !needed || len(p.Options.Scenarios) > 0 {
 		return nil
 	}

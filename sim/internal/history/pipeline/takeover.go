@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/upgrade"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
@@ -22,7 +22,7 @@ import (
 // A succession runs the scenarios in which the operator of the pipeline to takes over from the operator of from.
 type succession struct {
 	from, to *Pipeline
-	trees    scenario.SharedTree
+	trees    scenariofiles.SharedTree
 }
 
 // An upgrader finds the hazards of replacing the base with the operator of the working tree.
@@ -165,7 +165,7 @@ func (c *succession) with(sc *history.Scenario) upgrade.Succession {
 }
 
 // write writes the scenario of a takeover and the trees of both releases, and returns how to run it.
-func (c *succession) write(sc *history.Scenario, t upgrade.Takeover) (path string, _ scenario.Selection, _ error) {
+func (c *succession) write(sc *history.Scenario, t upgrade.Takeover) (path string, _ scenariofiles.Selection, _ error) {
 	selection := c.to.Scratch.Selection()
 	from, err := releaseOf(c.from, sc)
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/upgrade"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 )
 
@@ -57,7 +57,7 @@ func (u *upgrader) upgradeCommand() string {
 	if u.head.Options.Upgrade.Rollback {
 		args = append(args, "--rollback")
 	}
-	return "vmreplay diff" + scenario.ShellArgs(slices.Concat(args, u.head.Options.ChoiceArgs(), u.head.Options.OperatorArgs()))
+	return "vmreplay diff" + scenariofiles.ShellArgs(slices.Concat(args, u.head.Options.ChoiceArgs(), u.head.Options.OperatorArgs()))
 }
 
 // If at most smallChange spans of changed lines ran, a span anywhere in the call stack of a request is a likely cause.

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/installations"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -194,8 +194,8 @@ func (as Answers) overridden() operator.Answer {
 // checkFit fails if other commands would not start the operator as this one does.
 func (as Answers) checkFit() error {
 	s, all := as.subject, as.List
-	if a := all.Main(); a.Main != "" && s.Choice.Main == "" && s.Tree == nil && PodOf(s.Project, scenario.OperatorTree) != nil {
-		return fmt.Errorf("%s: main: the tree %s in the same file runs another package: change the package of that tree, or delete the tree", a.Pos, scenario.OperatorTree)
+	if a := all.Main(); a.Main != "" && s.Choice.Main == "" && s.Tree == nil && PodOf(s.Project, scenariofiles.OperatorTree) != nil {
+		return fmt.Errorf("%s: main: the tree %s in the same file runs another package: change the package of that tree, or delete the tree", a.Pos, scenariofiles.OperatorTree)
 	}
 	switch a := as.overridden(); {
 	case !s.Installing || len(all) == 0:

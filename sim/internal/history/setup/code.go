@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -71,7 +71,7 @@ func (s *OperatorUnderTest) readSources() (sources []coverage.SourceFile, _ erro
 		if s.Tree != nil {
 			t.ModFile = s.Tree.Tree.ModFile
 		}
-		files, err := scenario.ReadSources(s.Module(), t)
+		files, err := scenariofiles.ReadSources(s.Module(), t)
 		if err != nil {
 			return nil, err
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
@@ -46,8 +46,8 @@ func (s *OperatorUnderTest) Find(argument, initFolder string) error {
 	if s.Installing {
 		restoreScenariosFolder(dir, initFolder)
 	}
-	if s.Project, err = scenario.Project(dir); err == nil && s.Project.Path == "" && behindLink {
-		s.Project, err = scenario.Project(named) // a project may have a link to its tree
+	if s.Project, err = scenariofiles.Project(dir); err == nil && s.Project.Path == "" && behindLink {
+		s.Project, err = scenariofiles.Project(named) // a project may have a link to its tree
 	}
 	if err != nil {
 		return err

@@ -8,9 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
@@ -44,14 +44,14 @@ type Loaded struct {
 	References *oracle.References
 
 	runner CaseSettings
-	plan   *scenario.Plan
+	plan   *scenariofiles.Plan
 	// key is nil unless the Memory holds the runs. temp is then the name of the folder with the scenario's files.
 	key  *shard.RunKey
 	temp string
 }
 
 // Load loads the scenario at path. Its files may be replaced as soon as Load returns.
-func (rn *CaseSettings) Load(selection scenario.Selection, path string) (*Loaded, error) {
+func (rn *CaseSettings) Load(selection scenariofiles.Selection, path string) (*Loaded, error) {
 	p, err := selection.Plan([]string{path})
 	if err != nil {
 		return nil, err
@@ -68,7 +68,7 @@ func (l *Loaded) Remember(key shard.RunKey, temp string) {
 }
 
 // Plan returns the scenario's only case, and its source trees.
-func (l *Loaded) Plan() *scenario.Plan { return l.plan }
+func (l *Loaded) Plan() *scenariofiles.Plan { return l.plan }
 
 // Identify implements loop.World.
 func (*Loaded) Identify(*action.History) string { return "" }

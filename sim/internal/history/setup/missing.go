@@ -5,14 +5,14 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 )
 
 // missingCRDs collects the CRDs of other projects that a run lacks: files in the operator's
 // dependencies, or else CRDs derived from Go types.
 type missingCRDs struct {
-	source  *scenario.PlannedRun
+	source  *scenariofiles.PlannedRun
 	files   []string
 	derived []map[string]any
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
@@ -31,7 +31,7 @@ type RunFolder struct {
 	Dir string
 
 	// source keeps the built programs from one run to the next.
-	source scenario.SharedTree
+	source scenariofiles.SharedTree
 	// trees is the content of the trees file from which source was built.
 	trees []byte
 	// crds are the names of the CRDs that have been written.
@@ -135,7 +135,7 @@ func (s *RunFolder) ScenarioText(sc *history.Scenario) ([]byte, error) {
 // adapt applies the Amendment to a scenario, and selects the operator's tree.
 func (s *RunFolder) adapt(text []byte) (_ []byte, err error) {
 	text, err = s.Amendment.Apply(text)
-	if err != nil || s.Subject.TreeName() == scenario.OperatorTree || len(s.Subject.Project.Trees) == 1 {
+	if err != nil || s.Subject.TreeName() == scenariofiles.OperatorTree || len(s.Subject.Project.Trees) == 1 {
 		return text, err
 	}
 	// The operator's tree is not the project's default, so the scenario has to name it.
@@ -174,13 +174,13 @@ func (s *RunFolder) ReplayPath() string {
 }
 
 // Selection returns the flags with which scenarios run the operator.
-func (s *RunFolder) Selection() scenario.Selection {
-	trees := scenario.Trees{Dir: s.Subject.TreeName(), File: filepath.Join(s.Dir, TreesFile), Progress: s.Subject.Progress, Warnings: s.Subject.Progress, Shared: &s.source, Context: s.Scope.Context()}
+func (s *RunFolder) Selection() scenariofiles.Selection {
+	trees := scenariofiles.Trees{Dir: s.Subject.TreeName(), File: filepath.Join(s.Dir, TreesFile), Progress: s.Subject.Progress, Warnings: s.Subject.Progress, Shared: &s.source, Context: s.Scope.Context()}
 	trees.Isolation = s.Isolation
 	if t := s.Subject.Tree; t != nil {
 		trees.Patches, trees.ModFile, trees.Isolate = t.Patches, t.Tree.ModFile, t.Isolate
 	}
-	return scenario.Selection{CodeSource: scenario.CodeSource{ProjectDir: s.Subject.Operator.Dir, Trees: trees}}
+	return scenariofiles.Selection{CodeSource: scenariofiles.CodeSource{ProjectDir: s.Subject.Operator.Dir, Trees: trees}}
 }
 
 // Load writes a scenario and loads it, without building anything.

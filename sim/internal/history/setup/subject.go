@@ -18,7 +18,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -161,7 +161,7 @@ func (s *OperatorUnderTest) TreeName() string {
 	if s.Tree != nil {
 		return s.Tree.Name
 	}
-	return scenario.OperatorTree
+	return scenariofiles.OperatorTree
 }
 
 // Programs returns the operator and its companions as the trees of a project file. dir is the

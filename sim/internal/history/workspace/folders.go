@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -113,12 +113,12 @@ func (w *Folders) ChooseUsual() error {
 // SavedFindings returns the saved findings of the repository in dir. If its project file names no folder for them, they are
 // where --save puts them.
 func SavedFindings(p *project.File, dir string) []string {
-	return scenario.SavedFindings(&project.File{Findings: cmp.Or(p.Findings, UsualFindings(dir))})
+	return scenariofiles.SavedFindings(&project.File{Findings: cmp.Or(p.Findings, UsualFindings(dir))})
 }
 
 // UsualFindings returns the folder of findings that init gives the repository in dir.
 func UsualFindings(dir string) string {
-	return userfile.Relative(filepath.Join(dir, filepath.Dir(scenario.DefaultScenarios), foundFolder))
+	return userfile.Relative(filepath.Join(dir, filepath.Dir(scenariofiles.DefaultScenarios), foundFolder))
 }
 
 // TreesBeside returns the file that describes the operator for the findings in a folder, if no project file does.
@@ -324,5 +324,5 @@ func (w *Folders) runCommand(path string, trees ...string) string {
 	for _, file := range trees {
 		args = append(args, "--trees", place(file))
 	}
-	return prefix + "vmreplay run" + scenario.ShellArgs(args)
+	return prefix + "vmreplay run" + scenariofiles.ShellArgs(args)
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
@@ -55,7 +55,7 @@ func (in *Installer) ExportUnlearned() error {
 // RelocateFindings makes the unedited saved findings use the same CRDs as the scenarios. Those that
 // try --keep saved before init refer to a copy, which would become outdated.
 func (in *Installer) RelocateFindings() error {
-	for _, path := range scenario.SavedFindings(&project.File{Findings: in.Folders.Found}) {
+	for _, path := range scenariofiles.SavedFindings(&project.File{Findings: in.Folders.Found}) {
 		if was, _ := generated.AuthorOf(path); was != generated.Generated {
 			continue
 		}

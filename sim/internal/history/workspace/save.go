@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/story/check"
 )
@@ -62,13 +62,13 @@ func (w *Folders) Discard(path string) error {
 // Adopt makes a file of the project the saved scenario of a finding.
 func (w *Folders) Adopt(f *finding.Finding, path string) {
 	f.File, f.Replay, f.Account.Search = path, w.runCommand(path), ""
-	explore.Index(f, scenario.FindingRecord{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: scenario.All})
+	explore.Index(f, scenariofiles.FindingRecord{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: scenariofiles.All})
 }
 
 // Cache saves a finding in the user's cache, with its own copy of the CRDs and trees that it needs. save writes the
 // finding to the given folders, and sets f.File.
 func (w *Folders) Cache(f *finding.Finding, save func(*Folders) error) {
-	explore.Cache(f, w.Subject.Operator.Dir, func(dir string) (scenario.FindingRecord, error) {
+	explore.Cache(f, w.Subject.Operator.Dir, func(dir string) (scenariofiles.FindingRecord, error) {
 		cached := *w
 		cached.Found, cached.support, cached.crds = dir, filepath.Join(dir, supportFolder), crdLayout{}
 		cached.isUsual = false
@@ -78,8 +78,8 @@ func (w *Folders) Cache(f *finding.Finding, save func(*Folders) error) {
 }
 
 // recordOf returns how to replay a scenario that was saved in these folders.
-func (w *Folders) recordOf(path string) scenario.FindingRecord {
-	r := scenario.FindingRecord{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: scenario.All}
+func (w *Folders) recordOf(path string) scenariofiles.FindingRecord {
+	r := scenariofiles.FindingRecord{Scenario: path, Repository: w.Subject.Operator.Dir, Project: w.Subject.Project.Path, Variant: scenariofiles.All}
 	if w.Subject.Installing {
 		r.Project = w.Subject.ProjectPath()
 	} else if !w.Subject.ProjectIsCurrent() {

@@ -15,7 +15,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
@@ -199,7 +199,7 @@ func (s *Search) verdicts(f *finding.Finding) (*savedVerdicts, error) {
 		judge := func(sc *run.Story) *run.Result {
 			return s.player.simulate(sc, variant, s.player.Subjects, runner, loop.Case{Seed: s.player.Seed, Confirm: true})
 		}
-		r := nearby.Search(judge(savedStory(s, f)), nil, judge).Run
+		r := similar.Search(judge(savedStory(s, f)), nil, judge).Run
 		failed := slices.DeleteFunc(r.Failed(), cause.IsAboutScenario)
 		switch {
 		case r.Status != run.Judged:
@@ -220,7 +220,7 @@ func savedStory(s *Search, f *finding.Finding) *run.Story {
 	for _, injected := range f.Schedule {
 		schedule = append(schedule, story.Fault{Fault: injected})
 	}
-	saved := nearby.WithSchedule(reduced, schedule, s.player.Bound)
+	saved := similar.WithSchedule(reduced, schedule, s.player.Bound)
 	saved.Metadata.Name = s.report.SavedName(f)
 	return saved
 }

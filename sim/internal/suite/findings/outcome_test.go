@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
@@ -128,16 +128,16 @@ func TestTheExitCodeOfASearch(t *testing.T) {
 
 func TestTheExitCodeOfAReplay(t *testing.T) {
 	for _, c := range []struct {
-		outcome          nearby.ReplayStatus
+		outcome          similar.ReplayStatus
 		want, wantStrict int
 	}{
-		{nearby.Passes, 0, 0},
-		{nearby.Fails, 1, 1},
-		{nearby.FailsNearby, 1, 1},
-		{nearby.FailsAnyway, 1, 1},
-		{nearby.Absent, 3, 1},
-		{nearby.Untested, 3, 1},
-		{nearby.Inconclusive, 3, 3},
+		{similar.Passes, 0, 0},
+		{similar.Fails, 1, 1},
+		{similar.FailsNearby, 1, 1},
+		{similar.FailsAnyway, 1, 1},
+		{similar.Absent, 3, 1},
+		{similar.Untested, 3, 1},
+		{similar.Inconclusive, 3, 3},
 	} {
 		for isStrict, want := range map[bool]int{false: c.want, true: c.wantStrict} {
 			j := &Judging{Strict: isStrict}
@@ -178,7 +178,7 @@ func TestOnlyOtherTagsExcuseAnAbsentTest(t *testing.T) {
 		l := collectorIn(newModule(t), "till", &Judging{})
 		f := racefile.Of(l.Built, newRace("aaaaaaaa", races.TestRace))
 		f.BuildFlags = flags
-		l.AddReplayed(l.Built, f, replay.Replayed{Outcome: nearby.Absent, Race: &f.Race})
+		l.AddReplayed(l.Built, f, replay.Replayed{Outcome: similar.Absent, Race: &f.Race})
 		if got := Conclude(t.Context(), l.Judging, []*SuiteCollector{l}).Verdict.Code().Int(); got != want {
 			t.Errorf("saved with %q: want exit code %d, got %d", flags, want, got)
 		}

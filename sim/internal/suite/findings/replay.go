@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
@@ -59,22 +59,22 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 	for _, renamed := range r.Renamed {
 		l.note(NoteSaved, verdict.Passed, "%s", describeRename(f, renamed)+l.unlessSaving(updateHint(f)))
 	}
-	if r.Outcome == nearby.Passes && slices.ContainsFunc(f.Args, mask.HasStandIn) {
-		result := nearby.Untested.Result(l.policyFor(f.Race.ID))
+	if r.Outcome == similar.Passes && slices.ContainsFunc(f.Args, mask.HasStandIn) {
+		result := similar.Untested.Result(l.policyFor(f.Race.ID))
 		l.note(NoteUntested, result, "%s was found with a flag whose value is masked, and passes without it: pass that flag again, or remove it from args in %s", f.Race.ID, userfile.Relative(f.Path))
 		return
 	}
-	isDecided := r.Outcome == nearby.Fails || r.Outcome == nearby.Passes
+	isDecided := r.Outcome == similar.Fails || r.Outcome == similar.Passes
 	if f.Race.Advice != "" && isDecided {
 		l.noteReplayedAdvice(r)
 		return
 	}
 	id := f.Race.ID
 	policy := l.policyFor(id)
-	policy.NeedsOtherTags = r.Outcome == nearby.Absent && needsOtherTags(f, s)
+	policy.NeedsOtherTags = r.Outcome == similar.Absent && needsOtherTags(f, s)
 	result := r.Outcome.Result(policy)
 	switch r.Outcome {
-	case nearby.Inconclusive:
+	case similar.Inconclusive:
 		if r.WithoutVerdict > 0 {
 			l.note(NoteNoVerdict, result, "%s may still fail: %s, so look for a loop that never waits", id, attempts(r))
 			return
@@ -84,15 +84,15 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 			return
 		}
 		l.note(NoteNoVerdict, result, "the replay of %s got stuck or was interrupted, or the suite's set-up fails: %s prints the suite's output", id, ReplayCommand(id))
-	case nearby.Absent:
+	case similar.Absent:
 		l.note(NoteUntested, result, "%s", absence(s, f, r))
-	case nearby.Untested:
+	case similar.Untested:
 		l.note(NoteUntested, result, "%s has tested nothing: %s; %s", id, cmp.Or(r.NotProbed, attempts(r)), remedyForUntested(f))
-	case nearby.FailsAnyway:
+	case similar.FailsAnyway:
 		l.noteFailure(NoteBroken, result, races.Failed{Test: r.Race.Test, Failure: *r.Failure}, " in the replay of "+id+", even without its faults")
-	case nearby.Passes:
+	case similar.Passes:
 		l.note(NoteSaved, result, "%s no longer fails: %s", id, attempts(r))
-	case nearby.Fails, nearby.FailsNearby: // it is a finding again, to which --fail-on and --update-baseline apply too
+	case similar.Fails, similar.FailsNearby: // it is a finding again, to which --fail-on and --update-baseline apply too
 		race := raceNow(r)
 		found := Finding(s, race)
 		if f.IsSaved() {
@@ -101,7 +101,7 @@ func (l *SuiteCollector) AddReplayed(s *suite.BuiltSuite, f *racefile.RaceFile, 
 		} else if !isFoundByID(f) {
 			found.Replay = ReplayCommand(userfile.Relative(f.Path))
 		}
-		if r.Outcome == nearby.FailsNearby {
+		if r.Outcome == similar.FailsNearby {
 			found.Notes = append(found.Notes, DescribeNearby(r)+l.unlessSaving("; --replay with --save keeps it"))
 			found.Notes = append(found.Notes, "the cause and the evidence are those of the saved schedule, so search again for those of this one")
 		}
@@ -124,8 +124,8 @@ func remedyForUntested(f *racefile.RaceFile) string {
 	return "if your fix has removed what the finding needs, delete " + userfile.Relative(f.Path) + ", and " + search
 }
 
-func (l *SuiteCollector) policyFor(id string) nearby.ReplayPolicy {
-	return nearby.ReplayPolicy{Strict: l.Judging.Strict, Accepted: slices.Contains(l.acceptedIDs(), id)}
+func (l *SuiteCollector) policyFor(id string) similar.ReplayPolicy {
+	return similar.ReplayPolicy{Strict: l.Judging.Strict, Accepted: slices.Contains(l.acceptedIDs(), id)}
 }
 
 // isFoundByID reports whether the ID of a finding leads to its file, or to an equal one.
@@ -141,7 +141,7 @@ func isFoundByID(f *racefile.RaceFile) bool {
 func raceNow(r replay.Replayed) *races.Race {
 	race := *r.Race
 	race.Schedule = r.Schedule
-	if r.Outcome == nearby.FailsNearby && len(r.Schedule.Faults()) > 0 {
+	if r.Outcome == similar.FailsNearby && len(r.Schedule.Faults()) > 0 {
 		race.Trigger = nil
 		for _, f := range r.Schedule.Faults() {
 			race.Trigger = append(race.Trigger, cmp.Or(kinds.DescribePoint(f), cause.DescribeFault(f)))

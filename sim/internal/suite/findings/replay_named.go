@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
@@ -38,7 +38,7 @@ func ReplayNamed(ctx context.Context, j *Judging, s *suite.BuiltSuite, saved *ra
 		return nil, err
 	}
 	if f == nil {
-		excused := replay.Replayed{Outcome: nearby.Passes, Race: &saved.Race, Other: &saved.Race.Failure}
+		excused := replay.Replayed{Outcome: similar.Passes, Race: &saved.Race, Other: &saved.Race.Failure}
 		return &NamedReplay{Replayed: excused, Current: saved, collector: l, isExcused: true}, nil
 	}
 	s.Seed = f.Race.Schedule.Seed
@@ -47,13 +47,13 @@ func ReplayNamed(ctx context.Context, j *Judging, s *suite.BuiltSuite, saved *ra
 	if err != nil {
 		return nil, err
 	}
-	if r.Outcome == nearby.Absent {
+	if r.Outcome == similar.Absent {
 		return nil, errors.New(absence(s, f, r))
 	}
 	l.AddReplayed(s, f, r)
 	current := *f
 	current.Race = *r.Race
-	if r.Outcome == nearby.FailsNearby {
+	if r.Outcome == similar.FailsNearby {
 		current.Race = *raceNow(r)
 		current.Start = s.Start
 	}
@@ -71,7 +71,7 @@ func (r *NamedReplay) Remarks() (lines []string) {
 		lines = append(lines, n.Text)
 	}
 	id := r.Current.Race.ID
-	if r.Outcome == nearby.FailsNearby {
+	if r.Outcome == similar.FailsNearby {
 		lines = append(lines, id+": "+DescribeNearby(r.Replayed)+": "+strings.Join(r.Current.Race.Trigger, "; "))
 	}
 	if r.Failure != nil && r.Current.Accepted != "" {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
@@ -48,7 +48,7 @@ func ReplaySaved(ctx context.Context, all []*SuiteCollector) error {
 			case r == nil:
 				left++
 				planned.Set(replayItem(f), verdict.Passed, "")
-			case r.Outcome != nearby.Absent || len(later) == 0: // a build with other tags may have the test
+			case r.Outcome != similar.Absent || len(later) == 0: // a build with other tags may have the test
 				replayed[f.Path] = true
 				planned.Set(replayItem(f), verdict.Passed, "") // the notes and findings have the result
 				l.AddReplayed(l.suiteFor(f), f, *r)
@@ -114,7 +114,7 @@ func (l *SuiteCollector) leavesOut(ctx context.Context, s *suite.BuiltSuite, sch
 // NoteOutsideSuites enters the saved findings of the folders in which the session has built no suite into the first collector.
 func NoteOutsideSuites(s *session.TestSession, all []*SuiteCollector, left packages.Omissions) error {
 	for _, path := range left.Misplaced {
-		result := nearby.Absent.Result(nearby.ReplayPolicy{Strict: all[0].Judging.Strict})
+		result := similar.Absent.Result(similar.ReplayPolicy{Strict: all[0].Judging.Strict})
 		all[0].note(NoteUntested, result, "%s was not replayed, because only the files directly in a package's %s are read: move it there, or delete it",
 			userfile.Relative(path), racefile.Folder)
 	}
@@ -139,7 +139,7 @@ func NoteOutsideSuites(s *session.TestSession, all []*SuiteCollector, left packa
 			policy := all[0].policyFor(f.Race.ID)
 			policy.Accepted = policy.Accepted || f.Accepted != ""
 			policy.NeedsOtherTags = tagged >= 0 && hasTags(f)
-			result := nearby.Absent.Result(policy)
+			result := similar.Absent.Result(policy)
 			all[0].note(NoteUntested, result, "%s was not replayed, because its package %s", userfile.Relative(f.Path), reason)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
@@ -18,8 +18,8 @@ import (
 // renewed certificate has that effect. The replay keeps its result, because the bug itself may depend on the date.
 func (l *SuiteCollector) noteSavedDate(ctx context.Context, f *racefile.RaceFile, r *replay.Replayed) error {
 	schedule := r.Race.Schedule
-	failsWithoutCause := r.Outcome == nearby.Fails && len(schedule.Faults()) == 0 && schedule.Probe == nil
-	mayBeDate := failsWithoutCause || r.Outcome == nearby.FailsAnyway || r.Outcome == nearby.Inconclusive
+	failsWithoutCause := r.Outcome == similar.Fails && len(schedule.Faults()) == 0 && schedule.Probe == nil
+	mayBeDate := failsWithoutCause || r.Outcome == similar.FailsAnyway || r.Outcome == similar.Inconclusive
 	if !mayBeDate || l.Built.Start.Equal(f.Start) {
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -95,7 +95,7 @@ func (l *SuiteCollector) replace(unfinished *racefile.RaceFile, race *races.Race
 // noteReplayedAdvice enters a replay of advice with the outcome nearby.Fails or nearby.Passes.
 func (l *SuiteCollector) noteReplayedAdvice(r replay.Replayed) {
 	race := r.Race
-	if r.Outcome == nearby.Passes {
+	if r.Outcome == similar.Passes {
 		l.note(NoteAdvice, verdict.Passed, "%s (%s) no longer shows in its schedule; one schedule proves little, so search again", race.ID, race.Advice)
 		return
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
@@ -91,7 +91,7 @@ func (s *flakeSearch) announce() {
 	c := s.choice
 	s.note("input", c.Reading())
 	s.note("test", fmt.Sprintf("%q", c.Name))
-	s.note("package", testlog.Pattern(c.Dir)+scenario.ShellArgs(s.options.goTestFlags(c.LocatedTest)))
+	s.note("package", testlog.Pattern(c.Dir)+scenariofiles.ShellArgs(s.options.goTestFlags(c.LocatedTest)))
 	a := cmp.Or(cmp.Or(s.assertions...), &testlog.Assertion{})
 	var lines []string
 	for _, l := range a.Lines {
@@ -206,7 +206,7 @@ func (s *flakeSearch) judge(found *races.SuiteReport, failures []races.Failed, i
 	} else {
 		longer += "; vmreplay test --for also fails writes"
 	}
-	plain := command + scenario.ShellArgs(append([]string{s.suite.Package()}, s.options.goTestFlags(s.choice.LocatedTest)...)) + " prints the output of a run without faults"
+	plain := command + scenariofiles.ShellArgs(append([]string{s.suite.Package()}, s.options.goTestFlags(s.choice.LocatedTest)...)) + " prints the output of a run without faults"
 	switch isSearched := slices.Contains(found.Searched, s.name) && found.Stuck < found.Rounds; {
 	case id != "" && slices.ContainsFunc(found.Broken, s.isReported):
 		return FailsWithoutFaults, fmt.Sprintf("reproduced in %v: the test fails as in the log without any fault", took), "vmreplay show " + id + " prints every step"

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
@@ -51,7 +51,7 @@ func Traces() (all []string) {
 // Find returns the command whose trace an argument is, preferably one of this module. It returns nil and no error if the
 // cache has none.
 func Find(arg string) (*TracedCommand, error) {
-	if !scenario.NamesFinding(arg) { // a trace has the form of an ID
+	if !scenariofiles.NamesFinding(arg) { // a trace has the form of an ID
 		return nil, nil
 	}
 	paths := diskcache.TestRuns(arg + "-")

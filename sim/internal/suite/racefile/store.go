@@ -14,7 +14,7 @@ import (
 	"testing/fstest"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
@@ -61,10 +61,10 @@ func (f *RaceFile) Supersede(provisional string) (string, error) {
 
 func (f *RaceFile) cacheAs(id string) (string, error) {
 	module := f.moduleDir()
-	if _, err := scenario.AddFindingFile(module, id, cachedModule, []byte(module)); err != nil {
+	if _, err := scenariofiles.AddFindingFile(module, id, cachedModule, []byte(module)); err != nil {
 		return "", err
 	}
-	return scenario.AddFindingFile(module, id, cachedText, []byte(f.Text()))
+	return scenariofiles.AddFindingFile(module, id, cachedText, []byte(f.Text()))
 }
 
 // Save writes the finding into its package's Folder, and returns its path there. If it replaces a file, the finding stays
@@ -133,7 +133,7 @@ func MisplacedIn(module, path string) string {
 // cache. It returns nil and no error if the argument names no finding of a suite.
 func Find(arg string) (*RaceFile, error) {
 	path := arg
-	if scenario.NamesFinding(arg) {
+	if scenariofiles.NamesFinding(arg) {
 		path = inModule(arg)
 		if path == "" {
 			path = inCache(arg)
@@ -215,7 +215,7 @@ func SavedIDs() (ids []string) {
 
 // inCache prefers what a search of this checkout has found.
 func inCache(id string) string {
-	all := scenario.FindingFiles(id, cachedText)
+	all := scenariofiles.FindingFiles(id, cachedText)
 	if len(all) == 0 {
 		return ""
 	}

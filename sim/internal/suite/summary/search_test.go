@@ -9,7 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -90,16 +90,16 @@ func TestOutcomeOfAReplay(t *testing.T) {
 		code     int
 		pattern  string
 	}{
-		{replay.Replayed{Outcome: nearby.Inconclusive}, 3, "the replay of a{8} got stuck"},
-		{replay.Replayed{Outcome: nearby.Absent}, 3, "is gone.* 1 saved finding could not be replayed"},
-		{replay.Replayed{Outcome: nearby.Untested, Attempts: nearby.Attempts{Unapplied: moved}}, 3, "tested nothing.* 1 saved finding could not be replayed"},
-		{replay.Replayed{Outcome: nearby.Inconclusive, Attempts: nearby.Attempts{Tried: 3, WithoutVerdict: 1}}, 3, "1 of 3 similar schedules had no verdict"},
-		{replay.Replayed{Outcome: nearby.Fails, Renamed: []replay.RenamedTest{{From: "a", To: "b", Evidence: []string{"the same place"}}}}, 1, `"a" to "b", which has the same place`},
-		{replay.Replayed{Outcome: nearby.Absent, Lacks: capability.MissingSet{capability.Specs}}, 3, "the capability specs.* 1 saved finding could not be replayed"},
-		{replay.Replayed{Outcome: nearby.Absent, Missing: replay.MissingTest{Reason: replay.Unfocused}}, 3, "remove FIt.* 1 saved finding could not be replayed"},
-		{replay.Replayed{Outcome: nearby.FailsAnyway}, 1, "even without its faults"},
-		{replay.Replayed{Outcome: nearby.FailsNearby, Attempts: nearby.Attempts{Unapplied: moved, Tried: 1, Failed: 1}}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},
-		{replay.Replayed{Outcome: nearby.Passes, Attempts: nearby.Attempts{Tried: 5, LongestDelay: time.Second}, Other: &race.Failure}, 0, "5 similar schedules .* up to 1s; one fails for another cause"},
+		{replay.Replayed{Outcome: similar.Inconclusive}, 3, "the replay of a{8} got stuck"},
+		{replay.Replayed{Outcome: similar.Absent}, 3, "is gone.* 1 saved finding could not be replayed"},
+		{replay.Replayed{Outcome: similar.Untested, Attempts: similar.Attempts{Unapplied: moved}}, 3, "tested nothing.* 1 saved finding could not be replayed"},
+		{replay.Replayed{Outcome: similar.Inconclusive, Attempts: similar.Attempts{Tried: 3, WithoutVerdict: 1}}, 3, "1 of 3 similar schedules had no verdict"},
+		{replay.Replayed{Outcome: similar.Fails, Renamed: []replay.RenamedTest{{From: "a", To: "b", Evidence: []string{"the same place"}}}}, 1, `"a" to "b", which has the same place`},
+		{replay.Replayed{Outcome: similar.Absent, Lacks: capability.MissingSet{capability.Specs}}, 3, "the capability specs.* 1 saved finding could not be replayed"},
+		{replay.Replayed{Outcome: similar.Absent, Missing: replay.MissingTest{Reason: replay.Unfocused}}, 3, "remove FIt.* 1 saved finding could not be replayed"},
+		{replay.Replayed{Outcome: similar.FailsAnyway}, 1, "even without its faults"},
+		{replay.Replayed{Outcome: similar.FailsNearby, Attempts: similar.Attempts{Unapplied: moved, Tried: 1, Failed: 1}}, 1, "Trigger .*Pod.* no longer applies .*create Job.* this similar one fails"},
+		{replay.Replayed{Outcome: similar.Passes, Attempts: similar.Attempts{Tried: 5, LongestDelay: time.Second}, Other: &race.Failure}, 0, "5 similar schedules .* up to 1s; one fails for another cause"},
 	} {
 		l := sampleCollector(t, findings.Judging{})
 		c.replayed.Failure, c.replayed.Schedule = &race.Failure, race.Schedule
@@ -111,7 +111,7 @@ func TestOutcomeOfAReplay(t *testing.T) {
 
 func TestAReplayThatSavesDoesNotSuggestSaving(t *testing.T) {
 	race := sampleRace("aaaaaaaa", races.TestRace, time.Second)
-	replayed := replay.Replayed{Outcome: nearby.FailsNearby, Race: race, Failure: &race.Failure, Schedule: race.Schedule, Renamed: []replay.RenamedTest{{From: "a", To: "b"}}}
+	replayed := replay.Replayed{Outcome: similar.FailsNearby, Race: race, Failure: &race.Failure, Schedule: race.Schedule, Renamed: []replay.RenamedTest{{From: "a", To: "b"}}}
 	for _, saves := range []bool{false, true} {
 		l := sampleCollector(t, findings.Judging{Save: saves})
 		l.SavesReplayed = saves

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -21,7 +21,7 @@ func TestAnUnsettledFailureNamesItsReplay(t *testing.T) {
 func TestReplayedAdviceFailsNothing(t *testing.T) {
 	race := sampleRace("aaaaaaaa", races.ControllerBug, time.Second)
 	race.Advice = "hot loop"
-	for outcome, pattern := range map[nearby.ReplayStatus]string{nearby.Fails: `^advice .*Pod.* show a{8}.*; see the advice above$`, nearby.Passes: `no longer shows`} {
+	for outcome, pattern := range map[similar.ReplayStatus]string{similar.Fails: `^advice .*Pod.* show a{8}.*; see the advice above$`, similar.Passes: `no longer shows`} {
 		l := sampleCollector(t, findings.Judging{})
 		l.AddReplayed(l.Built, racefile.Of(l.Built, race), replay.Replayed{Outcome: outcome, Race: race, Failure: &race.Failure})
 		expectOutcome(t, l, 0, pattern)

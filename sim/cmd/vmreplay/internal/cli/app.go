@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
@@ -25,7 +25,7 @@ type App struct {
 	Out, Err       io.Writer
 	Quiet, Verbose bool
 	ReportSpecs    []string // the values of --report
-	Deprecations   scenario.Deprecations
+	Deprecations   scenariofiles.Deprecations
 	Uses           isolation.UsageLog
 	Profiler       profiler
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 )
 
 // Usage texts of flags that several commands take.
@@ -24,37 +24,37 @@ const (
 )
 
 // SourceFlags adds --crds, and makes s report the old names in the scenarios that it loads.
-func (a *App) SourceFlags(f *pflag.FlagSet, s *scenario.CodeSource) {
+func (a *App) SourceFlags(f *pflag.FlagSet, s *scenariofiles.CodeSource) {
 	s.Deprecations = &a.Deprecations
 	CrdFlag(f, s)
 }
 
 // CrdFlag adds --crds.
-func CrdFlag(f *pflag.FlagSet, s *scenario.CodeSource) {
+func CrdFlag(f *pflag.FlagSet, s *scenariofiles.CodeSource) {
 	f.StringArrayVar(&s.CRDs, "crds", nil, "a file or folder with CRDs to install; may be repeated (default: the source tree's; see vmreplay explain crds)")
 }
 
 // FilterFlags adds the flags that select scenarios.
-func (a *App) FilterFlags(f *pflag.FlagSet, s *scenario.Selection) {
-	f.StringVar(&s.Controller, "controller", "", "only scenarios for this type of controller: "+strings.Join(scenario.ControllerTypes(), ", "))
+func (a *App) FilterFlags(f *pflag.FlagSet, s *scenariofiles.Selection) {
+	f.StringVar(&s.Controller, "controller", "", "only scenarios for this type of controller: "+strings.Join(scenariofiles.ControllerTypes(), ", "))
 	f.StringVar(&s.Label, "label", "", "only scenarios with this label (see: vmreplay list)")
 	a.SourceFlags(f, &s.CodeSource)
 }
 
 // SelectionFlags adds the flags that select scenarios, a variant and a seed.
-func (a *App) SelectionFlags(f *pflag.FlagSet, s *scenario.Selection, seed *uint64) {
+func (a *App) SelectionFlags(f *pflag.FlagSet, s *scenariofiles.Selection, seed *uint64) {
 	a.FilterFlags(f, s)
-	f.StringVar(&s.Variant, "variant", scenario.All, "the controller's variant, or all (see: vmreplay list --variants)")
+	f.StringVar(&s.Variant, "variant", scenariofiles.All, "the controller's variant, or all (see: vmreplay list --variants)")
 	f.Uint64Var(seed, "seed", 1, SeedUsage)
 }
 
 // TreesFileFlag adds --trees.
-func TreesFileFlag(f *pflag.FlagSet, t *scenario.Trees) {
+func TreesFileFlag(f *pflag.FlagSet, t *scenariofiles.Trees) {
 	f.StringVar(&t.File, "trees", "", "a file like vmreplay.yaml that lists source trees; its CRDs and settings apply too, its scenarios do not")
 }
 
 // AllTreesFlags adds the flags that apply to every source tree. realDefault is the default of --real.
-func (a *App) AllTreesFlags(c *cobra.Command, s *scenario.Selection, realDefault ...string) {
+func (a *App) AllTreesFlags(c *cobra.Command, s *scenariofiles.Selection, realDefault ...string) {
 	f, t := c.Flags(), &s.Trees
 	TreesFileFlag(f, t)
 	f.BoolVar(&t.Isolate, "isolate", false, "start a fresh controller process for every run")
@@ -94,7 +94,7 @@ func (a *App) BuildProgress() io.Writer {
 }
 
 // TreeFlags adds the flags that describe the source tree under test.
-func (a *App) TreeFlags(c *cobra.Command, s *scenario.Selection) {
+func (a *App) TreeFlags(c *cobra.Command, s *scenariofiles.Selection) {
 	a.AllTreesFlags(c, s)
 	f, t := c.Flags(), &s.Trees
 	f.StringVar(&t.Dir, "tree", "", "the controller's source tree, which is only read: a folder, or a name from vmreplay.yaml")
@@ -114,7 +114,7 @@ func Writer[T any](name string, known Formats[T]) (func(io.Writer, T) error, err
 	if w, ok := known[name]; ok {
 		return w, nil
 	}
-	return nil, scenario.UnknownValue("--format", "format", name, slices.Sorted(maps.Keys(known)))
+	return nil, scenariofiles.UnknownValue("--format", "format", name, slices.Sorted(maps.Keys(known)))
 }
 
 // Positive validates a flag that is a count.

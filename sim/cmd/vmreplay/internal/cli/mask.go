@@ -1,7 +1,7 @@
 package cli
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 )

@@ -3,7 +3,7 @@ package cmdline
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 )
 
 // CommandNames returns the names of the commands directly below parent, except the hidden ones.
@@ -22,5 +22,5 @@ func IsCommand(root *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	return scenario.UnknownValue("vmreplay", "command", args[0], CommandNames(root))
+	return scenariofiles.UnknownValue("vmreplay", "command", args[0], CommandNames(root))
 }

@@ -3,15 +3,15 @@ package cmdline
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 )
 
 // CompleteSelection adds shell completion for --variant and --controller.
 func CompleteSelection(c *cobra.Command) {
-	CompleteVariants(c, scenario.All)
-	CompleteWords(c, "controller", scenario.ControllerTypes()...)
+	CompleteVariants(c, scenariofiles.All)
+	CompleteWords(c, "controller", scenariofiles.ControllerTypes()...)
 }
 
 // CompleteVariants completes --variant with the variants of all controllers and further values.

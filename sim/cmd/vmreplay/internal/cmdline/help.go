@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 )
 
 // AboutVMReplay begins the help.
@@ -97,7 +97,7 @@ func printHelp(root *cobra.Command, topic []string) error {
 		return err
 	}
 	if c == root { // releases print the first screen for an unknown topic and succeed, so this is only a hint
-		fmt.Fprintln(root.ErrOrStderr(), scenario.UnknownValue("help", "command", topic[0], helpTopics(root)))
+		fmt.Fprintln(root.ErrOrStderr(), scenariofiles.UnknownValue("help", "command", topic[0], helpTopics(root)))
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/loopback"
 	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/story"
@@ -33,7 +33,7 @@ const (
 
 // serveFlags select the cluster to serve, and how to serve it.
 type serveFlags struct {
-	source                     scenario.CodeSource
+	source                     scenariofiles.CodeSource
 	scenario, time, kubeconfig string
 	at, length                 time.Duration
 	port                       int
@@ -100,7 +100,7 @@ func (f *serveFlags) clusterFlags(flags *pflag.FlagSet) {
 func serveCluster(ctx context.Context, a *cli.App, f *serveFlags) error {
 	switch {
 	case f.time != timeRunning && f.time != timeStill:
-		return scenario.UnknownValue("--time", "mode", f.time, []string{timeRunning, timeStill})
+		return scenariofiles.UnknownValue("--time", "mode", f.time, []string{timeRunning, timeStill})
 	case f.length < 0:
 		return fmt.Errorf("--for: expected a duration such as 30s, found %s", f.length)
 	case len(f.command) > 0 && f.kubeconfig == "-":

@@ -10,9 +10,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
@@ -65,7 +65,7 @@ func withRace(a *cli.App, f NamedRace, j findings.Judging, use func(context.Cont
 	f.RaceFile = replayed.Current
 	r := &replayedRace{NamedRace: f, suite: s, replay: replayed, verdict: replayed.Conclude(ctx).Verdict}
 	r.view, err = racefile.Replay(ctx, j.Runner, s, &f.Race)
-	if err != nil && replayed.Outcome == nearby.Inconclusive { // the run has not reached the test, so there is nothing to show
+	if err != nil && replayed.Outcome == similar.Inconclusive { // the run has not reached the test, so there is nothing to show
 		a.Fail(err)
 		a.Record.Add(r.verdict)
 		return nil
@@ -78,7 +78,7 @@ func withRace(a *cli.App, f NamedRace, j findings.Judging, use func(context.Cont
 
 // judge adds to the verdict that the view's run is unreliable, if it is, and adds the remarks of the replay to its result.
 func (r *replayedRace) judge(result *report.Result) {
-	expectsPass := r.replay.Failure == nil && r.replay.Other == nil && r.replay.Outcome != nearby.Inconclusive
+	expectsPass := r.replay.Failure == nil && r.replay.Other == nil && r.replay.Outcome != similar.Inconclusive
 	if expectsPass && result.Verdict == report.Fail && result.Status == "" {
 		result.Status = report.Nondeterministic
 		result.Detail = "the schedule has passed in one run, and fails in another"
@@ -91,7 +91,7 @@ func (r *replayedRace) judge(result *report.Result) {
 		remarks = append(remarks, result.Remark)
 	}
 	isOfFailingTest := r.Race.Advice == "" && r.Race.Schedule.Probe == nil
-	if isOfFailingTest && r.replay.Outcome == nearby.Fails && result.Verdict == report.Pass {
+	if isOfFailingTest && r.replay.Outcome == similar.Fails && result.Verdict == report.Pass {
 		remarks = append(remarks, r.Race.ID+" has failed in one run, but passes in the run that is shown, so the suite is nondeterministic")
 	}
 	result.Remark = strings.Join(remarks, "\n")

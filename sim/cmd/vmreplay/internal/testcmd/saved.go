@@ -9,7 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"
 )
@@ -25,7 +25,7 @@ type SuiteCommand struct {
 
 // TakesSaved makes a command do something else if its only argument names the finding of a suite, or a trace. s holds the
 // values of --build-flag.
-func TakesSaved(a *cli.App, c *cobra.Command, s *scenario.Selection, instead SuiteCommand) {
+func TakesSaved(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, instead SuiteCommand) {
 	var testName string
 	if instead.Test != nil {
 		c.Flags().StringVar(&testName, "test", "", "for a trace of vmreplay test: the `NAME` of a test or spec, or a part of it (default: the first that failed)")
@@ -82,6 +82,6 @@ func (s SuiteCommand) run(arg saved.Argument, testName string, build launch.Opti
 }
 
 // SuiteBuild returns the options with which a command builds a suite again.
-func SuiteBuild(a *cli.App, s *scenario.Selection) launch.Options {
+func SuiteBuild(a *cli.App, s *scenariofiles.Selection) launch.Options {
 	return launch.Options{Streams: StreamsOf(a), Env: a.Scratch.UserEnviron(), Args: s.Trees.BuildFlags}
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/scenario/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/plainrun"

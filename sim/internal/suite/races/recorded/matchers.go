@@ -2,7 +2,7 @@ package recorded
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 )
 
@@ -47,5 +47,5 @@ func At(p engine.Point) OperationMatcher {
 
 // Resembles matches the operations with the sender and the kind of a fault's point, and with its verb or any other write.
 func Resembles(f engine.Fault) OperationMatcher {
-	return func(o *suite.Operation) bool { return nearby.Resembles(f, o.Point) }
+	return func(o *suite.Operation) bool { return similar.Resembles(f, o.Point) }
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
@@ -13,7 +13,7 @@ import (
 )
 
 // violating returns the replay of a probe that shows a finding.
-func (r Replayed) violating(outcome nearby.ReplayStatus, found *races.Race) Replayed {
+func (r Replayed) violating(outcome similar.ReplayStatus, found *races.Race) Replayed {
 	r.Violation = found
 	return r.failing(outcome, found.Schedule, &found.Failure)
 }
@@ -27,16 +27,16 @@ func judgeSavedProbe(t *loop.T, s *replayer, r Replayed, result *suite.SuiteResu
 	found := symptom.ViolatedBy(s.runner.Suite, r.Race, saved, result)
 	switch {
 	case found != nil:
-		return r.violating(nearby.Fails, found)
+		return r.violating(similar.Fails, found)
 	case why == probes.FailsAlone:
-		return r.failing(nearby.FailsAnyway, saved, failure)
+		return r.failing(similar.FailsAnyway, saved, failure)
 	case why == probes.GotStuck:
-		r.Outcome = nearby.Inconclusive
+		r.Outcome = similar.Inconclusive
 	case why != probes.Probed:
-		r.Outcome = nearby.Untested
+		r.Outcome = similar.Untested
 		r.NotProbed = cmp.Or(result.Probe.Obstacle, string(why))
 	case saved.Probe.Action == wire.ProbeEnqueue && len(result.Probe.Panics) > 0: // a reconcile that panics makes no late write
-		r.Outcome = nearby.Untested
+		r.Outcome = similar.Untested
 		r.NotProbed = "the controller panics"
 	default:
 		return judgeOtherTargets(t, s, r, result)
@@ -52,20 +52,20 @@ func judgeOtherTargets(t *loop.T, s *replayer, r Replayed, ofSaved *suite.SuiteR
 	hasMoved := !sought.IsTestedBy(ofSaved)
 	isTested := !hasMoved
 	for _, target := range probes.OtherTargets(ofSaved) {
-		similar := r.Race.Schedule
-		similar.Probe = new(*similar.Probe)
-		similar.Probe.Target = target
-		result := s.runner.One(t, s.runner.Suite.Case(similar.Seed, similar.Plan()))
+		near := r.Race.Schedule
+		near.Probe = new(*near.Probe)
+		near.Probe.Target = target
+		result := s.runner.One(t, s.runner.Suite.Case(near.Seed, near.Plan()))
 		if result == nil {
 			return r
 		}
-		found := symptom.ViolatedBy(s.runner.Suite, r.Race, similar, result)
+		found := symptom.ViolatedBy(s.runner.Suite, r.Race, near, result)
 		countsInstead := found != nil && hasMoved && found.Verdict.Rule == sought.Rule
 		isSaved := found != nil && found.ID == r.Race.ID
 		if isSaved || countsInstead {
-			return r.violating(nearby.FailsNearby, found)
+			return r.violating(similar.FailsNearby, found)
 		}
-		why := probes.WhyNotProbed(result, similar.Last().Name)
+		why := probes.WhyNotProbed(result, near.Last().Name)
 		if why == probes.GotStuck {
 			return r
 		}
@@ -74,10 +74,10 @@ func judgeOtherTargets(t *loop.T, s *replayer, r Replayed, ofSaved *suite.SuiteR
 		}
 	}
 	if !isTested {
-		r.Outcome = nearby.Untested
+		r.Outcome = similar.Untested
 		r.NotProbed = "the controllers no longer create a " + r.Race.Schedule.Probe.Target.Kind + " that the probe can delete"
 		return r
 	}
-	r.Outcome = nearby.Passes
+	r.Outcome = similar.Passes
 	return r
 }

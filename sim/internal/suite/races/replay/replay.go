@@ -5,7 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -18,11 +18,11 @@ import (
 
 // A Replayed is what has become of a saved schedule.
 type Replayed struct {
-	Outcome nearby.ReplayStatus
+	Outcome similar.ReplayStatus
 	// Failure and Schedule are set for the outcomes Fails, FailsNearby and FailsAnyway.
 	Failure  *wire.FailedAssertion
 	Schedule races.Schedule
-	nearby.Attempts
+	similar.Attempts
 	// Other, if set, is a failure of the saved schedule or of a similar one that has another cause.
 	Other *wire.FailedAssertion
 	// Race is the saved race with the present names of its tests. Renamed lists those that have changed.
@@ -46,13 +46,13 @@ type Replayed struct {
 // shifts times and numbers.
 func Run(ctx context.Context, s *suite.BuiltSuite, saved *races.Race, run suite.CaseRunner, jobs int) (r Replayed, err error) {
 	if saved.Failure.DataRace != nil && !s.DetectsDataRaces() {
-		return Replayed{Race: saved, Outcome: nearby.Absent, NeedsDetector: true}, nil
+		return Replayed{Race: saved, Outcome: similar.Absent, NeedsDetector: true}, nil
 	}
 	r.Race = saved
 	one := &replayer{runner: analysis.NewRunner(s, symptom.RunnerFor(s, saved, run))}
 	err = (&loop.Loop{Jobs: jobs}).Do(ctx, func(t *loop.T) { r = one.replay(t, saved) })
-	if r.Outcome == nearby.Passes && r.Lacks != nil { // a similar schedule has failed, and could not be judged
-		r.Outcome = nearby.Absent
+	if r.Outcome == similar.Passes && r.Lacks != nil { // a similar schedule has failed, and could not be judged
+		r.Outcome = similar.Absent
 	}
 	return r, err
 }
@@ -71,7 +71,7 @@ func (s *replayer) replay(t *loop.T, race *races.Race) Replayed {
 	}
 	if result.FailsForFocus() {
 		if name, isIncomplete := notRun(race.Schedule, result); isIncomplete {
-			r.Outcome = nearby.Absent
+			r.Outcome = similar.Absent
 			r.Missing = MissingTest{name, Unfocused}
 			return r
 		}
@@ -102,7 +102,7 @@ func (s *replayer) replay(t *loop.T, race *races.Race) Replayed {
 	test := result.Test(saved.Last().Name)
 	hasFailed := test != nil && test.Failure != nil
 	if isIncomplete && !hasFailed {
-		r.Outcome = nearby.Absent
+		r.Outcome = similar.Absent
 		r.Missing = f.explain(name)
 		return r
 	}
@@ -110,7 +110,7 @@ func (s *replayer) replay(t *loop.T, race *races.Race) Replayed {
 	return s.judgeSaved(t, r, result)
 }
 
-func (r Replayed) failing(outcome nearby.ReplayStatus, s races.Schedule, f *wire.FailedAssertion) Replayed {
+func (r Replayed) failing(outcome similar.ReplayStatus, s races.Schedule, f *wire.FailedAssertion) Replayed {
 	r.Outcome = outcome
 	r.Schedule = s
 	r.Failure = f
@@ -118,7 +118,7 @@ func (r Replayed) failing(outcome nearby.ReplayStatus, s races.Schedule, f *wire
 }
 
 func (r Replayed) lacking(missing capability.MissingSet) Replayed {
-	r.Outcome = nearby.Absent
+	r.Outcome = similar.Absent
 	r.Lacks = missing
 	return r
 }
@@ -128,9 +128,9 @@ func (s *replayer) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) 
 	saved := r.Race.Schedule
 	if r.Race.Advice != "" {
 		if conduct := symptom.AdviceIn(result, s.runner.Suite, r.Race); conduct != nil {
-			return r.failing(nearby.Fails, saved, conduct)
+			return r.failing(similar.Fails, saved, conduct)
 		}
-		r.Outcome = nearby.Passes
+		r.Outcome = similar.Passes
 		return r
 	}
 	if saved.Probe != nil {
@@ -140,7 +140,7 @@ func (s *replayer) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) 
 	if failure := result.Test(saved.Last().Name).Failure; failure != nil {
 		a := analysis.OfSchedule(t, s.runner, saved, result)
 		outcome, counts := judgeSavedFailure(a, r.Race, failure)
-		if missing := result.MissingToPass(); outcome == nearby.FailsAnyway && missing != nil {
+		if missing := result.MissingToPass(); outcome == similar.FailsAnyway && missing != nil {
 			return r.lacking(missing)
 		}
 		if counts {
@@ -160,7 +160,7 @@ func (s *replayer) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) 
 		return r
 	}
 	r = s.judgeSimilar(t, r, near)
-	if r.Outcome != nearby.Passes {
+	if r.Outcome != similar.Passes {
 		return r
 	}
 	return s.judgeSleeps(t, r, result)
@@ -168,26 +168,26 @@ func (s *replayer) judgeSaved(t *loop.T, r Replayed, result *suite.SuiteResult) 
 
 // judgeSavedFailure returns the outcome of a replay whose saved schedule has failed. counts is false if that failure is
 // another one than the saved race.
-func judgeSavedFailure(a *analysis.FailureAnalysis, race *races.Race, failure *wire.FailedAssertion) (outcome nearby.ReplayStatus, counts bool) {
+func judgeSavedFailure(a *analysis.FailureAnalysis, race *races.Race, failure *wire.FailedAssertion) (outcome similar.ReplayStatus, counts bool) {
 	saved := race.Schedule
 	if failure.DataRace != nil {
-		return nearby.Fails, true
+		return similar.Fails, true
 	}
 	mayPassWithoutFaults := len(saved.Faults()) > 0 || race.Failure.DataRace != nil
 	if mayPassWithoutFaults {
 		plain := a.TestIn(a.Run(saved.WithoutFaults()))
 		if plain.Failure != nil {
-			return nearby.FailsAnyway, true
+			return similar.FailsAnyway, true
 		}
 	}
 	if race.Failure.DataRace != nil { // the data race is gone, and the failure is another one
-		return nearby.Fails, false
+		return similar.Fails, false
 	}
 	if !saved.HasErrors() {
-		return nearby.Fails, true
+		return similar.Fails, true
 	}
 	v := classify.Judge(a)
-	return nearby.Fails, !v.ClearsController() || a.IsCutShort
+	return similar.Fails, !v.ClearsController() || a.IsCutShort
 }
 
 // recognizes reports whether the failure of a similar schedule may be the saved race. It may make further runs.

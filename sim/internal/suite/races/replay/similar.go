@@ -6,7 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -28,7 +28,7 @@ func affordable(near []races.Schedule, race *races.Race) []races.Schedule {
 
 // judgeSimilar completes a replay whose saved schedule has not shown the race.
 func (s *replayer) judgeSimilar(t *loop.T, r Replayed, near []races.Schedule) Replayed {
-	attempts := nearby.Try(r.Unapplied, &suiteSchedules{task: t, runner: s.runner, replayed: &r, left: affordable(near, r.Race)})
+	attempts := similar.Try(r.Unapplied, &suiteSchedules{task: t, runner: s.runner, replayed: &r, left: affordable(near, r.Race)})
 	r.Attempts = attempts
 	r.Outcome = attempts.Status()
 	return r
@@ -68,54 +68,54 @@ func (s *suiteSchedules) LongestDelay(schedule races.Schedule) time.Duration {
 }
 
 // Judge implements nearby.SimilarSchedules.
-func (s *suiteSchedules) Judge(schedule races.Schedule, result *suite.SuiteResult) nearby.Sighting {
+func (s *suiteSchedules) Judge(schedule races.Schedule, result *suite.SuiteResult) similar.Sighting {
 	if result == nil {
-		return nearby.Interrupted
+		return similar.Interrupted
 	}
 	hangsOutsideTests := result.Ending == suite.TimedOut && len(result.EndedBy) == 0
 	if !result.HasVerdict() || hangsOutsideTests {
-		return nearby.Stuck
+		return similar.Stuck
 	}
 	test := result.Test(schedule.Last().Name)
 	if test == nil || test.State == wire.Skipped { // an earlier test has failed
-		return nearby.Irrelevant
+		return similar.Irrelevant
 	}
-	sighting := nearby.LacksBug
+	sighting := similar.LacksBug
 	if test.Failure != nil {
 		sighting = s.judgeFailure(schedule, result, test.Failure)
 	}
-	if sighting == nearby.ShowsBug {
+	if sighting == similar.ShowsBug {
 		s.replayed.Schedule = schedule
 		s.replayed.Failure = test.Failure
 	}
 	hasFault := len(schedule.Unapplied(result)) < len(schedule.Faults())
-	if sighting == nearby.LacksBug && len(s.replayed.Unapplied) > 0 && !hasFault { // another seed alone replaces no fault
-		return nearby.Irrelevant
+	if sighting == similar.LacksBug && len(s.replayed.Unapplied) > 0 && !hasFault { // another seed alone replaces no fault
+		return similar.Irrelevant
 	}
 	return sighting
 }
 
 // judgeFailure decides whether the failure of a similar schedule is the saved race.
-func (s *suiteSchedules) judgeFailure(schedule races.Schedule, result *suite.SuiteResult, failure *wire.FailedAssertion) nearby.Sighting {
+func (s *suiteSchedules) judgeFailure(schedule races.Schedule, result *suite.SuiteResult, failure *wire.FailedAssertion) similar.Sighting {
 	if failure.DataRace != nil {
-		return nearby.ShowsBug
+		return similar.ShowsBug
 	}
 	if s.replayed.Race.Failure.DataRace != nil {
 		s.replayed.Other = failure
-		return nearby.LacksBug
+		return similar.LacksBug
 	}
 	a := analysis.OfSchedule(s.task, s.runner, schedule, result)
 	v := classify.Judge(a)
 	isSaved := s.replayed.recognizes(a, v)
 	switch {
 	case a.IsCutShort:
-		return nearby.Interrupted
+		return similar.Interrupted
 	case isSaved:
-		return nearby.ShowsBug
+		return similar.ShowsBug
 	case a.LacksResync && v.Class != races.ControllerBug: // the missing control run might have shown the saved race
 		s.replayed.Lacks = capability.MissingSet{capability.Resync}
 	case v.Excuse == "":
 		s.replayed.Other = failure
 	}
-	return nearby.LacksBug
+	return similar.LacksBug
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -40,7 +40,7 @@ func (s *replayer) judgeSleeps(t *loop.T, r Replayed, result *suite.SuiteResult)
 	held := &heldSchedules{left: outlastingSleeps(saved, result.Test(saved.Last().Name))}
 	held.similar = suiteSchedules{task: t, runner: s.runner, replayed: &r}
 	other := r.Other
-	attempts := nearby.Try(nil, held)
+	attempts := similar.Try(nil, held)
 	r.Other = other // so long a delay may break a correct test in other ways
 	r.Outcome = attempts.Status()
 	attempts.Unapplied = r.Unapplied
@@ -159,10 +159,10 @@ func (h *heldSchedules) LongestDelay(s heldSchedule) time.Duration { return s.Lo
 
 // Judge ignores a run in which the sleeper has not gone on in time. The test has then waited for the late operation, as it
 // should, and may have run out of time.
-func (h *heldSchedules) Judge(s heldSchedule, result *suite.SuiteResult) nearby.Sighting {
+func (h *heldSchedules) Judge(s heldSchedule, result *suite.SuiteResult) similar.Sighting {
 	if result != nil && result.HasVerdict() {
 		if test := result.Test(s.Last().Name); test == nil || !s.isIn(test, s.margin) {
-			return nearby.Irrelevant
+			return similar.Irrelevant
 		}
 	}
 	return h.similar.Judge(s.Schedule, result)

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 )
 
@@ -13,7 +13,7 @@ import (
 // operations, would make a correct test time out.
 func judgeTimeout(t *loop.T, s *replayer, r Replayed) Replayed {
 	if len(r.Unapplied) > 0 {
-		r.Outcome = nearby.Untested
+		r.Outcome = similar.Untested
 		return r
 	}
 	longer := r.Race.Schedule.WithDelays(func(d time.Duration) time.Duration { return (d * 5 / 4).Round(time.Millisecond) })
@@ -25,10 +25,10 @@ func judgeTimeout(t *loop.T, s *replayer, r Replayed) Replayed {
 	failure := result.Test(longer.Last().Name).Failure
 	if failure != nil && races.FailsInSavedFile(failure, &r.Race.Failure) {
 		r.Failed = 1
-		return r.failing(nearby.FailsNearby, longer, failure)
+		return r.failing(similar.FailsNearby, longer, failure)
 	}
 	r.Other = failure
 	r.LongestDelay = longer.LongestDelay()
-	r.Outcome = nearby.Passes
+	r.Outcome = similar.Passes
 	return r
 }

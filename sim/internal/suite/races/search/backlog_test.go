@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -93,9 +93,9 @@ func TestAdviceShrinksAndReplays(t *testing.T) {
 	racestest.ExpectEqual(t, "ID", race.ID, r.Advice[0].Race.ID)
 	racestest.ExpectEqual(t, "tests", race.Schedule.Plan().Tests, []string{"spec"})
 	racestest.ExpectEqual(t, "faults", len(race.Schedule.Faults()), 1)
-	racestest.ExpectEqual(t, "replay", m.replay(race, m.run).Outcome, nearby.Fails)
+	racestest.ExpectEqual(t, "replay", m.replay(race, m.run).Outcome, similar.Fails)
 	fixed := newModel(t, modelSpec{"spec", soundSpec})
-	racestest.ExpectEqual(t, "replay after the fix", fixed.replay(race, fixed.run).Outcome, nearby.Passes)
+	racestest.ExpectEqual(t, "replay after the fix", fixed.replay(race, fixed.run).Outcome, similar.Passes)
 }
 
 func TestATestThatOnlyShiftsChanceLeavesTheTrigger(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/libraries"
 	"github.com/vmreplay/vmreplay/sim/internal/build/patch"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -92,27 +92,27 @@ func TestReplayWithoutACapability(t *testing.T) {
 	for _, c := range []struct {
 		missing       capability.Capability
 		before, after func(*play)
-		want          nearby.ReplayStatus
+		want          similar.ReplayStatus
 	}{
-		{capability.Specs, hastySpec, soundSpec, nearby.Absent},
-		{capability.SpecFailures, hastySpec, soundSpec, nearby.Passes},
-		{capability.SpecOrder, hastySpec, hastySpec, nearby.Fails},
-		{capability.LeakChecks, hastySpec, hastySpec, nearby.Fails},
-		{capability.LeakChecks, hastySpec, brokenSpec, nearby.Absent},
-		{capability.WaitLimits, hastySpec, soundSpec, nearby.Passes},
-		{capability.WaitLimits, hastySpec, hastySpec, nearby.Fails},
-		{capability.QueueTracing, hastySpec, soundSpec, nearby.Passes},
-		{capability.QueueTracing, swallowingController, swallowingController, nearby.Absent},
-		{capability.Resync, swallowingController, swallowingController, nearby.Fails},
-		{capability.Resync, swallowingController, countingSpec, nearby.Absent},
-		{capability.Resync, swallowingController, awaits("Service", 5*time.Second), nearby.Passes},
+		{capability.Specs, hastySpec, soundSpec, similar.Absent},
+		{capability.SpecFailures, hastySpec, soundSpec, similar.Passes},
+		{capability.SpecOrder, hastySpec, hastySpec, similar.Fails},
+		{capability.LeakChecks, hastySpec, hastySpec, similar.Fails},
+		{capability.LeakChecks, hastySpec, brokenSpec, similar.Absent},
+		{capability.WaitLimits, hastySpec, soundSpec, similar.Passes},
+		{capability.WaitLimits, hastySpec, hastySpec, similar.Fails},
+		{capability.QueueTracing, hastySpec, soundSpec, similar.Passes},
+		{capability.QueueTracing, swallowingController, swallowingController, similar.Absent},
+		{capability.Resync, swallowingController, swallowingController, similar.Fails},
+		{capability.Resync, swallowingController, countingSpec, similar.Absent},
+		{capability.Resync, swallowingController, awaits("Service", 5*time.Second), similar.Passes},
 	} {
 		t.Run(string(c.missing), func(t *testing.T) {
 			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
 			m := newModel(t, modelSpec{"spec", c.after})
 			r := m.replay(saved, m.without(c.missing))
 			racestest.ExpectEqual(t, "outcome", r.Outcome, c.want)
-			racestest.ExpectEqual(t, "names the capability", r.Lacks.Contains(c.missing), c.want == nearby.Absent)
+			racestest.ExpectEqual(t, "names the capability", r.Lacks.Contains(c.missing), c.want == similar.Absent)
 		})
 	}
 }

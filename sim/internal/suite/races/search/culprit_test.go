@@ -9,7 +9,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -144,7 +144,7 @@ func TestAStaleCacheIsNoLeftover(t *testing.T) {
 	// A fix that does not work changes the blamed line and the order of the events.
 	race.ID = "00000000"
 	race.Schedule.Entries[0].Faults[0].Point += "0"
-	racestest.ExpectEqual(t, "replay", m.replay(race, m.run).Outcome, nearby.FailsNearby)
+	racestest.ExpectEqual(t, "replay", m.replay(race, m.run).Outcome, similar.FailsNearby)
 }
 
 func TestDelaysThatOnlyDrawAMapOrderLeaveTheTrigger(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
@@ -70,13 +70,13 @@ func TestASavedDataRaceFailsUntilItIsFixed(t *testing.T) {
 	for what, c := range map[string]struct {
 		spec  modelSpec
 		flags []string
-		want  nearby.ReplayStatus
+		want  similar.ReplayStatus
 	}{
-		"unchanged":     {modelSpec{"pays", racy}, detector, nearby.Fails},
-		"renamed":       {modelSpec{"settles", racy}, detector, nearby.Fails},
-		"fixed":         {modelSpec{"pays", soundSpec}, detector, nearby.Passes},
-		"another race":  {modelSpec{"pays", withDataRace(soundSpec, "createOrder", "createService")}, detector, nearby.Passes},
-		"without -race": {modelSpec{"pays", soundSpec}, nil, nearby.Absent},
+		"unchanged":     {modelSpec{"pays", racy}, detector, similar.Fails},
+		"renamed":       {modelSpec{"settles", racy}, detector, similar.Fails},
+		"fixed":         {modelSpec{"pays", soundSpec}, detector, similar.Passes},
+		"another race":  {modelSpec{"pays", withDataRace(soundSpec, "createOrder", "createService")}, detector, similar.Passes},
+		"without -race": {modelSpec{"pays", soundSpec}, nil, similar.Absent},
 	} {
 		m := newModel(t, c.spec).withLinesOnTop("added")
 		m.BuildFlags = c.flags

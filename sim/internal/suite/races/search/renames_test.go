@@ -4,7 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -38,18 +38,18 @@ func TestASavedRaceFollowsItsSpec(t *testing.T) {
 	withoutDigests.OtherSpecs = ""
 	for name, c := range map[string]struct {
 		specs             []modelSpec
-		want, wantWithout nearby.ReplayStatus
+		want, wantWithout similar.ReplayStatus
 	}{
-		"renamed":                       {[]modelSpec{neighbour, {"chimes", hastySpec}}, nearby.Fails, nearby.Fails},
-		"renamed and fixed":             {[]modelSpec{neighbour, {"chimes", soundSpec}}, nearby.Passes, nearby.Passes},
-		"renamed with a false fix":      {[]modelSpec{neighbour, {"chimes", sleepingSpec}}, nearby.FailsNearby, nearby.FailsNearby},
-		"renamed with its objects":      {[]modelSpec{neighbour, {"chimes", about("bell", hastySpec)}}, nearby.Fails, nearby.Absent},
-		"only its objects are renamed":  {[]modelSpec{neighbour, {"a till rings", about("bell", hastySpec)}}, nearby.Fails, nearby.Fails},
-		"the container is renamed":      {[]modelSpec{{"a desk opens", neighbour.body}, {"a desk rings", hastySpec}}, nearby.Fails, nearby.Fails},
-		"deleted":                       {[]modelSpec{neighbour}, nearby.Absent, nearby.Absent},
-		"deleted beside a twin":         {[]modelSpec{{neighbour.name, soundSpec}}, nearby.Absent, nearby.Passes},
-		"replaced by an unrelated spec": {[]modelSpec{neighbour, {"a till counts", countingSpec}}, nearby.Absent, nearby.Absent},
-		"two equal successors":          {[]modelSpec{{"chimes", soundSpec}, {"tolls", soundSpec}}, nearby.Absent, nearby.Absent},
+		"renamed":                       {[]modelSpec{neighbour, {"chimes", hastySpec}}, similar.Fails, similar.Fails},
+		"renamed and fixed":             {[]modelSpec{neighbour, {"chimes", soundSpec}}, similar.Passes, similar.Passes},
+		"renamed with a false fix":      {[]modelSpec{neighbour, {"chimes", sleepingSpec}}, similar.FailsNearby, similar.FailsNearby},
+		"renamed with its objects":      {[]modelSpec{neighbour, {"chimes", about("bell", hastySpec)}}, similar.Fails, similar.Absent},
+		"only its objects are renamed":  {[]modelSpec{neighbour, {"a till rings", about("bell", hastySpec)}}, similar.Fails, similar.Fails},
+		"the container is renamed":      {[]modelSpec{{"a desk opens", neighbour.body}, {"a desk rings", hastySpec}}, similar.Fails, similar.Fails},
+		"deleted":                       {[]modelSpec{neighbour}, similar.Absent, similar.Absent},
+		"deleted beside a twin":         {[]modelSpec{{neighbour.name, soundSpec}}, similar.Absent, similar.Passes},
+		"replaced by an unrelated spec": {[]modelSpec{neighbour, {"a till counts", countingSpec}}, similar.Absent, similar.Absent},
+		"two equal successors":          {[]modelSpec{{"chimes", soundSpec}, {"tolls", soundSpec}}, similar.Absent, similar.Absent},
 	} {
 		m := newModel(t, c.specs...)
 		racestest.ExpectEqual(t, name, m.replay(saved, m.run).Outcome, c.want)
@@ -60,7 +60,7 @@ func TestASavedRaceFollowsItsSpec(t *testing.T) {
 func TestASavedRaceNeedsItsEarlierSpec(t *testing.T) {
 	saved := newModel(t, modelSpec{"a till rings", failsAfter("a till opens")}, modelSpec{"a till opens", soundSpec}).onlyRace()
 	m := newModel(t, modelSpec{"a till rings", failsAfter("a till unlocks")}, modelSpec{"a till unlocks", soundSpec})
-	racestest.ExpectEqual(t, "renamed", m.replay(saved, m.run).Outcome, nearby.Fails)
+	racestest.ExpectEqual(t, "renamed", m.replay(saved, m.run).Outcome, similar.Fails)
 	m = newModel(t, modelSpec{"a till rings", failsAfter("a till opens")})
 	racestest.ExpectEqual(t, "deleted", m.replay(saved, m.run).Missing, replay.MissingTest{Name: "a till opens", Reason: replay.Gone})
 }
@@ -74,7 +74,7 @@ func TestAReplayInABinaryThatReportsNoSpecs(t *testing.T) {
 func TestAReplayInASuiteThatFocusesOnOtherSpecs(t *testing.T) {
 	m := newModel(t, modelSpec{"spec", hastySpec})
 	r := m.replay(m.onlyRace(), ends(suite.SuiteResult{Ending: suite.Exited, ExitCode: 197}))
-	racestest.ExpectEqual(t, "outcome", r.Outcome, nearby.Absent)
+	racestest.ExpectEqual(t, "outcome", r.Outcome, similar.Absent)
 	racestest.ExpectEqual(t, "missing test", r.Missing, replay.MissingTest{Name: "spec", Reason: replay.Unfocused})
 }
 
@@ -89,6 +89,6 @@ func TestAStuckSimilarScheduleIsNoPass(t *testing.T) {
 		}
 		return m.run(ctx, c)
 	})
-	racestest.ExpectEqual(t, "outcome", r.Outcome, nearby.Inconclusive)
+	racestest.ExpectEqual(t, "outcome", r.Outcome, similar.Inconclusive)
 	racestest.ExpectEqual(t, "schedules without a verdict", r.WithoutVerdict, 1)
 }

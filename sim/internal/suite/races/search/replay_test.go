@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
@@ -37,22 +37,22 @@ func TestReplayAfterAnEdit(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		before, after func(*play)
-		want          nearby.ReplayStatus
+		want          similar.ReplayStatus
 		unapplied     int
 	}{
-		"the same race":                    {hastySpec, hastySpec, nearby.Fails, 0},
-		"the same bug":                     {swallowingController, swallowingController, nearby.Fails, 0},
-		"a fixed race":                     {hastySpec, soundSpec, nearby.Passes, 0},
-		"a fixed bug":                      {swallowingController, awaits("Service", 5*time.Second), nearby.Passes, 0},
-		"a fixed bug and a count of calls": {swallowingController, countingSpec, nearby.Passes, 0},
-		"a longer sleep":                   {hastySpec, sleepingSpec, nearby.FailsNearby, 0},
-		"a sleep beyond the usual delay":   {hastySpec, sleepsLong, nearby.FailsNearby, 0},
-		"a single retry":                   {swallowingController, retriesOnce, nearby.FailsNearby, 0},
-		"another verb":                     {hastySpec, patches, nearby.FailsNearby, 1},
-		"another kind":                     {hastySpec, awaits("Service", 5*time.Second), nearby.Passes, 1},
-		"the same race with another kind":  {hastySpec, awaits("Service", 0), nearby.FailsNearby, 1},
-		"a broken spec":                    {hastySpec, brokenSpec, nearby.FailsAnyway, 0},
-		"a skipped spec":                   {hastySpec, func(p *play) { p.State = wire.Skipped }, nearby.Absent, 0},
+		"the same race":                    {hastySpec, hastySpec, similar.Fails, 0},
+		"the same bug":                     {swallowingController, swallowingController, similar.Fails, 0},
+		"a fixed race":                     {hastySpec, soundSpec, similar.Passes, 0},
+		"a fixed bug":                      {swallowingController, awaits("Service", 5*time.Second), similar.Passes, 0},
+		"a fixed bug and a count of calls": {swallowingController, countingSpec, similar.Passes, 0},
+		"a longer sleep":                   {hastySpec, sleepingSpec, similar.FailsNearby, 0},
+		"a sleep beyond the usual delay":   {hastySpec, sleepsLong, similar.FailsNearby, 0},
+		"a single retry":                   {swallowingController, retriesOnce, similar.FailsNearby, 0},
+		"another verb":                     {hastySpec, patches, similar.FailsNearby, 1},
+		"another kind":                     {hastySpec, awaits("Service", 5*time.Second), similar.Passes, 1},
+		"the same race with another kind":  {hastySpec, awaits("Service", 0), similar.FailsNearby, 1},
+		"a broken spec":                    {hastySpec, brokenSpec, similar.FailsAnyway, 0},
+		"a skipped spec":                   {hastySpec, func(p *play) { p.State = wire.Skipped }, similar.Absent, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			saved := newModel(t, modelSpec{"spec", c.before}).onlyRace()
@@ -63,7 +63,7 @@ func TestReplayAfterAnEdit(t *testing.T) {
 			}
 			racestest.ExpectEqual(t, "outcome", r.Outcome, c.want)
 			racestest.ExpectEqual(t, "faults that no longer apply", len(r.Unapplied), c.unapplied)
-			racestest.ExpectEqual(t, "has a failure", r.Failure != nil, c.want != nearby.Passes && c.want != nearby.Absent)
+			racestest.ExpectEqual(t, "has a failure", r.Failure != nil, c.want != similar.Passes && c.want != similar.Absent)
 		})
 	}
 }
@@ -73,12 +73,12 @@ func TestAReplayThatDoesNotReachItsTest(t *testing.T) {
 	saved := m.onlyRace()
 	for name, c := range map[string]struct {
 		result suite.SuiteResult
-		want   nearby.ReplayStatus
+		want   similar.ReplayStatus
 	}{
-		"the spec is gone":      {suite.SuiteResult{}, nearby.Absent},
-		"the set-up fails":      {suite.SuiteResult{ExitCode: 1}, nearby.Inconclusive},
-		"its predecessor fails": {suite.SuiteResult{Tests: []*suite.TestRun{{Failure: &wire.FailedAssertion{}}, {Test: saved.Test, State: wire.Skipped}}}, nearby.Inconclusive},
-		"the run is stuck":      {suite.SuiteResult{Ending: suite.Hung}, nearby.Inconclusive},
+		"the spec is gone":      {suite.SuiteResult{}, similar.Absent},
+		"the set-up fails":      {suite.SuiteResult{ExitCode: 1}, similar.Inconclusive},
+		"its predecessor fails": {suite.SuiteResult{Tests: []*suite.TestRun{{Failure: &wire.FailedAssertion{}}, {Test: saved.Test, State: wire.Skipped}}}, similar.Inconclusive},
+		"the run is stuck":      {suite.SuiteResult{Ending: suite.Hung}, similar.Inconclusive},
 	} {
 		if r, err := replay.Run(t.Context(), m.BuiltSuite, saved, ends(c.result), 1); err != nil || r.Outcome != c.want {
 			t.Errorf("%s: got the outcome %v and the error %v, want %v", name, r.Outcome, err, c.want)
@@ -91,7 +91,7 @@ func TestAnInterruptedReplayDoesNotPass(t *testing.T) {
 	m := newModel(t, modelSpec{"spec", sleepingSpec})
 	for runs := range 12 {
 		ctx, run := m.interrupted(runs)
-		if r, _ := replay.Run(ctx, m.BuiltSuite, saved, run, 1); r.Outcome != nearby.Inconclusive && r.Outcome != nearby.FailsNearby {
+		if r, _ := replay.Run(ctx, m.BuiltSuite, saved, run, 1); r.Outcome != similar.Inconclusive && r.Outcome != similar.FailsNearby {
 			t.Errorf("after %d runs: %+v", runs, r)
 		}
 	}

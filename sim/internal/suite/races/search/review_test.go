@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -99,8 +99,8 @@ func TestOnlyAControllerAtRestIsBlamed(t *testing.T) {
 		if evidence := strings.Join(race.Evidence, "; "); !strings.Contains(evidence, c.evidence) {
 			t.Errorf("%s: want the evidence %q, got %q", name, c.evidence, evidence)
 		}
-		racestest.ExpectEqual(t, name+": the replay", m.replay(race, m.run).Outcome, nearby.Fails)
-		racestest.ExpectEqual(t, name+": the replay of the released finding", m.replay(released, m.run).Outcome, nearby.Fails)
+		racestest.ExpectEqual(t, name+": the replay", m.replay(race, m.run).Outcome, similar.Fails)
+		racestest.ExpectEqual(t, name+": the replay of the released finding", m.replay(released, m.run).Outcome, similar.Fails)
 	}
 }
 
@@ -233,6 +233,6 @@ func TestAStateThatNoReconcileRepairsNeedsMoreEvidence(t *testing.T) {
 		if evidence := strings.Join(race.Evidence, "; "); !strings.Contains(evidence, c.evidence) {
 			t.Errorf("%s: want the evidence %q, got %q", name, c.evidence, evidence)
 		}
-		racestest.ExpectEqual(t, name+": the replay", m.replay(race, m.run).Outcome, nearby.Fails)
+		racestest.ExpectEqual(t, name+": the replay", m.replay(race, m.run).Outcome, similar.Fails)
 	}
 }

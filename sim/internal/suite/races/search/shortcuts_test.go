@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
@@ -54,7 +54,7 @@ func TestShortcutsChangeNoFinding(t *testing.T) {
 			racestest.ExpectEqual(t, name+": a replay takes shortcuts", c.Plan.AllowsShortcuts, false)
 			return m.run(ctx, c)
 		}, 1)
-		if err != nil || replayed.Outcome != nearby.Fails {
+		if err != nil || replayed.Outcome != similar.Fails {
 			t.Errorf("%s: want the replay to fail, got %+v and the error %v", name, replayed, err)
 		}
 	}

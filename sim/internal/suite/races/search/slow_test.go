@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
@@ -115,13 +115,13 @@ func TestReplayOfATimeout(t *testing.T) {
 	saved := onlyTimeout(t, newModel(t, modelSpec{"spec", soundSpec}).search(Options{Goal: timeoutGoal("expectSecret")}))
 	for name, c := range map[string]struct {
 		after func(*play)
-		want  nearby.ReplayStatus
+		want  similar.ReplayStatus
 	}{
-		"the same limit":           {soundSpec, nearby.Fails},
-		"a slightly longer limit":  {awaits("Secret", 5500*time.Millisecond), nearby.FailsNearby},
-		"twice the limit":          {awaits("Secret", 10*time.Second), nearby.Passes},
-		"the operation has gone":   {awaits("Service", 5*time.Second), nearby.Untested},
-		"the test fails by itself": {brokenSpec, nearby.FailsAnyway},
+		"the same limit":           {soundSpec, similar.Fails},
+		"a slightly longer limit":  {awaits("Secret", 5500*time.Millisecond), similar.FailsNearby},
+		"twice the limit":          {awaits("Secret", 10*time.Second), similar.Passes},
+		"the operation has gone":   {awaits("Service", 5*time.Second), similar.Untested},
+		"the test fails by itself": {brokenSpec, similar.FailsAnyway},
 	} {
 		m := newModel(t, modelSpec{"spec", c.after})
 		r, err := replay.Run(t.Context(), m.BuiltSuite, saved, m.run, 1)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
@@ -35,9 +35,9 @@ func similarSchedules(saved races.Schedule, r *suite.SuiteResult, isUnapplied bo
 		}
 		add(again)
 	}
-	moves := nearby.MovesIfApplied
+	moves := similar.MovesIfApplied
 	if isUnapplied {
-		moves = nearby.MovesIfUnapplied
+		moves = similar.MovesIfUnapplied
 	}
 	for i, e := range longer.Entries {
 		for k, f := range e.Faults[:min(len(e.Faults), races.MaxShortened)] {
@@ -56,7 +56,7 @@ func similarSchedules(saved races.Schedule, r *suite.SuiteResult, isUnapplied bo
 		add(withAllMoved(longer, r))
 	}
 	if saved.Goroutines != 0 || len(saved.Faults()) == 0 {
-		for i := uint64(1); i <= nearby.MovesIfUnapplied; i++ {
+		for i := uint64(1); i <= similar.MovesIfUnapplied; i++ {
 			add(saved.Reseeded(i))
 		}
 	}

@@ -3,7 +3,7 @@ package stall
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/search/nearby"
+	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
@@ -11,9 +11,9 @@ import (
 
 // similarStalls moves each stall of a saved schedule to nearby points. r is a run of that schedule which has surveyed them.
 func similarStalls(saved races.Schedule, r *suite.SuiteResult, isUnapplied bool) (all []races.Schedule) {
-	moves := nearby.MovesIfApplied
+	moves := similar.MovesIfApplied
 	if isUnapplied {
-		moves = nearby.MovesIfUnapplied
+		moves = similar.MovesIfUnapplied
 	}
 	for i, e := range saved.Entries {
 		test := r.Test(e.Name)
@@ -48,7 +48,7 @@ func similarStalls(saved races.Schedule, r *suite.SuiteResult, isUnapplied bool)
 func similarPoints(saved wire.SyncPoint, test *suite.TestRun, r *suite.SuiteResult) (points []wire.SyncPoint) {
 	count := visitsOf(saved.Name, test)
 	nearest := min(saved.N, count)
-	for n := max(nearest-nearby.MovesIfUnapplied, 1); n <= min(nearest+nearby.MovesIfUnapplied, count); n++ {
+	for n := max(nearest-similar.MovesIfUnapplied, 1); n <= min(nearest+similar.MovesIfUnapplied, count); n++ {
 		points = append(points, wire.SyncPoint{Name: saved.Name, N: n})
 	}
 	distance := func(p wire.SyncPoint) int { return max(p.N-saved.N, saved.N-p.N) }

@@ -1,0 +1,22 @@
+package replay
+
+import (
+	"context"
+	"io"
+
+	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
+	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/report/timeline"
+)
+
+// Show runs one case, writes its timeline to w and returns its result.
+func (r *PlanRunner) Show(w io.Writer, c *scenariofiles.PlannedRun, o timeline.Options) (report.Result, error) {
+	run := c.Options(r.Seed)
+	run.Exchanges = o.Code
+	result := *r.evaluate(context.Background(), c, run)
+	shown := r.report(c, result)
+	r.addWarnings([]*page.Run{&shown}, []vacuity.Review{Review(result)})
+	return shown.Result, timeline.Print(w, result.Run.Trace, o)
+}
