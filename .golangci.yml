@@ -48,7 +48,7 @@ linters:
           deny:
             - pkg: github.com/vmreplay/vmreplay/sim/internal/engine
               desc: the command only parses flags and prints; running scenarios belongs in sim/internal
-            - pkg: github.com/vmreplay/vmreplay/sim/story/check
+            - pkg: github.com/vmreplay/vmreplay/sim/internal/scenario/check
               desc: the command only parses flags and prints; evaluating runs belongs in sim/internal
         report:
           files: ["**/sim/report/*.go", "!$test"]

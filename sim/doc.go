@@ -11,9 +11,9 @@
 //
 // The types here are aliases, whose fields and methods are documented in sim/internal:
 //
-//	go doc github.com/vmreplay/vmreplay/sim/internal/simulator.Options
-//	go doc github.com/vmreplay/vmreplay/sim/internal/run.Result
-//	go doc -u github.com/vmreplay/vmreplay/sim/internal/run.loader # the methods of a Simulator
+//	go doc github.com/vmreplay/vmreplay/sim/internal/scenario/simulator.Options
+//	go doc github.com/vmreplay/vmreplay/sim/internal/scenario/run.Result
+//	go doc -u github.com/vmreplay/vmreplay/sim/internal/scenario/run.loader # the methods of a Simulator
 //
 // Users also import these packages:
 //

@@ -3,8 +3,8 @@ package sim
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 )
 
 // A Simulator loads scenarios for a cluster that has the kinds, fakes and controllers of its packs.

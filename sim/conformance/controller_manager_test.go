@@ -12,7 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
 )
 
 // managerControllers are the kube-controller-manager controllers that the simulated cluster has

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/scheduler"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 // lags are the delays by which one watch of a busy server can trail the others.
@@ -46,20 +46,20 @@ func (p *scenarioRun) outcomeAtRealEnd(r *sim.Result, realFailures []string) out
 }
 
 // runWithLag makes the simulated run with one lagging watch. It copies the scenario, which other runs share.
-func (p *scenarioRun) runWithLag(t *testing.T, watch story.InformerClock, lag time.Duration) *sim.Result {
+func (p *scenarioRun) runWithLag(t *testing.T, watch scenario.InformerClock, lag time.Duration) *sim.Result {
 	t.Helper()
 	late, spec := *p.scenario, *p.scenario.Scenario
 	watch.Lag = &lag
-	spec.Informers, late.Scenario = []story.InformerClock{watch}, &spec
+	spec.Informers, late.Scenario = []scenario.InformerClock{watch}, &spec
 	return sim.Run(t, &late, p.variant, sim.Options{Seed: 1})
 }
 
 // watches returns the watches that delivered an event in the simulated run.
-func (p *scenarioRun) watches() []story.InformerClock {
-	var all []story.InformerClock
+func (p *scenarioRun) watches() []scenario.InformerClock {
+	var all []scenario.InformerClock
 	for i := range p.simulated.Trace.Steps {
 		point := p.simulated.Trace.Steps[i].Point
-		watch := story.InformerClock{Process: point.Process, Kind: point.Kind}
+		watch := scenario.InformerClock{Process: point.Process, Kind: point.Kind}
 		if point.Verb == engine.VerbDeliver && !slices.Contains(all, watch) {
 			all = append(all, watch)
 		}
@@ -89,7 +89,7 @@ func (p *scenarioRun) compareLive(t *testing.T, live func() (outcome, error)) (f
 func TestCompareLive(t *testing.T) {
 	p := namedRun(t, "kube-ovn/restart-in-target-ready/none")
 	simulated := outcomeOf(p.simulated)
-	raced := outcomeOf(p.runWithLag(t, story.InformerClock{Process: "kube-ovn-controller", Kind: "Pod"}, 50*time.Millisecond))
+	raced := outcomeOf(p.runWithLag(t, scenario.InformerClock{Process: "kube-ovn-controller", Kind: "Pod"}, 50*time.Millisecond))
 	unknown := raced
 	unknown.failed = []string{"options-hold"}
 	for _, c := range []struct {
@@ -118,7 +118,7 @@ func TestCompareLive(t *testing.T) {
 func TestALagExplainsARealRunThatEndsBeforeItsLastWrites(t *testing.T) {
 	const pod = "Pod default/virt-launcher-vm-#2"
 	p := namedRun(t, "kube-ovn/target-pod-deleted-in-scheduling/wake")
-	raced := p.runWithLag(t, story.InformerClock{Process: scheduler.ProcessName, Kind: "Pod"}, 100*time.Millisecond)
+	raced := p.runWithLag(t, scenario.InformerClock{Process: scheduler.ProcessName, Kind: "Pod"}, 100*time.Millisecond)
 	stopped := p.outcomeAtRealEnd(raced, []string{"migration-ends"})
 	if phases := stopped.phases[pod]; !slices.Equal(phases, []string{"Pending"}) {
 		t.Fatalf("want the unbound pod to be still pending when the real run ends, found the phases %v", phases)

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
 )
 
 // A controlPlane is a real kube-apiserver with its etcd. It serves one run at a time.

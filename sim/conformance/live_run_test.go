@@ -12,9 +12,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
 )
 
 // A liveHost drives a scenario run (simulator.SimulatedCluster) in real time. One goroutine handles everything that

@@ -17,7 +17,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/packs"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/onsi/gomega"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
 )
 
 // TestSandbox is here, and not among the unit tests, because it needs user namespaces as confirm does.

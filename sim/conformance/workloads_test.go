@@ -16,7 +16,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // A workload is a case that changes objects in a namespace of its own. In its YAML, NS is replaced

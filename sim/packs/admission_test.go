@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 )
 
 // refusalOf performs an action on the cluster of some fixtures, after a merge patch of the VMI. It returns the error of

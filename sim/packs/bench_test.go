@@ -21,14 +21,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/migration"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
 // TestMain makes garbage collection as rare as it is when the command runs a pack. For benchmarks
@@ -209,7 +209,7 @@ func floor(t *testing.T, s *run.Story) {
 }
 
 // act performs a timeline event of the two benchmark scenarios.
-func act(t *testing.T, api *apiserver.Server, ev *story.Event) {
+func act(t *testing.T, api *apiserver.Server, ev *scenario.Event) {
 	var err error
 	switch do := ev.Do.(type) {
 	case *event.Apply:

@@ -14,11 +14,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // runElection runs two replicas, each of which creates an object every second while it is the
@@ -55,7 +55,7 @@ func replicated(t *testing.T, lease string) *run.Story {
 	t.Helper()
 	sc := parseScenario(t, "until: 120s\n")
 	sc.Expect = []check.Check{{Name: "one-leads", Demand: &check.LeaderOnly{Lease: lease}}}
-	sc.Controllers = []story.Controller{
+	sc.Controllers = []scenario.Controller{
 		{Name: "ctl", Type: "kube-ovn", Lease: lease}, {Name: "ctl-2", Type: "kube-ovn", Lease: lease},
 	}
 	scenario, err := packs.Simulator().Compile(sc)
@@ -148,7 +148,7 @@ func TestNothingToSteal(t *testing.T) {
 // TestElectionInATree checks that a controller from a source tree may name its Lease.
 func TestElectionInATree(t *testing.T) {
 	sc := parseScenario(t, "until: 10s\n")
-	sc.Controllers = []story.Controller{{Name: "c", Type: run.TypeTree, Lease: "default/c", Pos: story.Pos{File: "x.yaml", Line: 3, Column: 5}}}
+	sc.Controllers = []scenario.Controller{{Name: "c", Type: run.TypeTree, Lease: "default/c", Pos: scenario.Pos{File: "x.yaml", Line: 3, Column: 5}}}
 	if _, err := packs.Simulator().Compile(sc); err != nil {
 		t.Errorf("error %v", err)
 	}

@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/fixtures"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // TestGuideExamplesLoad loads every YAML example in the scenario guide. The first is a complete
@@ -42,7 +42,7 @@ func TestGuideExamplesLoad(t *testing.T) {
 				t.Fatal(err)
 			}
 			files := fstest.MapFS{name + ".yaml": {Data: text}}
-			if _, err := story.Load(files, name+".yaml", pack, packs.Simulator().Catalog()); err != nil {
+			if _, err := scenario.Load(files, name+".yaml", pack, packs.Simulator().Catalog()); err != nil {
 				t.Errorf("%v\n--- of\n%s", err, text)
 			}
 		})

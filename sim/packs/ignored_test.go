@@ -19,14 +19,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/implemented"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovsdbstore"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 func waits(ctx context.Context, _ *agent.Env) error {
@@ -43,7 +43,7 @@ func connects(ctx context.Context, env *agent.Env) error {
 }
 
 // ignoredIn runs a scenario twice with a program in place of its controller, and returns what the simulation ignores.
-func ignoredIn(t *testing.T, s *run.Story, program agent.Program) vacuity.Ignored {
+func ignoredIn(t *testing.T, s *run.Story, program agent.Program) checklint.Ignored {
 	t.Helper()
 	first := simulator.IgnoredInputs(runProgram(t, s, program), true)
 	if diff := cmp.Diff(first, simulator.IgnoredInputs(runProgram(t, s, program), true)); diff != "" {
@@ -53,7 +53,7 @@ func ignoredIn(t *testing.T, s *run.Story, program agent.Program) vacuity.Ignore
 }
 
 // wantWarnings compares each warning, written as "file:line: message", with a subtree of that text.
-func wantWarnings(t *testing.T, got vacuity.Ignored, want ...string) {
+func wantWarnings(t *testing.T, got checklint.Ignored, want ...string) {
 	t.Helper()
 	var lines []string
 	for _, w := range got.Warnings {
@@ -190,7 +190,7 @@ until: 2s`,
 	})
 	catalog := packs.Simulator().Catalog()
 	catalog.Setups = dir
-	parsed, err := story.Load(story.OnDisk(dir), "a.yaml", nil, catalog)
+	parsed, err := scenario.Load(scenario.OnDisk(dir), "a.yaml", nil, catalog)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -214,7 +214,7 @@ func TestIgnoredFieldOfAControllerIsANote(t *testing.T) {
 		}
 		return waits(ctx, env)
 	})
-	want := vacuity.Ignored{Notes: []string{"the fake kubelet does not implement spec.hostNetwork of the kind Pod, which kube-ovn-controller uses"}}
+	want := checklint.Ignored{Notes: []string{"the fake kubelet does not implement spec.hostNetwork of the kind Pod, which kube-ovn-controller uses"}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -7,9 +7,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // machineScenarios loads the scripted scenarios in testdata/machine. They run Deckhouse's VM controller
@@ -22,7 +22,7 @@ func machineScenarios(tb testing.TB) []*run.Story {
 	}
 	var all []*run.Story
 	for _, name := range names {
-		loaded, err := story.Load(os.DirFS("."), name, fixtures.FS, packs.Simulator().Catalog())
+		loaded, err := scenario.Load(os.DirFS("."), name, fixtures.FS, packs.Simulator().Catalog())
 		if err != nil {
 			tb.Fatal(err)
 		}

@@ -8,8 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/scenarios"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/deckhousecheckout"
@@ -17,7 +18,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/packs/internal/ovncheckout"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // All returns the built-in packs. To add one, create its package and list it here.
@@ -37,7 +37,7 @@ var profiles = sync.OnceValue(func() []*operator.Profile {
 
 // Simulator returns the shared simulator with all built-in packs, scenarios and fixtures.
 var Simulator = sync.OnceValue(func() *run.Simulator {
-	library := simulator.Pack{Name: "stories", Library: story.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS, Renames: migrate.RenamesOfPacks()}}
+	library := simulator.Pack{Name: "stories", Library: scenario.Library{Scenarios: scenarios.FS, Fixtures: fixtures.FS, Renames: migrate.RenamesOfPacks()}}
 	s, err := simulator.New(append(All(), library)...)
 	if err != nil {
 		panic("packs: " + err.Error())

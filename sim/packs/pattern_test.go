@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wildcard"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // createConfigMaps watches ConfigMaps, creates three, and reads two. The VMI of the fixture owns the last two.

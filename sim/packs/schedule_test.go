@@ -7,10 +7,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // targetPod returns the name of the step at which Kube-OVN's cache receives the target pod in the
@@ -82,9 +82,9 @@ func TestScheduleMustApply(t *testing.T) {
 
 func TestAnOptionalFaultNeedNotApply(t *testing.T) {
 	loaded := loadScenario(t, "ovn/already-scheduled.yaml")
-	s, scenario := *loaded, *loaded.Scenario
-	s.Scenario = &scenario
-	scenario.Schedule = []story.Fault{{Fault: engine.Fault{Point: "kube-ovn-controller: get Pod default/ghost #1", Effect: fault.Reset(true)}, Optional: true}}
+	s, sc := *loaded, *loaded.Scenario
+	s.Scenario = &sc
+	sc.Schedule = []scenario.Fault{{Fault: engine.Fault{Point: "kube-ovn-controller: get Pod default/ghost #1", Effect: fault.Reset(true)}, Optional: true}}
 	for range 2 {
 		if r := sim.Run(t, &s, "none", sim.Options{}); r.Red() || len(r.Unapplied) != 1 {
 			t.Errorf("expected a run that passes with one unapplied fault, found %q and %s", r.Unapplied, summary(r))

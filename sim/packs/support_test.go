@@ -12,10 +12,10 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // compileScenario compiles a scenario from a standard header and the body that a test provides.
@@ -28,7 +28,7 @@ func compileScenario(t *testing.T, body string) *run.Story {
 	return scenario
 }
 
-func parseScenario(t *testing.T, body string) *story.Scenario {
+func parseScenario(t *testing.T, body string) *scenario.Scenario {
 	t.Helper()
 	text := `apiVersion: vmreplay/v1alpha1
 kind: Scenario
@@ -39,7 +39,7 @@ verdicts:
   green: [none, scheduling-retry, target-pod-retry, both, wake]
 ` + body
 	fsys := fstest.MapFS{"test.yaml": &fstest.MapFile{Data: []byte(text)}}
-	s, err := story.Load(fsys, "test.yaml", fixtures.FS, packs.Simulator().Catalog())
+	s, err := scenario.Load(fsys, "test.yaml", fixtures.FS, packs.Simulator().Catalog())
 	if err != nil {
 		t.Fatal(err)
 	}

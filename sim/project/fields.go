@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
 // A document is a project file that is being read. Its paths are relative to dir.
@@ -26,7 +26,7 @@ type document struct {
 }
 
 func (d *document) file(f *File) syntax.Mapping {
-	return syntax.Mapping{What: "the project", Fields: slices.Concat(d.Header(story.APIVersion, Kind), syntax.Fields{
+	return syntax.Mapping{What: "the project", Fields: slices.Concat(d.Header(scenario.APIVersion, Kind), syntax.Fields{
 		syntax.List(d.Reader, "trees", "the source trees from which controllers are built; a controller in a scenario selects one by name", &f.Trees, d.tree),
 		d.neighbours(&f.Real),
 		d.paths("crds", "files and folders with the CRDs that every scenario installs; by default, the CRDs in the usual folders (such as config/crd) of the only tree, or of the tree that --tree selects", &f.CRDs),
@@ -37,7 +37,7 @@ func (d *document) file(f *File) syntax.Mapping {
 		d.kubernetes(&f.Kubernetes),
 		d.Settings(&f.Settings),
 		operator.AnswersField(d.Reader, d.move.Path(d.dir), &f.Answers),
-	}, story.AroundFields(d.Reader, &f.Around))}
+	}, scenario.AroundFields(d.Reader, &f.Around))}
 }
 
 func (d *document) tree(t *Tree) syntax.Mapping {
@@ -79,7 +79,7 @@ func (d *document) neighbours(to *map[string]string) syntax.Field {
 // program from a source tree can replace.
 func (d *document) replaceable() []string {
 	all := slices.Concat(slices.Sorted(maps.Keys(d.Catalog.Controllers)), d.Catalog.StandIns)
-	return slices.DeleteFunc(all, func(part string) bool { return part == story.TypeTree })
+	return slices.DeleteFunc(all, func(part string) bool { return part == scenario.TypeTree })
 }
 
 // main declares the field that runs a program's unmodified main function.

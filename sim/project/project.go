@@ -12,8 +12,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -42,7 +42,7 @@ type File struct {
 	Kubernetes string
 	// Answers add to what vmreplay try discovers about the operator.
 	Answers operator.List
-	story.Around
+	scenario.Around
 }
 
 // A Tree is a source tree from which a controller is built.
@@ -61,7 +61,7 @@ type Tree struct {
 
 // Find reads the project file in dir or in the nearest folder above it. If there is none, it
 // returns an empty File.
-func Find(dir string, cat story.Catalog) (*File, error) {
+func Find(dir string, cat scenario.Catalog) (*File, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
@@ -101,14 +101,14 @@ func Locate(dir string) (string, error) {
 }
 
 // Load reads one project file. An error is a story.Errors that lists every problem in the file.
-func Load(path string, cat story.Catalog) (*File, error) { return Relocation{}.Load(path, cat) }
+func Load(path string, cat scenario.Catalog) (*File, error) { return Relocation{}.Load(path, cat) }
 
 // Load is like the function Load, but relocates the paths in the file.
-func (move Relocation) Load(path string, cat story.Catalog) (*File, error) {
+func (move Relocation) Load(path string, cat scenario.Catalog) (*File, error) {
 	scope := syntax.NewScope(cat)
 	file := &File{Path: path}
 	dir, name := filepath.Split(path)
-	if r := scope.Open(story.OnDisk(filepath.Clean(dir)), name); r != nil && r.IsA(story.APIVersion, Kind) {
+	if r := scope.Open(scenario.OnDisk(filepath.Clean(dir)), name); r != nil && r.IsA(scenario.APIVersion, Kind) {
 		d := &document{Reader: r, dir: filepath.Clean(dir), move: move, trees: syntax.Names{Sort: "tree"}}
 		r.Read(r.Root, d.file(file))
 		operator.CheckBlanks(r, r.Root)
@@ -121,12 +121,12 @@ func (move Relocation) Load(path string, cat story.Catalog) (*File, error) {
 
 // Under loads the project file at path and layers it over f: the result also has the CRDs, settings
 // and stubs of f, with lower precedence.
-func (f *File) Under(path string, cat story.Catalog) (*File, error) {
+func (f *File) Under(path string, cat scenario.Catalog) (*File, error) {
 	return Relocation{}.Under(f, path, cat)
 }
 
 // Under is like File.Under, but relocates the paths in the file at path.
-func (move Relocation) Under(f *File, path string, cat story.Catalog) (*File, error) {
+func (move Relocation) Under(f *File, path string, cat scenario.Catalog) (*File, error) {
 	over, err := move.Load(path, cat)
 	if err != nil {
 		return nil, err

@@ -10,15 +10,15 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // catalog has the one setting that the tests use.
-var catalog = story.Catalog{Settings: map[string]func(string) error{"scheduler.latency": nil}}
+var catalog = scenario.Catalog{Settings: map[string]func(string) error{"scheduler.latency": nil}}
 
 // enterProject writes a project file and the folders that it names, and changes into one of them.
 func enterProject(t *testing.T, folder, text string) {
@@ -70,7 +70,7 @@ exec: [{command: ls}]
 		Path: "../../vmreplay.yaml", CRDs: []string{"../../crds"}, Scenarios: []string{"../../scenarios"}, Findings: "../../not/yet",
 		Kubernetes: "1.35",
 		Settings:   map[string]string{"scheduler.latency": "5ms"},
-		Around:     story.Around{Stages: []syntax.Name{{Text: "../../crds/stage.yaml"}}, Exec: []story.Exec{{Command: "ls"}}},
+		Around:     scenario.Around{Stages: []syntax.Name{{Text: "../../crds/stage.yaml"}}, Exec: []scenario.Exec{{Command: "ls"}}},
 		Trees: []project.Tree{
 			{Name: "new", Config: tree.Config{
 				Tree: tree.Tree{Dir: "../..", Package: "./cmd"},

@@ -4,13 +4,13 @@ import (
 	"encoding/json"
 	"maps"
 
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
 // Topic returns the description of the file for vmreplay explain.
-func Topic(cat story.Catalog) story.Topic {
-	return story.Topic{
+func Topic(cat scenario.Catalog) scenario.Topic {
+	return scenario.Topic{
 		Name: Name, Family: "file",
 		Text:   `This file holds what commands would otherwise need flags for. Commands find it from any folder of the project, also as vmreplay.yml. Flags override it, and its paths are relative to its folder. Keys that a scenario can also have under given apply to all scenarios; the entries of a scenario take precedence. A controller of type tree runs the tree listed here; if there are several, --tree selects one by name.`,
 		Fields: declaration(cat).Fields[2:], // skips apiVersion and kind
@@ -29,8 +29,8 @@ systems:
 }
 
 // JSONSchema returns the schema of the file, for editors.
-func JSONSchema(cat story.Catalog) []byte {
-	root := syntax.Schema{"$schema": "http://json-schema.org/draft-07/schema#", "title": Name + " " + story.APIVersion}
+func JSONSchema(cat scenario.Catalog) []byte {
+	root := syntax.Schema{"$schema": "http://json-schema.org/draft-07/schema#", "title": Name + " " + scenario.APIVersion}
 	maps.Copy(root, declaration(cat).Schema())
 	text, err := json.MarshalIndent(root, "", "  ")
 	if err != nil {
@@ -40,7 +40,7 @@ func JSONSchema(cat story.Catalog) []byte {
 }
 
 // declaration returns the fields of the file without reading one.
-func declaration(cat story.Catalog) syntax.Mapping {
+func declaration(cat scenario.Catalog) syntax.Mapping {
 	d := &document{Reader: &syntax.Reader{Scope: syntax.NewScope(cat)}}
 	return d.file(&File{})
 }

@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 // A Sketch is an initial project file for programs that run their own main function. Its paths are
@@ -61,7 +61,7 @@ type (
 
 // YAML returns the text of the file.
 func (s *Sketch) YAML() ([]byte, error) {
-	file := sketch{APIVersion: story.APIVersion, Kind: Kind, CRDs: s.CRDs, Scenarios: s.Scenarios, Findings: s.Findings}
+	file := sketch{APIVersion: scenario.APIVersion, Kind: Kind, CRDs: s.CRDs, Scenarios: s.Scenarios, Findings: s.Findings}
 	for _, program := range s.Programs {
 		tree := sketchTree{Name: program.Name, Dir: program.Dir, Package: program.Package, Flags: program.Flags}
 		p := &program.Pod

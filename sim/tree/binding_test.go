@@ -10,10 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A generated starter binding compiles and serves runs without edits, in a source tree that matches
@@ -109,14 +109,14 @@ func TestAsMapsRestrictedVariants(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	adapted, _, err := As(&story.Scenario{
-		Schedule: []story.Fault{{Variants: []string{"both"}}, {Variants: []string{"wake"}}, {}},
+	adapted, _, err := As(&scenario.Scenario{
+		Schedule: []scenario.Fault{{Variants: []string{"both"}}, {Variants: []string{"wake"}}, {}},
 		Expect:   []check.Check{{Name: "fast", Variants: []string{"wake", "both"}}, {Name: "never", Variants: []string{"wake"}}},
 	}, map[string]string{None: "none", All: "both"}, sets, []string{"none", "both", "wake"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff([]story.Fault{{Variants: []string{All}}, {}}, adapted.Schedule); diff != "" {
+	if diff := cmp.Diff([]scenario.Fault{{Variants: []string{All}}, {}}, adapted.Schedule); diff != "" {
 		t.Errorf("faults (-want +found):\n%s", diff)
 	}
 	if len(adapted.Expect) != 1 || !slices.Equal(adapted.Expect[0].Variants, []string{All}) {

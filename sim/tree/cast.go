@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // A Cast is a list of real programs that replace built-in controller models and fake cluster
@@ -41,7 +41,7 @@ func (c *Cast) Add(s *Subject, name, part string, variants, as []string) (err er
 	}
 	for _, o := range others {
 		for _, variant := range slices.Sorted(maps.Keys(a.sets)) {
-			if o.plays == part && part != story.TypeTree && o.sets[variant] != "" {
+			if o.plays == part && part != scenario.TypeTree && o.sets[variant] != "" {
 				return fmt.Errorf("the trees %s and %s both replace %s, variant %s: pass only one of them to --real", o.Name, name, part, variant)
 			}
 		}
@@ -57,9 +57,9 @@ func (a *Actor) setsOf(variants, pairs []string) (map[string]string, error) {
 	case len(variants) == 0 && len(pairs) > 0:
 		return nil, fmt.Errorf("as: the fake %s has no variants: remove `as`; the tree always runs with all its patches", a.plays)
 	case len(variants) == 0 && len(a.Patches) == 0:
-		return map[string]string{story.Alone: None}, nil
+		return map[string]string{scenario.Alone: None}, nil
 	case len(variants) == 0:
-		return map[string]string{story.Alone: All}, nil
+		return map[string]string{scenario.Alone: All}, nil
 	case len(pairs) == 0:
 		return nil, fmt.Errorf("expected a mapping from patch sets to variants of %s, such as as: [none=%s], found nothing", a.plays, variants[0])
 	}
@@ -90,11 +90,11 @@ func (c Cast) Variants(part string) (all []string) {
 
 // Of returns the source tree that replaces a controller when the given variant runs, and its patch
 // set. It returns nil if the built-in model runs.
-func (c Cast) Of(process story.Controller, variant string) (*Actor, string) {
+func (c Cast) Of(process scenario.Controller, variant string) (*Actor, string) {
 	for _, a := range c {
-		if a.plays == story.TypeTree {
+		if a.plays == scenario.TypeTree {
 			if process.Tree == a.Name {
-				return a, a.sets[story.Alone]
+				return a, a.sets[scenario.Alone]
 			}
 			continue
 		}
@@ -141,15 +141,15 @@ func (a *Actor) SetOf(part, variant string, kinds []string) (string, error) {
 
 // Tell describes which controllers are real code and which are built-in models when the given
 // variant runs.
-func (c Cast) Tell(controllers []story.Controller, variant string) string {
+func (c Cast) Tell(controllers []scenario.Controller, variant string) string {
 	var all []string
 	for _, process := range controllers {
 		switch a, set := c.Of(process, variant); {
-		case a == nil && process.Type == story.TypeTree:
+		case a == nil && process.Type == scenario.TypeTree:
 			all = append(all, process.Name+" is the tree "+cmp.Or(process.Tree, "under test"))
 		case a == nil:
 			all = append(all, process.Name+" is a model")
-		case a.plays == story.TypeTree:
+		case a.plays == scenario.TypeTree:
 			all = append(all, process.Name+" is the checkout "+run.SeenFrom(".", a.tree.Dir))
 		case len(a.Patches) == 0:
 			all = append(all, process.Name+" is the tree "+a.Name)
@@ -157,7 +157,7 @@ func (c Cast) Tell(controllers []story.Controller, variant string) string {
 			all = append(all, process.Name+" is the tree "+a.Name+" with the patch set "+set)
 		}
 	}
-	if !slices.ContainsFunc(c, func(a *Actor) bool { return a.plays != story.TypeTree }) { // the variant selects no tree
+	if !slices.ContainsFunc(c, func(a *Actor) bool { return a.plays != scenario.TypeTree }) { // the variant selects no tree
 		return strings.Join(all, ", ")
 	}
 	return variant + ": " + strings.Join(all, ", ")
@@ -165,7 +165,7 @@ func (c Cast) Tell(controllers []story.Controller, variant string) string {
 
 // Serves checks that the source trees have programs for the controllers that they replace, as far
 // as that is known before the build.
-func (c Cast) Serves(controllers []story.Controller, variant string) error {
+func (c Cast) Serves(controllers []scenario.Controller, variant string) error {
 	var errs []error
 	for _, process := range controllers {
 		if a, _ := c.Of(process, variant); a != nil {
@@ -178,7 +178,7 @@ func (c Cast) Serves(controllers []story.Controller, variant string) error {
 
 // program returns the name of the source tree's program for a process. If there is only one
 // program, it is used whatever its name.
-func (a *Actor) program(process story.Controller) (string, error) {
+func (a *Actor) program(process scenario.Controller) (string, error) {
 	if process.Lease != "" && !process.ElectsItself() && !a.Elects() {
 		return "", fmt.Errorf("%s: %s elects a leader, but the binding of the tree %s does not: call election.Of(program) or env.Lease() in the binding", process.Pos, process.Name, a.Name)
 	}
@@ -190,7 +190,7 @@ func (a *Actor) program(process story.Controller) (string, error) {
 
 // Ensemble builds the binaries that a run of the given variant needs, and assigns each controller
 // to the binary of its source tree.
-func (c Cast) Ensemble(controllers []story.Controller, variant string) (*coordinator.Ensemble, error) {
+func (c Cast) Ensemble(controllers []scenario.Controller, variant string) (*coordinator.Ensemble, error) {
 	e := &coordinator.Ensemble{Roles: map[string]coordinator.Role{}}
 	for _, process := range controllers {
 		a, set := c.Of(process, variant)

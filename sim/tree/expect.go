@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 // Expect returns a copy of a scenario with an explicit expected verdict (the checks that fail) for
@@ -19,7 +19,7 @@ import (
 // So a scenario names the patch that fixes it once, however many other patches there are. A name
 // that is not a set of the patch series is an error. Without a series, the source tree counts as
 // lacking every patch that the file names.
-func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, error) {
+func Expect(sc *scenario.Scenario, series []Patch, sets []Set) (*scenario.Scenario, error) {
 	if len(series) == 0 {
 		series = namedPatches(sc)
 		sets = slices.Clone(sets)
@@ -56,7 +56,7 @@ func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, er
 	for i, f := range sc.Schedule {
 		out.Schedule[i].Variants = withAliases(f.Variants, series, sets)
 	}
-	out.Verdicts = story.Verdicts{Pos: sc.Verdicts.Pos}
+	out.Verdicts = scenario.Verdicts{Pos: sc.Verdicts.Pos}
 	for _, set := range sets {
 		checks, ok := named[set.id()]
 		if !ok {
@@ -66,7 +66,7 @@ func Expect(sc *story.Scenario, series []Patch, sets []Set) (*story.Scenario, er
 			out.Verdicts.Green = append(out.Verdicts.Green, set.Name)
 			continue
 		}
-		out.Verdicts.Red = append(out.Verdicts.Red, story.Red{Variant: set.Name, Checks: checks, Pos: sc.Verdicts.Pos})
+		out.Verdicts.Red = append(out.Verdicts.Red, scenario.Red{Variant: set.Name, Checks: checks, Pos: sc.Verdicts.Pos})
 	}
 	return &out, nil
 }
@@ -85,7 +85,7 @@ func withAliases(names []string, series []Patch, sets []Set) []string {
 }
 
 // namedPatches returns the patches that a scenario's expected verdicts mention.
-func namedPatches(sc *story.Scenario) []Patch {
+func namedPatches(sc *scenario.Scenario) []Patch {
 	names := slices.Clone(sc.Verdicts.Green)
 	for _, r := range sc.Verdicts.Red {
 		names = append(names, r.Variant)

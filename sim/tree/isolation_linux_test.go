@@ -22,8 +22,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // A machine holds the scratch files and loopback listeners that testdata/reaching tries to reach.
@@ -245,7 +245,7 @@ func isFileAt(path string) bool {
 func logOf(t *testing.T, s *Subject, programs isolation.Programs) []string {
 	t.Helper()
 	var engine podEngine
-	controller := story.Controller{Name: "p", Type: story.TypeTree, Program: discover.ProgramName, StartedPrograms: string(programs)}
+	controller := scenario.Controller{Name: "p", Type: scenario.TypeTree, Program: discover.ProgramName, StartedPrograms: string(programs)}
 	if report := s.Runner(None, controller)(func(time.Time) protocol.Engine { return &engine }, bubble.Options{}); !report.Clean() || len(engine.log) == 0 {
 		t.Fatalf("want a clean run, got %+v and %q", report, engine.log)
 	}

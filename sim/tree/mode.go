@@ -7,13 +7,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
 )
 
 // remoteOf returns the child processes that run a controller with a patch set. A controller with
 // arguments, variables or restrictions of its own gets separate children of the same binary.
-func (s *Subject) remoteOf(c story.Controller, set string) *coordinator.Remote {
+func (s *Subject) remoteOf(c scenario.Controller, set string) *coordinator.Remote {
 	plain := s.remotes[set]
 	var variables []string
 	if c.Mode != nil {
@@ -34,7 +34,7 @@ func (s *Subject) remoteOf(c story.Controller, set string) *coordinator.Remote {
 }
 
 // checkMode fails if a controller gets arguments or variables that its program cannot receive.
-func (s *Subject) checkMode(c story.Controller, timeline []story.Event) error {
+func (s *Subject) checkMode(c scenario.Controller, timeline []scenario.Event) error {
 	const refusal = "%s: args and env: expected a tree that runs a main function, found the binding %s: configure the controller there"
 	if s.binding.RunsMain {
 		return nil

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build/binding"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
 )
 
 func TestOnlyAMainFunctionRestartsWithOtherArguments(t *testing.T) {
@@ -24,9 +24,9 @@ func TestOnlyAMainFunctionRestartsWithOtherArguments(t *testing.T) {
 		"a main function": {restart: event.Restart{Process: "p", Args: args}, runsMain: true},
 	} {
 		s := &Subject{binding: &binding.BindingFile{Path: "b_test.go", RunsMain: c.runsMain}}
-		err := s.Serves(&story.Scenario{
-			Controllers: []story.Controller{{Name: "p", Type: story.TypeTree}},
-			Timeline:    []story.Event{{Do: &c.restart, Pos: story.Pos{File: "a.yaml", Line: 7, Column: 3}}},
+		err := s.Serves(&scenario.Scenario{
+			Controllers: []scenario.Controller{{Name: "p", Type: scenario.TypeTree}},
+			Timeline:    []scenario.Event{{Do: &c.restart, Pos: scenario.Pos{File: "a.yaml", Line: 7, Column: 3}}},
 		})
 		switch {
 		case c.isRefused && !strings.HasPrefix(fmt.Sprint(err), refusal):

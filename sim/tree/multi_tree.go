@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 // A companion is an additional source tree whose controllers take part in the runs, built with one
@@ -123,7 +123,7 @@ func (s *Subject) RunBeside(cast Cast) error {
 }
 
 // actorOf returns the member of the cast that runs a controller, with its patch set, or nil.
-func (s *Subject) actorOf(c story.Controller) (*Actor, string) {
+func (s *Subject) actorOf(c scenario.Controller) (*Actor, string) {
 	if c.Variant == "" {
 		return nil, ""
 	}
@@ -132,11 +132,11 @@ func (s *Subject) actorOf(c story.Controller) (*Actor, string) {
 
 // treeOf returns the source tree and patch set that provide a controller, in a run of the given
 // set.
-func (s *Subject) treeOf(c story.Controller, set string) (*Subject, string) {
+func (s *Subject) treeOf(c scenario.Controller, set string) (*Subject, string) {
 	if a, own := s.actorOf(c); a != nil {
 		return a.Subject, own
 	}
-	if o := s.companion(c.Tree, c.Variant); o != nil && c.Type == story.TypeTree {
+	if o := s.companion(c.Tree, c.Variant); o != nil && c.Type == scenario.TypeTree {
 		return o.Subject, o.set
 	}
 	return s, set
@@ -144,7 +144,7 @@ func (s *Subject) treeOf(c story.Controller, set string) (*Subject, string) {
 
 // ensemble assigns each of a scenario's controllers to the binary of its source tree. Built-in
 // controllers run in this process.
-func (s *Subject) ensemble(set string, controllers []story.Controller) *coordinator.Ensemble {
+func (s *Subject) ensemble(set string, controllers []scenario.Controller) *coordinator.Ensemble {
 	e := &coordinator.Ensemble{Remotes: []*coordinator.Remote{s.remotes[set]}, Roles: map[string]coordinator.Role{}}
 	for _, c := range controllers {
 		if a, _ := s.actorOf(c); a != nil {
@@ -160,7 +160,7 @@ func (s *Subject) ensemble(set string, controllers []story.Controller) *coordina
 }
 
 // numberReplicas numbers the processes of an ensemble that compete for the same Lease in their own code.
-func numberReplicas(e *coordinator.Ensemble, controllers []story.Controller) {
+func numberReplicas(e *coordinator.Ensemble, controllers []scenario.Controller) {
 	replicas := map[string]int{} // by Lease
 	for _, c := range controllers {
 		if role, isReal := e.Roles[c.Name]; isReal && c.ElectsItself() {
@@ -171,7 +171,7 @@ func numberReplicas(e *coordinator.Ensemble, controllers []story.Controller) {
 	}
 }
 
-func (s *Subject) role(c story.Controller, set string) coordinator.Role {
+func (s *Subject) role(c scenario.Controller, set string) coordinator.Role {
 	return coordinator.Role{Remote: s.remoteOf(c, set), Program: cmp.Or(c.Program, c.Name), Lease: c.Lease}
 }
 
@@ -181,24 +181,24 @@ func (s *Subject) Elects() bool { return s.binding.Elects }
 
 // Runner returns the function, for simulator.Options, that runs a scenario's controllers with a patch
 // set. The set must have been built.
-func (s *Subject) Runner(set string, controllers ...story.Controller) func(func(time.Time) protocol.Engine, bubble.Options) protocol.Report {
+func (s *Subject) Runner(set string, controllers ...scenario.Controller) func(func(time.Time) protocol.Engine, bubble.Options) protocol.Report {
 	return s.ensemble(set, controllers).Run
 }
 
 // Alone is like Runner, but each run gets fresh processes.
-func (s *Subject) Alone(set string, controllers ...story.Controller) func(func(time.Time) protocol.Engine, bubble.Options) protocol.Report {
+func (s *Subject) Alone(set string, controllers ...scenario.Controller) func(func(time.Time) protocol.Engine, bubble.Options) protocol.Report {
 	e := s.ensemble(set, controllers)
 	e.Alone = true
 	return e.Run
 }
 
 // isBuiltIn reports whether a controller is a built-in one that no source tree replaces.
-func isBuiltIn(c story.Controller) bool { return c.Type != story.TypeTree && c.Variant != "" }
+func isBuiltIn(c scenario.Controller) bool { return c.Type != scenario.TypeTree && c.Variant != "" }
 
 // Serves checks that there is a program for each of a scenario's controllers that comes from a
 // source tree. Program names that are not literals in the binding can be checked only after the
 // build.
-func (s *Subject) Serves(sc *story.Scenario) error {
+func (s *Subject) Serves(sc *scenario.Scenario) error {
 	var errs []error
 	for _, c := range sc.Controllers {
 		if a, _ := s.actorOf(c); a != nil || isBuiltIn(c) { // Cast.Serves checks the actors
@@ -210,7 +210,7 @@ func (s *Subject) Serves(sc *story.Scenario) error {
 	return errors.Join(errs...)
 }
 
-func (s *Subject) serves(c story.Controller) error {
+func (s *Subject) serves(c scenario.Controller) error {
 	programs, err := s.programs()
 	if name := cmp.Or(c.Program, c.Name); programs != nil && !slices.Contains(programs, name) {
 		return fmt.Errorf("%s: expected a process that %s serves (%s), found %q: to give a process another name, set its program, as in {name: %s, program: %s}",

@@ -10,9 +10,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // observedBinding calls First where statement coverage would miss it. Second is called before any run.
@@ -66,7 +66,7 @@ func buildAll(t *testing.T, c Config) *Subject {
 
 func observe(s *Subject, program string) (sameRuns []string) {
 	return s.Observe(program, All, func(observed *Subject) {
-		run := observed.Runner(All, story.Controller{Name: "p", Program: program, Type: story.TypeTree})
+		run := observed.Runner(All, scenario.Controller{Name: "p", Program: program, Type: scenario.TypeTree})
 		run(func(time.Time) protocol.Engine { return &noteEngine{} }, bubble.Options{})
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 // ErrNoMain means that a controller cannot be built as an ordinary program.
@@ -20,7 +20,7 @@ type Ordinary struct {
 }
 
 // BuildOrdinary builds the program of a controller with a patch set, or finds it in the cache.
-func (s *Subject) BuildOrdinary(c story.Controller, setName string) (*Ordinary, error) {
+func (s *Subject) BuildOrdinary(c scenario.Controller, setName string) (*Ordinary, error) {
 	from, setName := s.treeOf(c, setName)
 	switch {
 	case isBuiltIn(c):

@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 var three = []Patch{{Name: "a", Path: "1-a.diff"}, {Name: "b", Path: "2-b.diff"}, {Name: "c", Path: "3-c.diff"}}
@@ -49,13 +49,13 @@ func TestSets(t *testing.T) {
 }
 
 // expected returns the checks that each patch set is expected to fail.
-func expected(t *testing.T, v story.Verdicts) map[string][]string {
+func expected(t *testing.T, v scenario.Verdicts) map[string][]string {
 	t.Helper()
 	sets, err := Sets(three, Kinds())
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := Expect(&story.Scenario{Verdicts: v}, three, sets)
+	s, err := Expect(&scenario.Scenario{Verdicts: v}, three, sets)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -73,15 +73,15 @@ func TestExpect(t *testing.T) {
 	x, y := []string{"x"}, []string{"y"}
 	tests := []struct {
 		name     string
-		verdicts story.Verdicts
+		verdicts scenario.Verdicts
 		want     map[string][]string
 	}{
-		{"nothing is red", story.Verdicts{Green: []string{"all", "none"}}, map[string][]string{}},
-		{"one owner", story.Verdicts{Red: []story.Red{{Variant: "without-a", Checks: x}}},
+		{"nothing is red", scenario.Verdicts{Green: []string{"all", "none"}}, map[string][]string{}},
+		{"one owner", scenario.Verdicts{Red: []scenario.Red{{Variant: "without-a", Checks: x}}},
 			map[string][]string{"none": x, "only-b": x, "only-c": x, "without-a": x}},
-		{"two owners", story.Verdicts{Red: []story.Red{{Variant: "without-a", Checks: x}, {Variant: "without-b", Checks: y}}},
+		{"two owners", scenario.Verdicts{Red: []scenario.Red{{Variant: "without-a", Checks: x}, {Variant: "without-b", Checks: y}}},
 			map[string][]string{"none": {"x", "y"}, "only-a": y, "only-b": x, "only-c": {"x", "y"}, "without-a": x, "without-b": y}},
-		{"a set that is named wins", story.Verdicts{Green: []string{"only-b"}, Red: []story.Red{{Variant: "without-a", Checks: x}, {Variant: "none", Checks: y}}},
+		{"a set that is named wins", scenario.Verdicts{Green: []string{"only-b"}, Red: []scenario.Red{{Variant: "without-a", Checks: x}, {Variant: "none", Checks: y}}},
 			map[string][]string{"none": y, "only-c": x, "without-a": x}},
 	}
 	for _, test := range tests {
@@ -91,11 +91,11 @@ func TestExpect(t *testing.T) {
 			}
 		})
 	}
-	bare, err := Expect(&story.Scenario{Verdicts: story.Verdicts{Green: []string{"only-b"}, Red: []story.Red{{Variant: "without-a", Checks: x}}}}, nil, []Set{{Name: None}})
+	bare, err := Expect(&scenario.Scenario{Verdicts: scenario.Verdicts{Green: []string{"only-b"}, Red: []scenario.Red{{Variant: "without-a", Checks: x}}}}, nil, []Set{{Name: None}})
 	if err != nil || len(bare.Verdicts.Red) != 1 || bare.Verdicts.Red[0].Variant != None {
 		t.Errorf("without a series: got %+v, %v, want none red", bare, err)
 	}
-	_, err = Expect(&story.Scenario{Verdicts: story.Verdicts{Red: []story.Red{{Variant: "without-aa", Pos: story.Pos{File: "s.yaml", Line: 7, Column: 5}}}}}, three, nil)
+	_, err = Expect(&scenario.Scenario{Verdicts: scenario.Verdicts{Red: []scenario.Red{{Variant: "without-aa", Pos: scenario.Pos{File: "s.yaml", Line: 7, Column: 5}}}}}, three, nil)
 	if err == nil || !strings.Contains(err.Error(), `s.yaml:7:5: unknown patch set "without-aa" (did you mean "without-a"?)`) {
 		t.Errorf("got %v", err)
 	}

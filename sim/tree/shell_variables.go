@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
 // takeShellVariables returns the pod without the variables whose values come from the shell. The children inherit those,
@@ -34,7 +34,7 @@ func (s *Subject) takeShellVariables(pod agent.Pod) (agent.Pod, error) {
 
 // checkShellVariables fails if the shell lacks a variable that a scenario takes from it for a controller. It also has the
 // credentials of the controller's modes masked.
-func checkShellVariables(c story.Controller, timeline []story.Event) error {
+func checkShellVariables(c scenario.Controller, timeline []scenario.Event) error {
 	var modes []agent.Mode
 	if c.Mode != nil {
 		modes = append(modes, agent.Mode(*c.Mode))

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // ParseAs parses "SET=VARIANT" pairs. Each says that with that patch set, the source tree behaves
@@ -31,7 +31,7 @@ func ParseAs(series []Patch, pairs []string) (map[string]string, error) {
 // patch set is expected to behave like the variant that the map as gives for it. As also returns
 // the sets that are mapped. variants are the variants of the scenario's controller; a mapping to
 // any other is an error.
-func As(sc *story.Scenario, as map[string]string, sets []Set, variants []string) (*story.Scenario, []Set, error) {
+func As(sc *scenario.Scenario, as map[string]string, sets []Set, variants []string) (*scenario.Scenario, []Set, error) {
 	var mapped []Set
 	variantOf := map[string]string{} // patch set -> variant
 	for _, set := range sets {
@@ -47,14 +47,14 @@ func As(sc *story.Scenario, as map[string]string, sets []Set, variants []string)
 	out := *sc
 	out.Verdicts = verdictsAs(sc, mapped, variantOf)
 	out.Expect = restrictToSets(sc.Expect, func(c *check.Check) *[]string { return &c.Variants }, mapped, variantOf)
-	out.Schedule = restrictToSets(sc.Schedule, func(f *story.Fault) *[]string { return &f.Variants }, mapped, variantOf)
+	out.Schedule = restrictToSets(sc.Schedule, func(f *scenario.Fault) *[]string { return &f.Variants }, mapped, variantOf)
 	return &out, mapped, nil
 }
 
-func verdictsAs(sc *story.Scenario, sets []Set, variantOf map[string]string) story.Verdicts {
-	v := story.Verdicts{Pos: sc.Verdicts.Pos}
+func verdictsAs(sc *scenario.Scenario, sets []Set, variantOf map[string]string) scenario.Verdicts {
+	v := scenario.Verdicts{Pos: sc.Verdicts.Pos}
 	for _, set := range sets {
-		i := slices.IndexFunc(sc.Verdicts.Red, func(r story.Red) bool { return r.Variant == variantOf[set.Name] })
+		i := slices.IndexFunc(sc.Verdicts.Red, func(r scenario.Red) bool { return r.Variant == variantOf[set.Name] })
 		if i < 0 {
 			v.Green = append(v.Green, set.Name)
 			continue

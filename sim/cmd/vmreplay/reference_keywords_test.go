@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
 // namesOnly has the families whose members all have a similar text. The page has one introduction and their names.
@@ -21,7 +21,7 @@ var namesOnly = map[string]string{
 }
 
 // scenarioPage is an overview of the language. It leaves the details of each keyword to vmreplay explain.
-func scenarioPage(topics []story.Topic) string {
+func scenarioPage(topics []scenario.Topic) string {
 	var b strings.Builder
 	b.WriteString("# Scenario reference\n\nThis page lists every keyword of a scenario, with its purpose. " +
 		"**`vmreplay explain KEYWORD` prints the full rules of a keyword, its fields and an example**, and `vmreplay explain --all` prints them all as Markdown.\n" +
@@ -52,21 +52,21 @@ func scenarioPage(topics []story.Topic) string {
 // members below one example.
 var listedAlike = map[string]struct {
 	introduction string
-	isAlike      func(story.Topic) bool
+	isAlike      func(scenario.Topic) bool
 }{
 	"check": {
 		"### Oracles\n\nThese checks [need no specification](oracles.md), and are all written as in this example:",
-		func(topic story.Topic) bool { return slices.Equal(fieldNames(topic), []string{"ignore", "strict"}) },
+		func(topic scenario.Topic) bool { return slices.Equal(fieldNames(topic), []string{"ignore", "strict"}) },
 	},
 	"fault": {
 		"Each entry of [`schedule`](#schedule) has a decision point and one fault, as in this example:",
-		func(story.Topic) bool { return true },
+		func(scenario.Topic) bool { return true },
 	},
 }
 
-func writeFamily(b *strings.Builder, family, all []story.Topic) {
+func writeFamily(b *strings.Builder, family, all []scenario.Topic) {
 	list, hasList := listedAlike[family[0].Family]
-	var alike []story.Topic
+	var alike []scenario.Topic
 	for _, topic := range family {
 		if hasList && list.isAlike(topic) {
 			alike = append(alike, topic)
@@ -84,7 +84,7 @@ func writeFamily(b *strings.Builder, family, all []story.Topic) {
 }
 
 // byFamily groups consecutive topics of one family.
-func byFamily(topics []story.Topic) (families [][]story.Topic) {
+func byFamily(topics []scenario.Topic) (families [][]scenario.Topic) {
 	for i, topic := range topics {
 		if i == 0 || topic.Family != topics[i-1].Family {
 			families = append(families, nil)
@@ -95,7 +95,7 @@ func byFamily(topics []story.Topic) (families [][]story.Topic) {
 	return families
 }
 
-func writeKeyword(b *strings.Builder, topic story.Topic, all []story.Topic) {
+func writeKeyword(b *strings.Builder, topic scenario.Topic, all []scenario.Topic) {
 	fmt.Fprintf(b, "\n### %s\n\n%s\n", topic.Name, purpose(topic.Text))
 	if topic.Name == "given" { // most of its fields have no section of their own
 		writeKeys(b, topic.Fields, all, "")
@@ -120,7 +120,7 @@ func purpose(text string) string {
 
 // fieldNames returns the fields of a keyword. An event, a check or a fault has itself as its first field,
 // which stands for the fields inside it.
-func fieldNames(topic story.Topic) (names []string) {
+func fieldNames(topic scenario.Topic) (names []string) {
 	for _, f := range topic.Fields {
 		if f.Name != topic.Name {
 			names = append(names, f.Name)
@@ -132,7 +132,7 @@ func fieldNames(topic story.Topic) (names []string) {
 }
 
 // projectPage describes the keys of vmreplay.yaml, and links those that a scenario has too.
-func projectPage(topic story.Topic, scenarioTopics []story.Topic) string {
+func projectPage(topic scenario.Topic, scenarioTopics []scenario.Topic) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n[`vmreplay init`](../guides/ci.md#setting-up) writes this file for an operator.\n\n%s\n", topic.Name, strings.TrimSpace(topic.Text))
 	writeKeys(&b, topic.Fields, scenarioTopics, "scenario.md")
@@ -141,11 +141,11 @@ func projectPage(topic story.Topic, scenarioTopics []story.Topic) string {
 }
 
 // writeKeys lists fields. A field that is a part of a scenario gets a link to its section in page instead of its own fields.
-func writeKeys(b *strings.Builder, fields syntax.Fields, scenarioTopics []story.Topic, page string) {
+func writeKeys(b *strings.Builder, fields syntax.Fields, scenarioTopics []scenario.Topic, page string) {
 	b.WriteString("\n")
 	var linked []string
 	for _, f := range fields {
-		hasSection := slices.ContainsFunc(scenarioTopics, func(topic story.Topic) bool { return topic.Family == story.Part && topic.Name == f.Name })
+		hasSection := slices.ContainsFunc(scenarioTopics, func(topic scenario.Topic) bool { return topic.Family == scenario.Part && topic.Name == f.Name })
 		if hasSection {
 			linked = append(linked, fmt.Sprintf("[`%s`](%s#%s)", f.Name, page, strings.ToLower(f.Name)))
 		} else {

@@ -13,9 +13,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 var updateReference = flag.Bool("update", false, "rewrite the pages in docs/reference")
@@ -25,7 +25,7 @@ const regenerateReference = "go test ./sim/cmd/vmreplay -run TestReferencePages 
 // The pages in docs/reference match the commands and the declarations of the file formats.
 func TestReferencePages(t *testing.T) {
 	topics := command.Topics(packs.Simulator())
-	i := slices.IndexFunc(topics, func(topic story.Topic) bool { return topic.Name == project.Name })
+	i := slices.IndexFunc(topics, func(topic scenario.Topic) bool { return topic.Name == project.Name })
 	if i < 0 {
 		t.Fatalf("expected a topic for %s, found none", project.Name)
 	}

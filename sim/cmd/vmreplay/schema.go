@@ -9,17 +9,17 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // schemas maps the arguments of vmreplay schema to their JSON schemas.
 var schemas = map[string]func() []byte{
-	"scenario": func() []byte { return story.JSONSchema(packs.Simulator().Catalog()) },
+	"scenario": func() []byte { return scenario.JSONSchema(packs.Simulator().Catalog()) },
 	"project":  func() []byte { return project.JSONSchema(packs.Simulator().Catalog()) },
 	"results":  report.JSONSchema,
 	"matrix":   report.MatrixSchema,

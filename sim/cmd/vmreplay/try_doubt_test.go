@@ -11,10 +11,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // newDialingRepository returns the fixture with a call that no stub can answer. The operator makes the call when the
@@ -142,7 +142,7 @@ func TestTryDoubtsAHotLoopThatNeedsConstantLag(t *testing.T) {
 
 func TestAHotLoopIsDoubtfulOnlyIfItNeedsConstantLag(t *testing.T) {
 	widget := objects.Parse("", []byte("{apiVersion: operator.example/v1, kind: Widget, metadata: {name: example}}"))[0]
-	run := &run.Result{Story: &run.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}}
+	run := &run.Result{Story: &run.Story{Scenario: &scenario.Scenario{}}, Trace: &engine.Trace{}}
 	reference := doubt.Assess(doubt.SampleSetting{Operator: &discover.Operator{}, Sample: &discover.Sample{RepositoryObject: widget}, Guesses: &setup.Guesses{}}, run)
 	for needsTiming, want := range map[bool]doubt.Doubt{
 		false: {},

@@ -5,17 +5,17 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // columns is the width to which explanations are wrapped.
 const columns = 100
 
 // describeTopic renders a topic for a terminal.
-func describeTopic(t story.Topic) string {
+func describeTopic(t scenario.Topic) string {
 	var b strings.Builder
 	article := "a"
 	if strings.IndexAny(t.Family, "aeiou") == 0 {
@@ -57,7 +57,7 @@ func indented(text, indent string) string {
 }
 
 // fieldsCalled explains every field with the given name, and names the topic that it belongs to.
-func fieldsCalled(all []story.Topic, name string) []string {
+func fieldsCalled(all []scenario.Topic, name string) []string {
 	var texts []string
 	for _, t := range all {
 		for f := range t.Fields.Deep() {
@@ -74,7 +74,7 @@ func fieldsCalled(all []story.Topic, name string) []string {
 }
 
 // ListKeywords returns the names of the topics, grouped by family.
-func ListKeywords(all []story.Topic) string {
+func ListKeywords(all []scenario.Topic) string {
 	var b strings.Builder
 	family := ""
 	for _, t := range all {
@@ -98,7 +98,7 @@ func plural(family string) string {
 }
 
 // ReferenceMarkdown renders the topics as a reference page.
-func ReferenceMarkdown(all []story.Topic) string {
+func ReferenceMarkdown(all []scenario.Topic) string {
 	var b strings.Builder
 	b.WriteString("# Scenario reference\n\nThis page is the output of `vmreplay explain --all`.\n")
 	family := ""

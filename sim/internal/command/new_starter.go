@@ -16,13 +16,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // ErrNoOperator means that the folder is not the repository of an operator.
@@ -81,7 +81,7 @@ func warnIfUnlisted(p *pipeline.Pipeline, file string) {
 		entries = append(entries, strconv.Quote(run.SeenFrom(filepath.Dir(path), entry)))
 	}
 	if own.Path == "" {
-		lines = []string{"apiVersion: " + story.APIVersion, "kind: Project"}
+		lines = []string{"apiVersion: " + scenario.APIVersion, "kind: Project"}
 	}
 	p.Log.Notify(render.Warning, "run and diff leave out "+file+" unless you name it; to include it, write in "+path+":",
 		append(lines, "scenarios: ["+strings.Join(entries, ", ")+"]")...)

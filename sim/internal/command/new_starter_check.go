@@ -11,8 +11,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/expr"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 )
 
 // A milestone is a condition that the operator has made true at some time.
@@ -23,7 +23,7 @@ type milestone struct {
 
 // An observation holds what the operator did for a sample.
 type observation struct {
-	catalog story.Catalog
+	catalog scenario.Catalog
 	sample  engine.Ref
 
 	// children are expressions for the objects that the operator created after the sample.

@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 //go:embed new_starter.yaml.txt
@@ -37,7 +37,7 @@ func (d *draft) render(name string) ([]byte, error) {
 		return nil, err
 	}
 	sample := d.Setups().Sample(d.kind)
-	i := slices.IndexFunc(cat.Kinds, func(k story.Kind) bool {
+	i := slices.IndexFunc(cat.Kinds, func(k scenario.Kind) bool {
 		return k.Kind == d.kind && (sample == nil || k.Served[0].Group == sample.GroupVersionKind().Group)
 	})
 	if i < 0 {
@@ -75,7 +75,7 @@ func (d *draft) render(name string) ([]byte, error) {
 }
 
 // catalog returns the kinds that the scenario will have.
-func (d *draft) catalog() (story.Catalog, error) {
+func (d *draft) catalog() (scenario.Catalog, error) {
 	if d.attempt.Result != nil {
 		return d.attempt.Result.Story.Simulator().Catalog(), nil
 	}

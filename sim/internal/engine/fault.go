@@ -34,7 +34,7 @@ func (f *Fault) Verb() string {
 }
 
 // An Effect is what a fault does to a request, watch event or other decision, such as failing it.
-// It must be comparable, and accesses the run only through the Decision. Package sim/story/fault
+// It must be comparable, and accesses the run only through the Decision. Package sim/internal/scenario/fault
 // defines all effects.
 type Effect interface {
 	// Apply wraps the decision like middleware: it carries it out now, later or never, and returns

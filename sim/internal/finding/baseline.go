@@ -8,8 +8,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
 // Known is an entry of a baseline file: a finding that a search reports but does not fail for.
@@ -41,8 +41,8 @@ func ReadBaseline(path string) (all []Known, err error) {
 	scope := syntax.NewScope(syntax.Catalog{})
 	seen := map[[2]string]syntax.Pos{}
 	dir, name := filepath.Split(path)
-	if r := scope.Open(story.OnDisk(filepath.Clean(dir)), name); r != nil && !isNewer(r) && r.IsA(story.APIVersion, "Baseline") {
-		r.Read(r.Root, syntax.Mapping{What: "the baseline", Fields: append(r.Header(story.APIVersion, "Baseline"),
+	if r := scope.Open(scenario.OnDisk(filepath.Clean(dir)), name); r != nil && !isNewer(r) && r.IsA(scenario.APIVersion, "Baseline") {
+		r.Read(r.Root, syntax.Mapping{What: "the baseline", Fields: append(r.Header(scenario.APIVersion, "Baseline"),
 			syntax.List(r, "causes", "the accepted findings", &all, func(k *Known) syntax.Mapping { return k.read(r, seen) }).Needed(),
 		)})
 	}
@@ -55,10 +55,10 @@ func isNewer(r *syntax.Reader) bool {
 		return false
 	}
 	n := r.Field(r.Root, "apiVersion")
-	if n == nil || n.Value == story.APIVersion || !strings.HasPrefix(n.Value, "vmreplay/v") {
+	if n == nil || n.Value == scenario.APIVersion || !strings.HasPrefix(n.Value, "vmreplay/v") {
 		return false
 	}
-	r.Errorf(r.Pos(n), "expected apiVersion: %s, found %s: a newer release wrote this baseline; upgrade vmreplay", story.APIVersion, n.Value)
+	r.Errorf(r.Pos(n), "expected apiVersion: %s, found %s: a newer release wrote this baseline; upgrade vmreplay", scenario.APIVersion, n.Value)
 	return true
 }
 

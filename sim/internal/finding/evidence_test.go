@@ -10,10 +10,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // The runs of a search do not record the path through the code. Only the run of the diagnosis ties the marked line to a key.
@@ -25,7 +25,7 @@ func TestASearchedFailureNamesTheKeyThatTheMarkedLineDrops(t *testing.T) {
 			n.Process, n.Source, n.Key = "operator", "migrations", "default/move"
 			trace.Notes = append(trace.Notes, n)
 		}
-		scenario := &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}
+		scenario := &scenario.Scenario{Controllers: []scenario.Controller{{Name: "operator"}}}
 		return &run.Result{Story: &run.Story{Scenario: scenario}, Trace: trace, Checks: []check.Result{{Name: "moved", OK: ok, At: time.Minute}}}
 	}
 	f := New(&Evidence{

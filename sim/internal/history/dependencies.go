@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 )
 
 // dependenciesOf returns the objects that a sample may need, those that it names first. It leaves out what the

@@ -5,10 +5,10 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/expr"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 )
 
 // ReplicaNames are the operator's processes in a scenario with two replicas.
@@ -36,7 +36,7 @@ func (s *Scenario) Replicated(lease string, kinds []string, known []expr.Kind) *
 // settings returns given.settings. As in a production cluster, the API server has several replicas
 // and answers in protobuf, and the operator's client-go decides whether to stream its lists.
 func (s *Scenario) settings() map[string]any {
-	settings := map[string]any{story.FrontEnds: 2, story.StreamedLists: true, simulator.ProtobufSetting: true}
+	settings := map[string]any{scenario.FrontEnds: 2, scenario.StreamedLists: true, simulator.ProtobufSetting: true}
 	if s.Election != nil || s.Period > 0 { // the checks of an election and of a cron schedule depend on punctual timers
 		settings[simulator.SkipPollsSetting] = false
 	} else if _, stated := s.Operator.ProjectSettings[simulator.SkipPollsSetting]; !stated {

@@ -8,8 +8,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 )
 
 // SetupYAML returns what given.operator adds to a scenario for a kind: all of the sample's creation but the sample's own

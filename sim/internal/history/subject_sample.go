@@ -9,9 +9,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 )
 
 // target returns the scenario's sample as the target of its history.

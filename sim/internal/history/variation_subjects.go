@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	events "github.com/vmreplay/vmreplay/sim/story/event"
+	events "github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 )
 
 // maxSubjects bounds the objects of a scenario whose histories are varied.

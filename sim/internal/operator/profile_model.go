@@ -9,9 +9,9 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // A Model holds the scenarios that a pack has for its model of the program, and what they need to run the real one.
@@ -84,7 +84,7 @@ func (m *Model) scenario(name string) (ProfileScenario, error) {
 	if sc.WithVerdicts, err = doc.Bytes(); err != nil {
 		return sc, err
 	}
-	yamledit.Set(controller, "type", story.TypeTree, "")
+	yamledit.Set(controller, "type", scenario.TypeTree, "")
 	DropVariants(root)
 	sc.Text, err = doc.Bytes()
 	return sc, err

@@ -3,7 +3,7 @@ package deckhouse
 import (
 	kubevirtv1 "kubevirt.io/api/core/v1"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/internal/eviction"
 )
 

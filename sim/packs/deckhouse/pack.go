@@ -17,8 +17,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/machine"
 	"github.com/vmreplay/vmreplay/sim/packs/deckhouse/v1alpha2"
 )

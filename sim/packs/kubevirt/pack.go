@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virtcontroller"
 	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/virthandler"

@@ -10,13 +10,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // ownModule has operators only as fixtures, so its checkout is not an operator's repository.
@@ -70,7 +70,7 @@ func CoversProject(cases []scenariofiles.PlannedRun) bool {
 		paths = filesBeside(cases)
 	}
 	for file, root := range scenariofiles.Documents(paths) {
-		if yamledit.Text(root, "kind") == story.KindScenario && !slices.ContainsFunc(cases, func(c scenariofiles.PlannedRun) bool {
+		if yamledit.Text(root, "kind") == scenario.KindScenario && !slices.ContainsFunc(cases, func(c scenariofiles.PlannedRun) bool {
 			return userfile.Absolute(c.Scenario.Pos.File) == userfile.Absolute(file)
 		}) {
 			return false
@@ -128,7 +128,7 @@ func ResolveAmong(args []string, scenarios func() ([]string, error)) ([]string, 
 			}
 		}
 		switch {
-		case absent == nil && slices.ContainsFunc(sources, func(s story.Source) bool { return filepath.IsLocal(run.SeenFrom(arg, s.Path())) }):
+		case absent == nil && slices.ContainsFunc(sources, func(s scenario.Source) bool { return filepath.IsLocal(run.SeenFrom(arg, s.Path())) }):
 		case len(found) > 1:
 			return nil, fmt.Errorf("%s: expected one scenario with this name, found %s: pass its path", arg, strings.Join(found, " and "))
 		case len(found) == 1:

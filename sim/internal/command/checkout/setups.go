@@ -17,10 +17,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/ask"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // prepare completes s for the scenarios that have given.operator. With onlyLoads, it builds the operator only if the
@@ -109,7 +109,7 @@ func checkModels(ctx context.Context, o *pipeline.Options, s *scenariofiles.Sele
 		_, err := from.Load([]string{path})
 		return err == nil
 	}
-	var problems story.Errors
+	var problems scenario.Errors
 	for path, root := range scenariofiles.Documents(paths) {
 		kind := controllerType(root)
 		if kind == nil || !slices.Contains(scenariofiles.ControllerTypes(), kind.Value) || loads(s.CodeSource, path) {
@@ -118,8 +118,8 @@ func checkModels(ctx context.Context, o *pipeline.Options, s *scenariofiles.Sele
 		with := s.CodeSource
 		c := AddKinds(ctx, o, &with)
 		if loads(with, path) {
-			problems = append(problems, &story.Error{
-				Pos: story.Pos{File: path, Line: kind.Line, Column: kind.Column},
+			problems = append(problems, &scenario.Error{
+				Pos: scenario.Pos{File: path, Line: kind.Line, Column: kind.Column},
 				Message: fmt.Sprintf("the type %s is a built-in model, which lacks kinds that this scenario uses: to run the controller of this checkout, write {name: %s, type: %s}",
 					kind.Value, operator.Process, run.TypeTree),
 			})

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // checkWithPack checks that a pack has scenarios for the checkout, and that a table can tell those from the user's own in
@@ -30,7 +30,7 @@ func checkWithPack(s *scenariofiles.Selection, paths []string) error {
 	}
 	for file, root := range scenariofiles.Documents(paths) {
 		name := yamledit.Text(yamledit.Field(root, "metadata"), "name")
-		if taken[name] && yamledit.Text(root, "kind") == story.KindScenario {
+		if taken[name] && yamledit.Text(root, "kind") == scenario.KindScenario {
 			return fmt.Errorf("%s: expected a name that no scenario of the pack for %s has, found %q: rename your scenario", file, known.Product, name)
 		}
 	}

@@ -7,15 +7,15 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // recorded returns a run in which the check "repairs" passes, or fails with a difference in the given field.
 func recorded(field string, edits ...func(*run.Result)) *run.Result {
-	r := &run.Result{Story: &run.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{}, Checks: []check.Result{{Name: "repairs", OK: field == "", Message: "about " + field}}}
+	r := &run.Result{Story: &run.Story{Scenario: &scenario.Scenario{}}, Trace: &engine.Trace{}, Checks: []check.Result{{Name: "repairs", OK: field == "", Message: "about " + field}}}
 	if field != "" {
 		r.Violations = []run.OracleFailure{{Check: "repairs", Differences: []oracle.Difference{{Object: engine.Ref{Kind: "Service"}, Field: field, Change: state.Missing}}}}
 	}
@@ -95,7 +95,7 @@ func updates(counts ...int) *engine.Trace {
 }
 
 func TestRetargetStaysAfterTheSameStepOfTheTimeline(t *testing.T) {
-	original := []story.Fault{{Fault: engine.Fault{Point: "op: update Site #4"}}} // the last of two after the second step
+	original := []scenario.Fault{{Fault: engine.Fault{Point: "op: update Site #4"}}} // the last of two after the second step
 	var points []string
 	tried := map[string]bool{}
 	for schedule := original; schedule != nil; schedule = retarget(original, schedule, updates(2, 2, 1), updates(4, 3, 1), tried) {
@@ -112,7 +112,7 @@ func TestRetargetStaysAfterTheSameStepOfTheTimeline(t *testing.T) {
 func TestDifferencesNameRejectionsOfOneSide(t *testing.T) {
 	of := func(edits ...func(*run.Result)) *run.Result {
 		r := recorded("", edits...)
-		r.Story.Controllers = []story.Controller{{Name: "op"}}
+		r.Story.Controllers = []scenario.Controller{{Name: "op"}}
 		return r
 	}
 	simulated := of(withStep("op", "update", "Site", "409 Conflict"), failing("loops-end"))

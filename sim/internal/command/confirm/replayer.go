@@ -6,12 +6,12 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/realtime"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
 )
 
 // A replayer makes real runs of one scenario.
@@ -80,7 +80,7 @@ func fullLength(simulated *run.Result) time.Duration {
 const shortestDelay = time.Second
 
 // stretched returns a schedule whose delays suit a real server.
-func stretched(schedule []story.Fault) []story.Fault {
+func stretched(schedule []scenario.Fault) []scenario.Fault {
 	schedule = slices.Clone(schedule)
 	for i := range schedule {
 		if f := &schedule[i]; f.Delay > 0 && f.Process() != engine.User {
@@ -94,7 +94,7 @@ func stretched(schedule []story.Fault) []story.Fault {
 const realRepeats = 40
 
 // run makes a real run with a schedule, and the reference runs of its oracles.
-func (r *replayer) run(schedule []story.Fault) (*run.Result, error) {
+func (r *replayer) run(schedule []scenario.Fault) (*run.Result, error) {
 	s, scenario := *r.simulated.Story, *r.simulated.Story.Scenario
 	s.Scenario, scenario.Schedule = &scenario, schedule
 	o := r.cluster.Options()

@@ -5,13 +5,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 // retarget returns a schedule whose faults hit other occurrences of their requests and events, or nil if none is left
 // to try. On a real server an operator meets other conflicts, so its third status update may be the simulation's
 // fourth. original is the schedule of the simulated run, and current that of the real one. tried is updated.
-func retarget(original, current []story.Fault, simulated, actual *engine.Trace, tried map[string]bool) []story.Fault {
+func retarget(original, current []scenario.Fault, simulated, actual *engine.Trace, tried map[string]bool) []scenario.Fault {
 	next := slices.Clone(current)
 	moved := false
 	for i := range next {

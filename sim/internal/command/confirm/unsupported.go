@@ -3,13 +3,13 @@ package confirm
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/event"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 )
 
 // whyUnsupported returns which part of a scenario a run on real servers cannot repeat, or "".
-func whyUnsupported(s *story.Scenario) string {
+func whyUnsupported(s *scenario.Scenario) string {
 	const refusal = "line %d: confirm cannot %s: replay the scenario with vmreplay run"
 	const outage = "take an external system away (systemOutage)"
 	for _, e := range s.Timeline {

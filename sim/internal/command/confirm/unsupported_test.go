@@ -6,20 +6,20 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/event"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 )
 
 func TestUnsupportedPartsAreNamed(t *testing.T) {
-	at := story.Pos{Line: 7}
-	with := func(do event.Action) *story.Scenario {
-		return &story.Scenario{Timeline: []story.Event{{Do: do, Pos: at}}}
+	at := scenario.Pos{Line: 7}
+	with := func(do event.Action) *scenario.Scenario {
+		return &scenario.Scenario{Timeline: []scenario.Event{{Do: do, Pos: at}}}
 	}
-	for _, s := range []*story.Scenario{
+	for _, s := range []*scenario.Scenario{
 		with(&event.SystemOutage{System: "db", For: time.Second}),
 		with(&event.Restart{Process: "operator", Args: &[]string{}}),
-		{Schedule: []story.Fault{{Fault: engine.Fault{Effect: fault.CalleeOutage(time.Second)}, Pos: at}}},
+		{Schedule: []scenario.Fault{{Fault: engine.Fault{Effect: fault.CalleeOutage(time.Second)}, Pos: at}}},
 	} {
 		if why := whyUnsupported(s); !strings.HasPrefix(why, "line 7: confirm cannot ") {
 			t.Errorf("want a refusal with the line, got %q for %+v", why, s)

@@ -12,11 +12,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 func TestLoopback(t *testing.T) {
@@ -141,7 +141,7 @@ func TestWrongReconcile(t *testing.T) {
 	}
 	for name, test := range tests {
 		run := &run.Result{
-			Story:      &run.Story{Scenario: &story.Scenario{Controllers: []story.Controller{{Name: "op"}}}},
+			Story:      &run.Story{Scenario: &scenario.Scenario{Controllers: []scenario.Controller{{Name: "op"}}}},
 			Trace:      &engine.Trace{Steps: steps, Ran: []engine.Ran{{Functions: []string{reconcile}}}},
 			Checks:     []check.Result{test.failed},
 			Violations: []run.OracleFailure{{Check: "same", Differences: []oracle.Difference{{Object: pod}}}},

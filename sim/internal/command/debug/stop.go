@@ -9,10 +9,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // A Stop is the moment of a run at which the debugger stops.
@@ -90,7 +90,7 @@ func (c *chooser) name(step int) string {
 func (c *chooser) faults() (steps []int) {
 	for i := range c.run.Trace.Steps {
 		point := c.run.Trace.Steps[i].Point.String()
-		if slices.ContainsFunc(c.run.ExactSchedule(), func(f story.Fault) bool { return f.Fault.Point == point }) {
+		if slices.ContainsFunc(c.run.ExactSchedule(), func(f scenario.Fault) bool { return f.Fault.Point == point }) {
 			steps = append(steps, i)
 		}
 	}
@@ -145,7 +145,7 @@ func (c *chooser) wrongReconcile(reference *run.Result) (Stop, error) {
 }
 
 func (c *chooser) isController(s *engine.Step) bool {
-	return slices.ContainsFunc(c.run.Story.Controllers, func(p story.Controller) bool { return p.Name == s.Point.Process })
+	return slices.ContainsFunc(c.run.Story.Controllers, func(p scenario.Controller) bool { return p.Name == s.Point.Process })
 }
 
 // making returns the start of the reconcile that makes a step's request. If a request is part of no

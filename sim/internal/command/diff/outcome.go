@@ -5,9 +5,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // An outcome is what the runs of a scenario on both revisions say about a fix. The values appear in JSON.
@@ -62,7 +62,7 @@ func judge(base, head *run.Result) outcome {
 		return untraced
 	case !base.Red():
 		return greenOnBoth
-	case slices.ContainsFunc(base.Story.Controllers, func(c story.Controller) bool { return failsToStart(&c, base, head) }):
+	case slices.ContainsFunc(base.Story.Controllers, func(c scenario.Controller) bool { return failsToStart(&c, base, head) }):
 		return notStarted
 	case !sawViolation(base, head):
 		return notExercised
@@ -80,7 +80,7 @@ func differsByUntracedCheck(base, head *run.Result) bool {
 
 // failsToStart reports whether a process has not begun its work on the base. The run on the working tree shows whether that
 // work includes a watch.
-func failsToStart(c *story.Controller, base, head *run.Result) bool {
+func failsToStart(c *scenario.Controller, base, head *run.Result) bool {
 	watches := func(r *run.Result, processes ...string) bool {
 		return slices.ContainsFunc(r.Trace.Steps, func(s engine.Step) bool {
 			return s.Point.Verb == "watch" && slices.Contains(processes, s.Point.Process)

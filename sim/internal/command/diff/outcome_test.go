@@ -5,15 +5,15 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // runWith returns a run in which the operator watches, an event happens after 30 s, and some checks fail.
 func runWith(failed ...check.Result) *run.Result {
-	sc := &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}, Timeline: make([]story.Event, 1)}
+	sc := &scenario.Scenario{Controllers: []scenario.Controller{{Name: "operator"}}, Timeline: make([]scenario.Event, 1)}
 	steps := []engine.Step{{Point: engine.Point{Process: "operator", Verb: "watch"}}, {Point: engine.Point{Process: engine.User}, At: 30 * time.Second}}
 	return &run.Result{Story: run.NewStory(sc, nil, nil), Trace: &engine.Trace{Steps: steps}, Events: []run.DoneEvent{{Step: 1}}, Checks: failed}
 }
@@ -22,7 +22,7 @@ func TestAFaultThatNothingReplacesProvesNoFix(t *testing.T) {
 	const point = "operator: get Pod default/web #1"
 	for optional, want := range map[bool]outcome{false: notExercisedHere, true: proven} {
 		head := runWith()
-		head.Story.Schedule = []story.Fault{{Fault: engine.Fault{Point: point}, Optional: optional}}
+		head.Story.Schedule = []scenario.Fault{{Fault: engine.Fault{Point: point}, Optional: optional}}
 		both := replays{
 			base: similar.ScenarioReplay{Run: runWith(check.Result{Name: "ready"})},
 			head: similar.ScenarioReplay{Run: head, Attempts: &similar.Attempts{Unapplied: []string{point}}},

@@ -12,12 +12,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // A pair holds the same scenarios, planned for the base and for the working tree.
@@ -134,8 +134,8 @@ func (p *pair) applies(sc *run.Story) bool {
 func (p *pair) runsOnlyKnownTrees(sc *run.Story) bool {
 	subject, folders := p.head.operator.Subject, p.head.selection.Trees.RealChoice().Folders()
 	own := *sc.Scenario
-	own.Controllers = slices.DeleteFunc(slices.Clone(sc.Controllers), func(c story.Controller) bool { return folders[c.Tree] != "" })
-	isNeighbourItself := slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool {
+	own.Controllers = slices.DeleteFunc(slices.Clone(sc.Controllers), func(c scenario.Controller) bool { return folders[c.Tree] != "" })
+	isNeighbourItself := slices.ContainsFunc(sc.Controllers, func(c scenario.Controller) bool {
 		return folders[c.Tree] != "" && userfile.RealPath(userfile.Absolute(folders[c.Tree])) == subject.Operator.Dir
 	})
 	return isNeighbourItself || subject.RunsOperator(&run.Story{Scenario: &own})

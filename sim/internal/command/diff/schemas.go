@@ -3,8 +3,8 @@ package diff
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // allowEitherSchema removes from the runs of a scenario the objections to each part of an expression that fits the schemas of one

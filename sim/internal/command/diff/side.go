@@ -15,13 +15,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // A side runs scenarios on one revision. The scenarios, their fixtures and the project's stubs always come from the
@@ -131,7 +131,7 @@ func (s *side) counterparts(paths []string) (all []string) {
 
 // objects returns the initial objects of a scenario. If they include the installation, those that the change touches
 // are in the form of this revision. An object that the user wrote into the scenario itself stays.
-func (s *side) objects(sc *story.Scenario) (all []story.Object) {
+func (s *side) objects(sc *scenario.Scenario) (all []scenario.Object) {
 	changed := map[identity]bool{}
 	for _, o := range slices.Concat(s.own, s.foreign) {
 		changed[identityOf(o.Object)] = true
@@ -151,7 +151,7 @@ func (s *side) objects(sc *story.Scenario) (all []story.Object) {
 		return all
 	}
 	for i, o := range s.own { // of two objects with the same name, the later one is loaded
-		all = slices.Insert(all, end+i, story.Object{Content: o.Object, Pos: sc.Pos})
+		all = slices.Insert(all, end+i, scenario.Object{Content: o.Object, Pos: sc.Pos})
 	}
 	return all
 }

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 func TestARevisionRunsWithItsOwnRoles(t *testing.T) {
@@ -16,12 +16,12 @@ func TestARevisionRunsWithItsOwnRoles(t *testing.T) {
 	}
 	same, before, after, added := role("a", "same"), role("b", "before"), role("b", "after"), role("c", "added")
 	base := &side{own: []objects.RepositoryObject{before}, foreign: []objects.RepositoryObject{after, added}, installed: map[identity]bool{}}
-	sc := &story.Scenario{Pos: story.Pos{File: "scenario.yaml"}}
+	sc := &scenario.Scenario{Pos: scenario.Pos{File: "scenario.yaml"}}
 	for _, o := range []objects.RepositoryObject{same, after, added} {
 		base.installed[identityOf(o.Object)] = true
-		sc.Given.Objects = append(sc.Given.Objects, story.Object{Content: o.Object, Pos: story.Pos{File: "installation.yaml"}})
+		sc.Given.Objects = append(sc.Given.Objects, scenario.Object{Content: o.Object, Pos: scenario.Pos{File: "installation.yaml"}})
 	}
-	sc.Given.Objects = append(sc.Given.Objects, story.Object{Content: role("c", "written").Object, Pos: sc.Pos})
+	sc.Given.Objects = append(sc.Given.Objects, scenario.Object{Content: role("c", "written").Object, Pos: sc.Pos})
 	var got []any
 	for _, o := range base.objects(sc) {
 		got = append(got, o.Content["rules"])

@@ -6,9 +6,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 func TestAnUntracedCheckProvesNothing(t *testing.T) {
@@ -31,7 +31,7 @@ func TestAnUntracedCheckProvesNothing(t *testing.T) {
 			t.Errorf("%s: want %s, got %s", name, c.want, got)
 		}
 	}
-	if review := new(vacuity.Analysis).Review(lacking, true); len(review.Warnings) != 1 {
+	if review := new(checklint.Analysis).Review(lacking, true); len(review.Warnings) != 1 {
 		t.Errorf("want one warning, even in a generated scenario, got %+v", review)
 	}
 }

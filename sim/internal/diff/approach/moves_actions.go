@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 )
 
 // An action gets up to pointsForSubject if the code deals with what the action affects. The rest of its points say how often

@@ -3,8 +3,8 @@ package approach
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 )
 
 const (

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // metadata is a revision of which only the metadata matter.
@@ -31,7 +31,7 @@ func TestAHotLoopForADeletedOwnerIsAViolation(t *testing.T) {
 	start := []engine.Step{{Point: engine.Point{Process: "op", Verb: "watch", Kind: "App"}}, step(engine.User, "delete", "App", metadata{"uid": "owner"}, nil)}
 	turn := []engine.Step{step("op", "create", "Service", nil, child), step("garbage-collector", "delete", "Service", child, nil)}
 	r := &run.Result{
-		Story:  &run.Story{Scenario: &story.Scenario{}},
+		Story:  &run.Story{Scenario: &scenario.Scenario{}},
 		Trace:  &engine.Trace{Steps: slices.Concat(start, slices.Repeat(turn, 40)), End: time.Millisecond},
 		Checks: []check.Result{{Name: check.HotLoop}},
 	}

@@ -7,10 +7,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/statetest"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 const (
@@ -41,7 +41,7 @@ func runOf(t *testing.T, writes string) *run.Result {
 			s.Changes[0].After, s.Point.Verb = nil, "delete"
 		}
 	}
-	scenario := &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}
+	scenario := &scenario.Scenario{Controllers: []scenario.Controller{{Name: "operator"}}}
 	return &run.Result{Trace: trace, Story: &run.Story{Scenario: scenario}}
 }
 

@@ -8,12 +8,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/event"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // Circumstances are what is known about a failure beyond its run.
@@ -130,7 +130,7 @@ const longestBackoff = 17 * time.Minute
 
 // hasFault reports whether the run has a fault, or a timeline that restarts the operator.
 func (w *weighing) hasFault() bool {
-	return len(w.Faults) > 0 || slices.ContainsFunc(w.run.Story.Timeline, func(e story.Event) bool {
+	return len(w.Faults) > 0 || slices.ContainsFunc(w.run.Story.Timeline, func(e scenario.Event) bool {
 		restart, is := e.Do.(*event.Restart)
 		return is && w.ledger.ActorOf(restart.Process) == state.ByOperator
 	})

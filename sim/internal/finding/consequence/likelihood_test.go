@@ -7,12 +7,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/event"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 func TestUnlikelyAndSlightFailuresRankLower(t *testing.T) {
@@ -95,7 +95,7 @@ func TestARestartOfTheOperatorInTheTimelineIsAFault(t *testing.T) {
 	heals := Circumstances{Healing: Healing{Way: ByItself, After: metav1.Duration{Duration: 3 * time.Minute}}}
 	for process, want := range map[string]Level{"operator": Minor, "kube-scheduler": Drift} {
 		r := runOf(t, "")
-		r.Story.Timeline = []story.Event{{Do: &event.Restart{Process: process}}}
+		r.Story.Timeline = []scenario.Event{{Do: &event.Restart{Process: process}}}
 		if got, _ := Weigh(Drift, r, oracle.SameEnd, heals); got != want {
 			t.Errorf("a restart of %s: got %v, want %v", process, got, want)
 		}

@@ -7,8 +7,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
 )
 
 // findLimits records what the steps need of a cluster. A rehearsal finds out whether envtest shows the bug, but not
@@ -43,7 +43,7 @@ func (p *planner) findLimits() {
 	case isStatus && slices.ContainsFunc(p.ledger.Objects, func(o *state.Object) bool { return o.Ref.Kind == "Pod" }):
 		lacks("scheduler, kubelet or workload controllers", "the expected status is that of an object whose pods run")
 	}
-	if slices.ContainsFunc(p.Story.Given.Objects, func(o story.Object) bool { return jsonobj.Field(o.Content, "webhooks") != nil }) {
+	if slices.ContainsFunc(p.Story.Given.Objects, func(o scenario.Object) bool { return jsonobj.Field(o.Content, "webhooks") != nil }) {
 		p.notes = append(p.notes, "The simulation ran the operator with its webhooks.")
 	}
 }

@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/fakekit"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // A ScenarioRunner runs a scenario with the code of a finding.
@@ -92,7 +92,7 @@ func (p rehearser) whyNotInEnvtest(failing *run.Result, whole recording, run Sce
 }
 
 // fakesOf returns the keywords under given that fake more than what every cluster has.
-func fakesOf(g story.Given) []string {
+func fakesOf(g scenario.Given) []string {
 	plain := withoutFakes(g)
 	has := map[string]bool{
 		"applications": len(g.Applications) > 0, "exec": len(g.Exec) > 0, "logs": len(g.Logs) > 0, "neighbours": len(g.Neighbours) > 0,
@@ -103,10 +103,10 @@ func fakesOf(g story.Given) []string {
 	return slices.Sorted(maps.Keys(has))
 }
 
-func withoutFakes(g story.Given) story.Given {
-	g.Around = story.Around{Leaks: g.Leaks, RBAC: g.RBAC, Pods: slices.DeleteFunc(slices.Clone(g.Pods), func(p story.Pods) bool {
+func withoutFakes(g scenario.Given) scenario.Given {
+	g.Around = scenario.Around{Leaks: g.Leaks, RBAC: g.RBAC, Pods: slices.DeleteFunc(slices.Clone(g.Pods), func(p scenario.Pods) bool {
 		// startWithout stands for the rest of the installation, which a cluster has.
-		return !reflect.DeepEqual(p, story.Pods{Match: p.Match, Image: p.Image, StartWithout: p.StartWithout, Pos: p.Pos})
+		return !reflect.DeepEqual(p, scenario.Pods{Match: p.Match, Image: p.Image, StartWithout: p.StartWithout, Pos: p.Pos})
 	})}
 	g.StandIns = slices.DeleteFunc(slices.Clone(g.StandIns), func(name string) bool {
 		return !slices.ContainsFunc(cluster.StandIns(), func(d fakekit.Definition) bool { return d.Name == name })
@@ -115,7 +115,7 @@ func withoutFakes(g story.Given) story.Given {
 }
 
 // showsBug rehearses the plan, and fails unless the expectation is unmet in the same way as in the failing run.
-func (p rehearser) showsBug(failing *run.Result, given story.Given, run ScenarioRunner) (recording, error) {
+func (p rehearser) showsBug(failing *run.Result, given scenario.Given, run ScenarioRunner) (recording, error) {
 	r, err := p.rehearse(failing, given, run)
 	if err != nil {
 		return r, err
@@ -149,21 +149,21 @@ const commandTime = 100 * time.Millisecond
 
 // rehearse runs the steps in the cluster of a failing run, with other initial state. It fails if a write is rejected, or
 // if a wait would not end.
-func (p rehearser) rehearse(failing *run.Result, given story.Given, result ScenarioRunner) (recording, error) {
+func (p rehearser) rehearse(failing *run.Result, given scenario.Given, result ScenarioRunner) (recording, error) {
 	s := *failing.Story.Scenario
-	s.Given, s.Timeline, s.Expect, s.Verdicts, s.Grace = given, nil, nil, story.Verdicts{}, 0
+	s.Given, s.Timeline, s.Expect, s.Verdicts, s.Grace = given, nil, nil, scenario.Verdicts{}, 0
 	now := failing.Trace.Steps[failing.Events[0].Step].At
 	add := func(do event.Action) {
-		s.Timeline, now = append(s.Timeline, story.Event{At: new(now), Do: do}), now+commandTime
+		s.Timeline, now = append(s.Timeline, scenario.Event{At: new(now), Do: do}), now+commandTime
 	}
 	for _, name := range p.namespaces {
-		add(&event.Apply{Object: &story.Object{Kind: "Namespace", Content: namespaceOf(name)}})
+		add(&event.Apply{Object: &scenario.Object{Kind: "Namespace", Content: namespaceOf(name)}})
 	}
 	waits := map[int][]probe{} // by the index of the event that follows
 	for _, step := range p.steps {
 		switch body, _ := step.body.(map[string]any); step.verb {
 		case create:
-			add(&event.Apply{Object: &story.Object{Kind: step.ref.Kind, Content: body}})
+			add(&event.Apply{Object: &scenario.Object{Kind: step.ref.Kind, Content: body}})
 		case mergePatch:
 			add(&event.Patch{Kind: step.ref.Kind, Name: step.ref.Key(), Merge: body})
 		case remove:

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 )
 
 func TestOnlyTheOperatorsRejectionIsAFix(t *testing.T) {
 	r, p := sticky.plan(t)
 	given := r.Story.Given.Objects
-	hooks := story.Object{Content: map[string]any{"kind": "ValidatingWebhookConfiguration", "webhooks": []any{map[string]any{"name": "own.example"}}}}
+	hooks := scenario.Object{Content: map[string]any{"kind": "ValidatingWebhookConfiguration", "webhooks": []any{map[string]any{"name": "own.example"}}}}
 	r.Story.Given.Objects = append(slices.Clone(given), hooks)
 	p.validators = validatorsOf(record(r))
 	r.Story.Given.Objects = given

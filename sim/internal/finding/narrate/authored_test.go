@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
 func TestTitleAndEffectOfACheck(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"unicode"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 )
 
 // ChangedFields names the first few fields that an update has changed. It returns "" for a create or a delete.

@@ -11,11 +11,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 type revision map[string]any
@@ -37,7 +37,7 @@ func update(process, kind, object string) engine.Step {
 }
 
 func failure(t *engine.Trace, violations ...run.OracleFailure) *FailingRun {
-	scenario := &run.Story{Scenario: &story.Scenario{Controllers: []story.Controller{{Name: "operator"}}}}
+	scenario := &run.Story{Scenario: &scenario.Scenario{Controllers: []scenario.Controller{{Name: "operator"}}}}
 	return &FailingRun{Run: &run.Result{Story: scenario, Trace: t, Violations: violations}, Check: &check.Result{Name: "c", Message: "wrong"}}
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 )
 
 // An instant is a time, or the moment after one of the steps of that time.

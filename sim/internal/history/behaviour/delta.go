@@ -8,7 +8,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
 )
 
 // An Aspect is a part of an operator's behaviour. The values appear in JSON.

@@ -1,7 +1,7 @@
 package behaviour
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
 )
 
 // Changes is the part of the result of vmreplay diff that is no finding, as JSON has it.

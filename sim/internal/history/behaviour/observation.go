@@ -8,10 +8,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // An Observation is the trace of a run, with the processes under test.
@@ -50,7 +50,7 @@ func ObservationOf(r *run.Result) *Observation {
 	untraced := r.UntracedChecks()
 	result.Outcomes = slices.DeleteFunc(result.Outcomes, func(o Passing) bool { return slices.Contains(untraced, o.check) })
 	result.Unapplied = slices.DeleteFunc(slices.Clone(r.Unapplied), func(point string) bool {
-		return slices.ContainsFunc(r.Story.Schedule, func(f story.Fault) bool { return f.Point == point && f.Optional })
+		return slices.ContainsFunc(r.Story.Schedule, func(f scenario.Fault) bool { return f.Point == point && f.Optional })
 	})
 	for _, c := range r.Story.Controllers {
 		if c.Type == run.TypeTree {

@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 )
 
 // A reconcile is one turn of a key, and what the operator has asked its queue for.

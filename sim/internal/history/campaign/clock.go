@@ -3,7 +3,7 @@ package campaign
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 )
 
 // How --for is divided. Each share is a divisor: 4 means a quarter.

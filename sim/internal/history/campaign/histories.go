@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/supply"
 	"github.com/vmreplay/vmreplay/sim/internal/history/values"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 )
 
 // HistoriesByBudget is the value of Histories.Count that derives the number of histories from the budget.

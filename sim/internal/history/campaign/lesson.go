@@ -9,12 +9,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // maxLateReplies is how many writes with the same name get a late reply. A loop may have thousands.
@@ -132,7 +132,7 @@ func (l *Learner) suspectLateReplies(sc *history.Scenario, r *run.Result) {
 	var late fault.Schedule
 	for i := range r.Trace.Steps {
 		s := &r.Trace.Steps[i]
-		underTest := slices.ContainsFunc(r.Story.Controllers, func(c story.Controller) bool { return c.Name == s.Point.Process })
+		underTest := slices.ContainsFunc(r.Story.Controllers, func(c scenario.Controller) bool { return c.Name == s.Point.Process })
 		if underTest && engine.IsWrite(s.Point.Verb) && s.Point.N <= maxLateReplies && len(s.Changes) > 0 && !cause.IsHeartbeat(s.Changes[0]) {
 			late = append(late, engine.Fault{Point: s.Point.String(), Effect: fault.LateReply(freshCache.Answer)})
 		}

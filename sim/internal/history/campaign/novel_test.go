@@ -3,7 +3,7 @@ package campaign
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 )
 
 func TestEndDependsOnTimingOnlyIfAReferenceStaysDeleted(t *testing.T) {

@@ -1,6 +1,6 @@
 package generate
 
-import "github.com/vmreplay/vmreplay/sim/internal/run/action"
+import "github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 
 // RunsPerChain is the ratio of all histories to chains.
 const RunsPerChain = runsPerChain

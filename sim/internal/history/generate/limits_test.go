@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/generate"
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/night"
 )
 

@@ -1,6 +1,6 @@
 package generate
 
-import "github.com/vmreplay/vmreplay/sim/internal/run/action"
+import "github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 
 // An observer reads from a run what the operator has done for a subject. It asks for no run, and changes no state of the search.
 type observer struct {

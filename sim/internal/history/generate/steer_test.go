@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
 

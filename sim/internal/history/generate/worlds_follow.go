@@ -1,8 +1,8 @@
 package generate
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 )
 
 // follow spawns the usual actions for a world that has joined the corpus. Its own run has ended with a restart.

@@ -10,11 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // A Derivation searches edited copies of a scenario that the user wrote, such as the scenario with one more action. The
@@ -51,7 +51,7 @@ func (d *Derivation) Load(name string, text []byte) (*explore.Seed, error) {
 	if err != nil {
 		return nil, unloadableError{err}
 	}
-	source := story.Source{FS: story.OnDisk(d.Dir), Name: file, Fixtures: fixtures.FS}
+	source := scenario.Source{FS: scenario.OnDisk(d.Dir), Name: file, Fixtures: fixtures.FS}
 	return &explore.Seed{Scenario: loaded[0], Source: source, Variant: d.original.Variant, Tree: d.original.Tree}, nil
 }
 

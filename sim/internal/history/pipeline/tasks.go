@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 )
 

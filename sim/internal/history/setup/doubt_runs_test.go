@@ -14,9 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/doubt"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 const (
@@ -56,7 +56,7 @@ type recorder struct {
 //	enters FUNCTION LINE, returns FUNCTION LINE
 func record(t *testing.T, events ...string) *run.Result {
 	t.Helper()
-	scenario := &story.Scenario{Expect: []check.Check{
+	scenario := &scenario.Scenario{Expect: []check.Check{
 		{Name: "flapping-ends", Demand: &check.FlappingEnds{}},
 		{Name: "same-end", Demand: &check.Ends{}},
 	}}

@@ -11,11 +11,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 const (
@@ -212,7 +212,7 @@ func (ch *Chooser) guessMode(m *discover.Mode, samples []*discover.Sample) {
 	ch.Guesses.Add(Guess{
 		Kind: GuessedMode, Topic: render.Added, Text: "the mode " + m.String(), Why: "in which the operator runs other code for " + strings.Join(kinds, ", "),
 		Used: func(r *run.Result) bool {
-			return slices.ContainsFunc(r.Story.Controllers, func(c story.Controller) bool {
+			return slices.ContainsFunc(r.Story.Controllers, func(c scenario.Controller) bool {
 				return c.Mode != nil && (&discover.Mode{Args: c.Mode.Args, Env: c.Mode.Env}).String() == m.String()
 			})
 		},

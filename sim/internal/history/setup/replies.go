@@ -12,9 +12,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/replies"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 const (
@@ -195,8 +195,8 @@ func (q *inquiry) ask(a run.Advice, result *engine.Trace) {
 
 // mayFake reports whether a derived application may answer for some pods. Only the first application at a port gets
 // its requests, so a derived one would hide one of the user's.
-func (q *inquiry) mayFake(pods story.Target) bool {
-	return pods.Match != "" && pods.Port != 0 && !slices.ContainsFunc(q.chooser.Subject.Project.Applications, func(own story.Application) bool {
+func (q *inquiry) mayFake(pods scenario.Target) bool {
+	return pods.Match != "" && pods.Port != 0 && !slices.ContainsFunc(q.chooser.Subject.Project.Applications, func(own scenario.Application) bool {
 		return own.Port == 0 || own.Port == pods.Port || own.Service != ""
 	})
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // discover examines the repository in dir, with the installation and settings that its GuessesFile names. The user's
@@ -157,10 +157,10 @@ func (ch *Chooser) restoreStubs() {
 }
 
 // replacesNeighbour reports whether one of the user's neighbours does the job of a stored entry.
-func replacesNeighbour(own []story.Neighbour, entry any) bool {
+func replacesNeighbour(own []scenario.Neighbour, entry any) bool {
 	fields, _ := entry.(map[string]any)
 	finalizer, _ := fields["removesFinalizer"].(string)
-	return slices.ContainsFunc(own, func(n story.Neighbour) bool {
+	return slices.ContainsFunc(own, func(n scenario.Neighbour) bool {
 		return n.Kind == fields["kind"] && (finalizer == "" && n.Status != nil || finalizer != "" && n.RemovesFinalizer == finalizer)
 	})
 }

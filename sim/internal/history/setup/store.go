@@ -7,8 +7,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // Store writes the choices to GuessesFile, unless the user has edited that file. withStubs is false if the replies and
@@ -33,7 +33,7 @@ func (ch *Chooser) Store(withStubs bool) error {
 
 // choices returns what the search has chosen. It keeps what an earlier file says about the kinds that were not searched.
 func (ch *Chooser) choices(withStubs bool) *choices {
-	c := &choices{APIVersion: story.APIVersion, Kind: guessesKind}
+	c := &choices{APIVersion: scenario.APIVersion, Kind: guessesKind}
 	earlier := cmp.Or(ch.Subject.earlier, &choices{})
 	for _, g := range ch.Guesses.All {
 		about := storedGuess{Guess: g.Text, Why: g.Why, Details: g.Details}

@@ -16,12 +16,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // GuessesFile is the name of the file, beside vmreplay.yaml, in which init and --write store what preparation chose.
@@ -153,8 +153,8 @@ func parseChoices(text []byte) (*choices, error) {
 	if more := (yaml.Node{}); decoder.Decode(&more) == nil {
 		return nil, fmt.Errorf("line %d: expected one YAML document, found a second", more.Line)
 	}
-	if c.APIVersion != story.APIVersion || c.Kind != guessesKind {
-		return nil, fmt.Errorf("expected apiVersion %s and kind %s, found %q and %q", story.APIVersion, guessesKind, c.APIVersion, c.Kind)
+	if c.APIVersion != scenario.APIVersion || c.Kind != guessesKind {
+		return nil, fmt.Errorf("expected apiVersion %s and kind %s, found %q and %q", scenario.APIVersion, guessesKind, c.APIVersion, c.Kind)
 	}
 	for _, v := range c.Env {
 		if name, _, assigns := strings.Cut(v.Value, "="); !assigns || name == "" {

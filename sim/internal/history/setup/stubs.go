@@ -15,10 +15,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // Stubs keeps track of the operator's requests that nothing answered, and proposes the stubs that would.
@@ -147,7 +147,7 @@ func (s *Stubs) Report() error {
 	existing, err := os.ReadFile(path)
 	isNew := errors.Is(err, fs.ErrNotExist)
 	if isNew {
-		existing, err = []byte("apiVersion: "+story.APIVersion+"\nkind: Project\n"), nil
+		existing, err = []byte("apiVersion: "+scenario.APIVersion+"\nkind: Project\n"), nil
 	}
 	if s.Write && err == nil {
 		if err = stubs.write(path, existing); err == nil {

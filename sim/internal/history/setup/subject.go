@@ -15,13 +15,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -189,7 +189,7 @@ func (s *OperatorUnderTest) HasProjectFiles() bool {
 // RunsOperator reports whether a scenario runs the operator, and no tree but its companions.
 func (s *OperatorUnderTest) RunsOperator(sc *run.Story) bool {
 	programs := s.Programs("")
-	return sc.Type() == run.TypeTree && (sc.Tree() == "" || sc.Tree() == s.TreeName()) && !slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool {
+	return sc.Type() == run.TypeTree && (sc.Tree() == "" || sc.Tree() == s.TreeName()) && !slices.ContainsFunc(sc.Controllers, func(c scenario.Controller) bool {
 		return c.Tree != "" && !slices.ContainsFunc(programs, func(p project.Program) bool { return p.Name == c.Tree })
 	})
 }
@@ -202,7 +202,7 @@ func (s *OperatorUnderTest) UseCurrentRoles(saved *run.Story) {
 	}
 	for _, object := range s.Operator.InitialObjects() {
 		if object.IsRBAC() { // of two objects with the same name, the later one is loaded
-			saved.Given.Objects = append(saved.Given.Objects, story.Object{Content: object.Object, Pos: saved.Pos})
+			saved.Given.Objects = append(saved.Given.Objects, scenario.Object{Content: object.Object, Pos: saved.Pos})
 		}
 	}
 }

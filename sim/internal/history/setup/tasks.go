@@ -3,7 +3,7 @@ package setup
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // tasks returns the need for pods that finish. A simulated pod runs for ever unless a Job owns it, so an operator

@@ -7,16 +7,16 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/replies"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/looptest"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
-var dbPods = story.Target{Match: "app=db", Port: 80}
+var dbPods = scenario.Target{Match: "app=db", Port: 80}
 
 // newInquiry returns an inquiry in which each path has a fixed reply, and then some that depend on the pods.
 func newInquiry(t *testing.T, out *strings.Builder, variants int, paths ...string) *inquiry {
@@ -50,7 +50,7 @@ func TestRepliesOfTheSamePodsAreWrittenAsOneApplication(t *testing.T) {
 	if all := written.Applications; len(all) != 1 || all[0].Target != dbPods || len(all[0].Routes) != 2 || len(written.Systems) != 1 {
 		t.Errorf("want one application with two routes and one system, found %+v and %+v", all, written.Systems)
 	}
-	if q.chooser.Subject.Project = written; q.mayFake(dbPods) || !q.mayFake(story.Target{Match: "app=db", Port: 81}) {
+	if q.chooser.Subject.Project = written; q.mayFake(dbPods) || !q.mayFake(scenario.Target{Match: "app=db", Port: 81}) {
 		t.Error("want a derived application only at a port where the project has none")
 	}
 }

@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/looptest"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // finalState is the name of the check that all children exist, and no others.
@@ -21,9 +21,9 @@ const finalState = "final-state"
 
 // scenarioOf returns a scenario in which some processes from a source tree run for a minute.
 func scenarioOf(processes ...string) *run.Story {
-	s := &story.Scenario{Metadata: story.Metadata{Name: "shop"}, Until: time.Minute, Expect: []check.Check{{Name: finalState, Demand: &check.Ends{}}}}
+	s := &scenario.Scenario{Metadata: scenario.Metadata{Name: "shop"}, Until: time.Minute, Expect: []check.Check{{Name: finalState, Demand: &check.Ends{}}}}
 	for _, name := range processes {
-		s.Controllers = append(s.Controllers, story.Controller{Name: name, Type: run.TypeTree})
+		s.Controllers = append(s.Controllers, scenario.Controller{Name: name, Type: run.TypeTree})
 	}
 	return looptest.Story(s)
 }

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history/generate"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/search/looptest"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 )
 
 // MissingImage is the image that bad values use. The kubelet never pulls from its registry.

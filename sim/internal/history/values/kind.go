@@ -11,7 +11,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 )
 
 // A KindSchema holds the schema and the validation of one version of a kind. It is safe for concurrent

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 )
 
 // A shape holds the values for one of Kubernetes' types or fields. Values are YAML, in which $NAME,

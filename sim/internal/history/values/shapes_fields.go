@@ -1,6 +1,6 @@
 package values
 
-import "github.com/vmreplay/vmreplay/sim/internal/run/delta"
+import "github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 
 var noSuchLabel = []badValue{{delta.FitsNoNode, `{example.com/no-such-label: x}`}}
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 )
 
 // siblings returns the changes to other fields that a value at s needs, or false if those changes cannot be made.

@@ -3,7 +3,7 @@ package values
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 )
 
 func object(text string) map[string]any { return asMap(parse(text)) }

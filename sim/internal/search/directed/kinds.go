@@ -6,8 +6,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story/expr"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // maxAbsentKinds bounds the kinds that a result names.

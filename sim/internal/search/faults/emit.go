@@ -13,20 +13,20 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // Write saves the scenario of a finding in dir and sets f.File. It then loads and runs the file
 // to verify that it fails exactly as the search's run did. source is the file of the scenario that
 // was searched.
-func (s *Search) Write(f *finding.Finding, source story.Source, dir string) error {
+func (s *Search) Write(f *finding.Finding, source scenario.Source, dir string) error {
 	path := filepath.Join(dir, s.report.SavedName(f)+".yaml")
 	text, err := s.render(f, source, path, !isInCache(dir))
 	if err != nil {
@@ -43,11 +43,11 @@ func (s *Search) Write(f *finding.Finding, source story.Source, dir string) erro
 }
 
 // Render returns the text that Write would save at path, with given.operator spelled out.
-func (s *Search) Render(f *finding.Finding, source story.Source, path string) ([]byte, error) {
+func (s *Search) Render(f *finding.Finding, source scenario.Source, path string) ([]byte, error) {
 	return s.render(f, source, path, false)
 }
 
-func (s *Search) render(f *finding.Finding, source story.Source, path string, keepOperator bool) ([]byte, error) {
+func (s *Search) render(f *finding.Finding, source scenario.Source, path string, keepOperator bool) ([]byte, error) {
 	text, err := fs.ReadFile(source.FS, source.Name)
 	if err != nil {
 		return nil, err
@@ -120,7 +120,7 @@ func (s *Search) setVerdicts(root *yaml.Node, f *finding.Finding) error {
 
 // setFilePaths makes the paths of the scenario's CRDs, KWOK stages and RBAC manifests relative to
 // dir.
-func setFilePaths(root *yaml.Node, sc *story.Scenario, dir string, crds []string) {
+func setFilePaths(root *yaml.Node, sc *scenario.Scenario, dir string, crds []string) {
 	name := func(field string, paths []string) {
 		if len(paths) > 0 {
 			yamledit.Set(given(root), field, seenFrom(dir, paths), "")
@@ -218,7 +218,7 @@ func savedStory(s *Search, f *finding.Finding) *run.Story {
 	reduced := originOf(f).reduced.story
 	schedule := slices.Clone(reduced.Schedule)
 	for _, injected := range f.Schedule {
-		schedule = append(schedule, story.Fault{Fault: injected})
+		schedule = append(schedule, scenario.Fault{Fault: injected})
 	}
 	saved := similar.WithSchedule(reduced, schedule, s.player.Bound)
 	saved.Metadata.Name = s.report.SavedName(f)
@@ -266,7 +266,7 @@ func sameEverywhere(names []string, in, everywhere fs.FS) bool {
 }
 
 // inline writes the objects of the fixtures into the scenario.
-func inline(given *yaml.Node, initial []story.Object) {
+func inline(given *yaml.Node, initial []scenario.Object) {
 	var objects []map[string]any
 	for _, o := range initial {
 		objects = append(objects, o.Content)

@@ -6,11 +6,11 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/event"
 )
 
 // isInCache reports whether a folder is part of the user's cache. Only a finding in the cache may spell out what
@@ -22,7 +22,7 @@ func isInCache(dir string) bool {
 
 // dropOperatorEvents handles the events that given.operator puts before those of a scenario's file. It lists the objects
 // of the dropped ones under given.without, and returns the indexes that the other dropped events have in the file.
-func dropOperatorEvents(root *yaml.Node, sc *story.Scenario, dropped []int) (own []int) {
+func dropOperatorEvents(root *yaml.Node, sc *scenario.Scenario, dropped []int) (own []int) {
 	timeline := sc.Timeline
 	added := len(timeline) - len(yamledit.Items(root, "timeline"))
 	var without []string

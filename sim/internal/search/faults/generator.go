@@ -3,8 +3,8 @@ package faults
 import (
 	"iter"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // A generator derives the faults and schedules that are worth trying from the reference run of a Player.

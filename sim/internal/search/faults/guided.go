@@ -3,8 +3,8 @@ package faults
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // GuidedFailure holds a failing schedule that the caller has found itself, by trying the results of Player.Next in

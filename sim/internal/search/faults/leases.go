@@ -7,8 +7,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 )
 
 // failedRenewals is how many updates of a Lease fail in a row. With client-go's usual settings, a
@@ -20,7 +20,7 @@ const failedRenewals = 16
 // expired, or its renewals fail while its other requests succeed.
 func (g generator) lostLeases(in windows) []fault.Schedule {
 	for s := range g.candidateSteps(g.firstUserStep(), in) {
-		i := slices.IndexFunc(g.story.Controllers, func(c story.Controller) bool { return c.Name == s.Point.Process && c.ElectsItself() })
+		i := slices.IndexFunc(g.story.Controllers, func(c scenario.Controller) bool { return c.Name == s.Point.Process && c.ElectsItself() })
 		if i < 0 || !engine.IsWrite(s.Point.Verb) {
 			continue
 		}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 )
 
 // The controller tolerates a late Pod event or a slow write, but with both, the pod is deleted

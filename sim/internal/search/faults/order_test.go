@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // Trying faults in priority order finds a duplicate Pod and a missed reconcile either immediately,

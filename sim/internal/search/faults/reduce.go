@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // A reduction is a scenario without the parts that a finding does not need.
@@ -107,7 +107,7 @@ func (p *Player) without(events []int, until time.Duration, needed string) (r re
 	return r, err == nil
 }
 
-func nameOfEvent(ev *story.Event) string {
+func nameOfEvent(ev *scenario.Event) string {
 	return cmp.Or(ev.Name, fmt.Sprintf("the event on line %d", ev.Pos.Line))
 }
 

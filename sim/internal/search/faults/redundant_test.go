@@ -11,9 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // A sketch builds a reference run of the process "ctl".
@@ -67,7 +67,7 @@ func (b *sketch) queue(ms int, op string) {
 // reasons ranks faults, and returns the redundancy of each in the given order.
 func (b *sketch) reasons(faults fault.Schedule, shared time.Duration) (all []redundancy) {
 	p := &Player{
-		Setting: Setting{Story: &run.Story{Scenario: &story.Scenario{Until: 5 * time.Minute}}}, underTest: map[string]bool{"ctl": true},
+		Setting: Setting{Story: &run.Story{Scenario: &scenario.Scenario{Until: 5 * time.Minute}}}, underTest: map[string]bool{"ctl": true},
 		reference: referenceRun{steps: b.steps, notes: b.notes, index: map[string]int{}},
 	}
 	for i := range b.steps {

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 )
 
 // singleFaults returns every fault that can be injected into the run without faults, in the order
@@ -63,7 +63,7 @@ func (g generator) moment(s *engine.Step) fault.Moment {
 // inScenarioSchedule reports whether the scenario file already injects a fault at the decision
 // point.
 func (g generator) inScenarioSchedule(point string) bool {
-	return slices.ContainsFunc(g.story.Schedule, func(f story.Fault) bool { return f.Point == point }) ||
+	return slices.ContainsFunc(g.story.Schedule, func(f scenario.Fault) bool { return f.Point == point }) ||
 		slices.Contains(g.reference.selected, point)
 }
 

@@ -9,15 +9,15 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 const webScenario = "testdata/web.yaml"
 
 // open loads the scenario that these tests search.
-func open(t *testing.T) (*run.Story, story.Source) {
+func open(t *testing.T) (*run.Story, scenario.Source) {
 	t.Helper()
 	s, source, err := read(webScenario)
 	if err != nil {
@@ -26,18 +26,18 @@ func open(t *testing.T) (*run.Story, story.Source) {
 	return s, source
 }
 
-func read(path string) (*run.Story, story.Source, error) {
+func read(path string) (*run.Story, scenario.Source, error) {
 	simulator, err := sim.New()
 	if err != nil {
-		return nil, story.Source{}, err
+		return nil, scenario.Source{}, err
 	}
 	sources, err := simulator.Sources(path)
 	if err != nil {
-		return nil, story.Source{}, err
+		return nil, scenario.Source{}, err
 	}
 	loaded, err := simulator.Load(path)
 	if err != nil {
-		return nil, story.Source{}, err
+		return nil, scenario.Source{}, err
 	}
 	return loaded[0], sources[0], nil
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 )
 
 // Every phase starts its faults inside the windows. Only the retries of a write that keeps failing

@@ -6,7 +6,7 @@ import (
 	"io"
 	"os/exec"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 )
 
 // Workers says how many schedules of a search may run at a time, and how to start a process that runs some.

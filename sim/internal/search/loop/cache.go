@@ -3,7 +3,7 @@ package loop
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // maxRemembered bounds the total cost of the runs whose results are kept for equal cases. A result holds a whole trace.

@@ -3,7 +3,7 @@ package loop
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 )
 
 // A StartCost is what a run costs before its first step. Costs are counted in steps and not in seconds, so that the

@@ -8,7 +8,7 @@ import (
 	"runtime/debug"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 )
 
 // A Loop executes tasks. The zero value is valid.

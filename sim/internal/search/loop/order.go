@@ -3,7 +3,7 @@ package loop
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 )
 
 // This file is the order of work of every command. A task only names its place here, and the queue applies the order.

@@ -3,7 +3,7 @@ package loop
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 )
 
 func TestThePlacesOfHistoriesListEveryPriorityInItsOrder(t *testing.T) {

@@ -14,10 +14,10 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // A ScriptedWorld is a loop.World whose runs are scripted.
@@ -64,13 +64,13 @@ func (w *ScriptedWorld) Begun() []loop.Case {
 }
 
 // Story returns the Story of a scenario. Its simulator can only compile scenarios, and accepts every one.
-func Story(s *story.Scenario) *run.Story {
+func Story(s *scenario.Scenario) *run.Story {
 	return run.NewStory(s, run.NewSimulator(compiler{}), nil)
 }
 
 type compiler struct{ *run.Simulator }
 
-func (compiler) Compile(s *story.Scenario) (*run.Story, error) { return Story(s), nil }
+func (compiler) Compile(s *scenario.Scenario) (*run.Story, error) { return Story(s), nil }
 
 // Do executes a task in a loop of its own, and returns loop.Loop.Runs. An error of the loop ends the test.
 func Do(t *testing.T, jobs int, task loop.Task) (runs int) {

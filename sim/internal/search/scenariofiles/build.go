@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -179,7 +179,7 @@ func (t *Trees) SetRunners(c *PlannedRun, subject *tree.Subject) {
 // adapt makes the source tree run the scenario's controllers. It also returns the patch sets for
 // which the adapted scenario has verdicts.
 func adapt(original *run.Story, subject *tree.Subject, sets []tree.Set, as map[string]string, runsMain bool) (*run.Story, []tree.Set, error) {
-	var sc *story.Scenario
+	var sc *scenario.Scenario
 	var err error
 	switch {
 	case original.Type() == run.TypeTree:
@@ -200,7 +200,7 @@ func adapt(original *run.Story, subject *tree.Subject, sets []tree.Set, as map[s
 }
 
 // leaveElectionToProgram makes the replicas of a model compete for their Lease in the code of a main function.
-func leaveElectionToProgram(sc *story.Scenario) {
+func leaveElectionToProgram(sc *scenario.Scenario) {
 	sc.Controllers = slices.Clone(sc.Controllers)
 	for i, c := range sc.Controllers {
 		if c.Lease != "" && c.Variant == "" {

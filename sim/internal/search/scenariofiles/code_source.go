@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/packs"
@@ -31,7 +31,7 @@ type CodeSource struct {
 	// Setups is the folder in which the operator is prepared for scenarios with given.operator, or "".
 	Setups string
 	// Inputs are what the project's answers have added to the setups.
-	Inputs []vacuity.AnswerInput
+	Inputs []checklint.AnswerInput
 	// Deprecations, if not nil, reports the old names in the scenarios that are loaded.
 	Deprecations *Deprecations
 }

@@ -5,7 +5,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 )
 

@@ -3,7 +3,7 @@ package scenariofiles
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // PlanGate returns the cases of the scenarios under the given kinds of patch set. If a tree of --real has the patches, the

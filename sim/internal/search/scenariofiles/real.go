@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -86,7 +86,7 @@ func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool)
 			warnings[namesOwnTrees]++
 			continue
 		}
-		hasTree := slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool { return c.Type == run.TypeTree })
+		hasTree := slices.ContainsFunc(sc.Controllers, func(c scenario.Controller) bool { return c.Type == run.TypeTree })
 		if !onlyReal && !hasTree {
 			p.Cases = append(p.Cases, s.modelCases(sc)...)
 			continue

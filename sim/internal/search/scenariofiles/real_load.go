@@ -1,7 +1,7 @@
 package scenariofiles
 
 import (
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -80,12 +80,12 @@ func (t *Trees) splitByTree(cast tree.Cast, scenarios []*run.Story) (own, others
 }
 
 // pinned returns the controllers of a scenario that have a fixed variant. Only those can run beside the tree under test.
-func pinned(sc *run.Story) []story.Controller {
-	return slices.DeleteFunc(slices.Clone(sc.Controllers), func(c story.Controller) bool { return c.Variant == "" })
+func pinned(sc *run.Story) []scenario.Controller {
+	return slices.DeleteFunc(slices.Clone(sc.Controllers), func(c scenario.Controller) bool { return c.Variant == "" })
 }
 
 func usesCast(cast tree.Cast, sc *run.Story) bool {
-	return slices.ContainsFunc(pinned(sc), func(c story.Controller) bool {
+	return slices.ContainsFunc(pinned(sc), func(c scenario.Controller) bool {
 		actor, _ := cast.Of(c, "")
 		return actor != nil
 	})
@@ -225,5 +225,5 @@ func (t *Trees) isVaried(name string, scenarios []*run.Story) bool {
 }
 
 func namesTree(sc *run.Story, name string) bool {
-	return slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool { return c.Tree == name })
+	return slices.ContainsFunc(sc.Controllers, func(c scenario.Controller) bool { return c.Tree == name })
 }

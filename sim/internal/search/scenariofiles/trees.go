@@ -12,13 +12,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/realprogram"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -277,7 +277,7 @@ func (t *Trees) CheckNames(scenarios []*run.Story) error {
 // real neighbour.
 func (t *Trees) checkNamesBesideModels(scenarios []*run.Story) error {
 	ofModels := slices.DeleteFunc(slices.Clone(scenarios), func(sc *run.Story) bool {
-		return sc.Type() == run.TypeTree || !slices.ContainsFunc(sc.Controllers, func(c story.Controller) bool { return c.Tree != "" })
+		return sc.Type() == run.TypeTree || !slices.ContainsFunc(sc.Controllers, func(c scenario.Controller) bool { return c.Tree != "" })
 	})
 	if len(ofModels) == 0 {
 		return nil

@@ -11,13 +11,13 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // DefaultScenarios is the folder whose scenarios count even if no project file lists it.
@@ -45,7 +45,7 @@ func ScenariosOf(p *project.File, dir string) []string {
 		return all
 	}
 	sources, err := packs.Simulator().Sources(folder)
-	problems, _ := errors.AsType[story.Errors](err)
+	problems, _ := errors.AsType[scenario.Errors](err)
 	_, unreadable := os.ReadDir(folder)
 	for _, problem := range problems { // the only problem of a readable folder itself is that it is empty
 		if at := canonical(problem.Pos.File); unreadable != nil || at != canonical(folder) && !listed[at] {
@@ -84,7 +84,7 @@ func Documents(paths []string) map[string]*yaml.Node {
 	for _, path := range paths {
 		sources, _ := packs.Simulator().Sources(path)
 		for _, s := range sources {
-			if r := syntax.NewScope(story.Catalog{}).Open(story.OnDisk(filepath.Dir(s.Path())), filepath.Base(s.Path())); r != nil {
+			if r := syntax.NewScope(scenario.Catalog{}).Open(scenario.OnDisk(filepath.Dir(s.Path())), filepath.Base(s.Path())); r != nil {
 				all[s.Path()] = r.Root
 			}
 		}

@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // A candidate is a scenario's schedule in which some faults have other points or longer delays.
 type candidate struct {
-	schedule []story.Fault
+	schedule []scenario.Fault
 	// changed holds the indexes of those faults, in the order in which they were changed.
 	changed []int
 	// isLonger reports that a fault has a longer delay than in the scenario.

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 const (
@@ -67,7 +67,7 @@ func longestDelay(saved time.Duration, step *engine.Step, r *run.Result) time.Du
 // lastWrite returns when a controller has last changed an object.
 func lastWrite(r *run.Result) time.Duration {
 	for _, s := range slices.Backward(r.Trace.Steps) {
-		isSender := func(c story.Controller) bool { return c.Name == s.Point.Process }
+		isSender := func(c scenario.Controller) bool { return c.Name == s.Point.Process }
 		if slices.ContainsFunc(r.Story.Controllers, isSender) && run.IsSignificant(&s) {
 			return s.At
 		}
@@ -76,7 +76,7 @@ func lastWrite(r *run.Result) time.Duration {
 }
 
 // postpone moves the events of a scenario that have a fixed time after from, and the end of the run.
-func postpone(sc *story.Scenario, from, by time.Duration) {
+func postpone(sc *scenario.Scenario, from, by time.Duration) {
 	hasMoved := false
 	sc.Timeline = slices.Clone(sc.Timeline)
 	for i, e := range sc.Timeline {

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // lagged returns a candidate for each watch event that informerDelays has made late in r, the run of c. That event comes as
@@ -20,7 +20,7 @@ func (c candidate) lagged(r *run.Result) (all []candidate) {
 				continue
 			}
 			added := candidate{keepsOrder: true}
-			added.schedule = append(slices.Clone(c.schedule), story.Fault{Fault: engine.Fault{Point: late.Point.String()}})
+			added.schedule = append(slices.Clone(c.schedule), scenario.Fault{Fault: engine.Fault{Point: late.Point.String()}})
 			all = append(all, added.delayed(len(c.schedule), longest, 0))
 		}
 	}
@@ -29,7 +29,7 @@ func (c candidate) lagged(r *run.Result) (all []candidate) {
 
 // lateEvents returns all events of an informer with a lag, because the bug may need the earlier ones to arrive. Of a hold it
 // returns the first event, behind which the others wait.
-func lateEvents(informer story.InformerClock, r *run.Result) (late []*engine.Step) {
+func lateEvents(informer scenario.InformerClock, r *run.Result) (late []*engine.Step) {
 	for i := range r.Trace.Steps {
 		step := &r.Trace.Steps[i]
 		p := step.Point
@@ -47,7 +47,7 @@ func lateEvents(informer story.InformerClock, r *run.Result) (late []*engine.Ste
 }
 
 // hasBegun reports whether a hold has begun before the step with an index.
-func hasBegun(hold *story.Hold, step int, r *run.Result) bool {
+func hasBegun(hold *scenario.Hold, step int, r *run.Result) bool {
 	if hold.From.Event == "" {
 		return r.Trace.Steps[step].At > hold.From.Offset
 	}

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // podEvents is more than maxRuns, so that a limit on the runs would miss the last event.
@@ -27,7 +27,7 @@ func waiting(patience time.Duration) func(*run.Story) *run.Result {
 		for n := 1; n <= podEvents; n++ {
 			step := engine.Step{Point: podEvent(n), Raised: time.Duration(n) * time.Second}
 			step.At = max(last.At, step.Raised+20*time.Millisecond)
-			if i := slices.IndexFunc(sc.Schedule, func(f story.Fault) bool { return f.Point == step.Point.String() }); i >= 0 {
+			if i := slices.IndexFunc(sc.Schedule, func(f scenario.Fault) bool { return f.Point == step.Point.String() }); i >= 0 {
 				step.At += sc.Schedule[i].Delay
 			}
 			r.Trace.Steps = append(r.Trace.Steps, step)
@@ -39,19 +39,19 @@ func waiting(patience time.Duration) func(*run.Story) *run.Result {
 	}
 }
 
-func withInformer(informer story.InformerClock) *run.Story {
+func withInformer(informer scenario.InformerClock) *run.Story {
 	informer.Process = "op"
 	informer.Kind = "Pod"
-	return run.NewStory(&story.Scenario{
-		Controllers: []story.Controller{{Name: "op", Type: run.TypeTree}}, Informers: []story.InformerClock{informer}, Until: 10 * time.Minute,
+	return run.NewStory(&scenario.Scenario{
+		Controllers: []scenario.Controller{{Name: "op", Type: run.TypeTree}}, Informers: []scenario.InformerClock{informer}, Until: 10 * time.Minute,
 	}, nil, nil)
 }
 
 func TestASleepDoesNotOutlastAnInformerDelay(t *testing.T) {
 	bug := &KnownBug{Checks: []string{"holds"}}
-	for kind, informer := range map[string]story.InformerClock{
+	for kind, informer := range map[string]scenario.InformerClock{
 		"lag":  {Lag: new(20 * time.Millisecond)},
-		"hold": {Hold: &story.Hold{From: story.Instant{Offset: podEvents * time.Second}}},
+		"hold": {Hold: &scenario.Hold{From: scenario.Instant{Offset: podEvents * time.Second}}},
 	} {
 		for name, c := range map[string]struct {
 			patience, grace time.Duration
@@ -82,15 +82,15 @@ func TestADelayOutlastsTheLastWriteOfAController(t *testing.T) {
 		r.Trace.Steps = append(r.Trace.Steps, deletion)
 		return r
 	}
-	written := withInformer(story.InformerClock{Lag: new(time.Millisecond)})
+	written := withInformer(scenario.InformerClock{Lag: new(time.Millisecond)})
 	if got := Search(judge(written), &KnownBug{Checks: []string{"holds"}}, judge); !got.FailsNearby() {
 		t.Errorf("want the sleep to fail, got %q", got.Remarks())
 	}
 }
 
 func TestLaterEventsWaitForALongerDelay(t *testing.T) {
-	written := withInformer(story.InformerClock{Hold: &story.Hold{From: story.Instant{Offset: podEvents * time.Second}}})
-	written.Timeline = []story.Event{{At: new(time.Second)}, {At: new(time.Minute)}}
+	written := withInformer(scenario.InformerClock{Hold: &scenario.Hold{From: scenario.Instant{Offset: podEvents * time.Second}}})
+	written.Timeline = []scenario.Event{{At: new(time.Second)}, {At: new(time.Minute)}}
 	judge := waiting(time.Second)
 	got := Search(judge(written), &KnownBug{Checks: []string{"holds"}}, judge)
 	failing := got.Run.Story

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // Resembles reports whether a decision point has the process and the kind of a fault's point, and its verb or any other write.
@@ -25,7 +25,7 @@ const (
 )
 
 // stepOf returns the step at which a fault has had its effect, or nil.
-func stepOf(f story.Fault, r *run.Result) *engine.Step {
+func stepOf(f scenario.Fault, r *run.Result) *engine.Step {
 	if slices.Contains(r.Unapplied, f.Point) {
 		return nil
 	}
@@ -42,7 +42,7 @@ func freePoints(r *run.Result, selects func(engine.Point) bool) (points []engine
 	schedule := r.ExactSchedule()
 	for i := range r.Trace.Steps {
 		point := r.Trace.Steps[i].Point
-		isAtPoint := func(other story.Fault) bool { return other.Point == point.String() }
+		isAtPoint := func(other scenario.Fault) bool { return other.Point == point.String() }
 		if selects(point) && !slices.ContainsFunc(schedule, isAtPoint) {
 			points = append(points, point)
 		}

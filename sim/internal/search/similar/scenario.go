@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // A ScenarioReplay is the run of a scenario together with its similar schedules.
@@ -55,7 +55,7 @@ func Search(asWritten *run.Result, bug *KnownBug, judge func(*run.Story) *run.Re
 }
 
 // WithSchedule returns a copy of a scenario with other faults and another grace period.
-func WithSchedule(sc *run.Story, schedule []story.Fault, grace time.Duration) *run.Story {
+func WithSchedule(sc *run.Story, schedule []scenario.Fault, grace time.Duration) *run.Story {
 	content := *sc.Scenario
 	content.Schedule = schedule
 	content.Grace = grace
@@ -86,7 +86,7 @@ func (s ScenarioReplay) FailsNearby() bool {
 
 // UntestedFault returns a fault that had no effect and that nothing could replace, or nil. An optional fault does not
 // count, because its author expects that the request may be gone.
-func (s ScenarioReplay) UntestedFault() *story.Fault {
+func (s ScenarioReplay) UntestedFault() *scenario.Fault {
 	if s.Attempts == nil || s.Attempts.Status() != Untested {
 		return nil
 	}

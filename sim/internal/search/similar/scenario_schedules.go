@@ -8,9 +8,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // maxRuns limits the similar schedules of one scenario, apart from the longer delays at the points of the saved ones.
@@ -217,7 +217,7 @@ func isOvertaken(name string, c candidate, r *run.Result) bool {
 }
 
 // followsClosely reports whether one of some events happens during the delay of a fault, or within a time after it.
-func followsClosely(events []run.DoneEvent, f story.Fault, within time.Duration, r *run.Result) bool {
+func followsClosely(events []run.DoneEvent, f scenario.Fault, within time.Duration, r *run.Result) bool {
 	delayed := stepOf(f, r)
 	if delayed == nil {
 		return false

@@ -8,17 +8,17 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // savedWith returns a finding of the check "holds" that delays some points.
 func savedWith(points ...string) *run.Story {
-	sc := &story.Scenario{Controllers: []story.Controller{{Name: "op", Type: run.TypeTree}}, Grace: time.Minute}
+	sc := &scenario.Scenario{Controllers: []scenario.Controller{{Name: "op", Type: run.TypeTree}}, Grace: time.Minute}
 	sc.Metadata.Name = "created-none-holds-0123abcd"
 	for _, point := range points {
-		sc.Schedule = append(sc.Schedule, story.Fault{Fault: engine.Fault{Point: point, Delay: time.Millisecond}})
+		sc.Schedule = append(sc.Schedule, scenario.Fault{Fault: engine.Fault{Point: point, Delay: time.Millisecond}})
 	}
 	return run.NewStory(sc, nil, nil)
 }
@@ -216,7 +216,7 @@ func TestAnEventThatOvertakesALongerDelayFailsNoCheck(t *testing.T) {
 		"the check is about the end state":   {20 * time.Second, true, FailsNearby},
 	} {
 		sc := savedWith(appliedUpdate)
-		sc.Timeline = []story.Event{{Name: "up"}, {Name: "down"}}
+		sc.Timeline = []scenario.Event{{Name: "up"}, {Name: "down"}}
 		demand := &check.Eventually{Within: 5 * time.Second, Lasting: c.lasting}
 		demand.Of.Event = "up"
 		sc.Expect = []check.Check{{Name: "holds", Demand: demand}}
@@ -237,7 +237,7 @@ func TestAnEventThatOvertakesALongerDelayFailsNoCheck(t *testing.T) {
 // The operator sleeps for 10s. The next event has no fixed time, and overtakes a delay of 30s.
 func TestAnOvertakenDelayIsHalvedUntilItFits(t *testing.T) {
 	sc := savedWith(appliedUpdate)
-	sc.Timeline = []story.Event{{Name: "down"}}
+	sc.Timeline = []scenario.Event{{Name: "down"}}
 	sc.Expect = []check.Check{{Name: "holds", Demand: &check.Eventually{Within: time.Second}}}
 	judge := scripted(func(r *run.Result, delays []time.Duration) {
 		stepOf(r.Story.Schedule[0], r).At = delays[0]

@@ -5,9 +5,9 @@ package simulate
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 )
 
 // Case runs a case on a scenario. o holds what the case does not say, such as the programs. t is needed only to create

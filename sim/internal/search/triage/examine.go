@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // Confirm runs a failing case again, with all that a finding shows. If no time is left for that, Confirm returns seen,

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
@@ -15,7 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/moduletest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // expectRun runs vmreplay test --suites on packages that need no simulation.

@@ -3,8 +3,8 @@ package racefile
 import (
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // An access is the layout of a wire.MemoryAccess in a file.

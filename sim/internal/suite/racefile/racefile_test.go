@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 const id = "1234e567" // YAML would read it as a number

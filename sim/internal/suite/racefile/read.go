@@ -13,11 +13,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 var (
@@ -32,7 +32,7 @@ const minorOfUnversionedFiles = 37
 func read(fsys fs.FS, name string) (*RaceFile, error) {
 	f, scope := &RaceFile{parallel: 1, mapOrder: perInstant, fastPaths: fastPathsUnused, omitsVersion: true}, syntax.NewScope(syntax.Catalog{})
 	f.Race.Kubernetes = kubeversion.Nearest(minorOfUnversionedFiles)
-	if r := scope.Open(fsys, name); r != nil && r.IsA(story.APIVersion, kind) {
+	if r := scope.Open(fsys, name); r != nil && r.IsA(scenario.APIVersion, kind) {
 		r.Read(r.Root, reader{r}.file(f))
 		if s := f.Race.Schedule; len(s.Entries) > 0 && len(s.Faults()) == 0 && f.Race.Test.Kind == "" { // such a file would test nothing
 			r.Errorf(r.Pos(r.Root), `expected a "schedule" or the section "observed", found neither: the file may be cut off, so restore it or search again`)
@@ -64,7 +64,7 @@ type reader struct{ in *syntax.Reader }
 
 func (r reader) file(f *RaceFile) syntax.Mapping {
 	s := &f.Race.Schedule
-	return syntax.Mapping{What: "the finding", Fields: append(r.in.Header(story.APIVersion, kind),
+	return syntax.Mapping{What: "the finding", Fields: append(r.in.Header(scenario.APIVersion, kind),
 		r.scalar("id", "eight hexadecimal digits", func(id string) bool {
 			f.Race.ID = id
 			return idPattern.MatchString(id)

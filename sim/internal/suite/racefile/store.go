@@ -14,13 +14,13 @@ import (
 	"testing/fstest"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // Folder holds the saved findings of a package.
@@ -95,13 +95,13 @@ func Saved(dir string) (all []*RaceFile, _ error) {
 	if err != nil && userfile.Exists(filepath.Join(dir, Folder)) {
 		return nil, err
 	}
-	var damaged story.Errors
+	var damaged scenario.Errors
 	for _, e := range entries {
 		path := filepath.Join(dir, Folder, e.Name())
 		isYAML := filepath.Ext(path) == ".yaml" || filepath.Ext(path) == ".yml"
 		if isYAML && e.Name()[0] != '.' && isFinding(path) {
 			f, err := open(path)
-			if problems, is := errors.AsType[story.Errors](err); is {
+			if problems, is := errors.AsType[scenario.Errors](err); is {
 				damaged = append(damaged, problems...)
 			} else if err != nil {
 				return all, err
@@ -234,7 +234,7 @@ func searchedModule(path string) string {
 // open reads a file and finds its package. In another checkout of the module that was searched, that is the user's package.
 func open(path string) (*RaceFile, error) {
 	shown := userfile.Relative(path)
-	f, err := read(story.OnDisk(filepath.Dir(shown)), filepath.Base(shown))
+	f, err := read(scenario.OnDisk(filepath.Dir(shown)), filepath.Base(shown))
 	if err != nil {
 		return nil, err
 	}

@@ -2,9 +2,9 @@ package racefile
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // scheduledOf returns an entry as a file holds it. The faults of the resource version have a field of their own, because

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // HasClockFaults reports whether the schedule changes what the clock shows.

@@ -17,14 +17,14 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
 	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // An example is a folder of fixtures/examples, and the place that it has among the files of an archive.
@@ -129,9 +129,9 @@ func formatOf(path string, text []byte) string {
 
 func (o *opener) open(format, path string, text []byte) (err error) {
 	switch format {
-	case story.KindScenario:
+	case scenario.KindScenario:
 		_, err = o.simulator.Load(path)
-	case story.KindFixture:
+	case scenario.KindFixture:
 		err = o.openFixture(path)
 	case project.Kind:
 		_, err = project.Load(path, o.simulator.Catalog())

@@ -10,8 +10,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
-	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
 var groupVersion = schema.FromAPIVersionAndKind(northbound.APIVersion, "").GroupVersion()

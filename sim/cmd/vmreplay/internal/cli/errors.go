@@ -7,14 +7,14 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // Fail prints an error, one line per problem. On a terminal it also quotes the line of the file,
 // with a caret under the column.
 func (a *App) Fail(err error) {
-	var problems story.Errors
+	var problems scenario.Errors
 	if !errors.As(err, &problems) {
 		fmt.Fprintln(a.Err, report.Printable(err.Error()))
 		return

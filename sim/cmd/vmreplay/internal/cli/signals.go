@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/stop"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )

@@ -18,11 +18,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/loopback"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // The values of --time.
@@ -166,7 +166,7 @@ func (f *serveFlags) loadScenario() (*run.Story, error) {
 	case f.scenario != "" && f.bare:
 		return nil, errors.New("--bare and --scenario both define the contents of the cluster: use one of them")
 	case f.bare:
-		return m.Compile(&story.Scenario{})
+		return m.Compile(&scenario.Scenario{})
 	case f.scenario == "":
 		return m.Compile(defaultCluster())
 	}
@@ -181,11 +181,11 @@ func (f *serveFlags) loadScenario() (*run.Story, error) {
 }
 
 // defaultCluster returns a scenario with the nodes and system components of a new cluster.
-func defaultCluster() *story.Scenario {
+func defaultCluster() *scenario.Scenario {
 	fakes, objects := cluster.Working()
-	s := &story.Scenario{Given: story.Given{StandIns: fakes}}
+	s := &scenario.Scenario{Given: scenario.Given{StandIns: fakes}}
 	for _, content := range objects {
-		s.Given.Objects = append(s.Given.Objects, story.Object{Content: content})
+		s.Given.Objects = append(s.Given.Objects, scenario.Object{Content: content})
 	}
 	return s
 }

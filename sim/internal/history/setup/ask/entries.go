@@ -17,10 +17,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
 	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 const (
@@ -141,7 +141,7 @@ func (e *evidence) place(q *render.Question) {
 	text, _ := os.ReadFile(q.File) // the file has been loaded, or else does not exist
 	switch doc, err := yamledit.Parse(text); {
 	case len(text) == 0 || err != nil:
-		q.Where, q.Lines = "write these lines into "+q.File, fmt.Sprintf("apiVersion: %s\nkind: %s\n%s", story.APIVersion, project.Kind, q.Lines)
+		q.Where, q.Lines = "write these lines into "+q.File, fmt.Sprintf("apiVersion: %s\nkind: %s\n%s", scenario.APIVersion, project.Kind, q.Lines)
 	case q.Replaces > 0:
 		q.Where, q.Lines = fmt.Sprintf("put this entry in the place of the one at %s:%d", q.File, q.Replaces), entry
 	case yamledit.Field(doc.Root, q.Key) != nil:

@@ -12,8 +12,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 )
 
@@ -23,7 +23,7 @@ type AnswerUsage struct {
 	Subject *setup.OperatorUnderTest
 
 	// unused is nil until the first run.
-	unused []vacuity.AnswerInput
+	unused []checklint.AnswerInput
 	// lacked holds the names of the variables and files that runs did not find, for suggestions.
 	lacked []string
 }
@@ -39,7 +39,7 @@ func (u *AnswerUsage) Observe(r *run.Result) {
 	if u.unused == nil {
 		u.unused = append(Inputs(u.Subject), u.hostStubs()...)
 	}
-	u.unused = slices.DeleteFunc(u.unused, func(one vacuity.AnswerInput) bool { return one.Used(r) })
+	u.unused = slices.DeleteFunc(u.unused, func(one checklint.AnswerInput) bool { return one.Used(r) })
 	for _, read := range r.Reads {
 		if len(u.unused) > 0 && len(u.lacked) < maxLacked && !read.Found && read.Name != "" && !slices.Contains(u.lacked, read.Name) {
 			u.lacked = append(u.lacked, read.Name)
@@ -48,32 +48,32 @@ func (u *AnswerUsage) Observe(r *run.Result) {
 }
 
 // Inputs returns the variables, files and objects that the answers supply, without those of optional answers.
-func Inputs(s *setup.OperatorUnderTest) []vacuity.AnswerInput {
-	all, o := []vacuity.AnswerInput{}, s.Operator
+func Inputs(s *setup.OperatorUnderTest) []checklint.AnswerInput {
+	all, o := []checklint.AnswerInput{}, s.Operator
 	processes := diagnose.Processes(o)
 	for _, a := range setup.AnswersOf(s).List {
 		if a.Env != "" && !slices.Contains(discover.DeclaredVariables(o), a.Env) {
-			all = append(all, vacuity.AnswerInput{Pos: a.Pos, What: "the variable " + a.Env, Name: a.Env, Used: readsPath(diagnose.Variable, a.Env)})
+			all = append(all, checklint.AnswerInput{Pos: a.Pos, What: "the variable " + a.Env, Name: a.Env, Used: readsPath(diagnose.Variable, a.Env)})
 		} else if a.File != "" {
-			all = append(all, vacuity.AnswerInput{Pos: a.Pos, What: "the file " + a.File, Name: a.File, Used: readsPath(diagnose.File, a.File)})
+			all = append(all, checklint.AnswerInput{Pos: a.Pos, What: "the file " + a.File, Name: a.File, Used: readsPath(diagnose.File, a.File)})
 		}
 	}
 	for _, a := range s.Answered {
-		all = append(all, vacuity.AnswerInput{Pos: a.Pos, What: "the " + a.Ref().String(), Used: func(r *run.Result) bool {
+		all = append(all, checklint.AnswerInput{Pos: a.Pos, What: "the " + a.Ref().String(), Used: func(r *run.Result) bool {
 			return a.GetKind() == "Namespace" || a.GetKind() == "Node" || a.IsRBAC() || diagnose.UsesObject(processes, r, a.Ref()) // the cluster itself uses these
 		}})
 	}
-	return slices.DeleteFunc(all, func(input vacuity.AnswerInput) bool {
+	return slices.DeleteFunc(all, func(input checklint.AnswerInput) bool {
 		return slices.ContainsFunc(setup.AnswersOf(s).List, func(a operator.Answer) bool { return a.Optional && a.Pos == input.Pos })
 	})
 }
 
 // hostStubs returns the stubs that the project file has for hosts.
-func (u *AnswerUsage) hostStubs() (all []vacuity.AnswerInput) {
+func (u *AnswerUsage) hostStubs() (all []checklint.AnswerInput) {
 	for _, s := range u.Subject.Project.Systems {
 		if s.Host != "" {
 			stub := run.Advice{Kind: run.UnansweredHost, Subject: s.Host}
-			all = append(all, vacuity.AnswerInput{Pos: s.Pos, What: "the stub for " + s.Host, Used: func(r *run.Result) bool {
+			all = append(all, checklint.AnswerInput{Pos: s.Pos, What: "the stub for " + s.Host, Used: func(r *run.Result) bool {
 				return slices.ContainsFunc(r.Trace.Steps, func(step engine.Step) bool { return stub.Covers(step.Point) })
 			}})
 		}

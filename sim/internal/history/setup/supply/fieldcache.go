@@ -3,7 +3,7 @@ package supply
 import (
 	"fmt"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run/delta"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 )
 
 // FieldCache returns a function that gives the fields of an object, with values that its schema accepts. The function generates

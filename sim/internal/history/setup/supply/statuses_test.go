@@ -5,7 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/statetest"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/run/action"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 )
 
 // comparesStatuses uses the constants of dependencies, and some literals.

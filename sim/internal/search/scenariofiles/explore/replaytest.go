@@ -19,18 +19,18 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/narrate"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -148,7 +148,7 @@ func (t *ScenarioTest) open(path string) (*run.Story, error) {
 }
 
 // listInputs writes the files, other than the scenario, that a run depends on.
-func (t *ScenarioTest) listInputs(s *run.Story, source story.Source) error {
+func (t *ScenarioTest) listInputs(s *run.Story, source scenario.Source) error {
 	p, err := scenariofiles.Project(".")
 	if err != nil {
 		return err
@@ -190,7 +190,7 @@ func (t *ScenarioTest) explain(r *run.Result) (verdict.ItemResult, error) {
 }
 
 // search runs schedules until one fails, and saves that one beside the scenario.
-func (t *ScenarioTest) search(s *run.Story, source story.Source) (verdict.ItemResult, error) {
+func (t *ScenarioTest) search(s *run.Story, source scenario.Source) (verdict.ItemResult, error) {
 	var unsaved error
 	q := &faults.Query{
 		Setting:  faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: OperatorBound, AwaitsRetries: true, Tree: t.tree()},

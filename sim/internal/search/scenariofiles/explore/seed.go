@@ -10,19 +10,19 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/packs"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A Seed is a scenario to search from.
 type Seed struct {
 	Scenario *run.Story
-	Source   story.Source
+	Source   scenario.Source
 	Variant  string
 	Tree     *faults.Tree // nil for built-in controllers
 	cast     string       // see scenario.PlannedRun.Cast
@@ -80,7 +80,7 @@ func (s *Session) planStarts(paths []string) (starts []Seed, _ *scenariofiles.Pl
 		if start.Tree != nil && s.Out == "" { // the cache needs no verdicts for other patch sets, each of which costs a build
 			start.Tree.Sets = []string{c.Variant}
 		}
-		start.Source = sources[slices.IndexFunc(sources, func(s story.Source) bool { return s.Path() == c.Scenario.Pos.File })]
+		start.Source = sources[slices.IndexFunc(sources, func(s scenario.Source) bool { return s.Path() == c.Scenario.Pos.File })]
 		starts = append(starts, start)
 	}
 	return starts, p, nil
@@ -118,9 +118,9 @@ func (s *Session) castTree(cast tree.Cast, c scenariofiles.PlannedRun) *faults.T
 			return s.Selection.Trees.Stoppable(e.Run), err
 		},
 	}
-	t.SetPrograms(programsOf(c.Scenario, func(process story.Controller) (module, pkg string) {
+	t.SetPrograms(programsOf(c.Scenario, func(process scenario.Controller) (module, pkg string) {
 		if actor, _ := cast.Of(process, c.Variant); actor != nil {
-			return actor.SourceOf(story.Controller{}) // the actor's own source
+			return actor.SourceOf(scenario.Controller{}) // the actor's own source
 		}
 		return "", ""
 	}))
@@ -128,7 +128,7 @@ func (s *Session) castTree(cast tree.Cast, c scenariofiles.PlannedRun) *faults.T
 }
 
 // programsOf returns the programs of a scenario's controllers. sourceOf returns no module for a built-in controller.
-func programsOf(scenario *run.Story, sourceOf func(story.Controller) (module, pkg string)) cause.ProcessSources {
+func programsOf(scenario *run.Story, sourceOf func(scenario.Controller) (module, pkg string)) cause.ProcessSources {
 	all := cause.ProcessSources{}
 	for _, process := range scenario.Controllers {
 		if module, pkg := sourceOf(process); module != "" {

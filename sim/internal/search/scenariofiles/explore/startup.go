@@ -8,11 +8,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // OptionsFor returns the session's options for the search of a scenario. The deadlines in a pack's scenario assume a
@@ -49,7 +49,7 @@ func startUpOfNeighbours(sc *run.Story) (longest time.Duration) {
 }
 
 // eventTimes returns the times of the events that name one.
-func eventTimes(sc *story.Scenario) (times []time.Duration) {
+func eventTimes(sc *scenario.Scenario) (times []time.Duration) {
 	for _, e := range sc.Timeline {
 		if e.At != nil {
 			times = append(times, *e.At)
@@ -68,7 +68,7 @@ func (s *Seed) startUpOfPack() time.Duration {
 
 // awaitedStartUp returns how long a pack's scenario, or a project's copy of one, waits for the program to start. It
 // returns 0 for any other scenario, and for one that is about the start: its timeline begins earlier, or names no time.
-func awaitedStartUp(sc *story.Scenario, ofPack []operator.ProfileScenario) time.Duration {
+func awaitedStartUp(sc *scenario.Scenario, ofPack []operator.ProfileScenario) time.Duration {
 	times := eventTimes(sc)
 	i := slices.IndexFunc(ofPack, func(known operator.ProfileScenario) bool { return known.Name == sc.Metadata.Name })
 	if i < 0 || len(times) == 0 || slices.Min(times) < ofPack[i].SearchFrom {

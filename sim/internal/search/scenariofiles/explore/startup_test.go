@@ -7,29 +7,29 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 func TestOnlyAScenarioThatAwaitsTheStartSparesIt(t *testing.T) {
 	const startUp = 20 * time.Second
 	ofPack := []operator.ProfileScenario{{Name: "move", SearchFrom: startUp}}
-	early := story.Event{At: new(time.Second)}
-	late := story.Event{At: new(startUp)}
-	conditional := story.Event{When: &story.Expr{}}
+	early := scenario.Event{At: new(time.Second)}
+	late := scenario.Event{At: new(startUp)}
+	conditional := scenario.Event{When: &scenario.Expr{}}
 	for about, c := range map[string]struct {
 		name     string
-		timeline []story.Event
+		timeline []scenario.Event
 		want     time.Duration
 	}{
-		"events after the start":    {"move", []story.Event{conditional, late}, startUp},
-		"the user's own scenario":   {"own", []story.Event{late}, 0},
-		"an event during the start": {"move", []story.Event{late, early}, 0},
-		"no event with a time":      {"move", []story.Event{conditional}, 0},
+		"events after the start":    {"move", []scenario.Event{conditional, late}, startUp},
+		"the user's own scenario":   {"own", []scenario.Event{late}, 0},
+		"an event during the start": {"move", []scenario.Event{late, early}, 0},
+		"no event with a time":      {"move", []scenario.Event{conditional}, 0},
 		"no timeline":               {"move", nil, 0},
 	} {
-		sc := &story.Scenario{Timeline: c.timeline}
+		sc := &scenario.Scenario{Timeline: c.timeline}
 		sc.Metadata.Name = c.name
 		if got := awaitedStartUp(sc, ofPack); got != c.want {
 			t.Errorf("%s: want faults from %s on, got %s", about, c.want, got)
@@ -38,7 +38,7 @@ func TestOnlyAScenarioThatAwaitsTheStartSparesIt(t *testing.T) {
 }
 
 func TestASearchInTheCheckoutOfAPackSparesTheStart(t *testing.T) {
-	sc := &story.Scenario{Timeline: []story.Event{{At: new(21 * time.Second)}}}
+	sc := &scenario.Scenario{Timeline: []scenario.Event{{At: new(21 * time.Second)}}}
 	sc.Metadata.Name = "live-migration"
 	start := Seed{Scenario: &run.Story{Scenario: sc}, Tree: &faults.Tree{Module: "../../../../../fixtures/examples/switches/pkg"}}
 	if got := new(Session).OptionsFor(&start).Windows; !slices.Equal(got, []faults.Window{{From: 20 * time.Second}}) {

@@ -16,10 +16,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -135,14 +135,14 @@ func hasSchema(definition objects.RepositoryObject) bool {
 
 // objects returns the namespaces of the program, and the objects of its pack. The nodes are the scenario's own. As in the
 // scenarios of a pack, the installation's roles and webhooks are left out.
-func (c *RealCheckout) objects() []story.Object {
-	at := story.Pos{File: c.Profile.Source()}
+func (c *RealCheckout) objects() []scenario.Object {
+	at := scenario.Pos{File: c.Profile.Source()}
 	usual := map[string]any{"apiVersion": "v1", "kind": "Namespace", "metadata": map[string]any{"name": "default"}}
-	all := []story.Object{{Content: usual, Pos: at}}
+	all := []scenario.Object{{Content: usual, Pos: at}}
 	for _, object := range c.Installed {
 		isOfPack := object.From == c.Profile.Source() && object.GetKind() != "Node"
 		if isOfPack || object.GetKind() == "Namespace" {
-			all = append(all, story.Object{Content: object.Object, Pos: at})
+			all = append(all, scenario.Object{Content: object.Object, Pos: at})
 		}
 	}
 	return all

@@ -7,16 +7,16 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A parsedScenario is the file of a scenario, without aliases.
 type parsedScenario struct {
 	root    *yaml.Node
-	catalog *story.Catalog
+	catalog *scenario.Catalog
 }
 
 // isEditable reports whether the parts that a Rewriter edits have the right shape. If not, loading reports the mistake.

@@ -9,9 +9,9 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -22,7 +22,7 @@ import (
 // program would write.
 type Rewriter struct {
 	Checkouts []*RealCheckout
-	Catalog   story.Catalog
+	Catalog   scenario.Catalog
 	// FolderOf returns the folder of a tree that is no neighbour, or "". The name "" means the tree under test.
 	FolderOf func(tree string) string
 	// Varied is the value of --tree. If it names a neighbour, the scenarios vary the patches of that one.
@@ -96,7 +96,7 @@ func (r *Rewriter) add(s *parsedScenario, c *RealCheckout) (bool, error) {
 func (r *Rewriter) runsProduct(s *parsedScenario, c *RealCheckout) (bool, error) {
 	for _, controller := range s.controllers() {
 		name := yamledit.Text(controller, "tree")
-		isTree := name != "" || yamledit.Text(controller, "type") == story.TypeTree
+		isTree := name != "" || yamledit.Text(controller, "type") == scenario.TypeTree
 		if !isTree || r.isNeighbour(name) {
 			continue
 		}

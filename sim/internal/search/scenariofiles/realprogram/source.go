@@ -7,13 +7,13 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/syntax"
 )
 
 // Source returns a source whose scenario runs the neighbours.
-func (r *Rewriter) Source(s story.Source) story.Source {
+func (r *Rewriter) Source(s scenario.Source) scenario.Source {
 	s.FS = editedFiles{FS: s.FS, rewriter: r}
 	return s
 }

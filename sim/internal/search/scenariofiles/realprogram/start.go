@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -19,10 +19,10 @@ const watchedTime = 2 * time.Second
 // CheckStart builds the program, which is a member of the cast, and runs it alone. It fails if the program hangs, exits or
 // lacks a kind. Every scenario would fail then, although the code under test is not at fault.
 func (c *RealCheckout) CheckStart(m *run.Simulator, cast tree.Cast) error {
-	at := story.Pos{File: c.Profile.Source()}
-	alone, err := m.Compile(&story.Scenario{
-		Pos: at, Metadata: story.Metadata{Name: "start"}, Until: c.Profile.Neighbour.StartUp + watchedTime,
-		Controllers: []story.Controller{{Name: c.Name(), Type: story.TypeTree, Tree: c.Name(), Program: operator.Process, Pos: at}},
+	at := scenario.Pos{File: c.Profile.Source()}
+	alone, err := m.Compile(&scenario.Scenario{
+		Pos: at, Metadata: scenario.Metadata{Name: "start"}, Until: c.Profile.Neighbour.StartUp + watchedTime,
+		Controllers: []scenario.Controller{{Name: c.Name(), Type: scenario.TypeTree, Tree: c.Name(), Program: operator.Process, Pos: at}},
 	})
 	if err != nil {
 		return err

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 var (
@@ -91,7 +91,7 @@ func expectColour(t *testing.T, runs []page.Run, passes bool) {
 }
 
 func TestAPlannedRunWithoutAResultGivesNoVerdict(t *testing.T) {
-	sc := &run.Story{Scenario: &story.Scenario{}}
+	sc := &run.Story{Scenario: &scenario.Scenario{}}
 	sc.Metadata.Name, sc.Pos.File = green.Scenario, green.Path
 	for code, variants := range map[int][]string{0: {"all"}, 3: {"all", "none"}} {
 		var cases []scenariofiles.PlannedRun

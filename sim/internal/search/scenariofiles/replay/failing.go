@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 // maxErrorLength is how many characters of a reconcile's error a remark has.

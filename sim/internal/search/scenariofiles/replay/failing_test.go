@@ -6,9 +6,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 )
 
 func TestOnlyAGreenRunMentionsFailingReconciles(t *testing.T) {
@@ -17,7 +17,7 @@ func TestOnlyAGreenRunMentionsFailingReconciles(t *testing.T) {
 	}
 	logged := engine.Note{Process: "operator", Source: protocol.SourceLog, Op: "error", Text: "no\noil"}
 	reconcile := []engine.Note{queue(protocol.QueueGet), queue(protocol.QueueRateLimited), logged, queue(protocol.QueueDone)}
-	r := &run.Result{Story: &run.Story{Scenario: &story.Scenario{}}, Trace: &engine.Trace{Notes: slices.Repeat(reconcile, 3)}}
+	r := &run.Result{Story: &run.Story{Scenario: &scenario.Scenario{}}, Trace: &engine.Trace{Notes: slices.Repeat(reconcile, 3)}}
 	r.Story.Metadata.Name = "shop"
 	want := []string{"shop passes, but the last 3 reconciles of default/a in operator failed: no oil"}
 	if got := failingRemark(r); !slices.Equal(got, want) {

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -84,5 +84,5 @@ func isReusable(r *run.Result) bool {
 func tellsApart(sc *run.Story, a, b string) bool {
 	hasOnlyOne := func(sets []string) bool { return slices.Contains(sets, a) != slices.Contains(sets, b) }
 	return slices.ContainsFunc(sc.Expect, func(c check.Check) bool { return hasOnlyOne(c.Variants) }) ||
-		slices.ContainsFunc(sc.Schedule, func(f story.Fault) bool { return hasOnlyOne(f.Variants) })
+		slices.ContainsFunc(sc.Schedule, func(f scenario.Fault) bool { return hasOnlyOne(f.Variants) })
 }

@@ -4,25 +4,25 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 func TestWhichPatchSetsShareARun(t *testing.T) {
 	sets := []string{"none", "only-a", "only-b", "all"}
 	sameRuns := map[string][]string{"all": {"only-a"}, "only-b": {"none"}} // no run reaches the patch b
 	for name, c := range map[string]struct {
-		content story.Scenario
+		content scenario.Scenario
 		result  run.Result
 		// from names, for each of the sets, the set whose run it gets.
 		from []string
 	}{
 		"an ordinary run":     {from: []string{"only-b", "all", "only-b", "all"}},
-		"a check for one set": {content: story.Scenario{Expect: []check.Check{{Variants: []string{"none"}}}}, from: []string{"none", "all", "only-b", "all"}},
-		"a fault for one set": {content: story.Scenario{Schedule: []story.Fault{{Variants: []string{"all"}}}}, from: []string{"only-b", "only-a", "only-b", "all"}},
+		"a check for one set": {content: scenario.Scenario{Expect: []check.Check{{Variants: []string{"none"}}}}, from: []string{"none", "all", "only-b", "all"}},
+		"a fault for one set": {content: scenario.Scenario{Schedule: []scenario.Fault{{Variants: []string{"all"}}}}, from: []string{"only-b", "only-a", "only-b", "all"}},
 		"a hung run":          {result: run.Result{Status: run.Hung}, from: sets},
 		"a panic":             {result: run.Result{Checks: []check.Result{{Name: check.NoPanic}}}, from: sets},
 	} {

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -29,7 +29,7 @@ func gateOn(t *testing.T, lost int, scenarios ...gatedScenario) *GateResult {
 	p := &scenariofiles.Plan{Subject: &tree.Subject{}}
 	var runs []page.Run
 	for _, given := range scenarios {
-		sc := &run.Story{Scenario: &story.Scenario{}}
+		sc := &run.Story{Scenario: &scenario.Scenario{}}
 		sc.Metadata.Name, sc.Metadata.Control, sc.Pos.File = filepath.Base(given.file), given.isControl, given.file
 		for _, set := range []string{tree.None, tree.All} {
 			p.Cases = append(p.Cases, scenariofiles.PlannedRun{Scenario: sc, Variant: set})

@@ -4,16 +4,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 func TestAScenarioThatLacksAMaskedValueHasNoVerdict(t *testing.T) {
 	t.Setenv(mask.EnvShared, "")
 	t.Cleanup(func() { mask.Begin(nil, "", nil) })
-	s := &run.Story{Scenario: &story.Scenario{Pos: story.Pos{File: "found.yaml"}}}
-	s.Given.Objects = []story.Object{{Pos: story.Pos{File: "fixtures/login.yaml"}}}
+	s := &run.Story{Scenario: &scenario.Scenario{Pos: scenario.Pos{File: "found.yaml"}}}
+	s.Given.Objects = []scenario.Object{{Pos: scenario.Pos{File: "fixtures/login.yaml"}}}
 	for _, c := range []struct {
 		file, value string
 		isLacking   bool

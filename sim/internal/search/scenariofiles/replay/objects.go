@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/story/expr"
 )
 
 // ShowObjects runs one case, and writes objects to w as YAML.

@@ -11,10 +11,10 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
-	"github.com/vmreplay/vmreplay/sim/story"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
@@ -139,5 +139,5 @@ func isScenarioFile(path string) bool {
 	if err == nil {
 		err = yaml.Unmarshal(text, &head)
 	}
-	return err == nil && head.APIVersion == story.APIVersion && head.Kind == story.KindScenario
+	return err == nil && head.APIVersion == scenario.APIVersion && head.Kind == scenario.KindScenario
 }

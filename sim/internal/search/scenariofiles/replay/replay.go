@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
@@ -32,7 +32,7 @@ type PlanRunner struct {
 	// known to be unused.
 	WholeProject bool
 	// Inputs are the answers of the project that some run should use.
-	Inputs []vacuity.AnswerInput
+	Inputs []checklint.AnswerInput
 	// Progress, if set, is called before n cases run. It returns functions to call after each
 	// case and after the last.
 	Progress func(n int) (step, done func())
@@ -74,7 +74,7 @@ func (r *PlanRunner) runGroups(groups [][]scenariofiles.PlannedRun, play groupPl
 	}
 	defer done()
 	runs := make([]*page.Run, total)
-	reviews := make([]vacuity.Review, total)
+	reviews := make([]checklint.Review, total)
 	var next atomic.Int64
 	var workers sync.WaitGroup
 	for range min(max(r.Jobs, 1), len(groups)) {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"io"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
 	"github.com/vmreplay/vmreplay/sim/report/timeline"
@@ -17,6 +17,6 @@ func (r *PlanRunner) Show(w io.Writer, c *scenariofiles.PlannedRun, o timeline.O
 	run.Exchanges = o.Code
 	result := *r.evaluate(context.Background(), c, run)
 	shown := r.report(c, result)
-	r.addWarnings([]*page.Run{&shown}, []vacuity.Review{Review(result)})
+	r.addWarnings([]*page.Run{&shown}, []checklint.Review{Review(result)})
 	return shown.Result, timeline.Print(w, result.Run.Trace, o)
 }

@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
-	"github.com/vmreplay/vmreplay/sim/internal/oracle"
-	"github.com/vmreplay/vmreplay/sim/internal/run"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/story"
-	"github.com/vmreplay/vmreplay/sim/story/check"
 )
 
 // This file decides which warnings leave a run without a verdict: a check that could not have failed, an ignored input, and
@@ -18,7 +18,7 @@ import (
 
 // isNeededCheck reports whether a position is that of a check on which the verdict rests. A saved finding rests only on the
 // check that has failed, because shrinking may have removed the events that its other checks are about.
-func isNeededCheck(s *run.Story, at story.Pos) bool {
+func isNeededCheck(s *run.Story, at scenario.Pos) bool {
 	i := slices.IndexFunc(s.Expect, func(c check.Check) bool { return c.Pos == at })
 	if i < 0 {
 		return false

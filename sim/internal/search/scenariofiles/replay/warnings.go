@@ -6,17 +6,17 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // Review says which checks, stubs and faults a replay has exercised, and which inputs the simulation has ignored.
-func Review(replayed similar.ScenarioReplay) vacuity.Review {
+func Review(replayed similar.ScenarioReplay) checklint.Review {
 	r := replayed.Run
 	origin, _ := generated.AuthorOf(r.Story.Pos.File) // a built-in scenario has no file
 	isAuthored := origin != generated.Generated && !ids.IsSaved(r.Story.Metadata.Name)
@@ -37,7 +37,7 @@ func Review(replayed similar.ScenarioReplay) vacuity.Review {
 	review.Warnings = append(review.Warnings, maskedInputs(r.Story)...)
 	if f := replayed.UntestedFault(); f != nil {
 		const problem = "the fault had no effect, and the run has no similar request or event; if that is meant, add optional: true to the fault"
-		review.Warnings = append(review.Warnings, vacuity.Warning{Pos: f.Pos, Message: problem, LeavesNoVerdict: true})
+		review.Warnings = append(review.Warnings, checklint.Warning{Pos: f.Pos, Message: problem, LeavesNoVerdict: true})
 	}
 	return review
 }
@@ -45,11 +45,11 @@ func Review(replayed similar.ScenarioReplay) vacuity.Review {
 // IgnoresInput reports whether the scenario of a run uses something that the simulation does not implement. Advice that
 // follows from the verdict of such a run may be wrong.
 func IgnoresInput(r similar.ScenarioReplay) bool {
-	return slices.ContainsFunc(Review(r).Warnings, func(w vacuity.Warning) bool { return w.IsIgnoredInput })
+	return slices.ContainsFunc(Review(r).Warnings, func(w checklint.Warning) bool { return w.IsIgnoredInput })
 }
 
 // isOfProject reports whether a warning is about an entry of the project file, which all scenarios share.
-func isOfProject(w vacuity.Warning, scenarioFile string) bool {
+func isOfProject(w checklint.Warning, scenarioFile string) bool {
 	return !w.IsIgnoredInput && w.Pos.File != scenarioFile
 }
 
@@ -65,10 +65,10 @@ func WarningsOf(r similar.ScenarioReplay) (lines []string) {
 
 // addWarnings gives each run the notes of its review, and the warnings that no other run has refuted.
 // A run that is nil did not end.
-func (r *PlanRunner) addWarnings(runs []*page.Run, reviews []vacuity.Review) {
-	vacuity.Combine(reviews)
+func (r *PlanRunner) addWarnings(runs []*page.Run, reviews []checklint.Review) {
+	checklint.Combine(reviews)
 	judgesProject := r.WholeProject && !slices.Contains(runs, nil)
-	reported := map[story.Pos]bool{}
+	reported := map[scenario.Pos]bool{}
 	for i, run := range runs {
 		for _, note := range reviews[i].Notes {
 			run.Remark = strings.TrimPrefix(run.Remark+"\nnote: "+note, "\n")

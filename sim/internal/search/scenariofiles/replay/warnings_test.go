@@ -6,20 +6,20 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/vacuity"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/story"
 )
 
 // warned returns the results of two variants of a.yaml and of one run of b.yaml.
 func warned(r *PlanRunner) []report.Result {
-	reviews := make([]vacuity.Review, 3)
-	reviews[0].Add(story.Pos{File: "a.yaml", Line: 1}, "")
-	reviews[1].Add(story.Pos{File: "a.yaml", Line: 1}, "the other variant exercises this")
-	reviews[2].Add(story.Pos{File: "b.yaml", Line: 2, Column: 3}, "never existed")
+	reviews := make([]checklint.Review, 3)
+	reviews[0].Add(scenario.Pos{File: "a.yaml", Line: 1}, "")
+	reviews[1].Add(scenario.Pos{File: "a.yaml", Line: 1}, "the other variant exercises this")
+	reviews[2].Add(scenario.Pos{File: "b.yaml", Line: 2, Column: 3}, "never existed")
 	for i := range reviews {
-		reviews[i].Add(story.Pos{File: "vmreplay.yaml", Line: 1}, "unused")
+		reviews[i].Add(scenario.Pos{File: "vmreplay.yaml", Line: 1}, "unused")
 	}
 	var runs []*page.Run
 	for _, path := range []string{"a.yaml", "a.yaml", "b.yaml"} {
@@ -69,8 +69,8 @@ func TestReportsShowWarnings(t *testing.T) {
 }
 
 func TestIgnoredInputsOfAFixture(t *testing.T) {
-	ofFixture := vacuity.Warning{Pos: story.Pos{File: "fixtures/vm.yaml", Line: 7}, Message: "ignored", IsIgnoredInput: true}
-	reviews := []vacuity.Review{{Warnings: []vacuity.Warning{ofFixture}}, {Warnings: []vacuity.Warning{ofFixture}}, {Notes: []string{"ignored"}}}
+	ofFixture := checklint.Warning{Pos: scenario.Pos{File: "fixtures/vm.yaml", Line: 7}, Message: "ignored", IsIgnoredInput: true}
+	reviews := []checklint.Review{{Warnings: []checklint.Warning{ofFixture}}, {Warnings: []checklint.Warning{ofFixture}}, {Notes: []string{"ignored"}}}
 	var runs []*page.Run
 	for _, path := range []string{"a.yaml", "b.yaml", "c.yaml"} {
 		runs = append(runs, &page.Run{Result: report.Result{Path: path, Verdict: report.Pass, Expected: report.Pass}})

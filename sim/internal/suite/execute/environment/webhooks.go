@@ -13,7 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/simulator/stubs"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/stubs"
 )
 
 // webhooks calls the webhooks that a suite serves.

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 func TestTheVersionGainsADigitOnlyBeforeItsWrite(t *testing.T) {

@@ -3,11 +3,11 @@ package realrun
 import (
 	"fmt"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/inject"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // FaultsOf returns RealCase.Faults for a schedule. The error names a fault that no search of a suite uses.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -11,7 +12,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A batch holds the rounds of one process. They have the same tests, and run with the seeds of the first.

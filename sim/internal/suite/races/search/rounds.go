@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
@@ -12,7 +13,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/request"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // rounds deals the rounds of a suite. They depend only on runs without faults, so shards can divide them by number.

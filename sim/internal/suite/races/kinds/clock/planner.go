@@ -3,10 +3,10 @@ package clock
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/story/fault"
 )
 
 // A clockPlanner implements planning.Planner for the faults of the clock.

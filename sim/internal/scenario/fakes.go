@@ -1,0 +1,100 @@
+package scenario
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
+)
+
+// wholeCluster is the shorthand for all simulated components (fakes) of a working cluster.
+const wholeCluster = "cluster"
+
+// fakes returns the field that lists the simulated cluster components to run. If the list contains
+// wholeCluster, it stores the position of that entry in works.
+func (d *document) fakes(to *[]string, works **Pos) syntax.Field {
+	f := d.Names("fakes", "the simulated cluster components to run; unlisted ones do not run, and a \"-\" prefix removes one listed earlier", "fake", to, func(all []syntax.Name) {
+		var parts []syntax.Name
+		for _, name := range all {
+			switch out, isOut := strings.CutPrefix(name.Text, "-"); {
+			case isOut:
+				parts = d.without(parts, syntax.Name{Text: out, Pos: name.Pos})
+			case name.Text == wholeCluster:
+				*works = &name.Pos
+				for _, part := range d.Catalog.Cluster.StandIns {
+					parts = append(parts, syntax.Name{Text: part, Pos: name.Pos})
+				}
+			default:
+				d.checkFake(name, "fake", append([]string{wholeCluster}, d.Catalog.StandIns...))
+				parts = append(append(parts, name), d.dependencies(name, all)...)
+			}
+		}
+		for _, part := range parts {
+			d.Declare(&d.StandIns, syntax.Name{Text: cmp.Or(d.Catalog.Processes[part.Text], part.Text), Pos: part.Pos})
+		}
+		*to = syntax.Texts(parts)
+	})
+	f.Type = "a list, or cluster for a working cluster in which pods run, workloads get pods, claims get volumes and Services get endpoints"
+	f.Schema = func() syntax.Schema {
+		known := append([]string{wholeCluster}, d.Catalog.StandIns...)
+		for _, part := range d.Catalog.Cluster.StandIns {
+			known = append(known, "-"+part)
+		}
+		list := syntax.ListOf(syntax.Words(known))
+		return syntax.Schema{"anyOf": []syntax.Schema{syntax.Words([]string{wholeCluster}), list}}
+	}
+	read := f.Read
+	f.Read = func(n *yaml.Node) {
+		if n.Kind == yaml.ScalarNode && n.Value == wholeCluster {
+			n = &yaml.Node{Kind: yaml.SequenceNode, Content: []*yaml.Node{n}, Line: n.Line, Column: n.Column}
+		}
+		read(n)
+	}
+	return f
+}
+
+func (d *document) checkFake(name syntax.Name, what string, valid []string) {
+	if name.Text != "" && !slices.Contains(valid, name.Text) {
+		d.UnknownIn("fakes", name, what, valid)
+	}
+}
+
+// dependencies returns the simulated components that the named one requires and that are not listed
+// explicitly.
+func (d *document) dependencies(name syntax.Name, named []syntax.Name) (all []syntax.Name) {
+	for _, part := range d.Catalog.Brings[name.Text] {
+		if !slices.Contains(syntax.Texts(named), part) {
+			all = append(all, syntax.Name{Text: part, Pos: name.Pos})
+		}
+	}
+	return all
+}
+
+// without removes the simulated component out from the components listed before it.
+func (d *document) without(parts []syntax.Name, out syntax.Name) []syntax.Name {
+	left := slices.DeleteFunc(slices.Clone(parts), func(part syntax.Name) bool { return part.Text == out.Text })
+	if len(left) == len(parts) {
+		d.checkFake(out, "fake to remove", syntax.Texts(parts))
+	}
+	return left
+}
+
+// defaultObjects returns the default objects of a working cluster, except for kinds of which the
+// scenario has its own objects.
+func (d *document) defaultObjects(own []Object, pos Pos) (all []Object) {
+	for _, content := range d.Catalog.Cluster.Objects {
+		has := func(o Object) bool { return o.Content["kind"] == content["kind"] }
+		if slices.ContainsFunc(own, has) {
+			continue
+		}
+		o := Object{Kind: content["kind"].(string), Content: content, Pos: pos}
+		if o.Kind == "Node" {
+			d.Nodes.Add(syntax.Name{Text: o.Key(), Pos: pos})
+		}
+		all = append(all, o)
+	}
+	return all
+}

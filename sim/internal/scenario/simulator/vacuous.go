@@ -1,0 +1,36 @@
+package simulator
+
+import (
+	"slices"
+
+	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
+	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
+)
+
+// Review says which checks and stubs a run has exercised: see vacuity.Analysis.Review.
+func Review(r *run.Result, generated bool) checklint.Review {
+	return compiledOf(r.Story).sim.vacuity.Review(r, generated)
+}
+
+// CheckExpressions returns the parts of the scenarios' expressions that the schemas rule out, as story.Errors. A scenario
+// with such a part loads, because the schemas of another revision may allow it, but each of its runs fails.
+func CheckExpressions(scenarios ...*run.Story) error {
+	var problems scenario.Errors
+	for _, s := range scenarios {
+		if slices.ContainsFunc(s.Timeline, appliesCRD) { // only a run has the new schema
+			continue
+		}
+		for _, mistake := range compiledOf(s).sim.vacuity.Mistakes(s.Scenario, &engine.Trace{}) {
+			problems = append(problems, &scenario.Error{Pos: mistake.Pos, Message: mistake.Message})
+		}
+	}
+	return problems.OrNil()
+}
+
+func appliesCRD(e scenario.Event) bool {
+	apply, ok := e.Do.(*event.Apply)
+	return ok && apply.Object.Kind == "CustomResourceDefinition"
+}
