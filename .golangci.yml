@@ -35,7 +35,7 @@ linters:
           allow: ["$gostd", github.com/vmreplay/vmreplay/sim/internal/agent]
         controllers:
           # Controllers under test receive only a *rest.Config and a context, as in production.
-          files: ["**/sim/packs/ovn/migration/*.go", "**/sim/packs/deckhouse/machine/*.go", "!$test"]
+          files: ["**/sim/internal/packs/ovn/migration/*.go", "**/sim/internal/packs/deckhouse/machine/*.go", "!$test"]
           deny:
             - pkg: github.com/vmreplay/vmreplay/sim/internal/engine
               desc: a controller under test must not import the simulator

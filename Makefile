@@ -19,7 +19,7 @@ export GOTOOLCHAIN ?= local
 GO_NIGHT = $(if $(filter file,$(origin PACKAGES)),,$(NIGHT_ENV))
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 # go test starts packages in this order, and runs each once. The slowest come first, so that none of them ends alone.
-PACKAGES ?= ./sim/cmd/... ./sim/internal/util/compat ./sim/internal/agent ./sim/tree ./sim/packs ./...
+PACKAGES ?= ./sim/cmd/... ./sim/internal/util/compat ./sim/internal/agent ./sim/tree ./sim/internal/packs ./...
 BATS_FILES ?= $(shell grep -L '^. bats file_tags=night' hack/bats/*.bats)
 # The number of bats files that run at a time.
 JOBS ?= 3
@@ -88,7 +88,7 @@ build: ## build bin/vmreplay
 
 .PHONY: build-cover
 build-cover: ## build bin/vmreplay-cover, which measures the controllers' coverage for explore --coverage
-	$(GC_ENV) $(GO) build $(BUILD_FLAGS) -cover -covermode=atomic -coverpkg=./sim/packs/...,./sim/cmd/vmreplay -o bin/vmreplay-cover ./sim/cmd/vmreplay
+	$(GC_ENV) $(GO) build $(BUILD_FLAGS) -cover -covermode=atomic -coverpkg=./sim/internal/packs/...,./sim/cmd/vmreplay -o bin/vmreplay-cover ./sim/cmd/vmreplay
 
 # The tour comes first because it takes a second and fits on one screen.
 .PHONY: run

@@ -99,7 +99,7 @@ func TestLinksResolve(t *testing.T) {
 		"README.md", ".github/CONTRIBUTING.md", "hack/README.md",
 		"fixtures/README.md", "fixtures/examples/README.md", "fixtures/examples/bindings/README.md",
 		"fixtures/releases/UPGRADING.md",
-		"sim/packs/kubevirt/kubevirt.md", "sim/packs/ovn/kube-ovn.md", "sim/packs/deckhouse/deckhouse.md",
+		"sim/internal/packs/kubevirt/kubevirt.md", "sim/internal/packs/ovn/kube-ovn.md", "sim/internal/packs/deckhouse/deckhouse.md",
 	}
 	for _, page := range append(pages(t), outsideManual...) {
 		for _, link := range brokenLinks(t, checkout, page) {

@@ -244,8 +244,8 @@ interrupt() {
   explore wake --jobs 1 --coverage one
   assert_exit 0
   assert_line --regexp '^code: [1-9][0-9]* of [1-9][0-9]* blocks reached, see go tool cover -html=one/profile.txt$'
-  assert_line --regexp '^  not all of github.com/vmreplay/vmreplay/sim/packs/ovn/migration/wake.go: lines [0-9]'
-  assert_line "  nothing of github.com/vmreplay/vmreplay/sim/packs/deckhouse/machine/build.go"
+  assert_line --regexp '^  not all of github.com/vmreplay/vmreplay/sim/internal/packs/ovn/migration/wake.go: lines [0-9]'
+  assert_line "  nothing of github.com/vmreplay/vmreplay/sim/internal/packs/deckhouse/machine/build.go"
   local one
   one=$(sed -n 's/, see .*//; /^code:/,$p' <<<"$output")
   explore wake --jobs 2 --coverage two

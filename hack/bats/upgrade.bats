@@ -1,5 +1,5 @@
 # The command lines in the README of release 464d807 still work, on that release's scenarios,
-# fixtures, bindings and patches. sim/packs/legacy_test.go checks the verdicts of its 110 scenarios
+# fixtures, bindings and patches. sim/internal/packs/legacy_test.go checks the verdicts of its 110 scenarios
 # for the built-in controllers.
 
 setup_file() {

@@ -31,7 +31,7 @@ night-mistakes-fleet: programs build $(BATS) ## the same for fixtures/examples/f
 	$(night-bats)
 
 night-mutants: build $(GOTESTSUM) ## explore finds the mutants of the built-in controllers, and nothing in their fixed variants (NIGHT="BUDGET SEED")
-	$(call go-test,mutants,-tags $(TAGS) ./sim/packs/mutants -run '^TestMutants$$' -all-mutants,$(NIGHT_ENV))
+	$(call go-test,mutants,-tags $(TAGS) ./sim/internal/packs/mutants -run '^TestMutants$$' -all-mutants,$(NIGHT_ENV))
 	hack/night/search.sh $(NIGHT)
 
 night-guides: programs build $(BATS) ## the commands of the guides that make test leaves out or makes smaller

@@ -22,7 +22,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 )
 
 // A testCase is a sequence of client calls. It must depend on the server only through the

@@ -17,8 +17,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 const jsonType = "application/json"

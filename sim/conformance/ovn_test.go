@@ -22,8 +22,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/ovn/northbound"
 	"github.com/vmreplay/vmreplay/sim/internal/util/proctree"
-	"github.com/vmreplay/vmreplay/sim/packs/ovn/northbound"
 )
 
 // A switchPort holds the columns of a Logical_Switch_Port row that migrations use.

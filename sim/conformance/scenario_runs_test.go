@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // controllers are the built-in controllers whose scenarios also run on a real server.

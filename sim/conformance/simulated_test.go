@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/loopback"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/packs/kubevirt/facts"
+	"github.com/vmreplay/vmreplay/sim/internal/packs/kubevirt/facts"
 )
 
 // crdFolders hold the CRDs of both servers: KubeVirt's, and one for each schema feature with a

@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 func explainCommand(a *cli.App) *cobra.Command {

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/command"
-	"github.com/vmreplay/vmreplay/sim/packs"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 )
 
 // Every keyword that explain lists or completes has an explanation.

@@ -15,11 +15,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 

@@ -11,12 +11,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // withOracles returns a built-in scenario with the five oracles in place of its checks.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 

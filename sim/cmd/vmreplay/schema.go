@@ -9,9 +9,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/report"
 	"github.com/vmreplay/vmreplay/sim/tree"

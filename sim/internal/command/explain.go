@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/fixtures"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 

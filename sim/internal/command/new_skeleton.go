@@ -12,11 +12,11 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 //go:embed new_starter.yaml.txt

@@ -109,7 +109,7 @@ func modulesOf(info *debug.BuildInfo) []string {
 
 // simPrefix is the import path prefix of the simulator. Its built-in controllers are below
 // packsDir.
-const simPrefix, packsDir = "github.com/vmreplay/vmreplay/sim/", "packs/"
+const simPrefix, packsDir = "github.com/vmreplay/vmreplay/sim/", "internal/packs/"
 
 // sourceLocation formats a frame as a location in the module. It returns "" for code that is not
 // the module's own, including injected code such as the agent.

@@ -25,7 +25,7 @@ func TestSourceLocation(t *testing.T) {
 		{module, "widgets.example/op/cmd.TestMain", "/src/op/cmd/vmreplay_main_test.go", ""},
 		{"", "main.main", "main.go", ""},
 		{"github.com/vmreplay/vmreplay", simPrefix + "engine.(*Engine).run", "run.go", ""},
-		{"github.com/vmreplay/vmreplay", simPrefix + "packs/toy.Run", "toy.go", "sim/packs/toy/toy.go:7 Run"},
+		{"github.com/vmreplay/vmreplay", simPrefix + "internal/packs/toy.Run", "toy.go", "sim/internal/packs/toy/toy.go:7 Run"},
 	} {
 		if got := sourceLocation(test.module, own, runtime.Frame{Function: test.function, File: test.file, Line: 7}); got != test.want {
 			t.Errorf("%s: expected %q, found %q", test.function, test.want, got)

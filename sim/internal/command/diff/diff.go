@@ -22,10 +22,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )

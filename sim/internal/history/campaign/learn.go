@@ -15,12 +15,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/guess"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // A Learner derives the checks of generated scenarios from their runs without faults. A search for faults then

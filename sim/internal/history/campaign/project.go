@@ -9,6 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
@@ -17,7 +18,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // ProjectFiles runs the scenarios and the saved findings that the repository has.

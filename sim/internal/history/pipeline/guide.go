@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/history"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/directed"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // A Guide narrows a pipeline to the failure that a bug report describes.

@@ -12,10 +12,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/action"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // unknownLease stands for the operator's Lease in the run that shows which one it takes.

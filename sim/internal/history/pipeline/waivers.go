@@ -6,9 +6,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
-	"github.com/vmreplay/vmreplay/sim/packs"
 )
 
 // ReportWaivers names the baseline entries whose failures the project's ignore entries hide, and the ignore

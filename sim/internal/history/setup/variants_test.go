@@ -7,12 +7,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/replies"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/looptest"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 

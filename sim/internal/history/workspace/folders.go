@@ -13,6 +13,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
@@ -20,7 +21,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )

@@ -12,12 +12,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/realprogram"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )

@@ -17,13 +17,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/fakes"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
@@ -47,7 +47,7 @@ var fewestFiles = map[string]int{
 	"report": 19, "shard of tests": 4, "shard of try": 3, "fakes": 1,
 }
 
-// Every stored file of every release opens. The tests of sim/packs load the scenarios of release 464d807. Only a search can
+// Every stored file of every release opens. The tests of sim/internal/packs load the scenarios of release 464d807. Only a search can
 // open a journal or a bundle, so TestStoredFilesReplay has those.
 func TestStoredFilesOpen(t *testing.T) {
 	examples := filepath.Join(checkout, "fixtures/examples")

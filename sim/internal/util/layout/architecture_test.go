@@ -17,7 +17,7 @@ import (
 const simPath, simDir = "github.com/vmreplay/vmreplay/sim", "../../.."
 
 // productAware lists the components that may import a product's packages. TestGeneralPackagesNameNoProduct in
-// sim/packs checks that no other component names a product.
+// sim/internal/packs checks that no other component names a product.
 var productAware = []string{"packs", "cmd", "conformance"}
 
 // layers lists the components from the bottom up. A component must not depend on one in a higher

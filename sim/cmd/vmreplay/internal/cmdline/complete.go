@@ -3,8 +3,8 @@ package cmdline
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/report/files"
 )
 

@@ -2,8 +2,8 @@ package packages
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
+	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/packs"
 	"github.com/vmreplay/vmreplay/sim/project"
 )
 
