@@ -51,7 +51,7 @@ linters:
             - pkg: github.com/vmreplay/vmreplay/sim/internal/scenario/check
               desc: the command only parses flags and prints; evaluating runs belongs in sim/internal
         report:
-          files: ["**/sim/report/*.go", "!$test"]
+          files: ["**/sim/internal/finding/report/*.go", "!$test"]
           list-mode: lax
           allow: [github.com/vmreplay/vmreplay/sim/internal/util/mask]
           deny:

@@ -10,9 +10,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/bubble"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // observedBinding calls First where statement coverage would miss it. Second is called before any run.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // An Ownership reports which patch fixes which scenario.

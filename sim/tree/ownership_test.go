@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 var three = []Patch{{Name: "a", Path: "1-a.diff"}, {Name: "b", Path: "2-b.diff"}, {Name: "c", Path: "3-c.diff"}}

@@ -14,8 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // TestMain makes the test binary act as vmreplay when vmreplay starts itself as a worker. The

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
 	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 )
 
 // proveScenarios carries out diff --prove.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // The exit codes that the manual documents.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/tree"
 )
 

@@ -5,10 +5,10 @@ import (
 	"os"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/report/perfetto"
-	"github.com/vmreplay/vmreplay/sim/report/record"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/perfetto"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 )
 
 // The traces of real runs are valid. The runs include retries, leader election, a lost lease and a

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
 	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // columns is the width to which explanations are wrapped.

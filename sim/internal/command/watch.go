@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/files"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
-	"github.com/vmreplay/vmreplay/sim/report/files"
-	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // pollInterval is how often the files are checked. Polling works on every file system.

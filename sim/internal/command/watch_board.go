@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 )
 
 // liveWait is how long a request for a newer page is held open before the browser must ask again.

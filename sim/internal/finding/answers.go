@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // Answers explains a finding for the HTML report: why the run fails, what to change, and whether

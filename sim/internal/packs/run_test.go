@@ -14,9 +14,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
-	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
 // TestRunRepeats checks that a run is a pure function of scenario, variant and seed. Everything

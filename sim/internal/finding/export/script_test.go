@@ -12,7 +12,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 )
 
 // stubs replaces kubectl and the clock. kubectl logs its arguments, fails for the verb in REFUSES, and answers get with

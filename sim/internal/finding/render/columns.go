@@ -3,7 +3,7 @@ package render
 import (
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 )
 
 // ellipsis marks where a text is cut.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 )
 
 // A treatment says what a calm screen does with the notices of a topic. With the zero value, only the log has them.

@@ -3,7 +3,7 @@ package render
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 )
 
 // defers reports whether the screen prints nothing but progress before the summary.

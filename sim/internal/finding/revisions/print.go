@@ -11,11 +11,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/secretdata"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
 // maxRevisions is how many revisions follow an object, and maxFields how many changed fields each of them lists.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 )
 
 // maxListedPlaces is how many places a row names, and maxLine how much of a line it quotes.

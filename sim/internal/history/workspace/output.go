@@ -2,9 +2,9 @@ package workspace
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
-	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // An Output is the triage.Workspace of a campaign: its folders, and the report files that the user has asked for.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
-	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 )
 
 // Findings holds the findings of a command, with the report of each scenario and the runs for the report files.

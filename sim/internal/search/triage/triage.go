@@ -6,9 +6,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
-	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // Triage passes the failures of a campaign to package finding, and handles what comes of them: it diagnoses a failure,

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/console"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/judge"
@@ -17,7 +18,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/summary"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
-	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // Options describe one vmreplay test.

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // suiteWithTests returns the run of a package in which the tests fail whose names contain "Bad".

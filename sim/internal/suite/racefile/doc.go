@@ -4,5 +4,5 @@
 // commands accept its ID, and on request into the package's testdata.
 //
 // Replay runs the schedule of a race. Its View turns the run into the timeline, the objects, the record and the result
-// that the writers of sim/report render.
+// that the writers of sim/internal/finding/report render.
 package racefile

@@ -7,8 +7,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // maxNotes is how many notes of one kind are printed without --verbose. Those on saved findings are all printed.

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // Usage texts of --quiet and --verbose for the commands that replay scenarios.

@@ -3,9 +3,9 @@ package cmdline
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/files"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/report/files"
 )
 
 // CompleteSelection adds shell completion for --variant and --controller.

@@ -11,9 +11,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
 // maxOutput limits the output that is kept of a controller that prints in a loop.

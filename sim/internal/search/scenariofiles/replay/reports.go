@@ -9,6 +9,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/files"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/revisions"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
@@ -18,10 +22,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/util/memo"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/files"
-	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
 // Reports describes the report files of a command, which decide how much a run has to record.

@@ -4,11 +4,11 @@ import (
 	"context"
 	"io"
 
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/report/timeline"
 )
 
 // Show runs one case, writes its timeline to w and returns its result.

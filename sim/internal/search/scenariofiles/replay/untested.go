@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
-	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // This file decides which warnings leave a run without a verdict: a check that could not have failed, an ignored input, and

@@ -6,13 +6,13 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/page"
 )
 
 // Review says which checks, stubs and faults a replay has exercised, and which inputs the simulation has ignored.

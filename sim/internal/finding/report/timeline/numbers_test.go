@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/vmreplay/vmreplay/sim/report/timeline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/timeline"
 )
 
 // Numbers adds a column and changes nothing else.

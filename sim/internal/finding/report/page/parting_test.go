@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/record"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 )
 
 // suiteRun returns the run of a test that gets some objects.

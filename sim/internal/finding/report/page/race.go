@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/report/record"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 )
 
 // pickRace picks the steps of a suite's run: the faults, the operations that race and the test's last operation, and then

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
 // A bundle holds the timeline records of one scenario's runs, one for each variant. The runs share

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/record"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 )
 
 // A searchView is what the page of a search shows instead of the failures and the matrix.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/report/timeline"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/timeline"
 )
 
 var update = flag.Bool("update", false, "write the golden files")

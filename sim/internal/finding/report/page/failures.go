@@ -3,7 +3,7 @@ package page
 import (
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 )
 
 // A failure is one card at the top of the page: a cause that a search found, or a check that fails

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/report"
 )
 
 // writeAnnotations writes GitHub annotations. GitHub reads their paths from the root of the repository, whatever

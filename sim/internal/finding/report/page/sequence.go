@@ -10,9 +10,9 @@ import (
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/delta"
 	"github.com/vmreplay/vmreplay/sim/internal/util/abridge"
-	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
 // A sequence is the sequence diagram of a finding. The page draws it as a list, so that its labels wrap and a

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/report/page"
-	"github.com/vmreplay/vmreplay/sim/report/record"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 )
 
 // The event phases of the trace format that this package uses.

@@ -4,7 +4,7 @@ import (
 	"path"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/report/record"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 )
 
 // partingSteps is how many steps of each run a parting shows. Where a delay swaps two steps, the first alone says little.

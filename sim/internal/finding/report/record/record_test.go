@@ -10,9 +10,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
-	"github.com/vmreplay/vmreplay/sim/report/record"
 )
 
 const ms = time.Millisecond

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/report"
-	"github.com/vmreplay/vmreplay/sim/report/files"
-	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/files"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 )
 
 func annotations(t *testing.T, results ...report.Result) string {

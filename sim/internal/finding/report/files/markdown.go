@@ -4,7 +4,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/report/page"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 )
 
 // WithMarkdown returns the same reports, except that write produces those in Markdown. It is for a command whose

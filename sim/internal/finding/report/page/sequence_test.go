@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/overview"
-	"github.com/vmreplay/vmreplay/sim/report/record"
+	"github.com/vmreplay/vmreplay/sim/internal/finding/report/record"
 )
 
 // A fakeRun builds a record with one step each second. The operator's process is "op".
