@@ -9,13 +9,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 func bindCommand(a *cli.App) *cobra.Command {
-	var source tree.Tree
+	var source checkout.Tree
 	var style, output string
 	c := &cobra.Command{
 		Use:   "bind --tree DIR --package ./PKG --style STYLE",

@@ -9,13 +9,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 // A scenarioUse says what a command does with the project's scenarios.
@@ -29,13 +29,13 @@ const (
 
 // scenariosOf returns the scenarios that a command runs: paths, or else the project's, or else those that a pack has
 // for the checkout. The caller must close the result.
-func scenariosOf(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, paths []string, use scenarioUse) (*checkout.Checkout, error) {
+func scenariosOf(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, paths []string, use scenarioUse) (*autoproject.Checkout, error) {
 	if len(paths) == 0 {
 		p, err := scenariofiles.Project(".")
 		if err != nil {
 			return nil, err
 		}
-		if root := checkout.Repository(); root != "" && s != nil {
+		if root := autoproject.Repository(); root != "" && s != nil {
 			s.ImpliedFolders = []string{userfile.Relative(filepath.Join(root, scenariofiles.DefaultScenarios))}
 		}
 		if use != runScenarios {
@@ -45,11 +45,11 @@ func scenariosOf(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, paths
 			paths = append(paths, unlistedFindings(p, s)...)
 		}
 		if len(paths)+len(p.Scenarios) > 0 {
-			paths = slices.Concat(checkout.Scenarios(p), paths)
+			paths = slices.Concat(autoproject.Scenarios(p), paths)
 		}
 	}
 	if s == nil {
-		return &checkout.Checkout{Paths: paths}, nil
+		return &autoproject.Checkout{Paths: paths}, nil
 	}
 	o := tryOptions(a)
 	o.BuildProgress, o.OnNotice = a.BuildProgress(), func(n render.Notice) {
@@ -58,9 +58,9 @@ func scenariosOf(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, paths
 		}
 	}
 	if use == loadWithFindings {
-		return checkout.Inspect(c.Context(), o, s, paths)
+		return autoproject.Inspect(c.Context(), o, s, paths)
 	}
-	return checkout.Open(c.Context(), o, s, paths)
+	return autoproject.Open(c.Context(), o, s, paths)
 }
 
 // unlistedFindings is checkout.AddUnlistedFindings, unless the user has asked for built-in scenarios.
@@ -68,10 +68,10 @@ func unlistedFindings(p *project.File, s *scenariofiles.Selection) []string {
 	if s == nil {
 		return nil
 	}
-	if namesBuiltIns(s) && len(checkout.Scenarios(p)) == 0 {
+	if namesBuiltIns(s) && len(autoproject.Scenarios(p)) == 0 {
 		return nil
 	}
-	return checkout.AddUnlistedFindings(p, &s.Trees)
+	return autoproject.AddUnlistedFindings(p, &s.Trees)
 }
 
 // takesScenarios makes a command run the scenarios of scenariosOf. s is nil if a pack's scenarios do not apply. rule says

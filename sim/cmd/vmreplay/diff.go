@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
 	comparison "github.com/vmreplay/vmreplay/sim/internal/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
@@ -26,7 +27,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
-	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 const diffHelp = `diff shows what the working tree changes, compared with the git revision BASE. The default is
@@ -115,7 +115,7 @@ func diffRevisions(a *cli.App, c *cobra.Command, o *diffOptions) error {
 		return fmt.Errorf("--baseline: expected a baseline file, found none at %s: vmreplay try --update-baseline writes one, and --accept needs none", o.Search.Baseline)
 	}
 	if o.save == usualFolder {
-		o.save = checkout.ScenariosFolder(o.Dir)
+		o.save = autoproject.ScenariosFolder(o.Dir)
 		o.Search.Saves = o.Search.Out == ""
 	}
 	if o.save != "" {

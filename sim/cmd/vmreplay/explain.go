@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 )
@@ -32,7 +32,7 @@ Without a keyword it lists them all. Given a family, such as events, it lists it
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(source.CRDs) == 0 && command.ConcernsKinds(args) {
-				defer checkout.AddKinds(c.Context(), tryOptions(a), &source).Close()
+				defer autoproject.AddKinds(c.Context(), tryOptions(a), &source).Close()
 			}
 			m, err := source.Simulator()
 			if err != nil {

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
@@ -44,7 +44,7 @@ func planFindings(a *cli.App, s *scenariofiles.Selection, args []string) (*scena
 	} else if err != nil {
 		return nil, err
 	}
-	if err := checkout.UseCurrentRoles(cmp.Or(s.Trees.Context, context.Background()), tryOptions(a), &s.Trees, p.Cases); err != nil {
+	if err := autoproject.UseCurrentRoles(cmp.Or(s.Trees.Context, context.Background()), tryOptions(a), &s.Trees, p.Cases); err != nil {
 		fmt.Fprintln(a.Err, "warning: saved scenarios run with their copies of the roles, which may be outdated:", render.OnOneLine(err.Error()))
 	}
 	return p, nil

@@ -10,12 +10,12 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/replay"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 const gateHelp = `gate checks a series of patches for a controller's source tree. It runs the scenarios
@@ -75,7 +75,7 @@ func gateCommand(a *cli.App) *cobra.Command {
 	c.Flags().StringArrayVar(&g.Named, "scenarios", nil, "a scenario file or a folder of scenarios; may be repeated")
 	c.Flags().BoolVar(&s.WithPack, "pack", false, "run all scenarios of the checkout's pack in addition to your own")
 	c.Flags().BoolVar(&g.NoReuse, "no-reuse", false, "run each scenario with every patch set, even if it reaches no changed line")
-	c.Flags().StringSliceVar(&g.Sets, "variants", tree.Kinds(), "the patch sets to run")
+	c.Flags().StringSliceVar(&g.Sets, "variants", checkout.Kinds(), "the patch sets to run")
 	c.Flags().StringSliceVar(&g.AllowInert, "allow-inert", nil, "patches that need not change any verdict, such as refactorings")
 	c.Flags().StringVar(&format, "format", "table", "table, json, junit or markdown")
 	c.Flags().StringVar(&output, "out", "", "write the report to this file instead of standard output")
@@ -84,7 +84,7 @@ func gateCommand(a *cli.App) *cobra.Command {
 	c.Flags().Uint64Var(&r.Seed, "seed", 1, cli.SeedUsage)
 	c.Flags().IntVar(&r.Jobs, "jobs", 1, cli.ParallelRunUsage)
 	cmdline.CompleteWords(c, "format", "table", "json", "junit", "markdown")
-	cmdline.CompleteWords(c, "variants", tree.Kinds()...)
+	cmdline.CompleteWords(c, "variants", checkout.Kinds()...)
 	return c
 }
 
@@ -148,7 +148,7 @@ func gatePatches(a *cli.App, c *cobra.Command, s *scenariofiles.Selection, r *re
 
 // judgePatches writes the matrix and what each patch fixes. With --verbose it also explains the
 // failing runs.
-func judgePatches(a *cli.App, w io.Writer, owned *tree.Ownership) error {
+func judgePatches(a *cli.App, w io.Writer, owned *checkout.Ownership) error {
 	o := a.TableOptions(a.Verbose)
 	if err := owned.Table(w, o); err != nil || !a.Verbose {
 		return err

@@ -11,8 +11,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
@@ -20,7 +21,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // scenarioName matches valid names of scenarios and processes.
@@ -62,7 +62,7 @@ NAME may be a path. An existing file is never overwritten.`,
 				return fmt.Errorf("%q: expected a name of lower-case letters, digits, dots and dashes", name)
 			}
 			chosen := kind+o.Choice.Main+o.Choice.Installation != ""
-			_, pack := checkout.OfPack() // its checkout has no binding for the skeleton
+			_, pack := autoproject.OfPack() // its checkout has no binding for the skeleton
 			if process == "" && (controller == "" || controller == run.TypeTree && (chosen || pack != nil)) {
 				if err := newStarter(a, o, path, kind); chosen || !errors.Is(err, command.ErrNoOperator) {
 					return err
@@ -85,7 +85,7 @@ NAME may be a path. An existing file is never overwritten.`,
 
 // newStarter writes a scenario for the operator around the working directory.
 func newStarter(a *cli.App, o *pipeline.Options, file, kind string) error {
-	if o.Dir = checkout.Repository(); o.Dir == "" {
+	if o.Dir = autoproject.Repository(); o.Dir == "" {
 		return command.ErrNoOperator
 	}
 	a.CalmScreen("new", a.Out, o)
@@ -114,7 +114,7 @@ func newSkeleton(a *cli.App, path, name, controller, process string) error {
 	}
 	howToRun := "vmreplay run " + shellword.Quote(path)
 	if controller == run.TypeTree {
-		variants = []string{tree.None, tree.All} // every patch series has these sets
+		variants = []string{checkout.None, checkout.All} // every patch series has these sets
 		howToRun = "vmreplay run --tree DIR --package ./PKG --binding FILE " + shellword.Quote(path)
 	}
 	if process != "" && !scenarioName.MatchString(process) {

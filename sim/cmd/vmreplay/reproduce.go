@@ -13,8 +13,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
@@ -28,7 +29,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/flake"
-	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 const reproduceHelp = `reproduce searches for a run that fails as a bug report says. REPORT is the text of an issue as
@@ -206,7 +206,7 @@ func reproduceReport(a *cli.App, c *cobra.Command, o *reproduceOptions, in *bugr
 }
 
 // startsOf finds and prepares the scenarios of --scenario as run does. The caller must close the result.
-func startsOf(a *cli.App, c *cobra.Command, o *reproduceOptions) (*checkout.Checkout, error) {
+func startsOf(a *cli.App, c *cobra.Command, o *reproduceOptions) (*autoproject.Checkout, error) {
 	if _, err := saved.Scenarios.ResolveAll(o.scenarios); err != nil { // the search would replace the files of a cached finding
 		return nil, err
 	}

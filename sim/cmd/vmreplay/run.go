@@ -12,7 +12,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
@@ -103,11 +103,11 @@ A failing run is repeated. If the two runs differ, it is reported as nondetermin
 // nothing about the operator.
 func checkTested(c *cobra.Command, s *scenariofiles.Selection, paths []string) error {
 	runsRealCode := c.Flags().Changed("tree") || s.Trees.RealChoice().IsAny()
-	if len(paths) > 0 || namesBuiltIns(s) || runsRealCode || checkout.Repository() == "" {
+	if len(paths) > 0 || namesBuiltIns(s) || runsRealCode || autoproject.Repository() == "" {
 		return nil
 	}
 	return fmt.Errorf("expected a scenario in %s, found none: write one with vmreplay new scenario NAME, or list yours under scenarios in vmreplay.yaml; "+
-		"--label or --controller selects built-in scenarios", filepath.Join(checkout.Repository(), scenariofiles.DefaultScenarios))
+		"--label or --controller selects built-in scenarios", filepath.Join(autoproject.Repository(), scenariofiles.DefaultScenarios))
 }
 
 // namesBuiltIns reports whether the flags choose among the built-in scenarios, if the repository has none of its own.
@@ -140,7 +140,7 @@ func replayCases(a *cli.App, r *replay.PlanRunner, s *scenariofiles.Selection, p
 	if err := a.PrepareReports(&r.Reports); err != nil {
 		return err
 	}
-	r.WholeProject, r.Inputs = checkout.CoversProject(p.Cases), s.Inputs
+	r.WholeProject, r.Inputs = autoproject.CoversProject(p.Cases), s.Inputs
 	record := replay.Plan(p.Cases)
 	if len(paths) > 0 { // --variant is meant to select among the built-in scenarios
 		for _, text := range replay.Omissions(&s.CodeSource, paths, p) {

@@ -8,13 +8,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // schemas maps the arguments of vmreplay schema to their JSON schemas.
@@ -24,7 +24,7 @@ var schemas = map[string]func() []byte{
 	"results":  report.JSONSchema,
 	"matrix":   report.MatrixSchema,
 	"explore":  finding.JSONSchema,
-	"gate":     tree.JSONSchema,
+	"gate":     checkout.JSONSchema,
 }
 
 func schemaCommand(a *cli.App) *cobra.Command {

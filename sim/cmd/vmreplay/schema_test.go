@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/clitest"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // The JSON output of each command matches the schema that vmreplay schema prints.
@@ -50,9 +50,9 @@ func TestFullResultsMatchTheirSchema(t *testing.T) {
 			Unexpected: "red", Hash: 1, VirtualSeconds: 1.5, Steps: 2, Status: report.Leak, Detail: "d", Replay: "r", Schedule: []string{"a point: delayed by 1s"}, Remark: "a remark",
 			Checks: []report.Check{{Name: "n", Message: "m", At: time.Second, File: "f.yaml", Line: 1, Column: 2}, {Name: "own"}}},
 	}
-	gate := &tree.Ownership{
-		Results: results, Findings: []tree.Finding{{Check: "run", Text: "t"}},
-		Patches: []tree.Owner{{Name: "a", Path: "a.diff", Owns: []string{"full"}, Helps: []string{"bare"}, Breaks: []string{"calm"}, Judged: true}, {Name: "b", Path: "b.diff"}},
+	gate := &checkout.Ownership{
+		Results: results, Findings: []checkout.Finding{{Check: "run", Text: "t"}},
+		Patches: []checkout.Owner{{Name: "a", Path: "a.diff", Owns: []string{"full"}, Helps: []string{"bare"}, Breaks: []string{"calm"}, Judged: true}, {Name: "b", Path: "b.diff"}},
 	}
 	for schema, write := range map[string]func(io.Writer) error{
 		"results": func(w io.Writer) error { return report.JSON(w, results) },

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
@@ -20,7 +21,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A bundler collects what a bundle needs.
@@ -158,7 +158,7 @@ func (b *bundler) addOwnPrograms(p *pipeline.Pipeline) error {
 		}
 		program, err := subject.Program()
 		subject.Close()
-		if _, isBuild := errors.AsType[*tree.BuildError](err); isBuild && i > 0 && !p.Scope.Interrupted() {
+		if _, isBuild := errors.AsType[*checkout.BuildError](err); isBuild && i > 0 && !p.Scope.Interrupted() {
 			p.Log.Notifyf(render.Skipped, "%s, which does not compile: %v", built.Name, err)
 			program.Problem = err.Error()
 		} else if err != nil {

@@ -8,13 +8,13 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/fixtures"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/expr"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/migrate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
-	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 // sampleReference is a keyword that no declaration has, because given.operator replaces it before the file is read.

@@ -12,12 +12,12 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/event"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/syntax"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 //go:embed new_skeleton.yaml
@@ -65,15 +65,15 @@ func contentFor(controller string) run.Skeleton {
 
 // BindingStyles returns the styles that BindingSkeleton accepts.
 func BindingStyles() []string {
-	return slices.Concat(tree.Styles(), slices.Sorted(maps.Keys(packBindings())))
+	return slices.Concat(checkout.Styles(), slices.Sorted(maps.Keys(packBindings())))
 }
 
 // BindingSkeleton returns a binding of the given style for a source tree.
-func BindingSkeleton(source tree.Tree, style string) ([]byte, error) {
+func BindingSkeleton(source checkout.Tree, style string) ([]byte, error) {
 	if text, ok := packBindings()[style]; ok {
-		return tree.Fit(source, text)
+		return checkout.Fit(source, text)
 	}
-	return tree.Bind(source, style, agent.Pod{})
+	return checkout.Bind(source, style, agent.Pod{})
 }
 
 // packBindings returns the complete bindings that packs provide, by style.

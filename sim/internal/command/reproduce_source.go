@@ -3,6 +3,7 @@ package command
 import (
 	"path/filepath"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
@@ -10,7 +11,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // sourceOf returns the source in which to look for a report's lines: that of the tree which runs a scenario, if one does.
@@ -35,7 +35,7 @@ func realSourceOf(s *scenariofiles.Selection, report *bugreport.BugReport) (dire
 	if err != nil {
 		return directed.CodeUnderTest{}, err
 	}
-	var logging []tree.Tree
+	var logging []checkout.Tree
 	for _, t := range trees {
 		logs, err := directed.LogsAnyLine(moduleOf(t.Tree), report)
 		if err != nil {
@@ -51,11 +51,11 @@ func realSourceOf(s *scenariofiles.Selection, report *bugreport.BugReport) (dire
 	return readCode(moduleOf(logging[0]), logging[0])
 }
 
-func moduleOf(t tree.Tree) string {
+func moduleOf(t checkout.Tree) string {
 	return source.ModuleOf(userfile.Absolute(filepath.Join(t.Dir, t.Package)))
 }
 
-func readCode(module string, t tree.Tree) (directed.CodeUnderTest, error) {
+func readCode(module string, t checkout.Tree) (directed.CodeUnderTest, error) {
 	files, err := scenariofiles.ReadSources(module, t)
 	return directed.CodeUnderTest{Dir: module, Module: module, Program: coverage.Load(files)}, err
 }

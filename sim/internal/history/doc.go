@@ -29,6 +29,6 @@
 //  4. search/triage repeats the run, has finding/cause locate the mistake, and merges the findings of one mistake.
 //  5. history/workspace saves the scenario, and finding/render prints the finding.
 //
-// A scenario with given.operator uses only step 1: command/checkout has history/setup write the scenario that starts the
+// A scenario with given.operator uses only step 1: command/autoproject has history/setup write the scenario that starts the
 // operator, and story merges it into the user's file.
 package history

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/oracle"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // Options configure a confirmation.
@@ -127,11 +127,11 @@ func (o *Options) onRealServers(ctx context.Context, p *scenariofiles.Plan, simu
 func build(p *scenariofiles.Plan) (map[string]*realtime.RealProgram, error) {
 	c, programs, replicas := &p.Cases[0], map[string]*realtime.RealProgram{}, map[string]int{}
 	if p.Subject == nil || p.Cast != nil {
-		return nil, untriableError{fmt.Errorf("%w, found a built-in model", tree.ErrNoMain)}
+		return nil, untriableError{fmt.Errorf("%w, found a built-in model", checkout.ErrNoMain)}
 	}
 	for _, controller := range c.Scenario.Controllers {
 		built, err := p.Subject.BuildOrdinary(controller, c.Variant)
-		if errors.Is(err, tree.ErrNoMain) {
+		if errors.Is(err, checkout.ErrNoMain) {
 			return nil, untriableError{err}
 		} else if err != nil {
 			return nil, err

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // Options select a run and the place at which it stops.
@@ -87,7 +87,7 @@ func Prepare(o Options) (_ *Replay, err error) {
 		r.watched = code.firstAfter(step)
 	}
 
-	o.Selection.Trees.Debug, o.Selection.Trees.Warnings = &tree.Debug{Output: &r.output}, nil
+	o.Selection.Trees.Debug, o.Selection.Trees.Warnings = &checkout.Debug{Output: &r.output}, nil
 	if r.traced, err = r.plan(o.Selection); err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func Prepare(o Options) (_ *Replay, err error) {
 func (r *Replay) plan(s scenariofiles.Selection) (*scenariofiles.Plan, error) {
 	path := r.options.Path
 	p, err := s.Plan([]string{path})
-	if _, broken := errors.AsType[*tree.BuildError](err); broken {
+	if _, broken := errors.AsType[*checkout.BuildError](err); broken {
 		return nil, fmt.Errorf("%s cannot be replayed, because the controller does not build: fix it, or check out the commit in which the finding was saved: %w", path, err)
 	}
 	switch {

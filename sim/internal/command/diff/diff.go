@@ -12,7 +12,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/approach"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
@@ -26,8 +28,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
-	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // DefaultBudget is the default number of schedules per scenario.
@@ -60,7 +60,7 @@ func (c *WorkingChange) ProjectScenarios() (files []string, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	repository := cmp.Or(c.Dir, checkout.Repository(), dir)
+	repository := cmp.Or(c.Dir, autoproject.Repository(), dir)
 	for _, path := range scenariofiles.ScenariosOf(p, repository) {
 		if entries, err := os.ReadDir(path); err == nil && !slices.ContainsFunc(entries, isVisible) {
 			continue
@@ -134,7 +134,7 @@ func (c *WorkingChange) compareWritten(ctx context.Context, scenarios []string) 
 	if err == nil && c.unusable == nil && mayHaveScenarios {
 		err = written.run(ctx, scenarios)
 	}
-	if _, isBuild := errors.AsType[*tree.BuildError](err); isBuild || errors.Is(err, errOnBase) {
+	if _, isBuild := errors.AsType[*checkout.BuildError](err); isBuild || errors.Is(err, errOnBase) {
 		c.unusable, err = err, nil
 	}
 	if err != nil {

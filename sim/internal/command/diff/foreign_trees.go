@@ -5,11 +5,11 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 // NamesForeignTree reports whether one of the scenarios or findings in args runs a tree of the project that is in another
@@ -21,7 +21,7 @@ func NamesForeignTree(p *project.File, args []string) bool {
 			return t.Name == yamledit.Text(controller, "tree") && render.RepositoryRoot(t.Tree.Dir) != here
 		})
 	}
-	paths, _ := checkout.Resolve(args) // the command reports every error
+	paths, _ := autoproject.Resolve(args) // the command reports every error
 	for i, arg := range paths {
 		paths[i], _, _ = scenariofiles.ResolveFinding(new(scenariofiles.Selection), arg)
 	}

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"
@@ -153,7 +153,7 @@ func (p *pair) plan(s *side, paths []string) error {
 
 // resolve replaces the names of the project's and the pack's scenarios with their files.
 func (p *pair) resolve(c *WorkingChange, args []string) ([]string, error) {
-	paths, err := checkout.ResolveAmong(args, c.ProjectScenarios)
+	paths, err := autoproject.ResolveAmong(args, c.ProjectScenarios)
 	if err != nil {
 		return nil, err
 	}
@@ -190,7 +190,7 @@ func (p *pair) packFile(c *WorkingChange, name string) (string, error) {
 			}
 		}
 	}
-	written, err := checkout.OpenNeighbourScenario(&p.head.selection.Trees, name)
+	written, err := autoproject.OpenNeighbourScenario(&p.head.selection.Trees, name)
 	if err != nil {
 		return "", err
 	}

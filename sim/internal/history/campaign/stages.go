@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path/filepath"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
@@ -15,7 +16,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 	"github.com/vmreplay/vmreplay/sim/internal/search/triage"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // Stages are what all tasks of a campaign share: one revision of an operator with one installation, and the means to
@@ -57,7 +57,7 @@ func (st *Stages) NewReport(sc *history.Scenario) *finding.Report {
 
 // FaultFreeReport returns the report of a search that consists of the run without faults.
 func (st *Stages) FaultFreeReport(name, path string) *finding.Report {
-	r := explore.SingleRun(name, path, tree.None, max(st.Settings.Seed, 1))
+	r := explore.SingleRun(name, path, checkout.None, max(st.Settings.Seed, 1))
 	r.Module = run.SeenFrom(".", cmp.Or(st.Subject.Module(), st.Subject.Operator.Dir))
 	return r
 }

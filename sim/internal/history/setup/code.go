@@ -3,6 +3,7 @@ package setup
 import (
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
@@ -11,7 +12,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/synthesis"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // reached returns how many statements of the operator's reconcile code a run executed. r may be nil.
@@ -67,7 +67,7 @@ func (s *OperatorUnderTest) readSources() (sources []coverage.SourceFile, _ erro
 			continue
 		}
 		listed[p.Package] = true
-		t := tree.Tree{Dir: s.Operator.Dir, Package: p.Package, Flags: p.Flags, Progress: s.Progress}
+		t := checkout.Tree{Dir: s.Operator.Dir, Package: p.Package, Flags: p.Flags, Progress: s.Progress}
 		if s.Tree != nil {
 			t.ModFile = s.Tree.Tree.ModFile
 		}

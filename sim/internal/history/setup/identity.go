@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bundle"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/util/mask"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // Key returns a hash of the subject's programs, CRDs and installation, and of further files.
@@ -82,7 +82,7 @@ func (s *RunFolder) hashOfSource() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	slices.SortFunc(files, func(a, b tree.SourceFile) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(files, func(a, b checkout.SourceFile) int { return strings.Compare(a.Name, b.Name) })
 	var inputs [][]byte
 	for _, f := range files {
 		text, err := os.ReadFile(f.Path)

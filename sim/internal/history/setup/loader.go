@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/vmreplay/vmreplay/sim/internal/build"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
@@ -14,7 +15,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/shard"
 	"github.com/vmreplay/vmreplay/sim/internal/util/diskcache"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // MaxProbeSteps bounds each run of preparation.
@@ -87,7 +87,7 @@ func (ld *Loader) read(sc *history.Scenario) (*Loaded, error) {
 		return nil, err
 	}
 	l, err := ld.Runner.Load(ld.Scratch.Selection(), path)
-	_, isBuild := errors.AsType[*tree.BuildError](err)
+	_, isBuild := errors.AsType[*checkout.BuildError](err)
 	_, isPatchError := errors.AsType[*build.PatchError](err)
 	if isBuild || isPatchError || diskcache.IsFull(err) {
 		return nil, err
@@ -110,7 +110,7 @@ func IsInvalid(err error) bool {
 // notice. retry reports that a companion does not compile, and has been dropped. Any other error is returned, because
 // every scenario would fail in the same way.
 func (ld *Loader) Explain(sc *history.Scenario, err error) (retry bool, _ error) {
-	failed, isBuild := errors.AsType[*tree.BuildError](err)
+	failed, isBuild := errors.AsType[*checkout.BuildError](err)
 	switch {
 	case err == nil || ld.Scope.Interrupted(): // the signal has killed the build
 	case IsInvalid(err):

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
@@ -17,7 +18,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // RunFolder is the temporary folder from which every run reads its scenario, CRDs, installation and programs.
@@ -150,7 +150,7 @@ func (s *RunFolder) adapt(text []byte) (_ []byte, err error) {
 }
 
 // OpenProgram opens the source tree of the operator or of a companion, without building it.
-func (s *RunFolder) OpenProgram(name string) (*tree.Subject, error) {
+func (s *RunFolder) OpenProgram(name string) (*checkout.Subject, error) {
 	var scenarios []*run.Story // they name the handlers that are compiled in
 	selection := s.Selection()
 	for _, sc := range s.Subject.Creations() {

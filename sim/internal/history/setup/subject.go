@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/diagnose"
@@ -21,8 +23,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // An OperatorUnderTest is the operator under test, with everything that it needs in order to run: its programs, installation,
@@ -151,9 +151,9 @@ func (s *OperatorUnderTest) ProjectPath() string {
 }
 
 // SourceTree returns the operator's main package. Its builds end at a signal, but not at the time limit.
-func (s *OperatorUnderTest) SourceTree() tree.Tree {
+func (s *OperatorUnderTest) SourceTree() checkout.Tree {
 	main := s.Operator.Programs[0]
-	return tree.Tree{Dir: s.Operator.Dir, Package: "./" + filepath.ToSlash(main.Dir), Flags: main.Flags, Progress: s.Progress, Context: stop.WithoutDeadline(s.Scope.Context())}
+	return checkout.Tree{Dir: s.Operator.Dir, Package: "./" + filepath.ToSlash(main.Dir), Flags: main.Flags, Progress: s.Progress, Context: stop.WithoutDeadline(s.Scope.Context())}
 }
 
 // TreeName returns the name of the operator's tree.

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup/replies"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover"
@@ -13,7 +14,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/looptest"
-	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 var dbPods = scenario.Target{Match: "app=db", Port: 80}

@@ -8,12 +8,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/manifest"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/discover/objects"
 	"github.com/vmreplay/vmreplay/sim/internal/util/generated"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // addedCRDsFile holds the CRDs that no file of the repository has in their installed form.
@@ -107,7 +107,7 @@ func (w *Folders) repositoryCRDs() (paths []string, rest []objects.RepositoryObj
 func (w *Folders) candidatePaths(kind objects.RepositoryObject) []string {
 	group, _, _ := unstructured.NestedString(kind.Object, "spec", "group")
 	plural, _, _ := unstructured.NestedString(kind.Object, "spec", "names", "plural")
-	file := tree.Definition(w.Subject.Operator.Dir, schema.GroupResource{Group: group, Resource: plural})
+	file := checkout.Definition(w.Subject.Operator.Dir, schema.GroupResource{Group: group, Resource: plural})
 	if was, _ := generated.AuthorOf(file); was != generated.HandWritten { // there is none, or it is our own copy
 		return nil
 	}

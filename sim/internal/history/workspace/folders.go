@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
@@ -21,8 +23,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // The layout of a folder with generated files.
@@ -255,7 +255,7 @@ func (w *Folders) exportTrees() error {
 	if _, err := w.Export(filepath.Join(w.support, setup.TreesFile), text); err != nil || !needsBinding {
 		return err
 	}
-	binding, err := tree.Bind(w.Subject.SourceTree(), "main", w.Subject.Operator.Pod)
+	binding, err := checkout.Bind(w.Subject.SourceTree(), "main", w.Subject.Operator.Pod)
 	if err != nil {
 		return err
 	}

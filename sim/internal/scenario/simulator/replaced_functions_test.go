@@ -13,12 +13,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim"
 	"github.com/vmreplay/vmreplay/sim/internal/agent"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // joiningMain adds the member that its argument names, every 10 seconds.
@@ -117,18 +117,18 @@ until: 25s
 expect: [{name: has-its-pod, always: "pods().size() == 1"}]
 `
 
-func joining(t *testing.T) tree.Config {
+func joining(t *testing.T) checkout.Config {
 	t.Helper()
 	dir := testfiles.New(t, map[string]string{
 		"go.mod": "module joining.example\n\ngo 1.21\n", "main.go": joiningMain, "joining.yaml": joiningScenario,
 		"db/db.go": joiningDB, "db/vmreplay_fakes.go": joiningFakes, "limits/limits.go": "package limits\n\nconst Members = 3\n",
 	})
-	return tree.Config{Tree: tree.Tree{Dir: dir, Package: "."}, Main: &agent.Pod{}, Cache: t.TempDir()}
+	return checkout.Config{Tree: checkout.Tree{Dir: dir, Package: "."}, Main: &agent.Pod{}, Cache: t.TempDir()}
 }
 
-func openTree(t *testing.T, c tree.Config) *tree.Subject {
+func openTree(t *testing.T, c checkout.Config) *checkout.Subject {
 	t.Helper()
-	s, err := tree.Open(c)
+	s, err := checkout.Open(c)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func modificationTimes(t *testing.T, dir string) map[string]time.Time {
 }
 
 // buildJoining builds the program, which gets the member as its argument.
-func buildJoining(t *testing.T, c tree.Config, member string) *tree.Subject {
+func buildJoining(t *testing.T, c checkout.Config, member string) *checkout.Subject {
 	t.Helper()
 	c.Main = &agent.Pod{Args: []string{member}}
 	s := openTree(t, c)
@@ -168,7 +168,7 @@ func buildJoining(t *testing.T, c tree.Config, member string) *tree.Subject {
 }
 
 // runJoining runs the program twice, and requires equal runs.
-func runJoining(t *testing.T, c tree.Config, s *tree.Subject, schedule ...engine.Fault) *run.Result {
+func runJoining(t *testing.T, c checkout.Config, s *checkout.Subject, schedule ...engine.Fault) *run.Result {
 	t.Helper()
 	simulator, err := sim.New()
 	if err != nil {
@@ -178,8 +178,8 @@ func runJoining(t *testing.T, c tree.Config, s *tree.Subject, schedule ...engine
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := sim.Options{Runner: s.Runner(tree.None, stories[0].Controllers...), Schedule: schedule, Exchanges: true}
-	first, second := sim.Run(t, stories[0], tree.None, o), sim.Run(t, stories[0], tree.None, o)
+	o := sim.Options{Runner: s.Runner(checkout.None, stories[0].Controllers...), Schedule: schedule, Exchanges: true}
+	first, second := sim.Run(t, stories[0], checkout.None, o), sim.Run(t, stories[0], checkout.None, o)
 	if first.Trace.Hash != second.Trace.Hash || first.Detail != second.Detail || len(first.Unapplied) > 0 {
 		t.Errorf("want two equal runs with all faults, got %q and %q, without %q", first.Detail, second.Detail, first.Unapplied)
 	}

@@ -7,14 +7,14 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // open validates the source tree under test, with its binding and patches, and every other tree
 // that the scenarios run beside it and that the cast lacks.
-func (t *Trees) open(setKinds []string, scenarios []*run.Story, cast tree.Cast) (*tree.Subject, error) {
+func (t *Trees) open(setKinds []string, scenarios []*run.Story, cast checkout.Cast) (*checkout.Subject, error) {
 	if err := cmp.Or(t.checkDir(), t.adoptNamedTree(scenarios)); err != nil {
 		return nil, err
 	}
@@ -39,11 +39,11 @@ func (t *Trees) open(setKinds []string, scenarios []*run.Story, cast tree.Cast) 
 
 // handlersOf returns the Go handlers of the scenarios' applications. Every tree is built with them, so that
 // they can answer whichever process is running.
-func handlersOf(scenarios []*run.Story) (all []tree.Handler) {
+func handlersOf(scenarios []*run.Story) (all []checkout.Handler) {
 	for _, s := range scenarios {
 		for _, a := range s.Given.Applications {
-			if a.Handler != "" && !slices.ContainsFunc(all, func(h tree.Handler) bool { return h.Application == a.Name }) {
-				all = append(all, tree.Handler{Application: a.Name, File: a.Handler})
+			if a.Handler != "" && !slices.ContainsFunc(all, func(h checkout.Handler) bool { return h.Application == a.Name }) {
+				all = append(all, checkout.Handler{Application: a.Name, File: a.Handler})
 			}
 		}
 	}
@@ -51,7 +51,7 @@ func handlersOf(scenarios []*run.Story) (all []tree.Handler) {
 }
 
 // joinCompanions opens the trees that the scenarios run with a fixed patch set.
-func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*run.Story, cast tree.Cast) error {
+func (t *Trees) joinCompanions(subject *checkout.Subject, scenarios []*run.Story, cast checkout.Cast) error {
 	for _, s := range scenarios {
 		for _, c := range s.Controllers {
 			actor, _ := cast.Of(c, "")
@@ -66,7 +66,7 @@ func (t *Trees) joinCompanions(subject *tree.Subject, scenarios []*run.Story, ca
 	return nil
 }
 
-func (t *Trees) join(subject *tree.Subject, name, set string, handlers []tree.Handler) error {
+func (t *Trees) join(subject *checkout.Subject, name, set string, handlers []checkout.Handler) error {
 	opened, err := t.openOther(name, handlers)
 	if err != nil {
 		return err
@@ -75,7 +75,7 @@ func (t *Trees) join(subject *tree.Subject, name, set string, handlers []tree.Ha
 }
 
 // OpenAlone opens the selected tree or one of its companions, as the scenarios would run it. It builds nothing.
-func (t *Trees) OpenAlone(name string, scenarios []*run.Story) (*tree.Subject, error) {
+func (t *Trees) OpenAlone(name string, scenarios []*run.Story) (*checkout.Subject, error) {
 	if name == t.Dir {
 		name = ""
 	}
@@ -83,7 +83,7 @@ func (t *Trees) OpenAlone(name string, scenarios []*run.Story) (*tree.Subject, e
 }
 
 // openOther opens a tree of the project. Without a name, it opens the selected tree once more.
-func (t *Trees) openOther(name string, handlers []tree.Handler) (*tree.Subject, error) {
+func (t *Trees) openOther(name string, handlers []checkout.Handler) (*checkout.Subject, error) {
 	other := t
 	if name != "" {
 		if err := t.checkName(name); err != nil {
@@ -98,22 +98,22 @@ func (t *Trees) openOther(name string, handlers []tree.Handler) (*tree.Subject, 
 		return nil, err
 	}
 	c.Tree.Handlers = handlers
-	return tree.Open(c.Config)
+	return checkout.Open(c.Config)
 }
 
 // build compiles the patch sets and returns the cases of the scenarios under them.
-func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*run.Story) ([]PlannedRun, error) {
+func (t *Trees) build(subject *checkout.Subject, sets []checkout.Set, scenarios []*run.Story) ([]PlannedRun, error) {
 	c, err := t.Config()
 	if err != nil {
 		return nil, err
 	}
-	as, err := tree.ParseAs(subject.Patches, c.As)
+	as, err := checkout.ParseAs(subject.Patches, c.As)
 	if err != nil {
 		return nil, err
 	}
 	var errs []error
 	elects := subject.Elects() || c.Main != nil
-	replacesModel := slices.ContainsFunc(sets, func(s tree.Set) bool { return as[s.Name] != "" })
+	replacesModel := slices.ContainsFunc(sets, func(s checkout.Set) bool { return as[s.Name] != "" })
 	for _, sc := range scenarios {
 		if sc.Type() == run.TypeTree || replacesModel && (len(sc.Replicas()) == 0 || elects) {
 			errs = append(errs, subject.Serves(sc.Scenario))
@@ -131,7 +131,7 @@ func (t *Trees) build(subject *tree.Subject, sets []tree.Set, scenarios []*run.S
 	return t.cases(subject, sets, as, scenarios, c.Main != nil)
 }
 
-func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]string, scenarios []*run.Story, runsMain bool) (cases []PlannedRun, _ error) {
+func (t *Trees) cases(subject *checkout.Subject, sets []checkout.Set, as map[string]string, scenarios []*run.Story, runsMain bool) (cases []PlannedRun, _ error) {
 	var errs []error
 	skipped := map[string]int{} // number of scenarios, by patch set
 	for _, sc := range scenarios {
@@ -141,7 +141,7 @@ func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]stri
 		}
 		adapted, expected, err := adapt(sc, subject, sets, as, runsMain)
 		for _, set := range sets {
-			if err == nil && !slices.ContainsFunc(expected, func(s tree.Set) bool { return s.Name == set.Name }) {
+			if err == nil && !slices.ContainsFunc(expected, func(s checkout.Set) bool { return s.Name == set.Name }) {
 				skipped[set.Name]++
 			}
 		}
@@ -171,21 +171,21 @@ func (t *Trees) cases(subject *tree.Subject, sets []tree.Set, as map[string]stri
 }
 
 // SetRunners makes a case, whose variant is a patch set, run in the processes of a subject.
-func (t *Trees) SetRunners(c *PlannedRun, subject *tree.Subject) {
+func (t *Trees) SetRunners(c *PlannedRun, subject *checkout.Subject) {
 	c.Runner = t.Stoppable(subject.Runner(c.Variant, c.Scenario.Controllers...))
 	c.Isolated = t.Stoppable(subject.Alone(c.Variant, c.Scenario.Controllers...))
 }
 
 // adapt makes the source tree run the scenario's controllers. It also returns the patch sets for
 // which the adapted scenario has verdicts.
-func adapt(original *run.Story, subject *tree.Subject, sets []tree.Set, as map[string]string, runsMain bool) (*run.Story, []tree.Set, error) {
+func adapt(original *run.Story, subject *checkout.Subject, sets []checkout.Set, as map[string]string, runsMain bool) (*run.Story, []checkout.Set, error) {
 	var sc *scenario.Scenario
 	var err error
 	switch {
 	case original.Type() == run.TypeTree:
-		sc, err = tree.Expect(original.Scenario, subject.Patches, sets)
+		sc, err = checkout.Expect(original.Scenario, subject.Patches, sets)
 	case len(as) > 0 && original.Type() != "":
-		sc, sets, err = tree.As(original.Scenario, as, sets, original.Variants())
+		sc, sets, err = checkout.As(original.Scenario, as, sets, original.Variants())
 		if err == nil && runsMain {
 			leaveElectionToProgram(sc)
 		}

@@ -9,13 +9,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/checklint"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A CodeSource says where the CRDs, settings and controller code of a command come from.
@@ -82,7 +82,7 @@ func (s *CodeSource) withCRDs() (*run.Simulator, error) {
 
 // crdTree returns the tree of --tree, or the project's only tree, or nil. With several trees
 // there is no default, because two releases may have different schemas for one kind.
-func (s *CodeSource) crdTree(p *project.File) *tree.Tree {
+func (s *CodeSource) crdTree(p *project.File) *checkout.Tree {
 	t := &s.Trees
 	for i := range p.Trees {
 		if p.Trees[i].Name == t.Dir || t.Dir == "" && len(p.Trees) == 1 {
@@ -92,7 +92,7 @@ func (s *CodeSource) crdTree(p *project.File) *tree.Tree {
 	if t.Dir == "" || t.RealChoice().isNeighbour(t.Dir) { // a neighbour brings its kinds itself
 		return nil
 	}
-	return &tree.Tree{Dir: t.Dir, Package: t.Package}
+	return &checkout.Tree{Dir: t.Dir, Package: t.Package}
 }
 
 // Load reads and compiles the scenarios in paths.

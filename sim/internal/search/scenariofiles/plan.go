@@ -5,9 +5,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A PlannedRun is one scenario under one variant, with the programs that run it.
@@ -37,8 +37,8 @@ func (c *PlannedRun) Options(seed uint64) simulator.Options {
 // A Plan is the list of cases that a command line selects. The caller must close it.
 type Plan struct {
 	Cases   []PlannedRun
-	Subject *tree.Subject // nil for built-in controllers
-	Cast    tree.Cast     // the source trees of --real
+	Subject *checkout.Subject // nil for built-in controllers
+	Cast    checkout.Cast     // the source trees of --real
 	// LeftOut are the selected scenarios without a case, for example because their controller lacks the variant.
 	LeftOut []*run.Story
 

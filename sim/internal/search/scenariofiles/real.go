@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
-	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // realTrees returns the trees of the project that --real names.
@@ -110,7 +110,7 @@ func (s *Selection) addCastCases(p *Plan, scenarios []*run.Story, onlyReal bool)
 		s.Trees.warn("%d of the runs: %s", warnings[warning], warning)
 	}
 	if len(p.Cases) == 0 && len(warnings) == 0 && len(s.Trees.RealChoice().Names()) == 0 {
-		return fmt.Errorf("--variant: expected a variant that the scenarios have, found %s: a real neighbour that replaces a model has only %s", s.Variant, tree.None)
+		return fmt.Errorf("--variant: expected a variant that the scenarios have, found %s: a real neighbour that replaces a model has only %s", s.Variant, checkout.None)
 	}
 	if len(p.Cases) == 0 {
 		return errors.New("expected a run that uses one of the trees, found none: all were skipped")
@@ -142,23 +142,23 @@ func (s *Selection) castCases(sc *run.Story) []PlannedRun {
 	if sc.Type() != run.TypeTree {
 		return s.modelCases(sc)
 	}
-	if !slices.Contains([]string{"", All, tree.None}, s.Variant) {
+	if !slices.Contains([]string{"", All, checkout.None}, s.Variant) {
 		return nil
 	}
-	return []PlannedRun{{Scenario: sc, Variant: tree.None}}
+	return []PlannedRun{{Scenario: sc, Variant: checkout.None}}
 }
 
 // Variants returns the variants of a case's scenario. A real neighbour has no patches, and so has one variant.
 func (c *PlannedRun) Variants() []string {
 	if c.Scenario.Type() == run.TypeTree {
-		return []string{tree.None}
+		return []string{checkout.None}
 	}
 	return c.Scenario.Variants()
 }
 
 // RunsOn reports whether the source trees of --real can run the case. The warning, if any, is for
 // the user.
-func (c *PlannedRun) RunsOn(cast tree.Cast) (warning string, ok bool) {
+func (c *PlannedRun) RunsOn(cast checkout.Cast) (warning string, ok bool) {
 	for _, process := range c.Scenario.Controllers {
 		actor, _ := cast.Of(process, c.Variant)
 		switch {
@@ -179,7 +179,7 @@ func (c *PlannedRun) RunsOn(cast tree.Cast) (warning string, ok bool) {
 }
 
 // Actors returns the source trees of --real that run in the case.
-func (c *PlannedRun) Actors(cast tree.Cast) (all []*tree.Actor) {
+func (c *PlannedRun) Actors(cast checkout.Cast) (all []*checkout.Actor) {
 	for _, process := range c.Scenario.Controllers {
 		if a, _ := cast.Of(process, c.Variant); a != nil && !slices.Contains(all, a) {
 			all = append(all, a)

@@ -1,8 +1,8 @@
 package scenariofiles
 
 import (
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
-	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 // RealTrees returns the trees of --real and those of the real neighbours.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
-	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // PlanReal selects the cases in which a program of --real replaces a model or a fake, and builds those programs. It leaves
@@ -58,7 +58,7 @@ func (s *Selection) addRealCases(p *Plan, scenarios []*run.Story) (err error) {
 }
 
 // splitByTree returns the scenarios that the tree under test runs, and the others.
-func (t *Trees) splitByTree(cast tree.Cast, scenarios []*run.Story) (own, others []*run.Story) {
+func (t *Trees) splitByTree(cast checkout.Cast, scenarios []*run.Story) (own, others []*run.Story) {
 	hasNames := len(t.RealChoice().Names()) > 0
 	for _, sc := range scenarios {
 		var isOwn bool
@@ -84,7 +84,7 @@ func pinned(sc *run.Story) []scenario.Controller {
 	return slices.DeleteFunc(slices.Clone(sc.Controllers), func(c scenario.Controller) bool { return c.Variant == "" })
 }
 
-func usesCast(cast tree.Cast, sc *run.Story) bool {
+func usesCast(cast checkout.Cast, sc *run.Story) bool {
 	return slices.ContainsFunc(pinned(sc), func(c scenario.Controller) bool {
 		actor, _ := cast.Of(c, "")
 		return actor != nil
@@ -121,7 +121,7 @@ func (s *Selection) addTreeCases(p *Plan, scenarios []*run.Story) error {
 }
 
 // buildBeside builds the members of a cast that scenarios run beside the tree under test.
-func buildBeside(cast tree.Cast, scenarios []*run.Story) error {
+func buildBeside(cast checkout.Cast, scenarios []*run.Story) error {
 	for _, sc := range scenarios {
 		if _, err := cast.Ensemble(pinned(sc), ""); err != nil {
 			return err
@@ -177,8 +177,8 @@ func (s *Selection) openCast(p *Plan, paths []string) ([]*run.Story, error) {
 }
 
 // addActor opens a tree and adds it to a cast. variants are those of the model that the tree replaces.
-func (t *Trees) addActor(cast *tree.Cast, c *project.Tree, variants []string) error {
-	subject, err := tree.Open(c.Config)
+func (t *Trees) addActor(cast *checkout.Cast, c *project.Tree, variants []string) error {
+	subject, err := checkout.Open(c.Config)
 	if err != nil {
 		return err
 	}
@@ -189,7 +189,7 @@ func (t *Trees) addActor(cast *tree.Cast, c *project.Tree, variants []string) er
 }
 
 // addNeighbours adds the real neighbours that some scenario runs to a cast, except for the one that is the tree under test.
-func (t *Trees) addNeighbours(cast *tree.Cast, scenarios []*run.Story) error {
+func (t *Trees) addNeighbours(cast *checkout.Cast, scenarios []*run.Story) error {
 	checkouts, err := t.RealChoice().neighbours()
 	if err != nil {
 		return err

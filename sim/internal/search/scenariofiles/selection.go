@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // All is the value of --variant and --real that selects everything.
@@ -118,7 +118,7 @@ func (s *Selection) Plan(paths []string) (*Plan, error) {
 	return p, nil
 }
 
-func (s *Selection) planTree(scenarios []*run.Story, cast tree.Cast) (p *Plan, err error) {
+func (s *Selection) planTree(scenarios []*run.Story, cast checkout.Cast) (p *Plan, err error) {
 	subject, err := s.Trees.open(nil, scenarios, cast)
 	if err != nil {
 		return nil, err
@@ -130,15 +130,15 @@ func (s *Selection) planTree(scenarios []*run.Story, cast tree.Cast) (p *Plan, e
 	}()
 	sets := subject.Sets
 	if !s.EverySet {
-		set := cmp.Or(s.Variant, tree.All)
-		if len(subject.Patches) == 0 && set == tree.All {
-			set = tree.None
+		set := cmp.Or(s.Variant, checkout.All)
+		if len(subject.Patches) == 0 && set == checkout.All {
+			set = checkout.None
 		}
 		chosen, err := subject.Set(set)
 		if err != nil {
 			return nil, fmt.Errorf("--variant: %w", err)
 		}
-		sets = []tree.Set{chosen}
+		sets = []checkout.Set{chosen}
 		if len(subject.Patches) > 0 && s.DefaultVariant {
 			s.Trees.warn("running the tree with all its patches: --variant selects another patch set, and matrix and gate run every set")
 		}

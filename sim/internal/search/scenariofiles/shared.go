@@ -1,10 +1,10 @@
 package scenariofiles
 
-import "github.com/vmreplay/vmreplay/sim/tree"
+import "github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 
 // A SharedTree keeps a source tree open for many plans with the same Trees. Opening a tree runs
 // the go command and hashes all source files, which costs more than a short scenario's runs.
-type SharedTree struct{ subject *tree.Subject }
+type SharedTree struct{ subject *checkout.Subject }
 
 // Close closes the tree. The next plan opens it again.
 func (s *SharedTree) Close() {
@@ -15,18 +15,18 @@ func (s *SharedTree) Close() {
 }
 
 // openTree returns the shared tree, or else opens one.
-func (t *Trees) openTree(c tree.Config) (subject *tree.Subject, err error) {
+func (t *Trees) openTree(c checkout.Config) (subject *checkout.Subject, err error) {
 	if t.Shared == nil {
-		return tree.Open(c)
+		return checkout.Open(c)
 	}
 	if t.Shared.subject == nil {
-		t.Shared.subject, err = tree.Open(c)
+		t.Shared.subject, err = checkout.Open(c)
 	}
 	return t.Shared.subject, err
 }
 
 // discard closes a tree from openTree after an error.
-func (t *Trees) discard(subject *tree.Subject) {
+func (t *Trees) discard(subject *checkout.Subject) {
 	if t.Shared != nil {
 		t.Shared.Close()
 	} else {

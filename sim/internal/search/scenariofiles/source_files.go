@@ -4,12 +4,12 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // ReadSources returns the files of a tree's own module that its package is built from, with paths relative to module.
-func ReadSources(module string, t tree.Tree) (sources []coverage.SourceFile, _ error) {
+func ReadSources(module string, t checkout.Tree) (sources []coverage.SourceFile, _ error) {
 	files, err := t.SourceFiles()
 	if err != nil {
 		return nil, err

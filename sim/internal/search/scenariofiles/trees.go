@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/isolation"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"
@@ -18,8 +20,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/realprogram"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/project"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // OperatorTree is the name that try and init give to the operator's tree. It is the default
@@ -46,7 +46,7 @@ type Trees struct {
 	// Relocation applies to the paths in File.
 	Relocation project.Relocation
 	// Debug, if set, builds the trees for a debugger.
-	Debug *tree.Debug
+	Debug *checkout.Debug
 	// Isolation restricts the programs that the controllers start, and records what they use.
 	Isolation isolation.Settings
 	// Context, if set, stops builds and runs: see package stop.
@@ -121,7 +121,7 @@ func (t *Trees) Config() (*project.Tree, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := project.Tree{Config: tree.Config{Tree: tree.Tree{Dir: t.Dir}}}
+	c := project.Tree{Config: checkout.Config{Tree: checkout.Tree{Dir: t.Dir}}}
 	named := slices.IndexFunc(p.Trees, func(c project.Tree) bool { return c.Name == cmp.Or(t.Dir, OperatorTree) })
 	switch {
 	case t.RealChoice().isNeighbour(t.Dir):

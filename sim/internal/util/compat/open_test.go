@@ -13,6 +13,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/history/setup"
@@ -24,7 +25,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racefile"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/shards"
 	"github.com/vmreplay/vmreplay/sim/internal/util/testfiles"
-	"github.com/vmreplay/vmreplay/sim/project"
 )
 
 // An example is a folder of fixtures/examples, and the place that it has among the files of an archive.

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
-	"github.com/vmreplay/vmreplay/sim/internal/command/checkout"
+	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
@@ -64,7 +64,7 @@ func SaveFlag(c *cobra.Command, s *explore.Session) {
 // ChooseFolder applies --save to a search of written scenarios.
 func ChooseFolder(s *explore.Session) (err error) {
 	if s.Saves {
-		s.Out, err = checkout.FindingsFolder()
+		s.Out, err = autoproject.FindingsFolder()
 	}
 	return err
 }

@@ -1,24 +1,24 @@
 package explore
 
 import (
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // findings describes each check that fails in a scenario as it is written. It repeats the run with call
 // stacks, to find the source lines.
 func (t *ScenarioTest) findings(r *run.Result) (all []*render.Description) {
-	failure := cause.TracedFailure{Run: simulator.Run(t.T, r.Story, tree.None, simulator.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
+	failure := cause.TracedFailure{Run: simulator.Run(t.T, r.Story, checkout.None, simulator.Options{Seed: r.Seed, Runner: t.ensemble().Run, Exchanges: true})}
 	failure.Source = cause.SourceIn(moduleFolder())
 	for _, injected := range r.ExactSchedule() {
 		failure.Faults = append(failure.Faults, injected.Fault)
 	}
-	about := finding.Report{Scenario: r.Story.Metadata.Name, Variant: tree.None, Module: moduleFolder()}
+	about := finding.Report{Scenario: r.Story.Metadata.Name, Variant: checkout.None, Module: moduleFolder()}
 	for i := range r.Checks {
 		c := &r.Checks[i]
 		if c.OK {

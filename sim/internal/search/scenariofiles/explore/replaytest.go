@@ -13,6 +13,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/fixtures"
 	"github.com/vmreplay/vmreplay/sim/internal/agent/coordinator"
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
@@ -31,7 +32,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/search/simulate"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // TestCommand is the hidden command that package replaytest runs.
@@ -61,7 +61,7 @@ type ScenarioTest struct {
 // Run rebuilds the test binary with the patched runtime, runs the scenario at path as written,
 // and then searches from it.
 func (t *ScenarioTest) Run(path string) (verdict.ItemResult, error) {
-	binary, warning, err := tree.Rebuild(t.Argv[0], t.Log)
+	binary, warning, err := checkout.Rebuild(t.Argv[0], t.Log)
 	if err != nil {
 		return verdict.Rejected, err
 	}
@@ -87,9 +87,9 @@ func (t *ScenarioTest) Run(path string) (verdict.ItemResult, error) {
 	if t.Verbose {
 		o.Runner = t.recording(printed)
 	}
-	r := simulator.Judge(t.T, s, tree.None, o)
+	r := simulator.Judge(t.T, s, checkout.None, o)
 	printed.printTo(t.Log)
-	replayed := similar.Search(r, nil, func(similar *run.Story) *run.Result { return simulator.Judge(t.T, similar, tree.None, o) })
+	replayed := similar.Search(r, nil, func(similar *run.Story) *run.Result { return simulator.Judge(t.T, similar, checkout.None, o) })
 	for _, remark := range replayed.Remarks() {
 		fmt.Fprintln(t.Log, remark)
 	}
@@ -193,7 +193,7 @@ func (t *ScenarioTest) explain(r *run.Result) (verdict.ItemResult, error) {
 func (t *ScenarioTest) search(s *run.Story, source scenario.Source) (verdict.ItemResult, error) {
 	var unsaved error
 	q := &faults.Query{
-		Setting:  faults.Setting{Story: s, Variant: tree.None, Seed: 1, Bound: OperatorBound, AwaitsRetries: true, Tree: t.tree()},
+		Setting:  faults.Setting{Story: s, Variant: checkout.None, Seed: 1, Bound: OperatorBound, AwaitsRetries: true, Tree: t.tree()},
 		Simulate: simulate.Programs(t.T),
 		Options:  faults.Options{Budget: t.Budget, First: true, Fixtures: fixtures.FS},
 		Workers: faults.Workers{Jobs: runtime.NumCPU(), Command: func() (*exec.Cmd, error) {

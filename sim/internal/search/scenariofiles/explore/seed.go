@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"slices"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
@@ -16,7 +17,6 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A Seed is a scenario to search from.
@@ -88,8 +88,8 @@ func (s *Session) planStarts(paths []string) (starts []Seed, _ *scenariofiles.Pl
 
 // subjectTree builds patch sets on demand. Sets other than the searched one are needed only for
 // the verdicts of a saved finding.
-func (s *Session) subjectTree(subject *tree.Subject, scenario *run.Story) *faults.Tree {
-	sets, trees := map[string]tree.Set{}, s.Selection.Trees
+func (s *Session) subjectTree(subject *checkout.Subject, scenario *run.Story) *faults.Tree {
+	sets, trees := map[string]checkout.Set{}, s.Selection.Trees
 	t := &faults.Tree{Flags: s.Selection.Trees.Flags(), Module: run.SeenFrom(".", subject.Module())}
 	t.SetPrograms(programsOf(scenario, subject.SourceOf))
 	for _, set := range subject.Sets {
@@ -97,7 +97,7 @@ func (s *Session) subjectTree(subject *tree.Subject, scenario *run.Story) *fault
 		t.Sets = append(t.Sets, set.Name)
 	}
 	t.Runner = func(name string) (run.Runner, error) {
-		if err := subject.Build([]tree.Set{sets[name]}); err != nil {
+		if err := subject.Build([]checkout.Set{sets[name]}); err != nil {
 			return nil, err
 		}
 		return trees.Stoppable(subject.Runner(name, scenario.Controllers...)), nil
@@ -106,7 +106,7 @@ func (s *Session) subjectTree(subject *tree.Subject, scenario *run.Story) *fault
 }
 
 // castTree runs real programs for the variants that they replace, and models for the others.
-func (s *Session) castTree(cast tree.Cast, c scenariofiles.PlannedRun) *faults.Tree {
+func (s *Session) castTree(cast checkout.Cast, c scenariofiles.PlannedRun) *faults.Tree {
 	models := slices.DeleteFunc(slices.Clone(c.Variants()), func(variant string) bool {
 		_, ok := (&scenariofiles.PlannedRun{Scenario: c.Scenario, Variant: variant}).RunsOn(cast)
 		return ok

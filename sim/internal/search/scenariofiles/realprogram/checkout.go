@@ -11,6 +11,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/crd"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kind"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
@@ -20,14 +21,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/nearest"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A RealCheckout is the checkout of a product whose program runs as a neighbour. It is immutable.
 type RealCheckout struct {
 	Profile *operator.Profile
 	// Config builds and starts the program.
-	Config tree.Config
+	Config checkout.Config
 	Setup  run.NeighbourSetup
 	// Installed are all objects of the installation, which the scenarios of the pack may load as a fixture.
 	Installed []objects.RepositoryObject
@@ -86,11 +86,11 @@ func examine(ctx context.Context, dir string) (*RealCheckout, error) {
 		return nil, err
 	}
 	main := o.Programs[0]
-	source := tree.Tree{Dir: dir, Package: "./" + filepath.ToSlash(main.Dir), Flags: main.Flags}
+	source := checkout.Tree{Dir: dir, Package: "./" + filepath.ToSlash(main.Dir), Flags: main.Flags}
 	if foreign := o.ForeignKinds(); len(foreign) > 0 {
 		o.AddCRDFiles(source.Definitions(foreign))
 	}
-	c := &RealCheckout{Profile: o.Profile, Config: tree.Config{Tree: source, Main: new(o.Pod)}, Installed: o.InitialObjects()}
+	c := &RealCheckout{Profile: o.Profile, Config: checkout.Config{Tree: source, Main: new(o.Pod)}, Installed: o.InitialObjects()}
 	c.Setup = run.NeighbourSetup{Tree: c.Name(), Plays: o.Profile.Neighbour.Plays, Objects: c.objects(), Singletons: o.Profile.Neighbour.Singletons}
 	if c.Setup.Kinds, err = kindsOf(o, true); err != nil {
 		return nil, err

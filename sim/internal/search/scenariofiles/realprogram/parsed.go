@@ -6,11 +6,11 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A parsedScenario is the file of a scenario, without aliases.
@@ -36,7 +36,7 @@ func (s *parsedScenario) controllersWith(field, value string) []*yaml.Node {
 // addController adds a process that runs the program of a tree.
 func (s *parsedScenario) addController(process, name string) {
 	type controller struct{ Name, Tree, Program, Variant string }
-	yamledit.Append(s.root, "controllers", []controller{{process, name, operator.Process, tree.All}}, "timeline")
+	yamledit.Append(s.root, "controllers", []controller{{process, name, operator.Process, checkout.All}}, "timeline")
 }
 
 // replaceModels makes controllers run the program of a tree. The verdicts of the model's variants do not apply to that program.
@@ -45,7 +45,7 @@ func (s *parsedScenario) replaceModels(models []*yaml.Node, name string) {
 		if isVaried(c) {
 			operator.DropVariants(s.root)
 		} else {
-			yamledit.Set(c, "variant", tree.All, "")
+			yamledit.Set(c, "variant", checkout.All, "")
 		}
 		yamledit.Set(c, "tree", name, "type")
 		yamledit.Set(c, "program", operator.Process, "type")

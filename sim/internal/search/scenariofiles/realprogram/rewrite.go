@@ -8,11 +8,11 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A Rewriter edits scenarios so that they run real neighbours.
@@ -135,7 +135,7 @@ func (r *Rewriter) chooseVaried(s *parsedScenario) {
 		case name == varied:
 			yamledit.Delete(c, "variant")
 		case r.isNeighbour(name):
-			yamledit.Set(c, "variant", tree.All, "")
+			yamledit.Set(c, "variant", checkout.All, "")
 		}
 	}
 }

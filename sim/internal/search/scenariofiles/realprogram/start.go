@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/operator"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // watchedTime is how long CheckStart watches a program after its start-up.
@@ -18,7 +18,7 @@ const watchedTime = 2 * time.Second
 
 // CheckStart builds the program, which is a member of the cast, and runs it alone. It fails if the program hangs, exits or
 // lacks a kind. Every scenario would fail then, although the code under test is not at fault.
-func (c *RealCheckout) CheckStart(m *run.Simulator, cast tree.Cast) error {
+func (c *RealCheckout) CheckStart(m *run.Simulator, cast checkout.Cast) error {
 	at := scenario.Pos{File: c.Profile.Source()}
 	alone, err := m.Compile(&scenario.Scenario{
 		Pos: at, Metadata: scenario.Metadata{Name: "start"}, Until: c.Profile.Neighbour.StartUp + watchedTime,
@@ -27,11 +27,11 @@ func (c *RealCheckout) CheckStart(m *run.Simulator, cast tree.Cast) error {
 	if err != nil {
 		return err
 	}
-	e, err := cast.Ensemble(alone.Controllers, tree.None)
+	e, err := cast.Ensemble(alone.Controllers, checkout.None)
 	if err != nil {
 		return err
 	}
-	r := simulator.Run(nil, alone, tree.None, simulator.Options{Seed: 1, Runner: e.Run}) // only a program in this process needs a test
+	r := simulator.Run(nil, alone, checkout.None, simulator.Options{Seed: 1, Runner: e.Run}) // only a program in this process needs a test
 	if r.Status != run.Judged {
 		return fmt.Errorf("expected a version of %s that starts with what the pack supplies, found a start without a verdict (%s): %s", c.Profile.Product, r.Status, r.Detail)
 	}

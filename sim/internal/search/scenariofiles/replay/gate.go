@@ -7,12 +7,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A Gate checks a series of patches against scenarios.
@@ -34,7 +34,7 @@ type Gate struct {
 
 // A GateResult says which patch fixes which scenario.
 type GateResult struct {
-	Ownership *tree.Ownership
+	Ownership *checkout.Ownership
 	Runs      []page.Run
 	Record    *verdict.Record
 	// Reused is how many of Runs have been taken from another patch set.
@@ -47,7 +47,7 @@ type GateResult struct {
 func RejectedGate(command verdict.Item, err error) *GateResult {
 	record := verdict.NewRecord()
 	record.Set(command, verdict.Rejected, err.Error())
-	ownership := &tree.Ownership{Findings: []tree.Finding{{Check: tree.CheckRun, Text: err.Error()}}}
+	ownership := &checkout.Ownership{Findings: []checkout.Finding{{Check: checkout.CheckRun, Text: err.Error()}}}
 	return &GateResult{Ownership: ownership, Record: record}
 }
 
@@ -113,11 +113,11 @@ func (g *Gate) judge(p *scenariofiles.Plan, sets []string, runs []page.Run) (*Ga
 }
 
 // requireEachPatch requires that some run has had each patch. Under --variants none, for example, no run has any.
-func requireEachPatch(record *verdict.Record, series []tree.Patch, results []report.Result) {
+func requireEachPatch(record *verdict.Record, series []checkout.Patch, results []report.Result) {
 	for _, patch := range series {
 		hasPatch := func(r report.Result) bool {
 			lacksAnother := strings.HasPrefix(r.Variant, "without-") && r.Variant != "without-"+patch.Name
-			return r.Variant == tree.All || r.Variant == "only-"+patch.Name || lacksAnother
+			return r.Variant == checkout.All || r.Variant == "only-"+patch.Name || lacksAnother
 		}
 		if !slices.ContainsFunc(results, hasPatch) {
 			item := verdict.Item{Kind: verdict.Requirement, Name: patch.Name + " is applied"}
@@ -128,19 +128,19 @@ func requireEachPatch(record *verdict.Record, series []tree.Patch, results []rep
 
 // recordOwnership records the runs of a gate, and what it has found about the patches. A planned run that is missing becomes a
 // finding, so that the formats of the Ownership agree with the record.
-func recordOwnership(record *verdict.Record, o *tree.Ownership) {
+func recordOwnership(record *verdict.Record, o *checkout.Ownership) {
 	RecordResults(record, o.Results...)
 	for _, f := range o.Findings {
-		if f.Check == tree.CheckInert {
+		if f.Check == checkout.CheckInert {
 			record.Set(verdict.Item{Kind: verdict.Requirement, Name: f.Patch + " changes a verdict"}, verdict.Failed, f.Text)
 		}
 	}
 	for _, e := range record.Objections() {
 		if e.Result == verdict.NotStarted {
-			o.Findings = append(o.Findings, tree.Finding{Check: tree.CheckRun, Text: e.Name + ", patch set " + e.Setup + ": the run has no result"})
+			o.Findings = append(o.Findings, checkout.Finding{Check: checkout.CheckRun, Text: e.Name + ", patch set " + e.Setup + ": the run has no result"})
 		}
 		if e.Result == verdict.Unfinished && e.Kind == verdict.Requirement {
-			o.Findings = append(o.Findings, tree.Finding{Check: tree.CheckRun, Text: e.Reason})
+			o.Findings = append(o.Findings, checkout.Finding{Check: checkout.CheckRun, Text: e.Reason})
 		}
 	}
 }
@@ -184,7 +184,7 @@ func expectUnpatchedFailures(runs []page.Run) {
 	known := map[string]bool{}
 	for _, run := range runs {
 		for _, c := range run.Checks {
-			if run.Variant == tree.None && !c.OK {
+			if run.Variant == checkout.None && !c.OK {
 				known[c.Name] = true
 			}
 		}
@@ -210,8 +210,8 @@ func tolerateWarnings(runs []page.Run) {
 
 // expectFixedFailures treats the runs of one scenario as those of a regression test. If it passes with the whole series, it may
 // fail with fewer patches, provided that it fails without patches too.
-func expectFixedFailures(runs []page.Run, series []tree.Patch) {
-	all, none := []string{tree.All}, []string{tree.None}
+func expectFixedFailures(runs []page.Run, series []checkout.Patch) {
+	all, none := []string{checkout.All}, []string{checkout.None}
 	if len(series) == 1 { // equal sets run once, under either name
 		all, none = append(all, "only-"+series[0].Name), append(none, "without-"+series[0].Name)
 	}
@@ -229,7 +229,7 @@ func expectFixedFailures(runs []page.Run, series []tree.Patch) {
 }
 
 func failsUnpatched(runs []page.Run) bool {
-	return slices.ContainsFunc(runs, func(run page.Run) bool { return run.Variant == tree.None && !run.Green() })
+	return slices.ContainsFunc(runs, func(run page.Run) bool { return run.Variant == checkout.None && !run.Green() })
 }
 
 // expectGreen marks the red runs of a control as unexpected, even if the scenario's verdicts expect them.

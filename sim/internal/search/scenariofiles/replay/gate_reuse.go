@@ -5,13 +5,13 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/check"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // Patch sets share a run only if package tripwire can show that their programs would do the same. A scenario therefore
@@ -35,7 +35,7 @@ func (r *PlanRunner) runPatchSets(g *Gate, p *scenariofiles.Plan) (_ []page.Run,
 	runs := r.runGroups(groups, func(cases []scenariofiles.PlannedRun, deliver func(int, *similar.ScenarioReplay)) {
 		shareRuns(cases, deliver, func(c scenariofiles.PlannedRun) (result *similar.ScenarioReplay, sameRuns []string) {
 			made.Add(1)
-			sameRuns = p.Subject.Observe(c.Scenario.Metadata.Name, c.Variant, func(observed *tree.Subject) {
+			sameRuns = p.Subject.Observe(c.Scenario.Metadata.Name, c.Variant, func(observed *checkout.Subject) {
 				g.Trees.SetRunners(&c, observed)
 				result = r.evaluate(context.Background(), &c, r.Reports.Options(c.Options(r.Seed)))
 			})

@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // A gatedScenario is a scenario without verdicts, and the patch sets under which it is red.
@@ -26,12 +26,12 @@ type gatedScenario struct {
 // last runs have no result.
 func gateOn(t *testing.T, lost int, scenarios ...gatedScenario) *GateResult {
 	t.Helper()
-	p := &scenariofiles.Plan{Subject: &tree.Subject{}}
+	p := &scenariofiles.Plan{Subject: &checkout.Subject{}}
 	var runs []page.Run
 	for _, given := range scenarios {
 		sc := &run.Story{Scenario: &scenario.Scenario{}}
 		sc.Metadata.Name, sc.Metadata.Control, sc.Pos.File = filepath.Base(given.file), given.isControl, given.file
-		for _, set := range []string{tree.None, tree.All} {
+		for _, set := range []string{checkout.None, checkout.All} {
 			p.Cases = append(p.Cases, scenariofiles.PlannedRun{Scenario: sc, Variant: set})
 			r := report.Result{Scenario: sc.Metadata.Name, Path: given.file, Variant: set, Verdict: report.Pass, Expected: report.Pass}
 			if slices.Contains(given.redWith, set) {
@@ -48,7 +48,7 @@ func gateOn(t *testing.T, lost int, scenarios ...gatedScenario) *GateResult {
 }
 
 func TestTheRecordOfAGate(t *testing.T) {
-	always, unpatched, patched := []string{tree.None, tree.All}, []string{tree.None}, []string{tree.All}
+	always, unpatched, patched := []string{checkout.None, checkout.All}, []string{checkout.None}, []string{checkout.All}
 	ofPack := gatedScenario{file: "pack/known-bug", redWith: always}
 	for _, c := range []struct {
 		name     string
@@ -86,10 +86,10 @@ func TestAControlIsUnexpectedEvenIfItsVerdictsSayRed(t *testing.T) {
 }
 
 func TestAnInertPatchFailsTheRecordOnce(t *testing.T) {
-	o := &tree.Ownership{
+	o := &checkout.Ownership{
 		Results:  []report.Result{{Scenario: "fine", Verdict: report.Pass, Expected: report.Pass}},
-		Patches:  []tree.Owner{{Name: "rename", Judged: true}},
-		Findings: []tree.Finding{{Check: tree.CheckInert, Patch: "rename", Text: "it changes no verdict"}},
+		Patches:  []checkout.Owner{{Name: "rename", Judged: true}},
+		Findings: []checkout.Finding{{Check: checkout.CheckInert, Patch: "rename", Text: "it changes no verdict"}},
 	}
 	record := verdict.NewRecord()
 	recordOwnership(record, o)
@@ -100,7 +100,7 @@ func TestAnInertPatchFailsTheRecordOnce(t *testing.T) {
 }
 
 func TestAGateNeedsARunWithEachPatch(t *testing.T) {
-	series := []tree.Patch{{Name: "a"}, {Name: "b"}}
+	series := []checkout.Patch{{Name: "a"}, {Name: "b"}}
 	for sets, missing := range map[string]int{"none": 2, "none only-a": 1, "without-a": 1, "without-a without-b": 0, "all": 0} {
 		var results []report.Result
 		for set := range strings.FieldsSeq(sets) {

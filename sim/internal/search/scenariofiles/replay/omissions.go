@@ -10,12 +10,12 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/userfile"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
-	"github.com/vmreplay/vmreplay/sim/tree"
 )
 
 // Omissions returns a sentence for each reason why a plan lacks scenarios or checks that some paths hold.
@@ -41,7 +41,7 @@ func checksOfNoSet(p *scenariofiles.Plan) (names []string) {
 	if p.Subject == nil {
 		return nil
 	}
-	sets := []string{tree.None, tree.All}
+	sets := []string{checkout.None, checkout.All}
 	for _, patch := range p.Subject.Patches {
 		sets = append(sets, "only-"+patch.Name, "without-"+patch.Name)
 	}
