@@ -19,7 +19,7 @@ export GOTOOLCHAIN ?= local
 GO_NIGHT = $(if $(filter file,$(origin PACKAGES)),,$(NIGHT_ENV))
 BATS_FILTER = $(if $(filter file,$(origin BATS_FILES)),--filter-tags '!night')
 # go test starts packages in this order, and runs each once. The slowest come first, so that none of them ends alone.
-PACKAGES ?= ./sim/cmd/... ./sim/internal/util/compat ./sim/internal/agent ./sim/internal/build/checkout ./sim/internal/packs ./...
+PACKAGES ?= ./sim/cmd/... ./sim/cmd/vmreplay/internal/compat ./sim/internal/agent ./sim/internal/build/checkout ./sim/internal/packs ./...
 BATS_FILES ?= $(shell grep -L '^. bats file_tags=night' hack/bats/*.bats)
 # The number of bats files that run at a time.
 JOBS ?= 3
@@ -140,7 +140,7 @@ times: $(GOTESTSUM) ## print the slowest Go tests and bats tests of the last run
 # The real servers are built once and cached outside the checkout. Both scripts print the path of
 # what they provide, or an error that names what the machine lacks.
 SERVERS := KUBEBUILDER_ASSETS=$$(hack/envtest/build.sh) OVN_NB_SCHEMA=$$(hack/envtest/ovn.sh)
-CONFORMANCE := -tags $(TAGS),conformance ./sim/conformance
+CONFORMANCE := -tags $(TAGS),conformance ./sim/cmd/vmreplay/internal/conformance
 # Only the default folder is emptied, so that LOGS can collect the logs of several runs.
 REQUEST_LOGS = $(abspath $(or $(LOGS),$(CACHE)/requests))
 RECORD_SUITE = rm -rf $(CACHE)/requests && VMREPLAY_RECORD_REQUESTS='$(REQUEST_LOGS)' bin/vmreplay test -C '$(DIR)' -count=1 $(or $(ARGS),./...)

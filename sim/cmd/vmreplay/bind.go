@@ -9,8 +9,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/util/wholefile"
 )
 

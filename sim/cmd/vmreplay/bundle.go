@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
-	"github.com/vmreplay/vmreplay/sim/internal/command"
-	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/saved"
 )
 
 const bundleHelp = `bundle builds the operator and writes it to one file, with its companions, its last release

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// The tests with real servers are in sim/conformance and hack/bats/confirm.bats.
+// The tests with real servers are in sim/cmd/vmreplay/internal/conformance and hack/bats/confirm.bats.
 func TestConfirmWithoutRealServers(t *testing.T) {
 	t.Setenv("XDG_DATA_HOME", t.TempDir())
 	t.Setenv("KUBEBUILDER_ASSETS", "")

@@ -9,9 +9,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/debug"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
-	"github.com/vmreplay/vmreplay/sim/internal/command/debug"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/timeline"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch"

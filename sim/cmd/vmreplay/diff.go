@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/autoproject"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/build/project"
-	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
-	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
 	comparison "github.com/vmreplay/vmreplay/sim/internal/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"

@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/diff"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/testcmd"
-	"github.com/vmreplay/vmreplay/sim/internal/command/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 )
 

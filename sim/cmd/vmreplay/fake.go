@@ -4,7 +4,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
-	"github.com/vmreplay/vmreplay/sim/internal/command/fake"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/fake"
 )
 
 const fakeHelp = `fake runs the operator's samples as try does, and finds the calls to its application that

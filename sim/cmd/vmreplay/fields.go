@@ -10,7 +10,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
-	"github.com/vmreplay/vmreplay/sim/internal/command"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/generate"

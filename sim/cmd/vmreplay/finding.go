@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
-	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
-	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/autoproject"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/build/project"
-	"github.com/vmreplay/vmreplay/sim/internal/command"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
-	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 )

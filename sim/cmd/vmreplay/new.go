@@ -11,9 +11,9 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
-	"github.com/vmreplay/vmreplay/sim/internal/command"
-	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/pipeline"
 	"github.com/vmreplay/vmreplay/sim/internal/packs"

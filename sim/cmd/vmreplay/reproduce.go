@@ -13,10 +13,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cmdline"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/autoproject"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/build/project"
-	"github.com/vmreplay/vmreplay/sim/internal/command"
-	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
-	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"

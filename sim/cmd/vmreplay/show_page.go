@@ -7,8 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/cli"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/terminal"
-	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/util/shellword"
 )
 

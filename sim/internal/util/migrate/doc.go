@@ -9,5 +9,5 @@
 // Two things cannot be rewritten. An ID is a digest, so the searches still compute the old ones. And a saved race may need
 // the runtime to behave as it did, so racefile keeps the defaults of mapOrder, fastPaths and kubernetes.
 //
-// The tests of util/compat open the files that each release has written.
+// The tests of compat open the files that each release has written.
 package migrate

@@ -6,7 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 )
 
-// envtestLatency has the medians of real envtest on an idle machine, from BenchmarkEnvtestLatency in sim/conformance. A read
+// envtestLatency has the medians of real envtest on an idle machine, from BenchmarkEnvtestLatency in sim/cmd/vmreplay/internal/conformance. A read
 // takes Request. A write is answered after Request and Answer, and its watch event arrives after Request and Deliver.
 //
 // A real event and the response to its write arrive within 0.1 ms of each other, in either order. Here the event is first.

@@ -21,7 +21,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles/explore"
 )
 
-const fixturesDir = "../../../fixtures/examples"
+const fixturesDir = "../../../../../fixtures/examples"
 
 // reportedMistakes are the mistakes that have a file in fixtures/examples/reports, each after its program.
 var reportedMistakes = []string{

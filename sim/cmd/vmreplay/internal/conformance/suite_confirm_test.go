@@ -26,7 +26,7 @@ func TestConfirmTheFindingOfASuite(t *testing.T) {
 	finding := filepath.Join(t.TempDir(), "finding.yaml") // outside any module, so that it is about the working directory's
 	os.WriteFile(finding, text, 0o600)
 	cmd := exec.Command(vmreplay, "confirm", "--timeline", finding)
-	cmd.Dir, cmd.SysProcAttr = "../../fixtures/examples/suite", proctree.DiesWithParent()
+	cmd.Dir, cmd.SysProcAttr = "../../../../../fixtures/examples/suite", proctree.DiesWithParent()
 	cmd.Env = append(cmd.Environ(), "FIXED=watch", "USE_EXISTING_CLUSTER=true", "KUBECONFIG="+os.DevNull, "TMPDIR="+temporary)
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState.ExitCode() != 1 {

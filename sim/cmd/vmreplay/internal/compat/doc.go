@@ -30,7 +30,7 @@
 //  4. List what the new code can no longer emulate. Kubernetes deletes a gate, and the code of its old value, three releases
 //     after it has locked the gate. For 1.34 on the code of 1.38, these are gates that 1.35 has locked. Compare the gates of
 //     both releases, and their kinds: servedIn hides later kinds, and cannot bring back a deleted one.
-//  5. Compare with real servers. Run the conformance tests against 1.38, and sim/conformance/emulation_test.go against 1.34
+//  5. Compare with real servers. Run the conformance tests against 1.38, and sim/cmd/vmreplay/internal/conformance/emulation_test.go against 1.34
 //     and 1.37. Restore each old behaviour that a saved finding depends on, in sim/internal/cluster/apiserver and by
 //     emulation.Current(). Add each other difference to "What emulation cannot undo" in docs/reference/cluster.md.
 //  6. Run the tests of this package, and those of the built-in scenarios, without changing what they expect.

@@ -10,7 +10,7 @@ import (
 )
 
 // checkout is the root of the module.
-var checkout, _ = filepath.Abs("../../../..")
+var checkout, _ = filepath.Abs("../../../../..")
 
 // releases holds the files that each release wrote, in archives named RELEASE/NAME.txtar.
 var releases = filepath.Join(checkout, "fixtures/releases")

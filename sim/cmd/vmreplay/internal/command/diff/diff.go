@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/build/project"
-	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/diff"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/approach"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"

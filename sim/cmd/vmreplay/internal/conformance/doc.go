@@ -29,7 +29,7 @@
 // emulationDifferences lists what the emulation cannot undo. The cases of watches need etcd 3.5.13
 // or later. To compare an earlier version:
 //
-//	KUBEBUILDER_ASSETS=DIR go test -tags conformance ./sim/conformance -run '^(TestCases|TestBareServer)$' -case .
+//	KUBEBUILDER_ASSETS=DIR go test -tags conformance ./sim/cmd/vmreplay/internal/conformance -run '^(TestCases|TestBareServer)$' -case .
 //
 // # Requests of suites
 //

@@ -15,7 +15,7 @@ import (
 
 // crdFolders hold the CRDs of both servers: KubeVirt's, and one for each schema feature with a
 // sample object.
-var crdFolders = []string{"../../fixtures/kubevirt/crds", shapesFolder}
+var crdFolders = []string{"../../../../../fixtures/kubevirt/crds", shapesFolder}
 
 // wallClock is a real-time clock, so that the timestamps of both servers are comparable.
 type wallClock struct{ start time.Time }

@@ -48,7 +48,7 @@ func createExample(t *testing.T, c client.Client, file, standard string, want ..
 	if err := client.IgnoreAlreadyExists(c.Create(t.Context(), account)); err != nil {
 		t.Fatal(err)
 	}
-	manifest, err := os.Open(filepath.Join("../../hack/ci-examples", file))
+	manifest, err := os.Open(filepath.Join("../../../../../hack/ci-examples", file))
 	if err != nil {
 		t.Fatal(err)
 	}

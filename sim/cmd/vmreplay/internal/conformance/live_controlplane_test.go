@@ -39,7 +39,7 @@ func newControlPlane(tb testing.TB) *controlPlane {
 func newControlPlaneFor(tb testing.TB, k realtime.Kinds, plugins ...string) (*controlPlane, *envtest.Environment) {
 	tb.Helper()
 	env, config := start(tb, func(env *envtest.Environment) {
-		env.CRDDirectoryPaths = append(env.CRDDirectoryPaths, "../../fixtures/deckhouse/crds")
+		env.CRDDirectoryPaths = append(env.CRDDirectoryPaths, "../../../../../fixtures/deckhouse/crds")
 		// Runs write objects to etcd and read them from its history, which is simplest in JSON.
 		args := env.ControlPlane.APIServer.Configure().Append("storage-media-type", jsonType)
 		// The server must hold no Lease of its own, because runs compare and delete all Leases.

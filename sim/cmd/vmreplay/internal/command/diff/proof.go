@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/saved"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/saved"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/report/page"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run"

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	examplesFolder = "../../fixtures/examples"
+	examplesFolder = "../../../../../fixtures/examples"
 	suiteFixture   = examplesFolder + "/suite"
 	// scratchFolder stands for a temporary folder in realFixture.env.
 	scratchFolder = "$SCRATCH"

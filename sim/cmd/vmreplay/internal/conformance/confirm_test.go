@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/confirm"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/confirm"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator/realtime"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
@@ -45,8 +45,8 @@ func TestConfirm(t *testing.T) {
 	} {
 		t.Run(c.scenario+"/"+c.tree, func(t *testing.T) {
 			s := scenariofiles.Selection{DefaultVariant: true}
-			s.Trees.File, s.Trees.Dir = "../../fixtures/examples/webapp/test/trees.yaml", c.tree
-			p, err := s.Plan([]string{"../../fixtures/examples/webapp/scenarios/" + c.scenario + ".yaml"})
+			s.Trees.File, s.Trees.Dir = "../../../../../fixtures/examples/webapp/test/trees.yaml", c.tree
+			p, err := s.Plan([]string{"../../../../../fixtures/examples/webapp/scenarios/" + c.scenario + ".yaml"})
 			if err != nil {
 				t.Fatal(err)
 			}

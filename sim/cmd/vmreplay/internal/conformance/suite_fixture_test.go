@@ -42,7 +42,7 @@ func inSuiteFixture(tb testing.TB, folder string, command ...string) string {
 func ownRequirements(tb testing.TB, module string) string {
 	dir := tb.TempDir()
 	for _, name := range []string{"go.mod", "go.sum"} {
-		text, err := os.ReadFile(filepath.Join("../..", name))
+		text, err := os.ReadFile(filepath.Join("../../../../..", name))
 		if err != nil {
 			tb.Fatal(err)
 		}

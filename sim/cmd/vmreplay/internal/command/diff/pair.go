@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/workspace"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/revision"

@@ -5,8 +5,8 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/vmreplay/vmreplay/sim/cmd/vmreplay/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/build/project"
-	"github.com/vmreplay/vmreplay/sim/internal/command/autoproject"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/search/scenariofiles"
 	"github.com/vmreplay/vmreplay/sim/internal/util/yamledit"

@@ -61,7 +61,7 @@ func TestExportedSpecs(t *testing.T) {
 // startSiteOperator runs an API server and the operator until the test ends, and returns the path of a kubeconfig.
 func startSiteOperator(t *testing.T, quirks []string) string {
 	env, config := start(t, func(env *envtest.Environment) {
-		env.CRDDirectoryPaths = []string{"../internal/finding/export/exporttest/sites.yaml"}
+		env.CRDDirectoryPaths = []string{"../../../../internal/finding/export/exporttest/sites.yaml"}
 	})
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error)

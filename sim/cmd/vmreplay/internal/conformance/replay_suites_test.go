@@ -117,6 +117,6 @@ func vmreplayUnderTest(t *testing.T) string {
 		return built
 	}
 	binary := filepath.Join(t.TempDir(), "vmreplay")
-	inSuiteFixture(t, "../..", "go", "build", "-ldflags=-s -w", "-o", binary, "./sim/cmd/vmreplay")
+	inSuiteFixture(t, "../../../../..", "go", "build", "-ldflags=-s -w", "-o", binary, "./sim/cmd/vmreplay")
 	return binary
 }
