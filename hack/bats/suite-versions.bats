@@ -22,7 +22,7 @@ check_goroutines() {
 cross_compile() {
   GOOS=$1 GOARCH=$2 CGO_ENABLED=0 fully_patched_test 0 -vet=off -c -o "$binary" ./controller
   local name
-  for name in 'runtime.chooseMode' 'vmreplay/guest.Main' '(*Environment).vmreplaySimulate' \
+  for name in 'runtime.chooseMode' 'vmreplay/testbinary.Main' '(*Environment).vmreplaySimulate' \
     '(*vmreplayReporter).DidRun' '(*AsyncAssertion).vmreplayLimits'; do
     assert grep -qF "$name" "$binary"
   done

@@ -5,5 +5,5 @@ import "embed"
 
 // Source holds those packages by their paths below this folder, with their tests.
 //
-//go:embed agent engine/apifault suite/guest
+//go:embed agent engine/apifault suite/testbinary
 var Source embed.FS

@@ -31,7 +31,7 @@
 //     decides whether a suite's binary is up to date.
 //   - Sharing. Operators and suites get the same patches in the packages that both import, so test, diff and try compile
 //     those packages once. Ordinary tests get them too, so a patch must have no effect while its hooks are nil. They lack
-//     only guest, replaced packages and the patches of their own module.
+//     only testbinary, replaced packages and the patches of their own module.
 //   - fsnotify waits in the kernel, so libraries/fsnotify replaces the whole package. It has the same API, and compares
 //     snapshots of the watched files. Package filewatch makes it scan when all goroutines are blocked and package os has counted a
 //     change. In a binding that does not call lockstep.Main, and outside a run, it polls every 100 ms.

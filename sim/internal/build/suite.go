@@ -31,16 +31,16 @@ func initsLate(pkg string) bool {
 }
 `
 
-// guestImport links the simulation into every test binary. It joins the package testdeps, which only the generated main
+// testBinaryImport links the simulation into every test binary. It joins the package testdeps, which only the generated main
 // package of a test imports, so no other package is compiled again because of it.
 const (
-	guestImportFile = "testing/internal/testdeps/vmreplay.go"
-	guestImport     = "package testdeps\n\nimport _ \"vmreplay/guest\"\n"
+	testBinaryImportFile = "testing/internal/testdeps/vmreplay.go"
+	testBinaryImport     = "package testdeps\n\nimport _ \"vmreplay/testbinary\"\n"
 )
 
 const vetOff = "-vet=off"
 
-// SuiteTests describes the test binaries of some packages. If the library has the package guest, each of them links it.
+// SuiteTests describes the test binaries of some packages. If the library has the package testbinary, each of them links it.
 type SuiteTests struct {
 	// Packages are arguments of go test.
 	Packages []string
@@ -192,7 +192,7 @@ func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 		t.files.put(filepath.Join(src, copies.Standard, name), text, copies.InStandardLibrary(name))
 	}
 	if hasGuest(library) {
-		t.files.put(filepath.Join(src, guestImportFile), []byte(guestImport), guestImportFile)
+		t.files.put(filepath.Join(src, testBinaryImportFile), []byte(testBinaryImport), testBinaryImportFile)
 	}
 	for path, text := range s.Files {
 		t.files.putOrRemove(path, text, path)
@@ -205,7 +205,7 @@ func (b *Builder) suiteTarget(s SuiteTests) (*target, error) {
 
 func hasGuest(library map[string][]byte) bool {
 	for name := range library {
-		if filepath.Dir(name) == "guest" {
+		if filepath.Dir(name) == "testbinary" {
 			return true
 		}
 	}

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diff/approach"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/reach"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
@@ -33,7 +33,7 @@ type DiffResult struct {
 
 // An OperatorPair holds the operator of the working tree and that of a base revision.
 type OperatorPair struct {
-	approach.Revisions
+	reach.Revisions
 	base *pipeline.Base
 	// results is nil if the base's results cannot be stored.
 	results *baseResults
@@ -178,7 +178,7 @@ func (c *OperatorPair) testUpgrade() (takeovers int) {
 	var inputs []*history.Scenario
 	isOther := func(step action.Step) bool { _, is := step.Action.(action.Edit); return !is }
 	for _, e := range c.Sheet.Examples {
-		sc, schedule := approach.ScenarioOf(e.Case)
+		sc, schedule := reach.ScenarioOf(e.Case)
 		if sc != nil && len(schedule) == 0 && !sc.History.OnlyCreates() && !slices.ContainsFunc(sc.History.Steps, isOther) && len(inputs) < maxUpgradeInputs {
 			inputs = append(inputs, sc.With(sc.History))
 		}

@@ -83,7 +83,7 @@
 //
 //  1. operator/coverage maps the hunks to functions and blocks on both revisions. One effect.Sheet collects the answer for
 //     each function.
-//  2. The project's scenarios run on both revisions, then its specs (diff/specs), then cases that diff/approach steers
+//  2. The project's scenarios run on both revisions, then its specs (diff/specs), then cases that diff/reach steers
 //     towards the changed lines.
 //  3. history/behaviour compares two runs. The sheet confirms a difference with other seeds, and shrinks its case.
 package diff

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/diff/approach"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/reach"
 	"github.com/vmreplay/vmreplay/sim/internal/history"
 	"github.com/vmreplay/vmreplay/sim/internal/history/behaviour"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
@@ -57,18 +57,18 @@ func (c *OperatorPair) approach(t *loop.T, creations []*history.Scenario) {
 	if len(c.Sheet.Unanswered())+len(c.Sheet.Missed()) == 0 {
 		return
 	}
-	var starts []approach.StartSample
+	var starts []reach.StartSample
 	for _, sc := range creations {
-		starts = append(starts, approach.StartSample{Scenario: sc})
+		starts = append(starts, reach.StartSample{Scenario: sc})
 	}
-	found := approach.Search(t, &c.Revisions, starts)
+	found := reach.Search(t, &c.Revisions, starts)
 	for _, e := range c.Sheet.Examples { // these are shrunk, and the likeliest to have a new finding
-		if sc, _ := approach.ScenarioOf(e.Case); sc != nil && sc.Generated && !sc.History.OnlyCreates() {
+		if sc, _ := reach.ScenarioOf(e.Case); sc != nil && sc.Generated && !sc.History.OnlyCreates() {
 			c.addHistory(sc, differs)
 		}
 	}
 	for _, reaching := range found {
-		switch sc, _ := approach.ScenarioOf(reaching); {
+		switch sc, _ := reach.ScenarioOf(reaching); {
 		case sc == nil:
 		case sc.History.OnlyCreates(): // a fault leads to the change
 			if i := slices.IndexFunc(creations, func(other *history.Scenario) bool { return other.Sample == sc.Sample }); i >= 0 {

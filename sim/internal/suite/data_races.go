@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // DataRaceFailure turns a report of package racereport into the failure of a test. The failure has only the lines of the

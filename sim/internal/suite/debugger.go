@@ -1,11 +1,11 @@
 package suite
 
-import "github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+import "github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 
 // The test binary calls OriginFunction of OriginPackage once for each request and each read from a cache, on the sender's
 // goroutine. A debugger finds an operation with a breakpoint there.
 const (
-	OriginPackage  = "vmreplay/guest"
+	OriginPackage  = "vmreplay/testbinary"
 	OriginFunction = OriginPackage + ".(*origins).current"
 )
 

@@ -13,7 +13,7 @@
 //
 //   - host takes the place of a test binary that go test starts.
 //   - execute runs that binary against simulated clusters.
-//   - guest runs inside the binary. Its subfolder naming gives operations their points, here and on real envtest.
+//   - testbinary runs inside the binary. Its subfolder naming gives operations their points, here and on real envtest.
 //   - startdate chooses the start of its clock.
 //   - racereport reads the reports of Go's race detector.
 //

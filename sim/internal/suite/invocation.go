@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // Options are what the user chooses for all suites.

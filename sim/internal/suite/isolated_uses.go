@@ -3,7 +3,7 @@ package suite
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // An IsolatedUse is the start of a program, or a change of a file, that may have had another outcome in the plain run. Only

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A TestLack is what the simulation has refused a test, and go test might not have. Such a test has no verdict unless it passes.

@@ -2,14 +2,14 @@ package suite
 
 import "github.com/vmreplay/vmreplay/sim/internal/build/copies"
 
-// guestEntry makes the patched runtime call guest.Main. It uses packages that only the standard library may import.
-const guestEntry = `package guest
+// testBinaryEntry makes the patched runtime call testbinary.Main. It uses packages that only the standard library may import.
+const testBinaryEntry = `package testbinary
 
 import (
 	"internal/synctest"
 	"internal/testlog"
 	_ "unsafe"
-	"vmreplay/guest/machine"
+	"vmreplay/testbinary/machine"
 )
 
 //go:linkname mainHook runtime.vmreplayMain
@@ -21,10 +21,10 @@ var mainHook = func(initialize, main func()) {
 
 // Library returns the files that the builder adds to the standard library.
 func Library() (map[string][]byte, error) {
-	files, err := copies.ForStandardLibrary(copies.Guest)
+	files, err := copies.ForStandardLibrary(copies.TestBinary)
 	if err != nil {
 		return nil, err
 	}
-	files["guest/entry.go"] = []byte(guestEntry)
+	files["testbinary/entry.go"] = []byte(testBinaryEntry)
 	return files, nil
 }

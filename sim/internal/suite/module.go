@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A Module is the Go module of a suite.
@@ -48,7 +48,7 @@ func (m Module) Locate(f *wire.FailedAssertion) {
 	}
 }
 
-// OwnLines makes the files of a stack relative, and leaves out those of dependencies. The guest goes by the names of functions,
+// OwnLines makes the files of a stack relative, and leaves out those of dependencies. The test binary goes by the names of functions,
 // and the compiler names a library's function literal after the user's function into which it has inlined it.
 func (m Module) OwnLines(stack []wire.StackLine) (kept []wire.StackLine) {
 	for _, f := range stack {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A ProbeRun is the record of a run with a probe. All its lists are in the order of time, and cover the whole run.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A SuiteResult is what a run has shown.

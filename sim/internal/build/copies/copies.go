@@ -1,7 +1,7 @@
 // Package copies provides the packages of vmreplay that are compiled into users' binaries. No go.mod has to require
 // them, because the builder adds their source to the user's module or to the standard library.
 //
-// A copy has a name such as agent/bubble or guest/wire, which begins with the last element of one of the folders below.
+// A copy has a name such as agent/bubble or testbinary/wire, which begins with the last element of one of the folders below.
 package copies
 
 import (
@@ -20,14 +20,14 @@ import (
 
 // The import paths of the folders whose packages can be copied. internal.Source embeds the internal ones.
 const (
-	Lockstep = "github.com/vmreplay/vmreplay/sim/lockstep"
-	Election = "github.com/vmreplay/vmreplay/sim/election"
-	Agent    = "github.com/vmreplay/vmreplay/sim/internal/agent"
-	Guest    = "github.com/vmreplay/vmreplay/sim/internal/suite/guest"
-	apiFault = "github.com/vmreplay/vmreplay/sim/internal/engine/apifault"
+	Lockstep   = "github.com/vmreplay/vmreplay/sim/lockstep"
+	Election   = "github.com/vmreplay/vmreplay/sim/election"
+	Agent      = "github.com/vmreplay/vmreplay/sim/internal/agent"
+	TestBinary = "github.com/vmreplay/vmreplay/sim/internal/suite/testbinary"
+	apiFault   = "github.com/vmreplay/vmreplay/sim/internal/engine/apifault"
 )
 
-var folders = []string{Lockstep, Election, Agent, Guest, apiFault}
+var folders = []string{Lockstep, Election, Agent, TestBinary, apiFault}
 
 // Standard is the folder of the standard library in which a test suite gets its copies.
 const Standard = "vmreplay"

@@ -9,7 +9,7 @@ import (
 )
 
 func TestCopiesImportOnlyEachOtherAndTheStandardLibrary(t *testing.T) {
-	for _, root := range []string{Lockstep, Guest} {
+	for _, root := range []string{Lockstep, TestBinary} {
 		files, err := ForStandardLibrary(root)
 		if err != nil {
 			t.Fatal(err)
@@ -38,7 +38,7 @@ func TestCopiesImportOnlyEachOtherAndTheStandardLibrary(t *testing.T) {
 }
 
 func TestOtherPackagesAreNotCopied(t *testing.T) {
-	for _, importPath := range []string{Agent + "/missing", Agent + "s", Lockstep + "/replaytest", path.Dir(Guest) + "/other"} {
+	for _, importPath := range []string{Agent + "/missing", Agent + "s", Lockstep + "/replaytest", path.Dir(TestBinary) + "/other"} {
 		if _, err := Of(importPath); err == nil || !strings.Contains(err.Error(), "found "+importPath) {
 			t.Errorf("%s: expected a refusal, found the error %v", importPath, err)
 		}
@@ -47,8 +47,8 @@ func TestOtherPackagesAreNotCopied(t *testing.T) {
 
 func TestRewriteImports(t *testing.T) {
 	other := path.Dir(Lockstep) + "/other"
-	text := "import (\n`" + Lockstep + "`\n\"" + Guest + "/wire\"\n\"" + other + "\"\n)"
-	want := "import (\n`vmreplay/lockstep`\n\"vmreplay/guest/wire\"\n\"" + other + "\"\n)"
+	text := "import (\n`" + Lockstep + "`\n\"" + TestBinary + "/wire\"\n\"" + other + "\"\n)"
+	want := "import (\n`vmreplay/lockstep`\n\"vmreplay/testbinary/wire\"\n\"" + other + "\"\n)"
 	if got := string(RewriteImports([]byte(text), InStandardLibrary)); got != want {
 		t.Errorf("expected %q, found %q", want, got)
 	}

@@ -2,7 +2,7 @@ package goruntime
 
 import "github.com/vmreplay/vmreplay/sim/internal/build/patch"
 
-// The hooks of suiteMain are nil unless package suite/guest sets them.
+// The hooks of suiteMain are nil unless package suite/testbinary sets them.
 var suiteMain = &patch.Patch{
 	Name:      "suite-main",
 	Purpose:   "runs a whole test binary in a bubble, from the initialization of its packages to its exit",

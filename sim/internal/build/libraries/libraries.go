@@ -1,6 +1,6 @@
 // Package libraries holds the patches of the libraries that operators and their tests use, one in each file.
 //
-// Most patches declare a hook: a variable whose name begins with vmreplay, which the agent or suite/guest sets by its
+// Most patches declare a hook: a variable whose name begins with vmreplay, which the agent or suite/testbinary sets by its
 // link name. While a hook is nil, the library behaves as usual. The added code must compile with the language version of
 // the oldest release that a patch matches, so it often says interface{} for any.
 //

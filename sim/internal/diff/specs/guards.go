@@ -13,9 +13,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/coverage"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/findings"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/search"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/verdict"
 )
 

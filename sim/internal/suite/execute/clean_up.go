@@ -1,6 +1,6 @@
 package execute
 
-import "github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+import "github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 
 // A run that has shown what it was made for normally ends at once. If the run uses the user's files, that would leave its
 // effects behind, such as a file that the test restores or a container that AfterSuite removes. Such a run therefore goes on

@@ -1,6 +1,6 @@
 // Package execute makes one run of a test binary, in virtual time.
 //
-// The test binary is a program of the agent in a child process, where package guest replaces the servers that envtest would
+// The test binary is a program of the agent in a child process, where package testbinary replaces the servers that envtest would
 // start. A driver in this process passes each message of the binary to its cluster. The verdict is the suite's own: Run only
 // records what each test did, and what the simulation may have contributed to a failure.
 //

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A journal is the temporary file from which a test binary reads its settings, and to which it appends values of wire.JournalEntry.

@@ -2,7 +2,7 @@ package execute
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // addLastFailure records the crash or the hang with which a test has ended the run. The test keeps an earlier failure.

@@ -6,8 +6,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/naming"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/naming"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // progress collects the events of a test binary into a SuiteResult.

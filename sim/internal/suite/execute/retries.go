@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // laterPasses counts, for each Go test that has failed, the passes since its last failure. Ginkgo cannot run its specs twice

@@ -7,7 +7,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/envtest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/environment"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 var errWatched = errors.New("kube-apiserver waits for a watch")

@@ -7,7 +7,7 @@ import (
 	"go/types"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/callstack"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // skipsAnyway reports whether a skip cannot depend on anything that has happened before it. Any condition other than

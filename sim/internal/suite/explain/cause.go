@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A FailureCause holds the values by which failures are grouped. The first of Request, Error and Line that is set decides.

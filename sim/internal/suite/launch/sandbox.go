@@ -10,11 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/gocmd"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/child"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/goargs"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/packages"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A Sandbox lets another command build and run test binaries without go test.

@@ -18,10 +18,10 @@
 //
 //  1. probes.Plan reads the run without faults, and orders the probes by the lines that they reach. A task in
 //     races/search/probe_search.go runs them beside the rounds.
-//  2. In the test binary, guest/probe.go stops the test at each write and at the end of its body, and asks the host whether
+//  2. In the test binary, testbinary/probe.go stops the test at each write and at the end of its body, and asks the host whether
 //     to sleep, to enqueue every key or to go on.
-//  3. execute/probing answers, changes the cluster, and records the writes, the queues and the panics. guest/wire/probe.go
-//     lists the steps of each action, which guest/inject also takes for confirm.
+//  3. execute/probing answers, changes the cluster, and records the writes, the queues and the panics. testbinary/wire/probe.go
+//     lists the steps of each action, which testbinary/inject also takes for confirm.
 //  4. probes.Judge applies the rules to that record. The plan, the steps and the rules all see objects through probes/world,
 //     which knows who has created each object and added each finalizer.
 //  5. races/search repeats a violation twice, and makes a finding of it. In a replay, the violation stands in for a failure

@@ -2,7 +2,7 @@ package probes
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A NotProbedReason says why a run has not tested its probe, as a clause that can follow "because".

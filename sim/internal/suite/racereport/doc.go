@@ -19,6 +19,6 @@
 //
 // Without the millisecond of a request, two workers could never race, because code takes no virtual time.
 //
-// JSON is not cached with -race. In a search, the detector writes to a file, which guest/data_races.go copies to the
+// JSON is not cached with -race. In a search, the detector writes to a file, which testbinary/data_races.go copies to the
 // journal, and package testing sees no report.
 package racereport

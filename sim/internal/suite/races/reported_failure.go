@@ -3,7 +3,7 @@ package races
 import (
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A ReportedFailure is a reported failure. A search for it fails no request, because real envtest fails none, and ends when it has

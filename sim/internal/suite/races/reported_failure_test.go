@@ -3,8 +3,8 @@ package races_test
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 func TestASubtestMeetsTheGoalOfItsParent(t *testing.T) {

@@ -8,8 +8,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/ending"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/overview"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/explain/repeat"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/launch/session"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // explainedIn returns what the recorded repetition shows about a failed test, or nil if the test was not repeated.

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/racereport"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // raceDetected ends the message with which package testing fails each test that was running during a report.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A TestLog is what the files of a report say about tests.

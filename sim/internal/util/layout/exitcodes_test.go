@@ -16,7 +16,7 @@ import (
 
 // otherProcesses lists the files and folders of sim whose code ends another process than vmreplay's command line.
 var otherProcesses = []string{
-	"lockstep/", "internal/agent/", "internal/suite/guest/", // compiled into users' programs
+	"lockstep/", "internal/agent/", "internal/suite/testbinary/", // compiled into users' programs
 	"internal/simulator/realtime/sandbox_supervisor_linux.go", // process 1 of a sandbox
 }
 

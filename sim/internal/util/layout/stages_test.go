@@ -9,7 +9,7 @@ import (
 // suiteStages lists the packages below sim/internal/suite from the bottom up. An entry also stands for those of its subfolders
 // that have no entry of their own.
 var suiteStages = []string{
-	"guest", "", "console", "racereport", "inventory", "resultcache", "startdate", "testlog", "probes", "races", "races/racestest", // values and readers
+	"testbinary", "", "console", "racereport", "inventory", "resultcache", "startdate", "testlog", "probes", "races", "races/racestest", // values and readers
 	"execute", "explain", // one run
 	"races/recorded", "races/symptom", "races/planning", "races/analysis", "races/kinds", // what the stages of a search share
 	"racefile", "plainrun", // saved runs

@@ -30,7 +30,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/requestlog"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // ownFlags say where a server listens, stores and logs, or have it contact other hosts. The real server does not take

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/protocol"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // DrainAPIServer implements wire.APIServerDrains. If the server has watches to wait for, it refuses all other requests from

@@ -20,7 +20,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/simulator"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/execute/recorder"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A RunSetting is what an environment gets from its run.
@@ -153,7 +153,7 @@ func (e *SimulatedEnvironment) Admit(a protocol.Arrival, now time.Duration) bool
 	a.Process = a.Header[wire.HeaderActor]
 	c := connection{address: address, began: now}
 	if text := a.Header[wire.HeaderWatchTimeout]; text != "" {
-		c.timeout, _ = time.ParseDuration(text) // the guest has written a duration
+		c.timeout, _ = time.ParseDuration(text) // the test binary has written a duration
 	}
 	e.open[a.ID] = c
 	delay := e.server.delayOf(&a, now)

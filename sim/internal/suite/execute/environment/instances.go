@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/emulation"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/apiserver/kubeversion"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/envtest"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // An environment lasts as long as the data of its etcd. Meanwhile any number of kube-apiservers may start and stop.

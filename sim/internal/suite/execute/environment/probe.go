@@ -14,7 +14,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/latency"
 	"github.com/vmreplay/vmreplay/sim/internal/cluster/volumes"
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // This file has the changes that a probe makes: see probing.Clusters. They pass admission and the suite's webhooks, as the

@@ -3,7 +3,7 @@ package probing
 import (
 	"time"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // moment is the shortest pause of a probe.

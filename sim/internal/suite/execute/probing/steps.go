@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/jsonobj"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes/world"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // begin does what the current step does at its start.

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
-// repetitions follows a run with FaultPlan.Later. The nth start of a name belongs to the nth plan, as in package guest.
+// repetitions follows a run with FaultPlan.Later. The nth start of a name belongs to the nth plan, as in package testbinary.
 type repetitions struct {
 	starts map[string]int
 	// latest is the highest TestRun.Repetition so far.

@@ -3,7 +3,7 @@ package repeat
 import (
 	"testing"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 func TestOnlyAFailureOfTheWholeRepetitionSavesAControlRun(t *testing.T) {

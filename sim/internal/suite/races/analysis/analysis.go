@@ -8,9 +8,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A FailureAnalysis holds one failure while it is shrunk, classified and explained, and makes the runs that those stages ask for.
@@ -193,8 +193,8 @@ func (a *FailureAnalysis) Plain(s races.Schedule) races.Schedule {
 
 // keepsDeadlock reports whether a smaller schedule still has the suspect's deadlock. A stall alone may fail the same line.
 func keepsDeadlock(a *FailureAnalysis, s races.Schedule, t *suite.TestRun) bool {
-	wanted := recorded.DecisiveDeadlock(a.Seen.Test.Failure, s)
-	found := recorded.DecisiveDeadlock(t.Failure, s)
+	wanted := runquery.DecisiveDeadlock(a.Seen.Test.Failure, s)
+	found := runquery.DecisiveDeadlock(t.Failure, s)
 	if wanted == nil {
 		return true
 	}
@@ -243,7 +243,7 @@ type SeenFailure struct {
 	// Schedule has all tests of the round that began before the failure.
 	Schedule races.Schedule
 	// Tests holds all tests of the round.
-	Tests recorded.TestTree
+	Tests runquery.TestTree
 	// Group holds the specs of the test's Ordered container.
 	Group []string
 	// FollowsFailure reports that another test has failed earlier in the round, and may have left something behind.

@@ -7,10 +7,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // GetsFurther reports whether a control run passes the assertion that has failed. The control may break a later one.
@@ -18,13 +18,13 @@ func (a *FailureAnalysis) GetsFurther(t *suite.TestRun) bool {
 	if t.Failure == nil {
 		return t.State == wire.Passed
 	}
-	return !a.FailsAgain(t) && len(recorded.AcceptedWrites(t)) > len(recorded.AcceptedWrites(a.Failing))
+	return !a.FailsAgain(t) && len(runquery.AcceptedWrites(t)) > len(runquery.AcceptedWrites(a.Failing))
 }
 
 // Paused makes the failed assertion patient, whichever library it uses: the reply to the test's last write before the
 // failure is late. A test without a write waits before its first request.
 func (a *FailureAnalysis) Paused(s races.Schedule, length time.Duration) races.Schedule {
-	at := recorded.PausedOperation(a.Failing)
+	at := runquery.PausedOperation(a.Failing)
 	switch {
 	case at == nil || length == 0:
 		return s
@@ -36,7 +36,7 @@ func (a *FailureAnalysis) Paused(s races.Schedule, length time.Duration) races.S
 
 // ShortPause is a little longer than the delays of the schedule.
 func (a *FailureAnalysis) ShortPause() time.Duration {
-	return recorded.Rounded(min(a.Schedule.TotalDelay()+planning.UsualDelay, Patience/3))
+	return runquery.Rounded(min(a.Schedule.TotalDelay()+planning.UsualDelay, Patience/3))
 }
 
 // Resynced runs a schedule in which the keys of a scope are enqueued again at some time. The result is empty if the binary

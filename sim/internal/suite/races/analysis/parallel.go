@@ -9,13 +9,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // ParallelRivals names the tests of the smallest schedule that run in parallel with the failing one. A test of which only
 // one subtest is left has the name of that subtest.
 func (a *FailureAnalysis) ParallelRivals() (names []string) {
-	tests := recorded.TreeOf(a.Result)
+	tests := runquery.TreeOf(a.Result)
 	for _, rival := range a.Result.Tests {
 		if tests.RivalAround(rival.Name, a.Failing.Name) != rival {
 			continue
@@ -30,15 +30,15 @@ func (a *FailureAnalysis) ParallelRivals() (names []string) {
 }
 
 // WithoutRivals removes the tests that run in parallel with the last one.
-func WithoutRivals(s races.Schedule, tests recorded.TestTree) races.Schedule {
+func WithoutRivals(s races.Schedule, tests runquery.TestTree) races.Schedule {
 	return s.WithoutTests(func(name string) bool { return tests.RivalAround(name, s.Last().Name) != nil })
 }
 
 // RunsAlone reports whether the smallest schedule has only the failing test with its parents and its steps.
 func RunsAlone(a *FailureAnalysis) bool {
-	tests := recorded.TreeOf(a.Result)
+	tests := runquery.TreeOf(a.Result)
 	own := a.Failing.Name
-	return recorded.HoldsForAll(a.Schedule.Entries, func(e races.FaultedTest) bool {
+	return runquery.HoldsForAll(a.Schedule.Entries, func(e races.FaultedTest) bool {
 		return e.Name == own || tests.Contains(e.Name, own) || tests.IsStep(e.Name, own)
 	})
 }
@@ -53,7 +53,7 @@ func (a *FailureAnalysis) ControlParallel() (_ ControlVerdict, ok bool) {
 	if len(rivals) == 0 || a.Schedule.HasErrors() {
 		return ControlVerdict{}, false
 	}
-	alone := a.TestIn(a.Run(WithoutRivals(a.Schedule, recorded.TreeOf(a.Result))))
+	alone := a.TestIn(a.Run(WithoutRivals(a.Schedule, runquery.TreeOf(a.Result))))
 	if !a.GetsFurther(alone) {
 		return ControlVerdict{}, false
 	}
@@ -65,9 +65,9 @@ func (a *FailureAnalysis) ControlParallel() (_ ControlVerdict, ok bool) {
 		names = append(names, fmt.Sprintf("%d more", len(rivals)-maxNamedRivals))
 	}
 	v := ControlVerdict{Class: races.TestRace, Evidence: []string{"parallel tests share state: the test passes without " + strings.Join(names, " and ")}}
-	own := cmp.Or(recorded.RejectedWrite(a.Failing), recorded.FailedRead(a.Failing))
-	v.RacingWrite = recorded.Last(a.Operations(), func(o *suite.Operation) bool {
-		return own != nil && recorded.ChangesState(o) && o.At <= own.At && recorded.MayBeSameObject(o.Object, own.Object) && !slices.Contains(a.Failing.Operations, o)
+	own := cmp.Or(runquery.RejectedWrite(a.Failing), runquery.FailedRead(a.Failing))
+	v.RacingWrite = runquery.Last(a.Operations(), func(o *suite.Operation) bool {
+		return own != nil && runquery.ChangesState(o) && o.At <= own.At && runquery.MayBeSameObject(o.Object, own.Object) && !slices.Contains(a.Failing.Operations, o)
 	})
 	if v.RacingWrite != nil {
 		v.TestOperation = own

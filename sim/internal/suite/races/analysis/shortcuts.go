@@ -3,7 +3,7 @@ package analysis
 import (
 	"strings"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // ReduceQuickly calls reduce, which adopts a smaller schedule or reports that the failure does not repeat. The runs of

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // SidesOf describes operations, of which some may be nil or equal, in the order in which the failing run has executed them.
@@ -22,13 +22,13 @@ func (a *FailureAnalysis) SidesOf(racing ...*suite.Operation) (sides []races.Rac
 		}
 		return o.At
 	}
-	racing = slices.Compact(recorded.Filter(racing, func(o *suite.Operation) bool { return o != nil }))
+	racing = slices.Compact(runquery.Filter(racing, func(o *suite.Operation) bool { return o != nil }))
 	slices.SortStableFunc(racing, func(a, b *suite.Operation) int { return cmp.Compare(timeOf(a), timeOf(b)) })
 	for _, o := range racing {
-		side := recorded.SideOf(run, o)
+		side := runquery.SideOf(run, o)
 		for _, t := range a.Result.Tests {
 			// The operation may be that of a control run, which has the same points.
-			hasCounterpart := t == a.Failing && !slices.Contains(run, o) && recorded.First(t.Operations, recorded.At(o.Point)) != nil
+			hasCounterpart := t == a.Failing && !slices.Contains(run, o) && runquery.First(t.Operations, runquery.At(o.Point)) != nil
 			if slices.Contains(t.Operations, o) || hasCounterpart {
 				side.Test, side.Point = t.Name, o.Point.String()
 			}
@@ -48,9 +48,9 @@ func (a *FailureAnalysis) Relocate(sides []races.RaceSide, before *suite.SuiteRe
 		if side.Point == "" || now == nil || isStall {
 			continue
 		}
-		old := recorded.First(then.Operations, func(o *suite.Operation) bool { return o.Point.String() == side.Point })
-		twins := recorded.Filter(now.Operations, func(o *suite.Operation) bool {
-			return old != nil && recorded.Named(old.Point)(o) && slices.Equal(o.Stack, old.Stack)
+		old := runquery.First(then.Operations, func(o *suite.Operation) bool { return o.Point.String() == side.Point })
+		twins := runquery.Filter(now.Operations, func(o *suite.Operation) bool {
+			return old != nil && runquery.Named(old.Point)(o) && slices.Equal(o.Stack, old.Stack)
 		})
 		if len(twins) == 0 {
 			side.Test, side.Point = "", ""

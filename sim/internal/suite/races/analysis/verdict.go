@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A ControlVerdict is what the control runs say about a shrunk failure.
@@ -59,19 +59,19 @@ func CuredBy(wait time.Duration) string {
 // further wait, the controller may be at fault instead.
 func (a *FailureAnalysis) BlameHaste(patient *suite.TestRun, evidence string, wait time.Duration) ControlVerdict {
 	passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
-	v := a.BlameTest(recorded.FailedRead(a.Failing), patient, evidence)
-	waited := recorded.Rounded(a.Failing.End - recorded.QuietSince(a.Failing))
-	polled := recorded.ExhaustedWait(a.Failing, passing.Waits.ShortestLimit)
+	v := a.BlameTest(runquery.FailedRead(a.Failing), patient, evidence)
+	waited := runquery.Rounded(a.Failing.End - runquery.QuietSince(a.Failing))
+	polled := runquery.ExhaustedWait(a.Failing, passing.Waits.ShortestLimit)
 	switch {
 	case wait > a.ShortPause() && waited > time.Second:
 		v.Class = races.Undecided
 		v.EndsRight = true
 		v.Evidence = append(v.Evidence, fmt.Sprintf("the test has already waited %v after the fault, so the controller may be too slow to recover", waited))
-	case polled > 0 && waited > wait && recorded.EndsPollInTime(patient, a.Failing):
+	case polled > 0 && waited > wait && runquery.EndsPollInTime(patient, a.Failing):
 		v.Evidence = []string{fmt.Sprintf("the test passes if it waits %v after its last write, although its poll of %v does not help: "+
-			"a step between the two comes too early, such as a direct call of Reconcile", wait, recorded.Rounded(polled))}
+			"a step between the two comes too early, such as a direct call of Reconcile", wait, runquery.Rounded(polled))}
 	case polled > 0:
-		v.Evidence = append(v.Evidence, fmt.Sprintf("it already polls there for %v, so that limit may be too short", recorded.Rounded(polled)))
+		v.Evidence = append(v.Evidence, fmt.Sprintf("it already polls there for %v, so that limit may be too short", runquery.Rounded(polled)))
 	default:
 		v.Evidence = append(v.Evidence, "a sleep only hides that, so wait for the state that the test asserts")
 	}
@@ -86,5 +86,5 @@ func BlameLostWakeUp(stays string) ControlVerdict {
 
 // BlameTest returns the verdict for a race of the test. racing is the test's operation that races, or nil.
 func (a *FailureAnalysis) BlameTest(racing *suite.Operation, passing *suite.TestRun, evidence ...string) ControlVerdict {
-	return ControlVerdict{Class: races.TestRace, Evidence: evidence, TestOperation: racing, RacingWrite: recorded.RacingWriteOf(racing, a.Failing, passing)}
+	return ControlVerdict{Class: races.TestRace, Evidence: evidence, TestOperation: racing, RacingWrite: runquery.RacingWriteOf(racing, a.Failing, passing)}
 }

@@ -7,11 +7,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // explainEarlyRead reports whether an undecided failure goes away if the test makes one of its last reads later. If so, the
@@ -20,10 +20,10 @@ import (
 // FailureAnalysis.Paused lets the test wait after its last write. That wait changes nothing if the test sets the controller to work
 // only afterwards, for example through a channel, because the controller then begins later too.
 func explainEarlyRead(a *analysis.FailureAnalysis, r *races.Race) bool {
-	if r.Class != races.Undecided || a.Schedule.HasErrors() || recorded.FailsInPoll(a.Failing) {
+	if r.Class != races.Undecided || a.Schedule.HasErrors() || runquery.FailsInPoll(a.Failing) {
 		return false
 	}
-	wait := recorded.Rounded(min(a.Schedule.TotalDelay()+planning.UsualDelay, analysis.Patience/3))
+	wait := runquery.Rounded(min(a.Schedule.TotalDelay()+planning.UsualDelay, analysis.Patience/3))
 	for i, read := range lastReads(a.Failing) {
 		delay, canWait := delayOfRead(a, read, wait)
 		if !canWait {
@@ -60,11 +60,11 @@ func blameEarlyRead(a *analysis.FailureAnalysis, r *races.Race, read, missed *su
 // lastReads returns the last read of each of the last few lines that have read since the test's last write, latest first. The
 // last read of an Eventually is the one that has ended the wait.
 func lastReads(t *suite.TestRun) (reads []*suite.Operation) {
-	for _, o := range slices.Backward(recorded.OperationsUntilFailure(t)) {
+	for _, o := range slices.Backward(runquery.OperationsUntilFailure(t)) {
 		if o.IsWrite() || len(reads) == analysis.MaxEarlyReads {
 			break
 		}
-		if len(o.Stack) > 0 && !slices.ContainsFunc(reads, recorded.FromSameLines(o)) {
+		if len(o.Stack) > 0 && !slices.ContainsFunc(reads, runquery.FromSameLines(o)) {
 			reads = append(reads, o)
 		}
 	}
@@ -74,7 +74,7 @@ func lastReads(t *suite.TestRun) (reads []*suite.Operation) {
 // delayOfRead returns the fault that makes a read of the failing test late. A read from a cache takes no fault, so the test
 // stalls at the first lock on its way to the cache instead.
 func delayOfRead(a *analysis.FailureAnalysis, read *suite.Operation, wait time.Duration) (_ engine.Fault, ok bool) {
-	if recorded.IsTestRequest(read) {
+	if runquery.IsTestRequest(read) {
 		return engine.Fault{Point: read.Point.String(), Delay: wait}, true
 	}
 	sync := a.TestIn(a.Surveyed(a.Schedule)).Sync
@@ -92,12 +92,12 @@ func delayOfRead(a *analysis.FailureAnalysis, read *suite.Operation, wait time.D
 // changeDuring returns a controller's last write to the object of a read while that read is late in a control run. Without
 // such a write, it returns the last event that has updated the cache of the read, or nil.
 func changeDuring(patient *suite.TestRun, read *suite.Operation, wait time.Duration) *suite.Operation {
-	meanwhile := recorded.Filter(patient.Operations, func(o *suite.Operation) bool {
-		return o.At >= read.At && o.At <= read.At+wait && recorded.MayBeSameObject(o.Object, read.Object)
+	meanwhile := runquery.Filter(patient.Operations, func(o *suite.Operation) bool {
+		return o.At >= read.At && o.At <= read.At+wait && runquery.MayBeSameObject(o.Object, read.Object)
 	})
-	write := recorded.Last(meanwhile, func(o *suite.Operation) bool { return recorded.IsControllerWrite(o) && recorded.ChangesState(o) })
-	if write != nil || recorded.IsTestRequest(read) {
+	write := runquery.Last(meanwhile, func(o *suite.Operation) bool { return runquery.IsControllerWrite(o) && runquery.ChangesState(o) })
+	if write != nil || runquery.IsTestRequest(read) {
 		return write
 	}
-	return recorded.Last(meanwhile, recorded.IsEvent)
+	return runquery.Last(meanwhile, runquery.IsEvent)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // explainHandlerRead reports whether a watch's map function or predicate has read from a cache that lacked a late event, and
@@ -48,16 +48,16 @@ func staleHandlerRead(run []*suite.Operation) (read, event *suite.Operation) {
 // missedEvent returns a watch event that a fault keeps from the cache at the time of a read, or nil. The later events of a
 // watch wait behind a late one.
 func missedEvent(run []*suite.Operation, read *suite.Operation) *suite.Operation {
-	return recorded.First(run, func(late *suite.Operation) bool {
+	return runquery.First(run, func(late *suite.Operation) bool {
 		isUndelivered := late.At == 0 || late.At > read.At
-		if !recorded.FeedsCache(late) || !recorded.HasFault(late) || late.Raised > read.At || !isUndelivered || late.Point.Kind != read.Object.Kind {
+		if !runquery.FeedsCache(late) || !runquery.HasFault(late) || late.Raised > read.At || !isUndelivered || late.Point.Kind != read.Object.Kind {
 			return false
 		}
-		if late.IsEvent() && recorded.MayBeSameObject(late.Object, read.Object) {
+		if late.IsEvent() && runquery.MayBeSameObject(late.Object, read.Object) {
 			return true
 		}
 		return slices.ContainsFunc(run, func(w *suite.Operation) bool {
-			return recorded.ChangesState(w) && w.At >= late.Raised && w.At <= read.At && recorded.MayBeSameObject(w.Object, read.Object)
+			return runquery.ChangesState(w) && w.At >= late.Raised && w.At <= read.At && runquery.MayBeSameObject(w.Object, read.Object)
 		})
 	})
 }

@@ -10,10 +10,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A leftover is an object of an earlier test that still exists when another test begins.
@@ -36,7 +36,7 @@ func explainLeftover(a *analysis.FailureAnalysis, r *races.Race) bool {
 	if meeting == nil || isMeantToStay(a, left) {
 		return false
 	}
-	tests := recorded.TreeOf(a.Result)
+	tests := runquery.TreeOf(a.Result)
 	isCreator := func(name string) bool { return name == left.creator.Name || tests.Contains(left.creator.Name, name) }
 	without := a.TestIn(a.Run(a.Schedule.WithoutTests(isCreator)))
 	if !a.GetsFurther(without) {
@@ -87,7 +87,7 @@ func leftoversAt(test *suite.TestRun, r *suite.SuiteResult) (all []leftover) {
 	testOf := map[*suite.Operation]*suite.TestRun{}
 	for _, t := range r.Tests {
 		for _, o := range t.Operations {
-			if recorded.ChangesState(o) && o.At <= test.Start {
+			if runquery.ChangesState(o) && o.At <= test.Start {
 				writes = append(writes, o)
 				testOf[o] = t
 			}
@@ -122,9 +122,9 @@ func leftoversAt(test *suite.TestRun, r *suite.SuiteResult) (all []leftover) {
 // many objects without harm, such as a namespace. So the test must fail at that very operation, or else take a
 // terminating object for its own.
 func harmfulLeftover(failing *suite.TestRun, all []leftover) (leftover, *suite.Operation) {
-	judged := recorded.RejectedWrite(failing)
-	if recorded.FailedRead(failing) != nil {
-		judged = recorded.Last(failing.Operations, recorded.ByTest) // recorded.FailedRead may return a copy
+	judged := runquery.RejectedWrite(failing)
+	if runquery.FailedRead(failing) != nil {
+		judged = runquery.Last(failing.Operations, runquery.ByTest) // recorded.FailedRead may return a copy
 	}
 	for _, l := range all {
 		if judged != nil && l.isFoundBy(judged) && !hasChange(failing, engine.Deleted, l.object) {
@@ -132,7 +132,7 @@ func harmfulLeftover(failing *suite.TestRun, all []leftover) (leftover, *suite.O
 		}
 	}
 	for _, l := range all {
-		meeting := recorded.First(failing.Operations, func(o *suite.Operation) bool { return o.ByTest() && o.Object == l.object })
+		meeting := runquery.First(failing.Operations, func(o *suite.Operation) bool { return o.ByTest() && o.Object == l.object })
 		if l.isTerminating && meeting != nil && l.isFoundBy(meeting) && !hasChange(failing, engine.Added, l.object) {
 			return l, meeting
 		}
@@ -145,7 +145,7 @@ func (l leftover) isFoundBy(o *suite.Operation) bool {
 	if o.IsWrite() {
 		return o.Point.Verb == "create" && o.Status == http.StatusConflict && o.Object == l.object
 	}
-	return o.Status < http.StatusBadRequest && recorded.MayBeSameObject(o.Object, l.object)
+	return o.Status < http.StatusBadRequest && runquery.MayBeSameObject(o.Object, l.object)
 }
 
 func hasChange(t *suite.TestRun, change string, object engine.Ref) bool {

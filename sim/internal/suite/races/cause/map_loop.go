@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // maxLoops is the most loops that a finding names, and maxLoopRuns bounds the runs that single them out.

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // RaceOf names the operations that race, and derives the ID from the code that a fix would change.
@@ -19,7 +19,7 @@ func RaceOf(a *analysis.FailureAnalysis, v analysis.ControlVerdict) *races.Race 
 	versions := a.Result.AllKubernetes()
 	r.Kubernetes = versions[len(versions)-1].Version // the failing test is the last of its run
 	r.Waits = f.Deadlock.Clauses()
-	if d := recorded.DecisiveDeadlock(f, a.Schedule); d != nil && v.TestOperation == nil {
+	if d := runquery.DecisiveDeadlock(f, a.Schedule); d != nil && v.TestOperation == nil {
 		explainDeadlock(a, r, d)
 	} else {
 		kinds.Of(a.Schedule).Explain(a, r, v)
@@ -71,7 +71,7 @@ func TriggerOf(a *analysis.FailureAnalysis) (lines []string) {
 	for _, name := range a.ParallelRivals() {
 		lines = append(lines, fmt.Sprintf("%q runs in parallel", name))
 	}
-	tests := recorded.TreeOf(a.Result)
+	tests := runquery.TreeOf(a.Result)
 	for _, t := range a.Result.Tests {
 		isRival := tests.RivalAround(t.Name, a.Failing.Name) != nil
 		isCountedStep := steps > 1 && slices.Contains(a.Seen.Group, t.Name)

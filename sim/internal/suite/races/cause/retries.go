@@ -11,10 +11,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/operator/bugreport"
 	"github.com/vmreplay/vmreplay/sim/internal/operator/logmatch"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 const (
@@ -87,7 +87,7 @@ func decisiveError(failing, passing *suite.TestRun) (_ lastingError, ok bool) {
 		return lastingError{}, false
 	}
 	for _, e := range odd {
-		if slices.ContainsFunc(failing.Operations, func(o *suite.Operation) bool { return o.Worker == e.Worker && recorded.HasFault(o) }) {
+		if slices.ContainsFunc(failing.Operations, func(o *suite.Operation) bool { return o.Worker == e.Worker && runquery.HasFault(o) }) {
 			return e, true
 		}
 	}
@@ -96,7 +96,7 @@ func decisiveError(failing, passing *suite.TestRun) (_ lastingError, ok bool) {
 
 // lastingErrors has an entry for each key whose last reconcile has failed. Errors before the key's last injected one do not count.
 func lastingErrors(t *suite.TestRun) (all []lastingError) {
-	injected := recorded.Filter(t.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) })
+	injected := runquery.Filter(t.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) })
 	for _, e := range t.Errors {
 		i := slices.IndexFunc(all, func(known lastingError) bool { return known.Worker == e.Worker })
 		switch {

@@ -9,20 +9,20 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // EvidentCulprits returns the culprits that a failure of a round shows without a control run, or nil. Only watches
 // are late, and the test fails at a stale read or right after the conflict that the read causes.
 func EvidentCulprits(t *suite.TestRun) []string {
-	faulted := recorded.Filter(t.Operations, recorded.HasFault)
-	hasOnlyLateWatches := len(faulted) == len(t.Faults) && recorded.HoldsForAll(faulted, recorded.FeedsCache)
+	faulted := runquery.Filter(t.Operations, runquery.HasFault)
+	hasOnlyLateWatches := len(faulted) == len(t.Faults) && runquery.HoldsForAll(faulted, runquery.FeedsCache)
 	read, event := staleRead(t, t.Operations)
-	if !hasOnlyLateWatches || read == nil || recorded.FailsInPoll(t) {
+	if !hasOnlyLateWatches || read == nil || runquery.FailsInPoll(t) {
 		return nil
 	}
 	const longestRetry = time.Second
@@ -74,21 +74,21 @@ func culpritsOfStaleRead(test *suite.TestRun, read, event *suite.Operation) []st
 // watch request that would have brought it. A read does not count if its line polls until the event has come, unless the read
 // causes a conflict and there is no other. run has the operations of the earlier tests too.
 func staleRead(test *suite.TestRun, run []*suite.Operation) (read, event *suite.Operation) {
-	late := recorded.Filter(run, func(o *suite.Operation) bool { return recorded.FeedsCache(o) && recorded.HasFault(o) })
+	late := runquery.Filter(run, func(o *suite.Operation) bool { return runquery.FeedsCache(o) && runquery.HasFault(o) })
 	missedBy := func(read *suite.Operation) *suite.Operation {
-		return recorded.First(late, func(e *suite.Operation) bool {
+		return runquery.First(late, func(e *suite.Operation) bool {
 			isUndelivered := e.At == 0 || e.At > read.At
 			isPending := e.Raised <= read.At && isUndelivered
 			hidesChange := e.IsEvent() || missedWrite(run, read, e) != nil
-			return isPending && hidesChange && recorded.MayBeSameObject(e.Object, read.Object)
+			return isPending && hidesChange && runquery.MayBeSameObject(e.Object, read.Object)
 		})
 	}
-	reads := recorded.Filter(test.Operations, func(o *suite.Operation) bool { return o.ByTest() && o.Point.Verb == suite.VerbRead && len(o.Stack) > 0 })
+	reads := runquery.Filter(test.Operations, func(o *suite.Operation) bool { return o.ByTest() && o.Point.Verb == suite.VerbRead && len(o.Stack) > 0 })
 	for _, o := range reads {
 		if missedBy(o) == nil {
 			continue
 		}
-		final := recorded.Last(reads, recorded.FromSameLines(o))
+		final := runquery.Last(reads, runquery.FromSameLines(o))
 		if missed := missedBy(final); missed != nil {
 			return final, missed
 		}
@@ -104,29 +104,29 @@ func staleRead(test *suite.TestRun, run []*suite.Operation) (read, event *suite.
 // missedWrite returns the write that a late event or watch request hides from a read, or nil.
 func missedWrite(run []*suite.Operation, read, late *suite.Operation) *suite.Operation {
 	if late.IsEvent() {
-		return recorded.WriterOf(run, late)
+		return runquery.WriterOf(run, late)
 	}
-	return recorded.Last(run, func(w *suite.Operation) bool {
-		return recorded.ChangesState(w) && w.At >= late.Raised && w.At <= read.At && recorded.MayBeSameObject(w.Object, read.Object)
+	return runquery.Last(run, func(w *suite.Operation) bool {
+		return runquery.ChangesState(w) && w.At >= late.Raised && w.At <= read.At && runquery.MayBeSameObject(w.Object, read.Object)
 	})
 }
 
 // causesConflict reports whether the test's next operation after a read is a write to that object which gets a conflict.
 func causesConflict(test *suite.TestRun, read *suite.Operation) bool {
-	next := recorded.First(test.Operations[slices.Index(test.Operations, read)+1:], recorded.ByTest)
-	return next != nil && next.Status == http.StatusConflict && recorded.MayBeSameObject(next.Object, read.Object)
+	next := runquery.First(test.Operations[slices.Index(test.Operations, read)+1:], runquery.ByTest)
+	return next != nil && next.Status == http.StatusConflict && runquery.MayBeSameObject(next.Object, read.Object)
 }
 
 // pausedBefore makes the tests outwait all delays at their last write before a read, because a cache's read takes no fault.
 // That write may be an earlier test's. r is the run of s.
 func pausedBefore(read *suite.Operation, s races.Schedule, r *suite.SuiteResult) races.Schedule {
-	isEarlierWrite := func(o *suite.Operation) bool { return recorded.IsTestWrite(o) && o.Raised < read.At }
+	isEarlierWrite := func(o *suite.Operation) bool { return runquery.IsTestWrite(o) && o.Raised < read.At }
 	for i, e := range slices.Backward(s.Entries) {
 		test := r.Test(e.Name)
 		if test == nil {
 			continue
 		}
-		if w := recorded.Last(test.Operations, isEarlierWrite); w != nil {
+		if w := runquery.Last(test.Operations, isEarlierWrite); w != nil {
 			return s.WithFaultIn(i, engine.Fault{Point: w.Point.String(), Effect: fault.LateReply(s.TotalDelay() + planning.UsualDelay)})
 		}
 	}

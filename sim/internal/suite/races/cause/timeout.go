@@ -5,16 +5,16 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // WaitedFor returns the time from the start of a run's only delay to the failure of a test, or 0 if there is no delay.
 func WaitedFor(r *suite.SuiteResult, failing *suite.TestRun) time.Duration {
 	for _, test := range r.Tests {
-		if late := recorded.First(test.Operations, recorded.HasFault); late != nil {
+		if late := runquery.First(test.Operations, runquery.HasFault); late != nil {
 			return failing.End - late.Raised
 		}
 		if len(test.Stalls) > 0 {
@@ -33,13 +33,13 @@ func TimeoutOf(a *analysis.FailureAnalysis) *races.Race {
 	r.Kubernetes = versions[len(versions)-1].Version
 	r.Trigger = TriggerOf(a)
 	r.OtherSpecs = races.OtherSpecs(a.Result.Order, a.Schedule)
-	r.Sides = append([]races.RaceSide{races.FailedAssertion(r)}, a.SidesOf(recorded.First(a.Operations(), recorded.HasFault))...)
+	r.Sides = append([]races.RaceSide{races.FailedAssertion(r)}, a.SidesOf(runquery.First(a.Operations(), runquery.HasFault))...)
 	for _, test := range a.Result.Tests {
 		for i := range test.Stalls {
-			r.Sides = append(r.Sides, recorded.SideOfVisit(test.Name, &test.Stalls[i].SyncVisit))
+			r.Sides = append(r.Sides, runquery.SideOfVisit(test.Name, &test.Stalls[i].SyncVisit))
 		}
 	}
-	r.Evidence = []string{fmt.Sprintf("the test gives up %v after the delay has begun", recorded.Rounded(WaitedFor(a.Result, a.Failing)))}
+	r.Evidence = []string{fmt.Sprintf("the test gives up %v after the delay has begun", runquery.Rounded(WaitedFor(a.Result, a.Failing)))}
 	if a.IsCutShort {
 		r.Evidence = append(r.Evidence, "the search ended before it had found the shortest delay, so a race is not ruled out")
 	} else {

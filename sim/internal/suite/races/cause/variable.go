@@ -9,8 +9,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/operator/source"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // racingVariables names the variable or field of a data race by its declaration. That is the only one which the line of a
@@ -18,7 +18,7 @@ import (
 //
 // The address in the detector's report would not do, because it differs between runs, and freed memory is used again.
 func racingVariables(s *suite.BuiltSuite, race *wire.DataRace) (names []string) {
-	if !recorded.HoldsForAll(race.Accesses[:], isDirectAccess) {
+	if !runquery.HoldsForAll(race.Accesses[:], isDirectAccess) {
 		return nil
 	}
 	for i, access := range race.Accesses {

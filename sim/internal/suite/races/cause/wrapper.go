@@ -6,16 +6,16 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // skipWrappers moves a cause out of a client that wraps another, as one that counts or fails requests does. Every request
 // passes through such a client, so its line says nothing, and would also join findings that have different fixes.
 func skipWrappers(run []*suite.Operation, r *races.Race) {
 	for _, side := range r.Sides {
-		o := recorded.First(run, func(o *suite.Operation) bool { return len(o.Stack) > 0 && slices.Equal(o.Stack, side.Stack) })
+		o := runquery.First(run, func(o *suite.Operation) bool { return len(o.Stack) > 0 && slices.Equal(o.Stack, side.Stack) })
 		if o == nil || o.Stack[0] != r.Cause {
 			continue
 		}

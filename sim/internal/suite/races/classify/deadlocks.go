@@ -3,15 +3,15 @@ package classify
 import (
 	"slices"
 
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // judgeDeadlock says whose race a deadlock is. It returns false for a failure that other runs must judge.
 func judgeDeadlock(a *analysis.FailureAnalysis) (analysis.ControlVerdict, bool) {
-	d := recorded.DecisiveDeadlock(a.Failing.Failure, a.Schedule)
+	d := runquery.DecisiveDeadlock(a.Failing.Failure, a.Schedule)
 	if d == nil {
 		return analysis.ControlVerdict{}, false
 	}
@@ -33,18 +33,18 @@ func judgeDeadlock(a *analysis.FailureAnalysis) (analysis.ControlVerdict, bool) 
 func classOfDeadlock(d *wire.Deadlock) races.RaceClass {
 	if d.Shape == wire.NoLock {
 		// The goroutine that should end the wait is unknown. It may have exited, and may have run any code.
-		isAmongTests := recorded.HoldsForAll(d.Waits, func(w wire.GoroutineWait) bool { return recorded.IsInTestFile(w.GoroutinePlace) })
+		isAmongTests := runquery.HoldsForAll(d.Waits, func(w wire.GoroutineWait) bool { return runquery.IsInTestFile(w.GoroutinePlace) })
 		if isAmongTests && len(d.Waits) > 1 {
 			return races.TestRace
 		}
 		return races.Undecided
 	}
-	causes := recorded.CausesOf(d)
-	isUnderTest := func(p wire.GoroutinePlace) bool { return recorded.InCodeUnderTest(p.Stack) }
+	causes := runquery.CausesOf(d)
+	isUnderTest := func(p wire.GoroutinePlace) bool { return runquery.InCodeUnderTest(p.Stack) }
 	switch {
-	case recorded.HoldsForAll(causes, recorded.IsInTestFile):
+	case runquery.HoldsForAll(causes, runquery.IsInTestFile):
 		return races.TestRace
-	case slices.ContainsFunc(causes, isUnderTest) && !slices.ContainsFunc(causes, recorded.IsInTestFile):
+	case slices.ContainsFunc(causes, isUnderTest) && !slices.ContainsFunc(causes, runquery.IsInTestFile):
 		return races.ControllerBug
 	}
 	return races.Undecided

@@ -4,7 +4,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // This file reviews the failures that another reconcile does not repair. If a reconcile repairs a state, the controller itself
@@ -20,16 +20,16 @@ func doubtLastingState(a *analysis.FailureAnalysis, patient, plain races.Schedul
 	if !a.GetsFurther(a.TestIn(passing)) {
 		passing = a.Run(a.Plain(a.Schedule))
 	}
-	if !recorded.SeesDifference(story, a.StoryIn(passing)) {
+	if !runquery.SeesDifference(story, a.StoryIn(passing)) {
 		return undecided("the objects that the test reads end as in a passing run, apart from the order of named items such as conditions, so no run shows a wrong state"), true
 	}
-	if key, isRetrying := recorded.RetryingKey(stuck); isRetrying {
+	if key, isRetrying := runquery.RetryingKey(stuck); isRetrying {
 		return undecided("the state is wrong while "+key.Describe(stuck.End), "the API server accepts that controller's writes, so it may be waiting for something that envtest lacks"), true
 	}
-	if a.Suite().Fakes.HasObjects || !recorded.CreatesWorkload(story.Operations) {
+	if a.Suite().Fakes.HasObjects || !runquery.CreatesWorkload(story.Operations) {
 		return analysis.ControlVerdict{}, false
 	}
-	if recorded.HasLostUpdate(story, a.StoryIn(passing)) { // the events of a pod may bring the field back, but the state was not waiting for them
+	if runquery.HasLostUpdate(story, a.StoryIn(passing)) { // the events of a pod may bring the field back, but the state was not waiting for them
 		return analysis.ControlVerdict{}, false
 	}
 	return doubtWithoutPods(a, patient, plain)
@@ -40,7 +40,7 @@ func doubtWithoutPods(a *analysis.FailureAnalysis, patient, plain races.Schedule
 	inCluster := func(c *suite.Invocation) { c.HasWorkingCluster = true }
 	faulted := a.RunChanged(patient, inCluster)
 	stuck := a.TestIn(faulted)
-	hasFaults := len(recorded.Filter(a.StoryIn(faulted).Operations, recorded.HasFault)) >= len(a.Schedule.Faults())
+	hasFaults := len(runquery.Filter(a.StoryIn(faulted).Operations, runquery.HasFault)) >= len(a.Schedule.Faults())
 	if a.GetsFurther(stuck) && hasFaults {
 		return undecided("the test passes in a cluster that starts pods, so the state may stay wrong only because envtest starts none"), true
 	}
@@ -49,7 +49,7 @@ func doubtWithoutPods(a *analysis.FailureAnalysis, patient, plain races.Schedule
 		return unknown, true
 	}
 	usual := a.RunChanged(plain, inCluster)
-	isSameWithoutFault := a.FailsAgain(a.TestIn(usual)) && recorded.EndAlike(a.StoryIn(faulted), a.StoryIn(usual))
+	isSameWithoutFault := a.FailsAgain(a.TestIn(usual)) && runquery.EndAlike(a.StoryIn(faulted), a.StoryIn(usual))
 	if isSameWithoutFault {
 		return undecided("in a cluster that starts pods, the state ends the same with and without the fault"), true
 	}

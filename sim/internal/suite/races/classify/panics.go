@@ -5,13 +5,13 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // blamePanic corrects the verdict of the control runs if the code under test has panicked or ended the process. Those runs ask
 // whether the test is too hasty or too strict, but a test that avoids the panic does not repair that code.
 func blamePanic(a *analysis.FailureAnalysis, v analysis.ControlVerdict) analysis.ControlVerdict {
-	if !recorded.EndsAbruptly(a.Result) && len(a.Result.Panics) == 0 {
+	if !runquery.EndsAbruptly(a.Result) && len(a.Result.Panics) == 0 {
 		return v
 	}
 	isExcused := v.Excuse != ""
@@ -22,7 +22,7 @@ func blamePanic(a *analysis.FailureAnalysis, v analysis.ControlVerdict) analysis
 	if !isExcused {
 		bug.ForID = v.Identified()
 	}
-	line, isFatal := recorded.FatalLine(a.Result, a.Suite().Module)
+	line, isFatal := runquery.FatalLine(a.Result, a.Suite().Module)
 	crashesInLibrary := a.Failing.Failure.IsCrash && len(a.Failing.Failure.Stack) == 0
 	switch {
 	case isFatal:
@@ -40,9 +40,9 @@ func blamePanic(a *analysis.FailureAnalysis, v analysis.ControlVerdict) analysis
 
 // hasProvokedPanic reports whether the failing run has a panic that the run without faults lacks.
 func hasProvokedPanic(a *analysis.FailureAnalysis) bool {
-	return slices.ContainsFunc(recorded.PanicsOf(a.Result), func(p recorded.ControllerPanic) bool {
-		usual := recorded.PanicsOf(a.Run(a.Plain(a.Schedule)))
-		isUsual := slices.ContainsFunc(usual, func(other recorded.ControllerPanic) bool { return other.Stack[0] == p.Stack[0] })
+	return slices.ContainsFunc(runquery.PanicsOf(a.Result), func(p runquery.ControllerPanic) bool {
+		usual := runquery.PanicsOf(a.Run(a.Plain(a.Schedule)))
+		isUsual := slices.ContainsFunc(usual, func(other runquery.ControllerPanic) bool { return other.Stack[0] == p.Stack[0] })
 		return p.At <= a.Failing.End && !isUsual
 	})
 }

@@ -7,10 +7,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // Review lets a controller keep the blame only if the state is wrong while the controllers are at rest. It is a step of its
@@ -42,7 +42,7 @@ func needsReview(a *analysis.FailureAnalysis, v analysis.ControlVerdict) bool {
 	case v.Excuse != "" || !v.IsOfState || a.Failing.Failure.IsCrash:
 		return false
 	case v.Class == races.Undecided:
-		return !a.Schedule.HasOnlyStalls() && len(recorded.PendingKeys(a.Failing)) > 0 && longestWait(a) < analysis.Patience
+		return !a.Schedule.HasOnlyStalls() && len(runquery.PendingKeys(a.Failing)) > 0 && longestWait(a) < analysis.Patience
 	}
 	return v.Class == races.ControllerBug
 }
@@ -53,7 +53,7 @@ func undecided(evidence ...string) analysis.ControlVerdict {
 
 // doubtBlame returns another verdict, if a run speaks against a bug of the controller.
 func doubtBlame(a *analysis.FailureAnalysis, blame analysis.ControlVerdict) (_ analysis.ControlVerdict, ok bool) {
-	if found, ok := recorded.InterferenceIn(a.Result, a.Failing); ok {
+	if found, ok := runquery.InterferenceIn(a.Result, a.Failing); ok {
 		return undecided(found.Text), true
 	}
 	if missing := a.Result.Missing.Among(capability.QueueTracing); missing != nil {
@@ -93,7 +93,7 @@ func doubtBlame(a *analysis.FailureAnalysis, blame analysis.ControlVerdict) (_ a
 // longestWait returns the longest of a few pauses that the test's own deadline allows, or 0.
 func longestWait(a *analysis.FailureAnalysis) time.Duration {
 	for _, wait := range []time.Duration{analysis.Patience, analysis.Patience / 3, analysis.Patience / 10, analysis.Patience / 30} {
-		if recorded.WaitsInFull(a.TestIn(a.Run(a.Paused(a.Schedule, wait))), a.Failing) {
+		if runquery.WaitsInFull(a.TestIn(a.Run(a.Paused(a.Schedule, wait))), a.Failing) {
 			return wait
 		}
 	}
@@ -106,17 +106,17 @@ func doubtRest(a *analysis.FailureAnalysis, s races.Schedule) (_ analysis.Contro
 	if stuck.Failure == nil { // the search has ended
 		return undecided(), true
 	}
-	if found, ok := recorded.InterferenceIn(a.Run(s), stuck); ok {
+	if found, ok := runquery.InterferenceIn(a.Run(s), stuck); ok {
 		return undecided(found.Text), true
 	}
-	if queue, isStopped := recorded.StoppedEarly(stuck); isStopped {
-		return undecided(recorded.ControllerNamed(queue) + " stops before it has reconciled all its keys, so no control run shows that the state stays wrong"), true
+	if queue, isStopped := runquery.StoppedEarly(stuck); isStopped {
+		return undecided(runquery.ControllerNamed(queue) + " stops before it has reconciled all its keys, so no control run shows that the state stays wrong"), true
 	}
 	passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
-	if key, isPolling := recorded.PollingKey(stuck, passing); isPolling {
+	if key, isPolling := runquery.PollingKey(stuck, passing); isPolling {
 		return undecided("the state is wrong while "+key.Describe(stuck.End), "that controller keeps polling, so it may be waiting for something that envtest lacks"), true
 	}
-	keys := recorded.PendingKeys(stuck)
+	keys := runquery.PendingKeys(stuck)
 	if len(keys) == 0 {
 		return analysis.ControlVerdict{}, false
 	}
@@ -127,7 +127,7 @@ func doubtRest(a *analysis.FailureAnalysis, s races.Schedule) (_ analysis.Contro
 		if a.GetsFurther(outlasting) {
 			return recoversLate(pending, fmt.Sprintf("the test passes if it waits %v", longestPause)), true
 		}
-		if a.FailsAgain(outlasting) && recorded.WaitsInFull(outlasting, a.Failing) {
+		if a.FailsAgain(outlasting) && runquery.WaitsInFull(outlasting, a.Failing) {
 			s, stuck = longer, outlasting
 		}
 	}
@@ -139,7 +139,7 @@ const longestPause = 2 * time.Minute
 
 // doubtWaitingKeys judges the keys that no pause can outlast, by enqueuing them early. stuck is the test in the run of s.
 func doubtWaitingKeys(a *analysis.FailureAnalysis, s races.Schedule, stuck *suite.TestRun) (_ analysis.ControlVerdict, ok bool) {
-	keys := recorded.PendingKeys(stuck)
+	keys := runquery.PendingKeys(stuck)
 	if len(keys) == 0 {
 		return analysis.ControlVerdict{}, false
 	}
@@ -147,9 +147,9 @@ func doubtWaitingKeys(a *analysis.FailureAnalysis, s races.Schedule, stuck *suit
 	if keys[0].State != wire.KeyWaiting {
 		return undecided(pending), true
 	}
-	hurried := a.Resynced(s, (recorded.QuietSince(stuck)+stuck.End)/2, wire.ResyncWaitingKeys)
+	hurried := a.Resynced(s, (runquery.QuietSince(stuck)+stuck.End)/2, wire.ResyncWaitingKeys)
 	const cure = "the test passes if that reconcile comes early"
-	if a.GetsFurther(hurried) && keys[0].Due-recorded.QuietSince(stuck) <= analysis.Patience {
+	if a.GetsFurther(hurried) && keys[0].Due-runquery.QuietSince(stuck) <= analysis.Patience {
 		return excusedAfterError(a, a.BlameHaste(hurried, pending+", and "+cure, analysis.Patience)), true
 	}
 	if a.GetsFurther(hurried) {
@@ -157,7 +157,7 @@ func doubtWaitingKeys(a *analysis.FailureAnalysis, s races.Schedule, stuck *suit
 	}
 	// A routine reconcile that has come early without helping belongs to other work.
 	isTested := a.FailsAgain(hurried) && hurried.Failure.ResyncedKeys > 0
-	if isTested && recorded.HoldsForAll(slices.Concat(keys, recorded.PendingKeys(hurried)), recorded.UnfinishedKey.IsRoutine) {
+	if isTested && runquery.HoldsForAll(slices.Concat(keys, runquery.PendingKeys(hurried)), runquery.UnfinishedKey.IsRoutine) {
 		return analysis.ControlVerdict{}, false
 	}
 	return undecided(pending), true
@@ -177,22 +177,22 @@ func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule
 	settled := a.StoryIn(a.Run(plain))
 	// An Eventually may poll several assertions. A run that fails a later one has met the expectation under review.
 	isRejectedToo := func(t *suite.TestRun) bool {
-		return a.FailsAgain(t) && !recorded.PollsFurther(t.Failure, stuck.Failure)
+		return a.FailsAgain(t) && !runquery.PollsFurther(t.Failure, stuck.Failure)
 	}
-	if isRejectedToo(settled) && recorded.WaitsInFull(a.TestIn(a.Run(plain)), a.Failing) {
-		if !recorded.EndAlike(stuck, settled) {
+	if isRejectedToo(settled) && runquery.WaitsInFull(a.TestIn(a.Run(plain)), a.Failing) {
+		if !runquery.EndAlike(stuck, settled) {
 			return undecided(analysis.ExpectsTransient, "the cluster ends in another state with the fault, but the test accepts neither"), !losesWakeUp
 		}
 		passing := a.TestIn(a.Run(a.Plain(a.Schedule)))
 		const isAlike = "the cluster ends in the same state with and without the fault"
-		return excusedAfterError(a, a.BlameTest(recorded.FailedRead(a.Failing), passing, analysis.ExpectsTransient, isAlike)), true
+		return excusedAfterError(a, a.BlameTest(runquery.FailedRead(a.Failing), passing, analysis.ExpectsTransient, isAlike)), true
 	}
 	if len(a.Failing.Failure.Queues) == 0 || !a.GetsFurther(a.TestIn(a.Run(plain))) {
 		return analysis.ControlVerdict{}, false
 	}
 	if at := middleOfPause(settled); at > 0 {
 		r := a.RunChanged(plain, analysis.Resyncing(at, wire.ResyncControllerRuntime))
-		keepsBlame := losesWakeUp && !recorded.EndAlike(stuck, a.StoryIn(r))
+		keepsBlame := losesWakeUp && !runquery.EndAlike(stuck, a.StoryIn(r))
 		if isRejectedToo(a.TestIn(r)) && !keepsBlame {
 			return undecided("without any fault, one more reconcile fails the test too, so the test may expect a state that does not last"), true
 		}
@@ -202,7 +202,7 @@ func doubtExpectation(a *analysis.FailureAnalysis, patient, plain races.Schedule
 
 // middleOfPause returns a time at which the test of a run without faults waits, or 0.
 func middleOfPause(t *suite.TestRun) time.Duration {
-	pause := recorded.Last(t.Operations, recorded.HasFault)
+	pause := runquery.Last(t.Operations, runquery.HasFault)
 	if pause == nil {
 		return 0
 	}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/agent/view"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // ErrNoNamespaces means that this machine cannot isolate a suite.
@@ -42,7 +42,7 @@ type RealCase struct {
 // cleanUpTime is how long the binary may go on after the verdict, to remove what its tests have created.
 const cleanUpTime = 10 * time.Second
 
-// Run runs the binary of a suite on real envtest, in real time, with the faults of a schedule. Package guest/inject
+// Run runs the binary of a suite on real envtest, in real time, with the faults of a schedule. Package testbinary/inject
 // imposes them inside that binary. If the context ends before the verdict, the error is its cause.
 //
 // The binary has a network, process IDs and files of its own. It therefore reaches no cluster of the user's, and the kernel

@@ -7,10 +7,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A RenamedTest is a test of a saved schedule that the suite now has under another name.
@@ -85,7 +85,7 @@ func (f follower) follow() follower {
 }
 
 func (f follower) exists(name string) bool {
-	return f.whole.Test(name) != nil || recorded.GroupOf(name, f.whole.Order) != nil
+	return f.whole.Test(name) != nil || runquery.GroupOf(name, f.whole.Order) != nil
 }
 
 func (f follower) explain(name string) MissingTest {

@@ -9,9 +9,9 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/state"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A candidate is a test that may be a saved one under a new name.
@@ -40,7 +40,7 @@ func (c *candidate) comparePlace(saved *races.Race, m suite.Module) {
 		return
 	}
 	body := saved.Failure.Stack[len(saved.Failure.Stack)-1]
-	for _, o := range recorded.Filter(c.test.Operations, recorded.ByTest) {
+	for _, o := range runquery.Filter(c.test.Operations, runquery.ByTest) {
 		for _, line := range o.Stack { // the compiler numbers function literals, so the name of a spec's function survives new lines
 			isInBody := line.File == body.File && line.Function == body.Function
 			c.samePlace = c.samePlace || isInBody
@@ -57,7 +57,7 @@ func (c *candidate) compareOperations(saved *races.Race, name string, run *suite
 		}
 		point := engine.Fault{Point: side.Point}
 		points = append(points, point)
-		for _, o := range recorded.Filter(run.Operations, recorded.Resembles(point)) {
+		for _, o := range runquery.Filter(run.Operations, runquery.Resembles(point)) {
 			if o.Object.Name != "" && o.Point.Object != suite.Leftover {
 				c.hasObjects = true
 				c.sameObjects = c.sameObjects || mentions(side.Text, o.Object)
@@ -66,7 +66,7 @@ func (c *candidate) compareOperations(saved *races.Race, name string, run *suite
 	}
 	found := 0
 	for _, point := range points {
-		if recorded.First(run.Operations, recorded.Resembles(point)) != nil || reachesStall(run, point) {
+		if runquery.First(run.Operations, runquery.Resembles(point)) != nil || reachesStall(run, point) {
 			found++
 		}
 	}

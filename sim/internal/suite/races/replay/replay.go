@@ -7,13 +7,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/classify"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A Replayed is what has become of a saved schedule.

@@ -6,7 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
 )
 
@@ -16,8 +16,8 @@ func noteAdvice(s *suiteSearch, of planning.SearchRound, r *suite.SuiteResult) (
 		if slices.ContainsFunc(s.Advice, func(known races.ControllerAdvice) bool { return known.Kind == c.Kind && known.Place == c.Place }) {
 			continue
 		}
-		if tests := recorded.TestsThatRan(r); len(tests) > 0 {
-			whole := races.Schedule{Seed: of.Seed, Goroutines: of.Plan.Goroutines, Entries: recorded.EntriesFor(tests, r)}
+		if tests := runquery.TestsThatRan(r); len(tests) > 0 {
+			whole := races.Schedule{Seed: of.Seed, Goroutines: of.Plan.Goroutines, Entries: runquery.EntriesFor(tests, r)}
 			c.Race = unfinishedRace(s, tests[len(tests)-1].Test, symptom.FailureOfAdvice(c), whole)
 			c.Race.ID = symptom.IDOfAdvice(c, s.Suite)
 			c.Race.Class = races.ControllerBug

@@ -6,7 +6,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
 )
 
@@ -16,15 +16,15 @@ func analysePanics(t *loop.T, s *suiteSearch, advice []races.ControllerAdvice, r
 		if c.Kind != races.RecoveredPanic || c.Race == nil || s.options.Goal != nil {
 			continue
 		}
-		alone := c.Race.Schedule.WithEntries(recorded.EntriesFor(testsAtPanic(r, c), r))
+		alone := c.Race.Schedule.WithEntries(runquery.EntriesFor(testsAtPanic(r, c), r))
 		t.Spawn(loop.NewSuspect, func(t *loop.T) { analysePanic(t, s, c.Race, alone) })
 	}
 }
 
 // testsAtPanic returns the innermost test that was running when a controller panicked, or nothing.
 func testsAtPanic(r *suite.SuiteResult, c races.ControllerAdvice) []*suite.TestRun {
-	for _, p := range recorded.PanicsOf(r) {
-		for _, t := range slices.Backward(recorded.TestsThatRan(r)) {
+	for _, p := range runquery.PanicsOf(r) {
+		for _, t := range slices.Backward(runquery.TestsThatRan(r)) {
 			if p.Stack[0].String() == c.Place.String() && t.Start <= p.At {
 				return []*suite.TestRun{t}
 			}

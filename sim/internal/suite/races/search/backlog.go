@@ -8,13 +8,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/run/stop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/classify"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/shrink"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A backlog holds the failures of a suite that wait for their analysis. One round may have dozens, most of which repeat
@@ -202,10 +202,10 @@ func (s *suiteSearch) analyse(t *loop.T, a *analysis.FailureAnalysis, found *sus
 		return
 	}
 	shrink.RetryAlone(a)
-	if places := recorded.FaultPlaces(a.Failing); places != nil && !found.isRejected {
+	if places := runquery.FaultPlaces(a.Failing); places != nil && !found.isRejected {
 		s.triggers = append(s.triggers, places)
 	}
-	if a.Schedule.HasErrors() && !found.isRejected && !recorded.EndsAbruptly(a.Result) {
+	if a.Schedule.HasErrors() && !found.isRejected && !runquery.EndsAbruptly(a.Result) {
 		if bug := cause.RaceOf(a, analysis.ControlVerdict{Class: races.ControllerBug}); s.hasBug(bug.ID) { // the line has been judged
 			s.add(a, bug)
 			return

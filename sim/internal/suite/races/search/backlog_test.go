@@ -8,11 +8,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 func (m *model) finished(race *races.Race) *races.Race {
@@ -144,7 +144,7 @@ func TestASpecThatNeedsASetUpSpecIsNotExcusedByAnEarlierFailure(t *testing.T) {
 func TestAnExcuseNamesTheEarlierFailure(t *testing.T) {
 	m := newModel(t, modelSpec{"hasty", hastySpec}, modelSpec{"victim", func(p *play) {
 		p.order()
-		if recorded.FailsIn(p.earlier, "hasty") {
+		if runquery.FailsIn(p.earlier, "hasty") {
 			p.fail("expectCalls")
 		}
 	}})

@@ -10,10 +10,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // assertsAfterWait returns a spec that sets the controller to work after its last write, waits for a Secret, and then asserts a
@@ -85,7 +85,7 @@ func countsRetries(p *play) {
 	if isStale {
 		write.Status = http.StatusConflict
 		write.Changes = nil
-		p.End = max(p.End, recorded.First(p.Operations, recorded.IsEvent).At) + time.Millisecond
+		p.End = max(p.End, runquery.First(p.Operations, runquery.IsEvent).At) + time.Millisecond
 		p.readCache("Order", "tryService")
 		_, p.End = p.request(wire.ActorTest, "patch", "Order", "tryService", p.End)
 		p.fail(p.Name)

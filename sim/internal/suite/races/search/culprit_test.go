@@ -11,13 +11,13 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/classify"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // slotOf returns where the map loop in a function starts, if chance has drawn some slot.
@@ -55,7 +55,7 @@ func TestAMapLoopIsTheCauseOnlyIfItsOrderSuffices(t *testing.T) {
 
 // conflict makes the test fail at its last write.
 func (p *play) conflict() {
-	write := recorded.Last(p.Operations, recorded.IsTestWrite)
+	write := runquery.Last(p.Operations, runquery.IsTestWrite)
 	write.Status = http.StatusConflict
 	write.Changes = nil
 	p.fail("createOrder")
@@ -131,7 +131,7 @@ func TestAStaleCacheIsNoLeftover(t *testing.T) {
 		origin := &wire.Origin{Actor: wire.ActorTest, Stack: p.stack(wire.ActorTest, "tryService")}
 		read := &suite.Operation{Point: engine.Point{Verb: suite.VerbRead}, Object: engine.Ref{Kind: "Order"}, Origin: origin, Raised: p.End, At: p.End}
 		p.Operations = append(p.Operations, read)
-		if earlier := p.earlier.Test("creates"); earlier != nil && recorded.First(earlier.Operations, recorded.IsEvent).At == 0 {
+		if earlier := p.earlier.Test("creates"); earlier != nil && runquery.First(earlier.Operations, runquery.IsEvent).At == 0 {
 			p.order()
 			p.conflict()
 		}

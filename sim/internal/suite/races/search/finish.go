@@ -6,12 +6,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/shrink"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // unfinishedRace returns a race without an ID that holds what Finish needs.
@@ -79,20 +79,20 @@ func suspectOf(schedule races.Schedule, r *suite.SuiteResult) *suspect {
 func finishFailure(t *loop.T, s *suiteSearch, schedule races.Schedule, r *suite.SuiteResult) {
 	name := schedule.Last().Name
 	reference := runSchedule(t, s, races.Schedule{Seed: s.Suite.Seed, Entries: schedule.Entries}.WithoutFaults())
-	if recorded.FailsIn(reference, name) { // either the order of these tests is the cause, or the test is broken
+	if runquery.FailsIn(reference, name) { // either the order of these tests is the cause, or the test is broken
 		reference = s.runner.Reference(t, s.Suite.Case(s.Suite.Seed, &suite.FaultPlan{}))
-		if reference == nil || reference.Test(name) == nil || recorded.FailsIn(reference, name) {
+		if reference == nil || reference.Test(name) == nil || runquery.FailsIn(reference, name) {
 			return
 		}
 	}
 	found := suspectOf(schedule, r)
 	found.IsNarrowed = len(r.Order) == 0 // a search leaves out Go tests, but never reorders them
-	for _, test := range recorded.TestsThatRan(reference) {
+	for _, test := range runquery.TestsThatRan(reference) {
 		if test.Failure != nil {
 			continue
 		}
 		s.knowledge.IsSearched[test.Name] = true
-		if test.Name != name && recorded.FailsIn(r, test.Name) {
+		if test.Name != name && runquery.FailsIn(r, test.Name) {
 			found.FollowsFailure = true
 			found.earlierFailure = r.Test(test.Name).Failure.Place
 		}
@@ -108,13 +108,13 @@ func finishAdvice(t *loop.T, s *suiteSearch, race *races.Race, whole *suite.Suit
 	}
 	fewest := race.Schedule
 	result := whole
-	faults.Fewest(recorded.TestsThatRan(whole), func(some []*suite.TestRun) bool {
+	faults.Fewest(runquery.TestsThatRan(whole), func(some []*suite.TestRun) bool {
 		if len(some) == 0 {
 			return false
 		}
-		schedule := race.Schedule.WithEntries(recorded.EntriesFor(some, whole))
+		schedule := race.Schedule.WithEntries(runquery.EntriesFor(some, whole))
 		r := runSchedule(t, s, schedule)
-		suffices := r.HasVerdict() && symptom.AdviceIn(r, s.Suite, race) != nil && recorded.FailsIn(r, schedule.Last().Name)
+		suffices := r.HasVerdict() && symptom.AdviceIn(r, s.Suite, race) != nil && runquery.FailsIn(r, schedule.Last().Name)
 		if suffices {
 			fewest = schedule
 			result = r

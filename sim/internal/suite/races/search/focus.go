@@ -5,7 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // withinFocus narrows a search for a few specs to the Go test that runs them, and returns the new reference run. Ginkgo's focus

@@ -6,10 +6,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A parallelCompany holds the tests that Go may run at the same time as the test of a races.ReportedFailure, each followed by its
@@ -38,7 +38,7 @@ const rivalInterval, maxRivals = 3, 16
 // surveyRivals runs the tests beside the goal's, if the reference run shows that one to be parallel.
 func (s *suiteSearch) surveyRivals(t *loop.T, reference *suite.SuiteResult) parallelCompany {
 	name := s.options.Goal.TestName()
-	outer := recorded.TreeOf(reference).OutermostParallel(name)
+	outer := runquery.TreeOf(reference).OutermostParallel(name)
 	if outer == nil || len(reference.Order) > 0 || !s.rounds.IsSearched(name) {
 		return nil
 	}
@@ -61,7 +61,7 @@ func (s *suiteSearch) surveyRivals(t *loop.T, reference *suite.SuiteResult) para
 }
 
 func companyOf(name string, r *suite.SuiteResult) (company parallelCompany) {
-	tests := recorded.TreeOf(r)
+	tests := runquery.TreeOf(r)
 	parts := map[*suite.TestRun][]rivalTest{}
 	position := map[*suite.TestRun]int{}
 	var rivals []*suite.TestRun

@@ -5,10 +5,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // maxFocused is the most tests or specs that a focused search selects.
@@ -54,7 +54,7 @@ func spawnPredecessors(t *loop.T, s *suiteSearch, r *suite.SuiteResult) {
 
 // focusedTests names the specs that have run, or else the top-level Go tests.
 func focusedTests(r *suite.SuiteResult) (names []string) {
-	for _, test := range recorded.TestsThatRan(r) {
+	for _, test := range runquery.TestsThatRan(r) {
 		isTopLevel := len(r.Order) == 0 && len(test.Parents) == 0
 		if test.Kind == wire.Spec || isTopLevel {
 			names = append(names, test.Name)
@@ -130,7 +130,7 @@ func (p *predecessorSearch) explore(t *loop.T) {
 	if plain == nil {
 		return
 	}
-	for i, isLate := range []recorded.OperationMatcher{recorded.IsControllerWrite, recorded.IsEvent} {
+	for i, isLate := range []runquery.OperationMatcher{runquery.IsControllerWrite, runquery.IsEvent} {
 		isDue := p.awaitTurn(t, i+2)
 		if !isDue {
 			return
@@ -141,15 +141,15 @@ func (p *predecessorSearch) explore(t *loop.T) {
 
 // lateCleanUp returns rules that delay some operations of the predecessors. In a selected test, they delay only those on
 // objects that an earlier test has created. plain is the run without faults.
-func (p *predecessorSearch) lateCleanUp(plain *suite.SuiteResult, isLate recorded.OperationMatcher) map[string]suite.Rule {
+func (p *predecessorSearch) lateCleanUp(plain *suite.SuiteResult, isLate runquery.OperationMatcher) map[string]suite.Rule {
 	rules := map[string]suite.Rule{}
-	for _, test := range recorded.TestsThatRan(plain) {
+	for _, test := range runquery.TestsThatRan(plain) {
 		matches := isLate
 		if slices.Contains(p.selected, test.Name) {
 			matches = func(o *suite.Operation) bool { return o.Point.Object == suite.Leftover && isLate(o) }
 		}
 		limits := planning.LimitsOf(test.Waits)
-		rules[test.Name] = limits.Restrain(recorded.Late(matches, limits.Long))
+		rules[test.Name] = limits.Restrain(runquery.Late(matches, limits.Long))
 	}
 	return rules
 }
@@ -174,8 +174,8 @@ func (p *predecessorSearch) try(t *loop.T, rules map[string]suite.Rule) *suite.S
 		}
 		return nil
 	}
-	r = recorded.WithFailedAttempts(r)
-	for _, test := range recorded.TestsThatRan(r) {
+	r = runquery.WithFailedAttempts(r)
+	for _, test := range runquery.TestsThatRan(r) {
 		if !slices.Contains(p.selected, test.Name) {
 			s.knowledge.IsSearched[test.Name] = true // shrinking then rejects a schedule in which the predecessor fails
 		}

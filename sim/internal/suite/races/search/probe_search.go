@@ -7,11 +7,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A prober is the task that runs the probes of one suite.
@@ -113,7 +113,7 @@ func (p *prober) isDue() bool {
 	if s.options.Budget > 0 {
 		return p.canAfford()
 	}
-	return p.canAfford() && !s.isBehind() && recorded.HoldsForAll(s.allSuites, (*suiteSearch).hasRunAllTrials)
+	return p.canAfford() && !s.isBehind() && runquery.HoldsForAll(s.allSuites, (*suiteSearch).hasRunAllTrials)
 }
 
 // canAfford reports whether the rounds pay for another probe. A search with a budget knows their number in advance.

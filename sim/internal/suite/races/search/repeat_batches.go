@@ -7,11 +7,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/symptom"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A batch holds the rounds of one process. They have the same tests, and run with the seeds of the first.
@@ -152,7 +152,7 @@ func (p *repeater) examine(t *loop.T, rounds batch, result loop.CaseResult) {
 }
 
 func hasPassed(repetition *suite.SuiteResult) bool {
-	return len(repetition.Tests) > 0 && recorded.HoldsForAll(repetition.Tests, func(t *suite.TestRun) bool {
+	return len(repetition.Tests) > 0 && runquery.HoldsForAll(repetition.Tests, func(t *suite.TestRun) bool {
 		return t.State != wire.Running && t.Failure == nil && t.FailedAttempt == nil
 	})
 }

@@ -12,11 +12,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // withQueue is swallowingController with one work queue, whose state at the failure depends on the time of that failure.
@@ -119,11 +119,11 @@ func TestAWaitThatWasCutShortDoesNotCount(t *testing.T) {
 	}
 	const second = time.Second
 	failing := run(0, 2*second, second)
-	racestest.ExpectEqual(t, "a test that reads after the pause", recorded.WaitsInFull(run(analysis.Patience, 32*second, 31*second), failing), true)
-	racestest.ExpectEqual(t, "a deadline that ends the pause", recorded.WaitsInFull(run(analysis.Patience, 20*second), failing), false)
-	racestest.ExpectEqual(t, "a test that gives up the request and polls", recorded.WaitsInFull(run(analysis.Patience, 40*second, 21*second), failing), false)
-	racestest.ExpectEqual(t, "a deadline that prevents the reads", recorded.WaitsInFull(run(analysis.Patience, 35*second), failing), false)
-	racestest.ExpectEqual(t, "a run that was abandoned", recorded.WaitsInFull(&suite.TestRun{State: wire.Running}, failing), false)
+	racestest.ExpectEqual(t, "a test that reads after the pause", runquery.WaitsInFull(run(analysis.Patience, 32*second, 31*second), failing), true)
+	racestest.ExpectEqual(t, "a deadline that ends the pause", runquery.WaitsInFull(run(analysis.Patience, 20*second), failing), false)
+	racestest.ExpectEqual(t, "a test that gives up the request and polls", runquery.WaitsInFull(run(analysis.Patience, 40*second, 21*second), failing), false)
+	racestest.ExpectEqual(t, "a deadline that prevents the reads", runquery.WaitsInFull(run(analysis.Patience, 35*second), failing), false)
+	racestest.ExpectEqual(t, "a run that was abandoned", runquery.WaitsInFull(&suite.TestRun{State: wire.Running}, failing), false)
 }
 
 // The test expects a Service before the Secret exists. After a failed write, both come together, and the end is the same.

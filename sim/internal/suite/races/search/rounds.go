@@ -7,12 +7,12 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/request"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // rounds deals the rounds of a suite. They depend only on runs without faults, so shards can divide them by number.
@@ -105,7 +105,7 @@ func (all *rounds) rest(of planning.SearchRound, order [][]string) planning.Sear
 	}
 	isListed := map[*planning.TestUnit]bool{}
 	for _, s := range all.Tests {
-		if slices.ContainsFunc(append(recorded.GroupOf(s.Name, order), s.Name), func(name string) bool { return of.Covers[name] > 0 }) {
+		if slices.ContainsFunc(append(runquery.GroupOf(s.Name, order), s.Name), func(name string) bool { return of.Covers[name] > 0 }) {
 			of.Plan.Tests = append(append(of.Plan.Tests, s.Parents...), s.Name)
 		}
 		if of.Covers[s.Name] > 0 {

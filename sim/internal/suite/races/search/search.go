@@ -10,11 +10,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/search/loop"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // Options are the settings of a search.
@@ -224,7 +224,7 @@ func (s *suiteSearch) noteBroken(t *loop.T, r *suite.SuiteResult, test *suite.Te
 // chooseTests surveys the tests that have passed in the reference run.
 func (s *suiteSearch) chooseTests(r *suite.SuiteResult) {
 	hasGoal := s.options.Goal != nil
-	tests := recorded.TreeOf(r)
+	tests := runquery.TreeOf(r)
 	hasSubtests := map[string]bool{}
 	for _, test := range r.Tests {
 		for _, parent := range test.Parents {
@@ -296,12 +296,12 @@ func (s *suiteSearch) reference(t *loop.T) *suite.SuiteResult {
 	if g == nil {
 		return run(nil)
 	}
-	r := recorded.WithFailedAttempts(run(g.Tests)) // the log may show any attempt
+	r := runquery.WithFailedAttempts(run(g.Tests)) // the log may show any attempt
 	if r == nil {
 		return nil
 	}
 	if _, earlier := positionOfGoal(g, r.Order); len(earlier) > 0 && cmp.Or(r.Test(g.TestName()), new(suite.TestRun)).Failure != nil {
-		return recorded.WithFailedAttempts(run(testsAfter(g, earlier)))
+		return runquery.WithFailedAttempts(run(testsAfter(g, earlier)))
 	}
 	return r
 }
@@ -313,7 +313,7 @@ func (s *suiteSearch) examine(t *loop.T, of planning.SearchRound, r *suite.Suite
 		s.noteStuck(&of, r)
 	}
 	s.fileDataRaces(t, of, r)
-	r = recorded.WithFailedAttempts(r)
+	r = runquery.WithFailedAttempts(r)
 	followsFailure, dealt := of.IsRest, len(of.Covers)
 	var lastFailure wire.StackLine
 	var failedSetUps []*suite.TestRun

@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/shrink"
 )
 
@@ -95,7 +95,7 @@ func (s *slowSearch) fallBackOn(t *loop.T, race *races.Race) {
 // the analysts.
 func (s *slowSearch) try(t *loop.T, trial slowTrial) *races.Race {
 	of := planning.SearchRound{Number: max(s.search.Rounds, 1), Seed: s.search.Suite.Seed, Plan: trial.plan(s.search.rounds.tests)}
-	r := recorded.WithFailedAttempts(s.search.runner.One(t, s.search.Suite.Case(of.Seed, of.Plan)))
+	r := runquery.WithFailedAttempts(s.search.runner.One(t, s.search.Suite.Case(of.Seed, of.Plan)))
 	if r == nil || !r.HasVerdict() {
 		return nil
 	}

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/search/similar"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/replay"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // timeoutGoal returns the report of a timeout in a model's function.

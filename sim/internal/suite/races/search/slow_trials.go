@@ -8,11 +8,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds/stall"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A slowTrial delays one request, watch event or goroutine beyond the limits of its test.
@@ -102,9 +102,9 @@ func slowOperations(all []*suite.Operation, goal *races.ReportedFailure, add fun
 			add(o.Point.String(), rankBefore(reads, o, goal))
 		}
 		switch {
-		case recorded.IsTestWrite(o):
+		case runquery.IsTestWrite(o):
 			reads = nil
-		case recorded.IsTestRead(o) && !isRepeat:
+		case runquery.IsTestRead(o) && !isRepeat:
 			reads = append(reads, o)
 		}
 	}
@@ -115,13 +115,13 @@ func rankBefore(reads []*suite.Operation, o *suite.Operation, goal *races.Report
 	if o.ByTest() && goal.HasLine(o.Stack) {
 		return awaitedAtLine
 	}
-	changesObject := o.IsEvent() || recorded.IsControllerWrite(o)
+	changesObject := o.IsEvent() || runquery.IsControllerWrite(o)
 	if !changesObject {
 		return unrelated
 	}
 	rank := inOwnCode
 	for _, read := range reads {
-		isAwaited := recorded.MayBeSameObject(read.Object, o.Object)
+		isAwaited := runquery.MayBeSameObject(read.Object, o.Object)
 		isReported := goal.HasLine(read.Stack)
 		switch {
 		case isAwaited && isReported:
@@ -143,7 +143,7 @@ func slowGoroutines(places []wire.SurveyedPlace, add func(point string, rank slo
 			continue
 		}
 		rank := unrelated
-		if recorded.InCodeUnderTest(p.Stack) {
+		if runquery.InCodeUnderTest(p.Stack) {
 			rank = inOwnCode
 		}
 		for _, n := range slices.Compact([]int{p.Visits[len(p.Visits)-1].N, p.Visits[0].N}) {

@@ -2,10 +2,10 @@ package search
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // noteStuck records a run of a round that has no verdict. The round counts once, however many of its parts get stuck.
@@ -20,7 +20,7 @@ func (s *suiteSearch) noteStuck(of *planning.SearchRound, r *suite.SuiteResult) 
 	}
 	of.WasStuck = true
 	if s.FirstStuck == nil {
-		schedule := races.Schedule{Seed: of.Seed, Goroutines: of.Plan.Goroutines, Entries: recorded.EntriesFor(recorded.TestsThatRan(r), r)}
+		schedule := races.Schedule{Seed: of.Seed, Goroutines: of.Plan.Goroutines, Entries: runquery.EntriesFor(runquery.TestsThatRan(r), r)}
 		s.FirstStuck = &races.StuckRound{Number: of.Number, Detail: r.Detail, Tests: r.Unfinished, Schedule: schedule}
 	}
 	for _, test := range r.Unfinished {

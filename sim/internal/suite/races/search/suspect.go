@@ -5,13 +5,13 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/kinds"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A suspect is a failure that waits for its analysis, with the keys by which the backlog recognizes its repeats.
@@ -31,7 +31,7 @@ type suspect struct {
 func newSuspect(of planning.SearchRound, r *suite.SuiteResult, test *suite.TestRun, followsFailure bool) *suspect {
 	s := &suspect{SeenFailure: analysis.SeenFailure{Round: of.Number, Test: test, FollowsFailure: followsFailure, IsUnprovoked: of.Number == 0}}
 	s.Schedule = races.Schedule{Seed: of.Seed, Goroutines: of.Plan.Goroutines}
-	s.Tests = recorded.TreeOf(r)
+	s.Tests = runquery.TreeOf(r)
 	own := slices.Index(r.Tests, test)
 	for i, other := range r.Tests {
 		if other.Kind == wire.SuiteNode || other.Name == test.Name {
@@ -43,23 +43,23 @@ func newSuspect(of planning.SearchRound, r *suite.SuiteResult, test *suite.TestR
 	}
 	s.Schedule.Entries = append(s.Schedule.Entries, races.FaultedTest{Name: test.Name, Faults: test.Faults})
 	s.IsNarrowed = of.IsNarrowed
-	s.Group = recorded.GroupOf(test.Name, r.Order)
+	s.Group = runquery.GroupOf(test.Name, r.Order)
 	hasErrors := slices.ContainsFunc(test.Faults, suite.IsError)
 	s.line = fmt.Sprint(races.SiteOf(test.Test, test.Failure), hasErrors)
 	s.symptom = fmt.Sprint(s.line, test.Failure.Stack)
-	if w := recorded.RejectedWrite(test); w != nil && len(w.Stack) > 0 { // the cause is plain, whoever calls the line
+	if w := runquery.RejectedWrite(test); w != nil && len(w.Stack) > 0 { // the cause is plain, whoever calls the line
 		s.line, s.isRejected = fmt.Sprint(w.Stack[0], hasErrors), true
 		s.symptom = "rejected " + s.line
 	}
-	for _, o := range recorded.Filter(test.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) && !s.isRejected }) {
-		s.symptom += recorded.LineOf(o) // an error that is excused says nothing about that of another line
+	for _, o := range runquery.Filter(test.Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) && !s.isRejected }) {
+		s.symptom += runquery.LineOf(o) // an error that is excused says nothing about that of another line
 	}
 	s.symptom += fmt.Sprint(kinds.Of(s.Schedule).Name(), s.Schedule.HasStalls())                      // one kind must not use up the analyses of another
-	if d := recorded.DecisiveDeadlock(test.Failure, s.Schedule); d != nil && d.Shape != wire.NoLock { // several may end in one wait
+	if d := runquery.DecisiveDeadlock(test.Failure, s.Schedule); d != nil && d.Shape != wire.NoLock { // several may end in one wait
 		s.symptom += fmt.Sprint(cause.BlameForDeadlock(d).Lines)
 	}
 	s.culprits = cause.EvidentCulprits(test)
-	s.places, test.Operations = recorded.FaultPlaces(test), nil // the analysis makes runs of its own
+	s.places, test.Operations = runquery.FaultPlaces(test), nil // the analysis makes runs of its own
 	return s
 }
 

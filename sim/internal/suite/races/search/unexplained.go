@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // This file lists the failures that no race explains at the end of a search.
@@ -96,7 +96,7 @@ func noteFailureOutsideTests(s *suiteSearch, of planning.SearchRound, r *suite.S
 	}
 	hasFailure := func(test *suite.TestRun) bool { return test.Failure != nil }
 	isListed := len(r.DataRaces) > 0 || slices.ContainsFunc(r.Tests, hasFailure)
-	if line, isOfController := recorded.FatalLine(r, s.Suite.Module); isOfController {
+	if line, isOfController := runquery.FatalLine(r, s.Suite.Module); isOfController {
 		denyVerdict(s, "in schedule %d, the code at %s ends the process outside the searched tests, where no analysis is possible: check how that line handles late and failed requests", of.Number, line)
 	} else if !isListed {
 		denyVerdict(s, "schedule %d fails outside the tests with exit code %d, where no analysis is possible: check what TestMain demands after m.Run, such as that no goroutine is left", of.Number, r.ExitCode)

@@ -5,11 +5,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // maxSingleStalls is how many stalls tryOneStall tries. Each costs two runs.
@@ -36,7 +36,7 @@ func (o *overlapShrinker) tryOneStall() {
 				continue
 			}
 			ours := alone.Test(o.tests.RivalAround(o.name, e.Name).Name)
-			delay := recorded.Rounded(max(stalled.Stalls[0].At-ours.Resumed, 0)) + planning.BriefStall
+			delay := runquery.Rounded(max(stalled.Stalls[0].At-ours.Resumed, 0)) + planning.BriefStall
 			all = append(all, races.PlacedFault{Fault: engine.Fault{Point: wire.ParallelResume.String(), Delay: delay}, Entry: i})
 		}
 		suffices := o.acceptFirst(near.WithOnly(all))

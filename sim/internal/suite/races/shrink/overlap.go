@@ -7,10 +7,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // An overlapShrinker looks for the fewest tests with which a Go test fails that is parallel or has subtests.
@@ -19,7 +19,7 @@ import (
 // recorded.TestTree.isStep; and earlier tests. A test is removed together with its subtests, so each subtest keeps its parents.
 type overlapShrinker struct {
 	analysis *analysis.FailureAnalysis
-	tests    recorded.TestTree
+	tests    runquery.TestTree
 	// name is that of the suspect, and whole is the schedule in which it has failed.
 	name  string
 	whole races.Schedule

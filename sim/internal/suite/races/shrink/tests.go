@@ -6,10 +6,10 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/search/faults"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A testShrinker looks for the fewest tests with which the suspect fails. Its methods make runs and return schedules, but
@@ -107,7 +107,7 @@ func (t *testShrinker) aloneWithLateEvents() (races.Schedule, bool) {
 	f := previous.Faults[i]
 	alone := t.after(nil)
 	result := a.RunChanged(alone, func(c *suite.Invocation) {
-		c.Plan.Rules = map[string]suite.Rule{alone.Last().Name: recorded.Late(recorded.During(recorded.Resembles(f), f.Delay), f.Delay)}
+		c.Plan.Rules = map[string]suite.Rule{alone.Last().Name: runquery.Late(runquery.During(runquery.Resembles(f), f.Delay), f.Delay)}
 	})
 	test := a.TestIn(result)
 	if !a.FailsAgain(test) {

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 func functionsOf(race *wire.DataRace) [2]string {
@@ -55,7 +55,7 @@ func FailWith(test *suite.TestRun, found suite.DetectedRace) {
 // TestFor returns the test with which a schedule for a data race ends, or nil if no test has run. For a race in the suite's
 // set-up or clean-up, that is the last test to begin before the report, or else the first.
 func TestFor(r *suite.SuiteResult, found suite.DetectedRace) (nearest *suite.TestRun) {
-	for _, test := range recorded.TestsThatRan(r) {
+	for _, test := range runquery.TestsThatRan(r) {
 		switch {
 		case test == found.Test:
 			return test

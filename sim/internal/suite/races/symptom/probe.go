@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // ViolationIn returns the violation in the run of a race's probe that stands for that race, or nil.

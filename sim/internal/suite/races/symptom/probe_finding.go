@@ -6,10 +6,10 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/finding/ids"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/probes"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // IdentifyViolation returns the ID of a violation. Like that of a race, it digests the text of lines and not their numbers.
@@ -72,7 +72,7 @@ func describeStop(test *suite.TestRun, after string) string {
 		return "at its end"
 	}
 	write := test.Operations[i]
-	text := "after its " + write.Point.Verb + " of " + recorded.ObjectOf(write)
+	text := "after its " + write.Point.Verb + " of " + runquery.ObjectOf(write)
 	if len(write.Stack) > 0 {
 		inTest := max(slices.IndexFunc(write.Stack, wire.StackLine.InTestFile), 0) // many writes go through one helper
 		text += " at " + write.Stack[inTest].String()

@@ -2,8 +2,8 @@ package symptom
 
 import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // RunnerFor returns the runner for the schedules of a race. If that is a data race, advice or the finding of a probe, it

@@ -16,8 +16,8 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/build/checkout"
 	"github.com/vmreplay/vmreplay/sim/internal/build/project"
 	"github.com/vmreplay/vmreplay/sim/internal/diff"
-	"github.com/vmreplay/vmreplay/sim/internal/diff/approach"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/reach"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/specs"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/render"
 	"github.com/vmreplay/vmreplay/sim/internal/history/campaign"
@@ -108,7 +108,7 @@ func (c *WorkingChange) Run(ctx context.Context, scenarios []string) (*diff.Diff
 	if err != nil {
 		return nil, err
 	}
-	defer approach.Explain(written.sheet)
+	defer reach.Explain(written.sheet)
 	var result *diff.DiffResult
 	if c.operator != nil && c.unusable == nil && ctx.Err() == nil {
 		result, c.unusable = c.operator.Search(written.sheet)

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/diff"
-	"github.com/vmreplay/vmreplay/sim/internal/diff/approach"
 	"github.com/vmreplay/vmreplay/sim/internal/diff/effect"
+	"github.com/vmreplay/vmreplay/sim/internal/diff/reach"
 	"github.com/vmreplay/vmreplay/sim/internal/finding"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/cause"
 	"github.com/vmreplay/vmreplay/sim/internal/finding/consequence"
@@ -60,7 +60,7 @@ func (c *WorkingChange) RunScenarios(ctx context.Context, paths []string) (*diff
 		return nil, err
 	}
 	replay.RequireNamed(&written.Planned, c.Named, written.leftOut)
-	approach.Explain(written.sheet)
+	reach.Explain(written.sheet)
 	r := written.alone()
 	r.Summary.Sections = append(render.WithRole(render.Outcome, baseSections(c.Base.String(), c.files.Gaps())), r.Summary.Sections...)
 	return r, nil

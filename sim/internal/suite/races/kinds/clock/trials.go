@@ -7,8 +7,8 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // A clockTrial is what one round does to the clock of one test: one boundary, or some equal readings.
@@ -101,9 +101,9 @@ func equalReadings(readings []wire.SurveyedReading) (all []clockTrial) {
 
 // stampBoundaries returns the trials in which a second ends just after the API server has given an object a timestamp.
 func stampBoundaries(test *suite.TestRun) (all []clockTrial) {
-	stamps := recorded.Filter(test.Operations, func(o *suite.Operation) bool {
+	stamps := runquery.Filter(test.Operations, func(o *suite.Operation) bool {
 		isStamped := o.Point.Verb == "create" || o.Point.Verb == "delete"
-		return isStamped && recorded.ChangesState(o)
+		return isStamped && runquery.ChangesState(o)
 	})
 	tied := tiedCreates(stamps)
 	stamps = slices.CompactFunc(stamps, func(a, b *suite.Operation) bool { return a.At == b.At })
@@ -122,7 +122,7 @@ func stampBoundaries(test *suite.TestRun) (all []clockTrial) {
 // tiedCreates returns the first of the test's creates that another of the same kind follows within a second. Such objects
 // usually get the same timestamp, on which the test or an order by age may depend.
 func tiedCreates(stamps []*suite.Operation) (tied []*suite.Operation) {
-	creates := recorded.Filter(stamps, func(o *suite.Operation) bool { return o.Point.Verb == "create" && o.ByTest() })
+	creates := runquery.Filter(stamps, func(o *suite.Operation) bool { return o.Point.Verb == "create" && o.ByTest() })
 	for i, o := range creates {
 		isTiedWith := func(later *suite.Operation) bool {
 			gap := later.At - o.At

@@ -5,10 +5,10 @@ import (
 	"fmt"
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // periodOf names the period whose end is an event.
@@ -46,7 +46,7 @@ func explainClock(a *analysis.FailureAnalysis, r *races.Race) {
 	}
 	for _, reading := range []*wire.SyncVisit{f.Before, f.After} {
 		if reading != nil {
-			r.Sides = append(r.Sides, recorded.SideOfVisit(test, reading))
+			r.Sides = append(r.Sides, runquery.SideOfVisit(test, reading))
 		}
 	}
 	if len(r.Sides) < 2 {

@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // inStep runs a schedule with a test that waits after each of its writes.
@@ -17,7 +17,7 @@ func inStep(a *analysis.FailureAnalysis, s races.Schedule, wait time.Duration) *
 		c.Plan.Timeout += wait * time.Duration(len(a.Operations()))
 		c.Plan.Rules = map[string]suite.Rule{}
 		for _, e := range s.Entries {
-			c.Plan.Rules[e.Name] = recorded.AnsweredLate(recorded.IsTestWrite, wait)
+			c.Plan.Rules[e.Name] = runquery.AnsweredLate(runquery.IsTestWrite, wait)
 		}
 	}))
 }
@@ -30,7 +30,7 @@ func racesOutsideCluster(a *analysis.FailureAnalysis) *suite.Operation {
 	if i < 0 || len(a.Schedule.Faults()) > 1 {
 		return nil
 	}
-	next := recorded.First(all[i+1:], recorded.IsTestRequest)
+	next := runquery.First(all[i+1:], runquery.IsTestRequest)
 	if next == nil {
 		return nil
 	}
@@ -44,7 +44,7 @@ func racesOutsideCluster(a *analysis.FailureAnalysis) *suite.Operation {
 
 func passesWithGarbageCollector(a *analysis.FailureAnalysis) bool {
 	fakes := a.Suite().Fakes.Names
-	if slices.Contains(fakes, garbageCollector) || !recorded.DeletesAnOwner(a.Operations()) {
+	if slices.Contains(fakes, garbageCollector) || !runquery.DeletesAnOwner(a.Operations()) {
 		return false
 	}
 	return a.GetsFurther(a.TestIn(a.RunChanged(a.Schedule, func(c *suite.Invocation) { c.Fakes.Names = append(slices.Clip(fakes), garbageCollector) })))

@@ -9,11 +9,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/engine/capability"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // judgeRequests judges a failure with late or failed requests, or without any fault. A failed request is our doing, so it
@@ -61,7 +61,7 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	if len(a.Operations()) == 0 && a.GetsFurther(passing) {
 		return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{analysis.NeedsOnlyChance}}
 	}
-	if w := recorded.UnexpectedRejection(a.Failing, passing); w != nil {
+	if w := runquery.UnexpectedRejection(a.Failing, passing); w != nil {
 		return a.BlameTest(w, passing, analysis.RejectsOwnWrite)
 	}
 	short := a.ShortPause()
@@ -73,7 +73,7 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 		}
 		if a.FailsAgain(patient) {
 			pause = longer
-			if patient.End-recorded.QuietSince(patient) > analysis.Patience/3 { // the assertion is patient by itself
+			if patient.End-runquery.QuietSince(patient) > analysis.Patience/3 { // the assertion is patient by itself
 				break
 			}
 		}
@@ -81,7 +81,7 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	if pause > 0 {
 		later := a.TestIn(a.Run(a.Paused(plain, short)))
 		if a.FailsAgain(later) {
-			return a.BlameTest(recorded.FailedRead(a.Failing), passing, analysis.ExpectsTransient)
+			return a.BlameTest(runquery.FailedRead(a.Failing), passing, analysis.ExpectsTransient)
 		}
 	}
 	if w := racesOutsideCluster(a); w != nil {
@@ -99,17 +99,17 @@ func control(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 // with the same wait and no fault.
 func controlLasting(a *analysis.FailureAnalysis, patient races.Schedule, passing *suite.TestRun) analysis.ControlVerdict {
 	stuck := a.StoryIn(a.Run(patient))
-	quiet := recorded.QuietSince(stuck)
-	wrong := recorded.StateDifference(stuck, passing)
-	stays := fmt.Sprintf("the state is still wrong %v after the fault", recorded.Rounded(stuck.End-quiet))
+	quiet := runquery.QuietSince(stuck)
+	wrong := runquery.StateDifference(stuck, passing)
+	stays := fmt.Sprintf("the state is still wrong %v after the fault", runquery.Rounded(stuck.End-quiet))
 	if wrong != "" {
 		stays += ": " + wrong
 	}
 	if stuck.End-quiet < planning.UsualDelay {
 		return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{"no control run could make the test wait before it fails"}}
 	}
-	if isOnlyTestLate(a.Schedule) && !recorded.DelaysAWrite(a.Failing) {
-		return a.BlameTest(recorded.Last(a.Operations(), recorded.HasFault), passing, "only the test is late, and it writes nothing afterwards: it relies on being faster than the controller")
+	if isOnlyTestLate(a.Schedule) && !runquery.DelaysAWrite(a.Failing) {
+		return a.BlameTest(runquery.Last(a.Operations(), runquery.HasFault), passing, "only the test is late, and it writes nothing afterwards: it relies on being faster than the controller")
 	}
 	resynced := a.Resynced(patient, (quiet+stuck.End)/2, wire.ResyncControllerRuntime)
 	if a.GetsFurther(resynced) {
@@ -139,22 +139,22 @@ func hasOtherQueues(t *suite.TestRun) bool {
 
 func isOnlyTestLate(s races.Schedule) bool {
 	all := s.Faults()
-	return len(all) > 0 && recorded.HoldsForAll(all, func(f engine.Fault) bool { return f.Process() == wire.ActorTest })
+	return len(all) > 0 && runquery.HoldsForAll(all, func(f engine.Fault) bool { return f.Process() == wire.ActorTest })
 }
 
 // controlWrites continues controlLasting. It asks whether the test's own writes have led to the wrong state. stays is the
 // evidence so far.
 func controlWrites(a *analysis.FailureAnalysis, patient races.Schedule, passing *suite.TestRun, stays []string) analysis.ControlVerdict {
 	stuck := a.StoryIn(a.Run(patient))
-	wrong := recorded.StateDifference(stuck, passing)
+	wrong := runquery.StateDifference(stuck, passing)
 	slowsOnlyTest := isOnlyTestLate(a.Schedule)
 	short := a.ShortPause()
-	other, racing := recorded.OtherWrite(stuck, passing), recorded.OvertakingWrite(stuck, passing)
+	other, racing := runquery.OtherWrite(stuck, passing), runquery.OvertakingWrite(stuck, passing)
 	switch {
 	case slowsOnlyTest && other != nil:
 		return a.BlameTest(other, passing, "the test writes something else if the controller is ahead of it")
 	case slowsOnlyTest && wrong == "":
-		return a.BlameTest(recorded.Last(a.Operations(), recorded.HasFault), passing, "the cluster ends as in a passing run, and only the test is late: it relies on being faster than the controller")
+		return a.BlameTest(runquery.Last(a.Operations(), runquery.HasFault), passing, "the cluster ends as in a passing run, and only the test is late: it relies on being faster than the controller")
 	case slowsOnlyTest:
 		return analysis.ControlVerdict{Class: races.Undecided, Evidence: append(stays, "only the test is late, so it may rely on being faster than the controller")}
 	case wrong != "" && other == nil && racing == nil:
@@ -171,9 +171,9 @@ func controlWrites(a *analysis.FailureAnalysis, patient races.Schedule, passing 
 	case passes && other != nil:
 		return a.BlameTest(other, passing, "the test reads an unfinished state, and then makes other writes than in a passing run", curedByWaiting)
 	case passes && wrong == "":
-		return a.BlameTest(cmp.Or(racing, recorded.FailedRead(a.Failing)), passing, "the cluster ends as in a passing run", curedByWaiting)
+		return a.BlameTest(cmp.Or(racing, runquery.FailedRead(a.Failing)), passing, "the cluster ends as in a passing run", curedByWaiting)
 	case passes:
-		return analysis.ControlVerdict{Class: races.Undecided, TestOperation: racing, RacingWrite: recorded.RacingWriteOf(racing, stuck, passing), Evidence: append(stays, curedByWaiting+", but a user need not wait: if users may act as the test does, fix the controller")}
+		return analysis.ControlVerdict{Class: races.Undecided, TestOperation: racing, RacingWrite: runquery.RacingWriteOf(racing, stuck, passing), Evidence: append(stays, curedByWaiting+", but a user need not wait: if users may act as the test does, fix the controller")}
 	case wrong == "":
 		return analysis.ControlVerdict{Class: races.Undecided, EndsRight: true, Evidence: []string{"the cluster ends as in a passing run, so the test objects to something else, such as a count of calls, an Event or a metric"}}
 	case a.FailsAgain(paced):
@@ -205,17 +205,17 @@ func describeResync(a *analysis.FailureAnalysis, resynced *suite.TestRun) string
 func controlEarlyReads(a *analysis.FailureAnalysis, s races.Schedule, failing *suite.TestRun, wrong *suite.Operation, wait time.Duration) (_ analysis.ControlVerdict, ok bool) {
 	end := slices.Index(failing.Operations, wrong)
 	if end < 0 {
-		end = max(slices.Index(failing.Operations, recorded.Last(failing.Operations, recorded.IsTestWrite)), 0)
+		end = max(slices.Index(failing.Operations, runquery.Last(failing.Operations, runquery.IsTestWrite)), 0)
 	}
 	var reads []*suite.Operation
 	for _, o := range slices.Backward(failing.Operations[:end]) {
-		if recorded.IsTestRequest(o) && !o.IsWrite() && len(reads) < analysis.MaxEarlyReads && recorded.First(reads, func(r *suite.Operation) bool { return r.Origin == o.Origin }) == nil {
+		if runquery.IsTestRequest(o) && !o.IsWrite() && len(reads) < analysis.MaxEarlyReads && runquery.First(reads, func(r *suite.Operation) bool { return r.Origin == o.Origin }) == nil {
 			reads = append(reads, o)
 		}
 	}
 	for _, read := range reads {
 		later := a.TestIn(a.Run(s.WithFault(engine.Fault{Point: read.Point.String(), Delay: wait})))
-		if a.GetsFurther(later) && recorded.OtherWrite(failing, later) != nil {
+		if a.GetsFurther(later) && runquery.OtherWrite(failing, later) != nil {
 			return a.BlameTest(read, later, fmt.Sprintf("the test acts on an unfinished state: if it reads %v later, it makes other writes and passes", wait)), true
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // otherOrders is how many other orders of goroutines a test gets that fails in the usual one.
@@ -29,7 +29,7 @@ func controlUnprovoked(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 		return controlOrders(a)
 	}
 	if patient := a.TestIn(a.Run(a.Paused(a.Schedule, planning.UsualDelay))); a.GetsFurther(patient) {
-		return a.BlameTest(recorded.FailedRead(a.Failing), patient, analysis.CuredBy(planning.UsualDelay))
+		return a.BlameTest(runquery.FailedRead(a.Failing), patient, analysis.CuredBy(planning.UsualDelay))
 	}
 	if v, ok := controlEarlyReads(a, a.Schedule, a.Failing, nil, planning.UsualDelay); ok {
 		return v

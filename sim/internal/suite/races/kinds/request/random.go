@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // randomRule returns the rule of a test whose places are all covered. The rule goes on drawing from random.
@@ -39,13 +39,13 @@ func (s *survey) fewFaults(random *rand.Rand) suite.Rule {
 	if len(s.failable) > 0 && random.IntN(4) == 0 {
 		o := s.failable[random.IntN(len(s.failable))]
 		all := errorsAt(o)
-		rules = append(rules, recorded.At(o.Point).Gets(all[random.IntN(len(all))]))
+		rules = append(rules, runquery.At(o.Point).Gets(all[random.IntN(len(all))]))
 	}
 	for range 1 + random.IntN(3+len(s.operations)/25) {
 		o := s.operations[random.IntN(len(s.operations))]
-		rules = append(rules, recorded.At(o.Point).Gets(s.randomlyLate(o, random)))
+		rules = append(rules, runquery.At(o.Point).Gets(s.randomlyLate(o, random)))
 	}
-	return recorded.Either(rules...)
+	return runquery.Either(rules...)
 }
 
 // priorities gives each watch, each controller and the test a speed of its own, as PCT does for threads: see package faults.

@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // RequestKind is the kind of fault that makes requests and watch events late, and fails the writes of controllers. It also
@@ -45,7 +45,7 @@ func (RequestKind) Judge(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 
 // Describe implements kinds.FaultKind.
 func (RequestKind) Describe(test *suite.TestRun, _ bool) (clauses []string) {
-	for _, o := range recorded.Filter(test.Operations, recorded.HasFault) {
+	for _, o := range runquery.Filter(test.Operations, runquery.HasFault) {
 		clauses = append(clauses, describeFault(o))
 	}
 	return clauses

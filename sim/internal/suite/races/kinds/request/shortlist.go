@@ -8,7 +8,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // A shortlist keeps the tests that have had all their trials out of the rounds with trials, in a suite with requests. The
@@ -91,7 +91,7 @@ func (p *RequestPlanner) CheckShortlist(t *loop.T, runner *analysis.SuiteRunner)
 	units, cost := p.unfinished()
 	plan := &suite.FaultPlan{KeepsPassed: true}
 	plan.Tests = planning.TestsIn(units)
-	r := recorded.WithFailedAttempts(runner.One(t, runner.Suite.Case(runner.Suite.Seed, plan)))
+	r := runquery.WithFailedAttempts(runner.One(t, runner.Suite.Case(runner.Suite.Seed, plan)))
 	if r == nil {
 		list.checkedCost = cost
 		return

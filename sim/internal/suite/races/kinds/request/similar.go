@@ -10,7 +10,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // similarSchedules returns the schedules that resemble a saved one, whose run is r: with longer delays, with a write that keeps failing,
@@ -27,7 +27,7 @@ func similarSchedules(saved races.Schedule, r *suite.SuiteResult, isUnapplied bo
 			add(saved.WithDelays(func(time.Duration) time.Duration { return longest }))
 		}
 	}
-	if failed := recorded.Last(r.Test(saved.Last().Name).Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }); failed != nil {
+	if failed := runquery.Last(r.Test(saved.Last().Name).Operations, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }); failed != nil {
 		again, point := saved, failed.Point // neither is a single retry
 		for range maxFailedWrites - 1 {
 			point.N++
@@ -71,7 +71,7 @@ func withAllMoved(s races.Schedule, r *suite.SuiteResult) races.Schedule {
 		moved := slices.Clone(e.Faults)
 		isFree := func(o *suite.Operation) bool { return !races.HasPoint(moved, o.Point.String()) }
 		for k, f := range e.Faults {
-			nearest := recorded.First(similarOperations(f, test), isFree)
+			nearest := runquery.First(similarOperations(f, test), isFree)
 			if nearest != nil && !races.HasPoint(test.Faults, f.Point) {
 				moved[k].Point = nearest.Point.String()
 			}
@@ -101,8 +101,8 @@ func similarOperations(f engine.Fault, t *suite.TestRun) []*suite.Operation {
 		return nil
 	}
 	hasName := func(o *suite.Operation) bool { return strings.HasPrefix(f.Point, o.Point.Name()+" #") }
-	all := slices.DeleteFunc(recorded.Filter(t.Operations, recorded.Resembles(f)), recorded.HasFault)
-	all = append(recorded.Filter(all, hasName), recorded.Filter(all, func(o *suite.Operation) bool { return !hasName(o) })...)
+	all := slices.DeleteFunc(runquery.Filter(t.Operations, runquery.Resembles(f)), runquery.HasFault)
+	all = append(runquery.Filter(all, hasName), runquery.Filter(all, func(o *suite.Operation) bool { return !hasName(o) })...)
 	if races.HasPoint(t.Faults, f.Point) {
 		return all
 	}
@@ -112,11 +112,11 @@ func similarOperations(f engine.Fault, t *suite.TestRun) []*suite.Operation {
 // onOtherKinds returns the operations that would resemble a fault's if they had its kind. The first of each name come first.
 func onOtherKinds(f engine.Fault, t *suite.TestRun) []*suite.Operation {
 	allowsEffect := func(o *suite.Operation) bool { return o.MayFail() || !suite.IsError(f) }
-	all := recorded.Filter(t.Operations, func(o *suite.Operation) bool {
+	all := runquery.Filter(t.Operations, func(o *suite.Operation) bool {
 		areBothWrites := o.IsWrite() && engine.IsWrite(f.Verb())
 		sameType := o.Point.Verb == f.Verb() || areBothWrites
-		takesFault := !recorded.HasFault(o) && allowsEffect(o)
-		return o.Point.Process == f.Process() && sameType && takesFault && !recorded.Resembles(f)(o)
+		takesFault := !runquery.HasFault(o) && allowsEffect(o)
+		return o.Point.Process == f.Process() && sameType && takesFault && !runquery.Resembles(f)(o)
 	})
 	slices.SortStableFunc(all, func(a, b *suite.Operation) int { return a.Point.N - b.Point.N })
 	return all

@@ -9,7 +9,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // A trial is what one round does to one test.
@@ -65,7 +65,7 @@ func (s *survey) trials() (all []trial) {
 	add := func(rank int, place string, rules ...suite.Rule) {
 		if !seen[place] {
 			seen[place] = true
-			all = append(all, trial{place: place, rank: rank, rule: s.Restrain(recorded.Either(rules...))})
+			all = append(all, trial{place: place, rank: rank, rule: s.Restrain(runquery.Either(rules...))})
 		}
 	}
 	s.varySpeeds(add)
@@ -78,31 +78,31 @@ func (s *survey) trials() (all []trial) {
 
 type addTrial func(rank int, place string, rules ...suite.Rule)
 
-func (s *survey) has(m recorded.OperationMatcher) bool { return slices.ContainsFunc(s.operations, m) }
+func (s *survey) has(m runquery.OperationMatcher) bool { return slices.ContainsFunc(s.operations, m) }
 
 // varySpeeds makes the test or the controllers slower as a whole.
 func (s *survey) varySpeeds(add addTrial) {
-	if s.has(recorded.IsControllerWrite) {
-		add(rankBroad, "slow controller", recorded.Late(recorded.IsControllerWrite, s.Long))
-		add(rankPlace, "slightly slow controller", recorded.Late(recorded.IsControllerWrite, s.Short), recorded.Late(recorded.IsEvent, s.Short))
-		add(rankPlace, "events overtake replies", recorded.AnsweredLate(recorded.IsControllerWrite, s.Short))
+	if s.has(runquery.IsControllerWrite) {
+		add(rankBroad, "slow controller", runquery.Late(runquery.IsControllerWrite, s.Long))
+		add(rankPlace, "slightly slow controller", runquery.Late(runquery.IsControllerWrite, s.Short), runquery.Late(runquery.IsEvent, s.Short))
+		add(rankPlace, "events overtake replies", runquery.AnsweredLate(runquery.IsControllerWrite, s.Short))
 	}
-	if s.has(recorded.IsTestWrite) {
-		add(rankBroad, "fast controller", recorded.AnsweredLate(recorded.IsTestWrite, s.Long))
-		add(rankPlace, "slow test", recorded.Late(recorded.ByTest, s.Short))
+	if s.has(runquery.IsTestWrite) {
+		add(rankBroad, "fast controller", runquery.AnsweredLate(runquery.IsTestWrite, s.Long))
+		add(rankPlace, "slow test", runquery.Late(runquery.ByTest, s.Short))
 	}
-	if s.has(recorded.IsTestUpdate) && s.has(recorded.IsControllerWrite) { // a controller writes between the test's read and its update
-		add(rankBroad, "late updates of the test", recorded.Late(recorded.IsTestUpdate, s.Long), recorded.Late(recorded.IsControllerWrite, s.Short))
+	if s.has(runquery.IsTestUpdate) && s.has(runquery.IsControllerWrite) { // a controller writes between the test's read and its update
+		add(rankBroad, "late updates of the test", runquery.Late(runquery.IsTestUpdate, s.Long), runquery.Late(runquery.IsControllerWrite, s.Short))
 	}
 }
 
 // delayRecorder delays only the Events, if the test reads any. A recorder writes them in the background, so an Event may
 // come well after the status that it announces.
 func (s *survey) delayRecorder(add addTrial) {
-	readsEvents := func(o *suite.Operation) bool { return recorded.IsTestRead(o) && o.Point.Kind == "Event" }
-	recordsEvent := func(o *suite.Operation) bool { return recorded.IsControllerWrite(o) && o.Point.Kind == "Event" }
+	readsEvents := func(o *suite.Operation) bool { return runquery.IsTestRead(o) && o.Point.Kind == "Event" }
+	recordsEvent := func(o *suite.Operation) bool { return runquery.IsControllerWrite(o) && o.Point.Kind == "Event" }
 	if s.has(readsEvents) && s.has(recordsEvent) {
-		add(rankBroad, "slow recorder", recorded.Late(recordsEvent, s.Long))
+		add(rankBroad, "slow recorder", runquery.Late(recordsEvent, s.Long))
 	}
 }
 
@@ -114,19 +114,19 @@ func (s *survey) delayEach(add addTrial) {
 		switch {
 		case o.Point.Object == suite.Leftover || isReadByTest(o):
 		case o.IsEvent():
-			add(rankBroad, "stale cache of "+kind, recorded.Late(func(o *suite.Operation) bool { return o.IsEvent() && o.Point.Kind == kind }, s.Long))
-			add(rankSecond, "late "+name, recorded.Late(recorded.Named(o.Point), s.Long))
+			add(rankBroad, "stale cache of "+kind, runquery.Late(func(o *suite.Operation) bool { return o.IsEvent() && o.Point.Kind == kind }, s.Long))
+			add(rankSecond, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
 		case o.ByTest():
-			add(rankSecond, "late "+name, recorded.Late(recorded.Named(o.Point), s.Long))
+			add(rankSecond, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
 		default:
-			add(rankPlace, "late "+name, recorded.Late(recorded.Named(o.Point), s.Long))
+			add(rankPlace, "late "+name, runquery.Late(runquery.Named(o.Point), s.Long))
 		}
-		if !recorded.IsControllerWrite(o) || o.Point.Object == suite.Leftover || state.IsHeartbeat(o.Object, nil) {
+		if !runquery.IsControllerWrite(o) || o.Point.Object == suite.Leftover || state.IsHeartbeat(o.Object, nil) {
 			continue
 		}
-		add(rankSecond, "late reply to "+name, recorded.AnsweredLate(recorded.Named(o.Point), s.Long))
-		if updatesKind := func(o *suite.Operation) bool { return recorded.IsTestUpdate(o) && o.Point.Kind == kind }; s.has(updatesKind) {
-			add(rankPlace, "conflict with "+name, recorded.Late(recorded.Named(o.Point), s.Long), recorded.Late(updatesKind, s.Long+s.Short))
+		add(rankSecond, "late reply to "+name, runquery.AnsweredLate(runquery.Named(o.Point), s.Long))
+		if updatesKind := func(o *suite.Operation) bool { return runquery.IsTestUpdate(o) && o.Point.Kind == kind }; s.has(updatesKind) {
+			add(rankPlace, "conflict with "+name, runquery.Late(runquery.Named(o.Point), s.Long), runquery.Late(updatesKind, s.Long+s.Short))
 		}
 	}
 }
@@ -141,7 +141,7 @@ func (s *survey) failWrites(add addTrial) {
 	var lines []string
 	writes := map[string][]*suite.Operation{}
 	for _, o := range s.failable {
-		line := recorded.LineOf(o)
+		line := runquery.LineOf(o)
 		writes[line] = append(writes[line], o)
 		if len(writes[line]) == 1 {
 			lines = append(lines, line)
@@ -153,21 +153,21 @@ func (s *survey) failWrites(add addTrial) {
 	for _, line := range lines {
 		last := writes[line][len(writes[line])-1] // an earlier failure is often repaired by an unrelated event
 		for i, f := range errorsAt(last) {
-			add(min(rankPlace+i, rankSecond), line+" "+f.Effect.(fault.Effect).Text(), recorded.At(last.Point).Gets(f))
+			add(min(rankPlace+i, rankSecond), line+" "+f.Effect.(fault.Effect).Text(), runquery.At(last.Point).Gets(f))
 		}
 		// The back-off after an outage is about as long as the outage.
-		add(rankSecond, "outage of "+line, recorded.During(func(o *suite.Operation) bool { return o.MayFail() && recorded.LineOf(o) == line }, s.Long/2).Gets(refusal))
+		add(rankSecond, "outage of "+line, runquery.During(func(o *suite.Operation) bool { return o.MayFail() && runquery.LineOf(o) == line }, s.Long/2).Gets(refusal))
 	}
 }
 
 // firstAttempts matches the first write from each of some lines. The result serves one run.
-func firstAttempts(lines []string) recorded.OperationMatcher {
+func firstAttempts(lines []string) runquery.OperationMatcher {
 	left := slices.Clone(lines)
 	return func(o *suite.Operation) bool {
 		if !o.MayFail() {
 			return false
 		}
-		i := slices.Index(left, recorded.LineOf(o))
+		i := slices.Index(left, runquery.LineOf(o))
 		if i >= 0 {
 			left = slices.Delete(left, i, i+1)
 		}

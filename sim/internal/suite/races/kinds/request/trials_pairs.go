@@ -5,7 +5,7 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 // An objectConflict is a write of a controller that is followed by another actor's write to the same object.
@@ -22,7 +22,7 @@ type objectConflict struct {
 func objectConflictsOf(all []*suite.Operation) (conflicts []objectConflict) {
 	lastWrites := map[engine.Ref]*suite.Operation{}
 	for _, o := range all {
-		if !o.IsWrite() || !recorded.ChangesState(o) || o.Point.Object == suite.Leftover {
+		if !o.IsWrite() || !runquery.ChangesState(o) || o.Point.Object == suite.Leftover {
 			continue
 		}
 		object := o.Changes[0].Ref // a create may have generated the name
@@ -34,7 +34,7 @@ func objectConflictsOf(all []*suite.Operation) (conflicts []objectConflict) {
 		if o.ByTest() || o.Queue != previous.Queue {
 			conflicts = append(conflicts, objectConflict{
 				first: previous.Point, second: o.Point, isOfTest: o.ByTest(),
-				place: recorded.LineOf(previous) + " against " + recorded.LineOf(o), gap: o.Raised - previous.Raised,
+				place: runquery.LineOf(previous) + " against " + runquery.LineOf(o), gap: o.Raised - previous.Raised,
 			})
 		}
 	}
@@ -45,16 +45,16 @@ func objectConflictsOf(all []*suite.Operation) (conflicts []objectConflict) {
 // they move both writes, or they make the test fail at an earlier step.
 func (s *survey) reverseWrites(add addTrial) {
 	for _, c := range s.conflicts {
-		delay := max(s.Long, recorded.Rounded(c.gap+s.Short))
+		delay := max(s.Long, runquery.Rounded(c.gap+s.Short))
 		if delay+s.Short > s.Allowance {
 			continue
 		}
-		held := recorded.Late(recorded.At(c.first), delay)
+		held := runquery.Late(runquery.At(c.first), delay)
 		if !c.isOfTest {
 			add(rankPlace, c.place, held)
 			continue
 		}
 		// The write lands after the test has read the object, and before the test's own write.
-		add(rankBroad, c.place, held, recorded.Late(recorded.At(c.second), delay+s.Short))
+		add(rankBroad, c.place, held, runquery.Late(runquery.At(c.second), delay+s.Short))
 	}
 }

@@ -9,24 +9,24 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // explainRequests completes the race of a schedule with late or failed requests, or without any fault.
 func explainRequests(a *analysis.FailureAnalysis, r *races.Race, v analysis.ControlVerdict) {
 	all := a.Operations()
-	faulted := cmp.Or(recorded.First(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
-		recorded.First(all, func(o *suite.Operation) bool { return recorded.HasFault(o) && !o.ByTest() }), recorded.First(all, recorded.HasFault))
+	faulted := cmp.Or(runquery.First(all, func(o *suite.Operation) bool { return suite.IsError(o.Fault) }),
+		runquery.First(all, func(o *suite.Operation) bool { return runquery.HasFault(o) && !o.ByTest() }), runquery.First(all, runquery.HasFault))
 	assertion := races.FailedAssertion(r)
 	failing, passing := a.StoryIn(a.Result), a.StoryIn(a.Run(a.Plain(a.Schedule)))
-	surplus := recorded.SurplusCreate(failing, passing)
+	surplus := runquery.SurplusCreate(failing, passing)
 	f := races.ForIdentity(a.Failing.Failure)
 	var blamed races.BlamedCode
 	switch {
-	case v.TestOperation != nil && v.RacingWrite == nil && recorded.HasFault(v.TestOperation) && slices.Contains(all, v.TestOperation):
+	case v.TestOperation != nil && v.RacingWrite == nil && runquery.HasFault(v.TestOperation) && slices.Contains(all, v.TestOperation):
 		r.Sides, blamed = a.SidesOf(v.TestOperation, overtaker(all, v.TestOperation, nil)), races.BlameInTest(v.TestOperation.Stack)
 	case v.TestOperation != nil:
 		r.Sides, blamed = a.SidesOf(v.TestOperation, cmp.Or(v.RacingWrite, faulted)), races.BlameInTest(v.TestOperation.Stack)
@@ -39,7 +39,7 @@ func explainRequests(a *analysis.FailureAnalysis, r *races.Race, v analysis.Cont
 	default:
 		odd := []*suite.Operation{surplus}
 		if surplus == nil {
-			odd = recorded.OddWrites(failing, passing)
+			odd = runquery.OddWrites(failing, passing)
 		}
 		rival := overtaker(all, faulted, odd)
 		r.Sides, blamed = a.SidesOf(rival, faulted), races.BlameFor(faulted)
@@ -56,12 +56,12 @@ func explainRequests(a *analysis.FailureAnalysis, r *races.Race, v analysis.Cont
 	r.Cause = cmp.Or(blamed.Lines[0], r.Failure.Place)
 	blamed.IsController = v.Class == races.ControllerBug
 	// Several triggers may lead to one wrong write, and not each of them decides the class.
-	if omitted := recorded.OmittedWrite(failing, passing); surplus != nil && v.Class != races.TestRace {
+	if omitted := runquery.OmittedWrite(failing, passing); surplus != nil && v.Class != races.TestRace {
 		blamed = races.BlamedCode{Lines: suite.LineAndCaller(surplus.Stack), IsController: true, Detail: "duplicate"}
-		r.Evidence = append(r.Evidence, "once too often, "+recorded.SideOf(all, surplus).String())
+		r.Evidence = append(r.Evidence, "once too often, "+runquery.SideOf(all, surplus).String())
 	} else if omitted != nil && v.Class == races.Undecided && !v.EndsRight {
 		blamed = races.BlamedCode{Lines: suite.LineAndCaller(omitted.Stack), IsController: true}
-		r.Evidence = append(r.Evidence, "only in a passing run, "+recorded.SideOf(all, omitted).String())
+		r.Evidence = append(r.Evidence, "only in a passing run, "+runquery.SideOf(all, omitted).String())
 	}
 	r.ID, r.OtherIDs = races.Identify(a.Suite(), r, blamed)
 }
@@ -78,9 +78,9 @@ func needsOtherBlame(blamed races.BlamedCode, faulted *suite.Operation, class ra
 // the object meanwhile, that is the read whose code is nearest to one of the odd writes.
 func overtaker(all []*suite.Operation, late *suite.Operation, odd []*suite.Operation) *suite.Operation {
 	later, end := all[slices.Index(all, late)+1:], max(late.At, late.Raised+late.Fault.Lasts())
-	meanwhile := recorded.Filter(later, func(o *suite.Operation) bool { return o.Raised < end })
+	meanwhile := runquery.Filter(later, func(o *suite.Operation) bool { return o.Raised < end })
 	objects := []engine.Ref{late.Object}
-	if next := recorded.First(later, recorded.IsTestWrite); late.ByTest() && next != nil {
+	if next := runquery.First(later, runquery.IsTestWrite); late.ByTest() && next != nil {
 		objects = append(objects, next.Object)
 	}
 	for _, o := range meanwhile { // the later events of a watch wait behind a late one
@@ -88,8 +88,8 @@ func overtaker(all []*suite.Operation, late *suite.Operation, odd []*suite.Opera
 			objects = append(objects, o.Object)
 		}
 	}
-	stale := recorded.Filter(meanwhile, func(o *suite.Operation) bool {
-		return !o.ByTest() && !o.IsWrite() && len(o.Stack) > 0 && slices.ContainsFunc(objects, func(r engine.Ref) bool { return recorded.MayBeSameObject(o.Object, r) })
+	stale := runquery.Filter(meanwhile, func(o *suite.Operation) bool {
+		return !o.ByTest() && !o.IsWrite() && len(o.Stack) > 0 && slices.ContainsFunc(objects, func(r engine.Ref) bool { return runquery.MayBeSameObject(o.Object, r) })
 	})
 	mayPrecede := func(read, w *suite.Operation) bool { return read.At <= w.Raised || !slices.Contains(all, w) }
 	var best *suite.Operation
@@ -101,8 +101,8 @@ func overtaker(all []*suite.Operation, late *suite.Operation, odd []*suite.Opera
 			}
 		}
 	}
-	return cmp.Or(best, recorded.Last(stale, func(o *suite.Operation) bool { return o.Reconciles }),
-		recorded.First(meanwhile, func(o *suite.Operation) bool { return recorded.ChangesState(o) && !o.ByTest() }), recorded.First(meanwhile, recorded.ChangesState))
+	return cmp.Or(best, runquery.Last(stale, func(o *suite.Operation) bool { return o.Reconciles }),
+		runquery.First(meanwhile, func(o *suite.Operation) bool { return runquery.ChangesState(o) && !o.ByTest() }), runquery.First(meanwhile, runquery.ChangesState))
 }
 
 // sharedCalls counts the outermost functions that two stacks have in common.
@@ -115,16 +115,16 @@ func sharedCalls(a, b []wire.StackLine) (n int) {
 
 // leftBehind returns an earlier test's last write to what a failing test has touched last, or nil.
 func leftBehind(all []*suite.Operation, failing *suite.TestRun) *suite.Operation {
-	touched := recorded.Last(failing.Operations, recorded.ByTest)
-	return recorded.Last(all, func(o *suite.Operation) bool {
-		return touched != nil && recorded.ChangesState(o) && o.At <= failing.Start && recorded.MayBeSameObject(o.Object, touched.Object)
+	touched := runquery.Last(failing.Operations, runquery.ByTest)
+	return runquery.Last(all, func(o *suite.Operation) bool {
+		return touched != nil && runquery.ChangesState(o) && o.At <= failing.Start && runquery.MayBeSameObject(o.Object, touched.Object)
 	})
 }
 
 func describeFault(o *suite.Operation) string {
-	what := fmt.Sprintf("the request of %s to %s %s", recorded.SenderOf(o), o.Point.Verb, recorded.ObjectOf(o))
+	what := fmt.Sprintf("the request of %s to %s %s", runquery.SenderOf(o), o.Point.Verb, runquery.ObjectOf(o))
 	if o.IsEvent() {
-		what = fmt.Sprintf("the watch event that %s is %s", recorded.ObjectOf(o), strings.ToLower(o.Point.Detail))
+		what = fmt.Sprintf("the watch event that %s is %s", runquery.ObjectOf(o), strings.ToLower(o.Point.Detail))
 	}
 	if effect, ok := o.Fault.Effect.(fault.Effect); ok {
 		return what + " " + effect.Text()

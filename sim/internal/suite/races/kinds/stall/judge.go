@@ -7,11 +7,11 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // judgeStalls says whose race a failure is whose schedule has stalls.
@@ -32,7 +32,7 @@ func judgeStalls(a *analysis.FailureAnalysis) analysis.ControlVerdict {
 	if len(stalls) == 0 {
 		return analysis.ControlVerdict{Class: races.Undecided, Evidence: []string{"it fails although no goroutine has come to the point of a stall"}}
 	}
-	if w := recorded.RejectedWrite(a.Failing); w != nil && recorded.RejectedWrite(passing) == nil {
+	if w := runquery.RejectedWrite(a.Failing); w != nil && runquery.RejectedWrite(passing) == nil {
 		return a.BlameTest(w, passing, analysis.RejectsOwnWrite)
 	}
 	var over time.Duration
@@ -107,7 +107,7 @@ func isCuredByWaiting(a *analysis.FailureAnalysis, stalls []wire.AppliedStall) b
 	if a.Failing.Sync == nil || stallsOnlyTest(stalls) {
 		return false
 	}
-	wait := recorded.Rounded(a.Schedule.TotalDelay() + planning.ShortDelay)
+	wait := runquery.Rounded(a.Schedule.TotalDelay() + planning.ShortDelay)
 	patient := []races.Schedule{a.Paused(a.Schedule, wait)}
 	latest := a.Failing.Sync.Latest
 	for i, visit := range slices.Backward(latest) {
@@ -176,14 +176,14 @@ func judgeLastingStall(a *analysis.FailureAnalysis, stalls []wire.AppliedStall, 
 			}
 		}
 	}
-	isInTests := func(s wire.AppliedStall) bool { return !recorded.InCodeUnderTest(s.Stack) }
+	isInTests := func(s wire.AppliedStall) bool { return !runquery.InCodeUnderTest(s.Stack) }
 	isBetweenWorkers := func(s wire.AppliedStall) bool {
-		return s.Overtaker != nil && !s.OnTest && !s.Overtaker.OnTest && recorded.InCodeUnderTest(s.Stack) && recorded.InCodeUnderTest(s.Overtaker.Stack)
+		return s.Overtaker != nil && !s.OnTest && !s.Overtaker.OnTest && runquery.InCodeUnderTest(s.Stack) && runquery.InCodeUnderTest(s.Overtaker.Stack)
 	}
 	switch {
-	case stallsOnlyTest(stalls) && recorded.HoldsForAll(stalls, isInTests):
+	case stallsOnlyTest(stalls) && runquery.HoldsForAll(stalls, isInTests):
 		return analysis.ControlVerdict{Class: races.TestRace, Evidence: append(evidence, "only the test is late: it relies on being faster than a goroutine or a timer")}
-	case recorded.HoldsForAll(stalls, isBetweenWorkers) && a.Failing.End >= over:
+	case runquery.HoldsForAll(stalls, isBetweenWorkers) && a.Failing.End >= over:
 		return analysis.ControlVerdict{Class: races.ControllerBug, IsOfState: true, Evidence: append(evidence, "two goroutines of the code under test only change their order, and the test fails when both have gone on")}
 	}
 	if evidence == nil {

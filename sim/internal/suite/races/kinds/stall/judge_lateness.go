@@ -5,15 +5,15 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // evidenceOfTestRace returns the observation that makes a lasting stall a race of the test, or "". passing is the surveyed
 // test without faults.
 func evidenceOfTestRace(a *analysis.FailureAnalysis, stalls []wire.AppliedStall, passing *suite.TestRun) string {
-	if recorded.HoldsForAll(stalls, isInTestCodeOnly) {
+	if runquery.HoldsForAll(stalls, isInTestCodeOnly) {
 		return "only a goroutine of the test is late, outside the code under test: the test relies on that goroutine's speed"
 	}
 	if len(stalls) > 1 || !stallsOnlyTest(stalls) {

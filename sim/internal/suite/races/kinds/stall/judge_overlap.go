@@ -6,11 +6,11 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // maxStaggered bounds the goroutines that a control run starts one after another.
@@ -55,5 +55,5 @@ func staggeredStarts(p wire.SurveyedPlace) (stalls fault.Schedule) {
 // awaitsStalls reports whether a test has failed after all its stalls, and not for lack of time.
 func awaitsStalls(failing, passing *suite.TestRun) bool {
 	isOver := func(s wire.AppliedStall) bool { return s.At+s.Delay <= failing.End }
-	return recorded.HoldsForAll(failing.Stalls, isOver) && expiredLimit(failing, passing).Length == 0
+	return runquery.HoldsForAll(failing.Stalls, isOver) && expiredLimit(failing, passing).Length == 0
 }

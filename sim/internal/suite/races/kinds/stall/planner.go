@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // fewParallel keeps the searched tests in a few of the parallel tests, and all sequential ones. If every parallel test stalls,

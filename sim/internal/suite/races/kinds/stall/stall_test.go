@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/racestest"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 func TestStallsThatOtherTestsHaveHadComeLast(t *testing.T) {
@@ -158,9 +158,9 @@ func TestAllLocksOfOneCallAreOneTrial(t *testing.T) {
 func TestALockOfAnotherLibraryIsToldAsItsCall(t *testing.T) {
 	call := wire.StackLine{File: "reconciler.go", Line: 7, Function: "Reconcile"}
 	p := wire.SyncPlace{Verb: wire.SyncLock, Site: wire.StackLine{File: "vec.go", Line: 1, Function: "With"}, Line: call, IsForeign: true}
-	racestest.ExpectEqual(t, "in a framework", recorded.ActionAt(&p), "calls a library in Reconcile (reconciler.go:7)")
+	racestest.ExpectEqual(t, "in a framework", runquery.ActionAt(&p), "calls a library in Reconcile (reconciler.go:7)")
 	p.Stack = []wire.StackLine{call}
-	racestest.ExpectEqual(t, "in the user's code", recorded.SideOfVisit("", &wire.SyncVisit{SyncPlace: p}).String(), "a goroutine calls a library at reconciler.go:7")
+	racestest.ExpectEqual(t, "in the user's code", runquery.SideOfVisit("", &wire.SyncVisit{SyncPlace: p}).String(), "a goroutine calls a library at reconciler.go:7")
 }
 
 func TestASavedStallMovesToTheNearestPoints(t *testing.T) {

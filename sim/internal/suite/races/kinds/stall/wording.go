@@ -4,10 +4,10 @@ import (
 	"fmt"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // describeStallIn is describeStall, but names the test where several run.
@@ -22,7 +22,7 @@ func describeStallIn(t *suite.TestRun, stall wire.AppliedStall, isRival bool) st
 }
 
 func describeStall(s wire.AppliedStall) string {
-	text := fmt.Sprintf("%s stalls for %v before it %s", recorded.GoroutineAt(&s.SyncPlace), s.Delay, recorded.ActionAt(&s.SyncPlace))
+	text := fmt.Sprintf("%s stalls for %v before it %s", runquery.GoroutineAt(&s.SyncPlace), s.Delay, runquery.ActionAt(&s.SyncPlace))
 	return races.RaceSide{Text: text, Stack: s.Stack[:min(len(s.Stack), 1)]}.String()
 }
 
@@ -42,11 +42,11 @@ func explainStalls(a *analysis.FailureAnalysis, r *races.Race) {
 			test = t.Name
 		}
 	}
-	late := recorded.SideOfVisit(test, &stall.SyncVisit)
+	late := runquery.SideOfVisit(test, &stall.SyncVisit)
 	assertion := races.FailedAssertion(r)
 	switch {
-	case stall.Overtaker != nil && !recorded.IsIncidental(&stall.SyncPlace):
-		r.Sides = []races.RaceSide{recorded.SideOfVisit(test, stall.Overtaker), late}
+	case stall.Overtaker != nil && !runquery.IsIncidental(&stall.SyncPlace):
+		r.Sides = []races.RaceSide{runquery.SideOfVisit(test, stall.Overtaker), late}
 	case a.Failing.End < stall.At+stall.Delay:
 		r.Sides = []races.RaceSide{assertion, late}
 	default:

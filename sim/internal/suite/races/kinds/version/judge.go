@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 const (
@@ -44,8 +44,8 @@ func judgeController(a *analysis.FailureAnalysis, o *suite.Operation) analysis.C
 	v := analysis.ControlVerdict{Class: races.Undecided, RacingWrite: o}
 	v.Evidence = []string{comparesText, "a controller is the first to act differently in the two runs"}
 	patient := a.TestIn(a.Run(a.Paused(a.Schedule, analysis.Patience)))
-	staysWrong := a.FailsAgain(patient) && recorded.WaitsInFull(patient, a.Failing)
-	if staysWrong && recorded.InCodeUnderTest(o.Stack) {
+	staysWrong := a.FailsAgain(patient) && runquery.WaitsInFull(patient, a.Failing)
+	if staysWrong && runquery.InCodeUnderTest(o.Stack) {
 		v.Class = races.ControllerBug
 		v.IsOfState = true
 		v.Evidence = append(v.Evidence, "the test also fails if it waits "+analysis.Patience.String())
@@ -61,8 +61,8 @@ func hasController(t *suite.TestRun) bool {
 // firstDifference returns the earliest request or read before the failure that only one of two runs has, or nil.
 func firstDifference(failing, passing *suite.TestRun) *suite.Operation {
 	counts := func(o *suite.Operation) bool { return !o.IsEvent() && o.Raised < failing.End }
-	own := recorded.Filter(failing.Operations, counts)
-	other := recorded.Filter(passing.Operations, counts)
+	own := runquery.Filter(failing.Operations, counts)
+	other := runquery.Filter(passing.Operations, counts)
 	common := 0
 	for common < min(len(own), len(other)) && own[common].Point == other[common].Point && own[common].Raised == other[common].Raised {
 		common++
@@ -73,6 +73,6 @@ func firstDifference(failing, passing *suite.TestRun) *suite.Operation {
 	}
 	earliest := slices.MinFunc(rest, func(a, b *suite.Operation) int { return cmp.Compare(a.Raised, b.Raised) })
 	// If both act differently at that time, the test alone cannot be blamed.
-	ofController := recorded.First(rest, func(o *suite.Operation) bool { return o.Raised == earliest.Raised && !o.ByTest() })
+	ofController := runquery.First(rest, func(o *suite.Operation) bool { return o.Raised == earliest.Raised && !o.ByTest() })
 	return cmp.Or(ofController, earliest)
 }

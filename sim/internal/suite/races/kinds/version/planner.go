@@ -7,7 +7,7 @@ import (
 	"github.com/vmreplay/vmreplay/sim/internal/scenario/fault"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/planning"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
 )
 
 const (
@@ -111,7 +111,7 @@ func (p *versionPlanner) deal() map[string]fault.Schedule {
 // can hide each other: the test's write gets the version 101 and the reaction 1001, but nine writes later "1010" exceeds "101".
 func trialsOf(test *suite.TestRun) []fault.Schedule {
 	writes := writesOf(test)
-	reactions := recorded.Filter(writes, func(o *suite.Operation) bool { return !o.ByTest() })
+	reactions := runquery.Filter(writes, func(o *suite.Operation) bool { return !o.ByTest() })
 	if len(reactions) == len(writes) {
 		return trialsAt(writes)
 	}
@@ -122,7 +122,7 @@ func trialsOf(test *suite.TestRun) []fault.Schedule {
 // the controllers' reaction to one, and reads the version again. So these are the test's writes, and the first reaction to each.
 func writesOf(test *suite.TestRun) (writes []*suite.Operation) {
 	followsTest := false
-	for i, o := range recorded.Filter(test.Operations, recorded.ChangesState) {
+	for i, o := range runquery.Filter(test.Operations, runquery.ChangesState) {
 		isFirstCreate := i == 0 && o.Changes[0].Type == engine.Added // the test has seen no version of that object
 		isWanted := o.ByTest() || followsTest
 		if isWanted && !isFirstCreate {

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/util/goparse"
 )
 

@@ -6,16 +6,16 @@ import (
 
 	"github.com/vmreplay/vmreplay/sim/internal/engine"
 	"github.com/vmreplay/vmreplay/sim/internal/suite"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/guest/wire"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races"
 	"github.com/vmreplay/vmreplay/sim/internal/suite/races/analysis"
-	"github.com/vmreplay/vmreplay/sim/internal/suite/races/recorded"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/races/runquery"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
 )
 
 // Describe implements kinds.FaultKind.
 func (VersionKind) Describe(test *suite.TestRun, _ bool) (clauses []string) {
 	for _, d := range test.Digits {
-		write := recorded.SideOf(nil, d.Write).Text
+		write := runquery.SideOf(nil, d.Write).Text
 		clauses = append(clauses, fmt.Sprintf("the resource version gains a digit, from %d to %d, when %s", d.Last, d.Next, write))
 	}
 	return clauses
@@ -44,7 +44,7 @@ func (VersionKind) Explain(a *analysis.FailureAnalysis, r *races.Race, v analysi
 	if o := v.RacingWrite; o != nil && len(o.Stack) > 0 {
 		blamed.Lines = suite.LineAndCaller(o.Stack)
 		blamed.IsController = true
-		side := recorded.SideOf(nil, o)
+		side := runquery.SideOf(nil, o)
 		if !slices.Contains(a.Operations(), o) {
 			side.Text = "only in a passing run, " + side.Text
 		}

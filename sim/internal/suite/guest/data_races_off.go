@@ -1,5 +1,0 @@
-//go:build !race
-
-package guest
-
-func raceReports() int { return 0 }

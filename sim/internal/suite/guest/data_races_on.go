@@ -1,7 +1,0 @@
-//go:build race
-
-package guest
-
-import "runtime"
-
-func raceReports() int { return runtime.RaceErrors() }

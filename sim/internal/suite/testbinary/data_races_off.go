@@ -1,0 +1,5 @@
+//go:build !race
+
+package testbinary
+
+func raceReports() int { return 0 }

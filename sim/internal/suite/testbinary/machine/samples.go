@@ -1,0 +1,92 @@
+package machine
+
+import (
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/stacks"
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+)
+
+//go:linkname runningFunctions runtime.vmreplaySample
+var runningFunctions func(pcs []uintptr, functions []string) []string
+
+// These are in real time. Most suites end before their first sample.
+const (
+	firstSample    = 10 * time.Second
+	sampleInterval = 200 * time.Millisecond
+)
+
+// A Sampler writes wire.BinarySettings.SampleFile from outside the bubble. A sample takes no lock and allocates nothing,
+// because a test can count allocations.
+type Sampler struct {
+	// due is nil if the run takes no samples.
+	due        <-chan time.Time
+	timer      *time.Timer
+	descriptor int
+	test       atomic.Pointer[string]
+	module     string
+
+	pcs       [128]uintptr
+	functions [128]string
+	line      [4096]byte
+}
+
+// NewSampler must be called outside the bubble.
+func NewSampler(path string) *Sampler {
+	s := &Sampler{module: stacks.OwnModule()}
+	s.test.Store(new(string))
+	descriptor, err := syscall.Open(path, syscall.O_WRONLY|syscall.O_APPEND|syscall.O_CLOEXEC, 0)
+	if err == nil { // no verdict depends on samples
+		s.descriptor = descriptor
+		s.timer = time.NewTimer(firstSample)
+		s.due = s.timer.C
+	}
+	return s
+}
+
+// Observe notes which test runs, so that a sample can name it.
+func (s *Sampler) Observe(p wire.TestProgress) {
+	if name := p.Name; p.State == wire.Running {
+		s.test.Store(&name)
+	}
+}
+
+func (s *Sampler) take() {
+	caller, callee := busyCall(runningFunctions(s.pcs[:], s.functions[:]), s.module)
+	line := s.line[:0]
+	for _, text := range [...]string{*s.test.Load(), caller, callee} {
+		line = strconv.AppendQuote(line, text)
+		line = append(line, ' ')
+	}
+	line[len(line)-1] = '\n'
+	_, _ = syscall.Write(s.descriptor, line) // the reader skips a line that is cut off
+	s.timer.Reset(sampleInterval)
+}
+
+// busyCall reduces a stack, which begins with its innermost function, to the two functions of wire.SampleFormat.
+func busyCall(stack []string, module string) (caller, callee string) {
+	for _, function := range stack {
+		if isInModule(function, module) {
+			return function, callee
+		}
+		if !strings.HasPrefix(function, "runtime.") {
+			callee = function
+		}
+	}
+	if strings.HasPrefix(callee, "vmreplay/") || strings.HasPrefix(callee, "testing/synctest.") {
+		return "", ""
+	}
+	return "", callee
+}
+
+// isInModule reports whether a function belongs to a package of a module, or to the external tests of its root.
+func isInModule(function, module string) bool {
+	rest, hasPrefix := strings.CutPrefix(function, module)
+	rest = strings.TrimPrefix(rest, "_test")
+	return hasPrefix && strings.IndexAny(rest, "./") == 0
+}

@@ -1,0 +1,39 @@
+package network
+
+import (
+	"context"
+	"errors"
+	"net"
+	"os"
+	"strings"
+	"syscall"
+
+	"github.com/vmreplay/vmreplay/sim/internal/suite/testbinary/wire"
+)
+
+func (n *LoopbackNetwork) listenUnix(path string) (net.Listener, error) {
+	l, err := n.listenInMemory("unix", path)
+	if err != nil {
+		return nil, err
+	}
+	n.usedPaths[l.Addr().String()] = true
+	return &listener{Listener: l, network: n}, nil
+}
+
+// dialUnix reaches only the suite's own listeners, and reports an attempt to reach another process, such as Docker.
+func (n *LoopbackNetwork) dialUnix(ctx context.Context, path string) (net.Conn, error) {
+	c, err := n.dialInMemory(ctx, "unix", path)
+	if err == nil || n.usedPaths[path] {
+		return c, err
+	}
+	awaitsOwnListener := strings.HasPrefix(path, os.TempDir()+"/") && errors.Is(err, syscall.ENOENT)
+	if !awaitsOwnListener {
+		n.reportUnreachable(path)
+	}
+	return nil, err
+}
+
+// reportUnreachable leaves out the name of the temporary folder, which differs between runs.
+func (n *LoopbackNetwork) reportUnreachable(address string) {
+	n.host.Remark(wire.NoNetwork, strings.Replace(address, os.TempDir()+"/", "$TMPDIR/", 1))
+}
